@@ -1,6 +1,5 @@
 /** One run of one seed, in a worker process: trial, guard, wall time, files. */
 import { createHash } from 'node:crypto';
-
 import type { Micros } from '../base/ids.ts';
 import type { Difference } from '../report/reporter.ts';
 import { installGuard } from '../sim/guard.ts';
@@ -22,6 +21,7 @@ import { InvalidInputError, type Scenario } from '../trial/scenario/scenario.ts'
 import { failureOf, type Signature, signatureOf } from '../trial/shrink/signature.ts';
 import { traceVersion } from '../trial/trace/record.ts';
 import { UsageError } from './exit.ts';
+import { Dissent } from './museum/dissent.ts';
 import { runFolder, saveDigests, saveRun } from './output.ts';
 import { loadPlan } from './plan-file.ts';
 import { loadScenario, nameToGive, summaryOf } from './scenarios.ts';
@@ -71,9 +71,13 @@ export interface SearchJob {
   readonly seed: string;
   readonly plan: Plan | null;
   readonly bug: string | null;
+  /** Without a bug: exhibits of which it is to be told whether they would decide otherwise. */
+  readonly beside?: readonly string[];
 }
 
 export interface SearchResult {
+  /** Those of `beside` that would. */
+  readonly dissenting: readonly string[];
   readonly record: RunRecord;
   readonly failure: JobResult['failure'];
   readonly reached: Reached;
@@ -184,13 +188,17 @@ const stackOf = ({ thrown }: TrialOutcome): string | null =>
 export async function searchJob(job: SearchJob, watch?: Watch): Promise<SearchResult> {
   const { file, scenario } = await loadScenario(job.scenario);
   return checked(file, async () => {
+    const { plan, seed, bug, beside = [] } = job;
     const coverage = new Coverage();
-    const { plan, seed } = job;
-    const options = { plan, watch, coverage, until: 'anything', ...rulesOf(job.bug) } as const;
+    const dissent = new Dissent(beside.map((id) => exhibitOf(id)!));
+    // Nobody learns from what an exhibit reaches.
+    const how = bug === null ? { coverage, ...dissent.rules } : rulesOf(bug);
+    const options = { plan, watch, until: 'anything', ...how } as const;
     const { record, outcome } = await timedTrial(scenario, seed, options);
     const { features, reached } = coverage;
     const failure = failureIn(record, outcome.plan, scenario);
-    return { record, failure, plan: outcome.plan, features: [...features], reached };
+    const dissenting = [...dissent.ids];
+    return { record, failure, plan: outcome.plan, features: [...features], reached, dissenting };
   });
 }
 

@@ -41,11 +41,11 @@ export interface Search {
   /** Whether rounds learn from each other; then the plans to begin with. */
   readonly hunts: boolean;
   readonly corpus: readonly Plan[];
-  /** An exhibit's rules in place of the right ones; null: none. */
-  readonly bug: string | null;
+  /** Exhibits of which each trial tells whether they would have decided otherwise. */
+  readonly beside?: ReadonlySet<string>;
   readonly interrupted: AbortSignal;
-  /** Told of each trial, in order of their numbers; true ends the search. */
-  onTrial(found: Found, search: Hunt): boolean;
+  /** Told of the trials of each round, in order of their numbers; true ends the search. */
+  onRound(round: readonly Found[], search: Hunt): boolean | Promise<boolean>;
   /** A trial that threw or whose process was lost. */
   onTrouble(candidate: Candidate, error: Error): void;
 }
@@ -72,35 +72,27 @@ export async function runSearch(search: Search): Promise<number> {
         }),
       );
     }
-    for (const result of results) {
-      done = result.candidate.number;
-      if (search.onTrial(result, hunt)) return done;
-    }
     done = round.at(-1)!.number;
+    if (await search.onRound(results, hunt)) break;
   }
   return done;
 }
 
 /** In the order of their numbers, whichever is ready first. */
 async function runRound(search: Search, round: readonly Candidate[]): Promise<Found[]> {
-  const { workers, bug, interrupted } = search;
+  const { workers, interrupted } = search;
+  const beside = [...(search.beside ?? [])];
   const files = new Map(search.scenarios.map(({ name, file }) => [name, file]));
   const results = new Map<number, Found>();
-  const queue = [...round];
-  const drive = async (index: number): Promise<void> => {
-    for (let candidate = queue.shift(); candidate !== undefined; candidate = queue.shift()) {
-      if (interrupted.aborted) return;
-      const { number, scenario: name, seed, plan } = candidate;
-      const job: SearchJob = { scenario: files.get(name)!, name, seed, plan, bug };
-      try {
-        const result = await workers.ask(index, 'search', job);
-        results.set(number, { ...result, candidate });
-      } catch (error) {
-        if (interrupted.aborted) return;
-        search.onTrouble(candidate, error as Error);
-      }
+  await workers.share(round, async (candidate, worker) => {
+    if (interrupted.aborted) return;
+    const { number, scenario: name, seed, plan } = candidate;
+    const job: SearchJob = { scenario: files.get(name)!, name, seed, plan, bug: null, beside };
+    try {
+      results.set(number, { ...(await workers.ask(worker, 'search', job)), candidate });
+    } catch (error) {
+      if (!interrupted.aborted) search.onTrouble(candidate, error as Error);
     }
-  };
-  await Promise.all(Array.from({ length: workers.count }, (_, index) => drive(index)));
+  });
   return round.map(({ number }) => results.get(number)).filter((found) => found !== undefined);
 }

@@ -85,7 +85,7 @@ describe('ordeal bugs', () => {
     const flags = ['--hunt', '--trials', '2', '-j', '1', '--no-shrink', '--page', page];
     const { code, stdout } = await captured('bugs', 'kip-101', ...flags);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^KIP-101: drawn .+, hunted .+$/m);
+    expect(stdout).toMatch(/^KIP-101: drawn .+\nKIP-101: hunted .+$/m);
     expect(stdout).toMatch(/ trial [12] \(\S+\)/);
     expect(readFileSync(page, 'utf8')).toContain('| KIP-101 | 0.11 |');
   });

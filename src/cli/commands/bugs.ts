@@ -48,7 +48,7 @@ export async function bugs(ids: readonly string[], flags: BugsFlags): Promise<nu
   interrupted.addEventListener('abort', () => workers.kill());
   try {
     const tour = await Tour.begin(workers, findings, place, interrupted);
-    for (const exhibit of chosen) await tour.searchFor(exhibit);
+    await tour.searchFor(chosen);
     if (flags.shrink !== false) {
       for (const exhibit of chosen) await tour.shrink(exhibit);
       // They belong to the whole page.

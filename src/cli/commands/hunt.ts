@@ -61,14 +61,15 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
       budget,
       hunts: true,
       corpus: readCorpus(flags.corpus ?? stockCorpus, [...quarry.known.keys()]),
-      bug: null,
       interrupted: interrupt.signal,
-      onTrial(found, search) {
-        tally?.add(found.reached);
-        progress.clear();
-        const isEnough = quarry.take(found, search);
-        progress.add(found.record, quarry.failures);
-        return isEnough;
+      onRound(round, search) {
+        for (const found of round) {
+          tally?.add(found.reached);
+          progress.clear();
+          quarry.take(found, search);
+          progress.add(found.record, quarry.failures);
+        }
+        return false;
       },
       onTrouble: ({ scenario, seed: of }, { message }) => {
         quarry.hadTrouble = true;
@@ -165,8 +166,7 @@ class Quarry {
     return this.#hunt?.corpus(mostInCorpus) ?? [];
   }
 
-  /** Always false: a hunt goes on to the end of its budget. */
-  take(found: Found, hunt: Hunt): boolean {
+  take(found: Found, hunt: Hunt): void {
     const { number } = found.candidate;
     const { reached } = hunt;
     this.#hunt = hunt;
@@ -176,7 +176,6 @@ class Quarry {
       this.#nextTold = number * 2;
     }
     if (this.#failures.add(found)) process.stdout.write(this.#keep(found));
-    return false;
   }
 
   sum(trials: number, budget: Budget): string {

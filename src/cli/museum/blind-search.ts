@@ -1,11 +1,13 @@
-/** One exhibit, searched for blind: the stock scenarios run under its rules until a trial fails. */
-
-import type { Exhibit } from '../../trial/museum/exhibit.ts';
+/**
+ * Exhibits, searched for blind and all at once. The search runs under the right rules, so that no
+ * exhibit can guide it; each of its trials runs again under those exhibits that would have decided
+ * something otherwise in it, until one fails.
+ */
 import type { Plan } from '../../trial/plan/plan.ts';
 import { type Found, runSearch } from '../search.ts';
 import type { DescribedScenario } from '../work/tasks.ts';
 import type { Workers } from '../work/workers.ts';
-import type { Fate } from './findings.ts';
+import { type Fate, isKnown } from './findings.ts';
 
 export interface BlindSearch {
   readonly workers: Workers;
@@ -17,59 +19,74 @@ export interface BlindSearch {
   readonly interrupted: AbortSignal;
 }
 
-/** `found`: the trial that failed; null where none did. */
+/** Who keeps what a search finds. */
+export interface Finder {
+  /** How far each exhibit has come, by its id; told after each round. */
+  onFates(fates: ReadonlyMap<string, Fate>): void;
+  onFound(id: string, fate: Fate, plan: Plan): void;
+  /** It fails by the right rules, and counts for no exhibit. */
+  onAlarm(trial: Found): void;
+}
+
+/** `known`: how far each has come before. */
 export async function searchFor(
-  { id }: Exhibit,
+  known: ReadonlyMap<string, Fate>,
   hunts: boolean,
-  { trials, ...search }: BlindSearch,
-): Promise<{ readonly fate: Fate; readonly found: Found | null }> {
-  const begun = performance.now();
-  const failsAnyway = new Set<number>();
-  for (;;) {
-    let caught = null as Found | null;
-    const done = await runSearch({
-      ...search,
-      hunts,
-      bug: id,
-      budget: { trials, wallMs: Infinity },
-      onTrial(found) {
-        const { candidate, record } = found;
-        if (record.verdict === 'fail' && !failsAnyway.has(candidate.number)) caught = found;
-        return caught !== null;
-      },
-      onTrouble: (_, { message }) => process.stderr.write(`${id}: ${message}\n`),
-    });
-    if (caught === null || search.interrupted.aborted || !(await isFailing(search, caught)))
-      return { fate: fateOf(caught, done, performance.now() - begun), found: caught };
-    // The exhibit has nothing to do with it.
-    failsAnyway.add(caught.candidate.number);
+  search: BlindSearch,
+  finder: Finder,
+): Promise<void> {
+  const { trials, workers } = search;
+  const fates = new Map(known);
+  const open = new Set([...known.keys()].filter((id) => !isKnown(known.get(id)!, trials)));
+  if (open.size === 0) return;
+  await runSearch({
+    ...search,
+    hunts,
+    beside: open,
+    budget: { trials, wallMs: Infinity },
+    async onRound(round) {
+      for (const trial of round) if (trial.record.verdict === 'fail') finder.onAlarm(trial);
+      await workers.share([...open], async (id, worker) => {
+        for (const trial of round) {
+          const fate = await fateAfter(trial, id, fates.get(id)!, { ...search, worker });
+          fates.set(id, fate);
+          if (fate.trial === null) continue;
+          open.delete(id);
+          return finder.onFound(id, fate, trial.plan);
+        }
+      });
+      finder.onFates(fates);
+      return open.size === 0;
+    },
+    onTrouble: ({ scenario, seed }, { message }) => complain(`${scenario} ${seed}`, message),
+  });
+}
+
+/** Throws where the search is interrupted. */
+async function fateAfter(
+  { candidate, dissenting, plan, record: right }: Found,
+  id: string,
+  before: Fate,
+  { scenarios, workers, worker, interrupted }: BlindSearch & { readonly worker: number },
+): Promise<Fate> {
+  const { number, scenario, seed } = candidate;
+  if (number <= before.trials) return before;
+  const passed = { ...before, trials: number, wallMs: before.wallMs + right.wallMs };
+  if (right.verdict === 'fail' || !dissenting.includes(id)) return passed;
+  const { file } = scenarios.find(({ name }) => name === scenario)!;
+  const job = { scenario: file, name: scenario, seed, plan, bug: id };
+  try {
+    const { verdict, violations, wallMs } = (await workers.ask(worker, 'search', job)).record;
+    const fate = { ...passed, decided: before.decided + 1, wallMs: before.wallMs + wallMs };
+    if (verdict !== 'fail') return fate;
+    const property = violations[0]?.property ?? null;
+    return { ...fate, trial: number, property, seed, scenario, varied: candidate.plan !== null };
+  } catch (error) {
+    if (interrupted.aborted) throw error;
+    complain(`${scenario} ${seed} under ${id}`, (error as Error).message);
+    return passed;
   }
 }
 
-/** Whether a trial fails by the right rules too. */
-async function isFailing(
-  { scenarios, workers }: Omit<BlindSearch, 'trials'>,
-  { candidate, plan, record }: Found,
-): Promise<boolean> {
-  const { file } = scenarios.find(({ name }) => name === candidate.scenario)!;
-  const { seed } = record;
-  const job = { scenario: file, name: candidate.scenario, seed, plan, bug: null };
-  const right = await workers.ask(0, 'search', job);
-  if (right.record.verdict !== 'fail') return false;
-  const which = candidate.plan === null ? '' : ', varied by a hunt,';
-  process.stderr.write(`${candidate.scenario} ${seed}${which} fails without any exhibit\n`);
-  return true;
-}
-
-function fateOf(caught: Found | null, trials: number, wallMs: number): Fate {
-  const { candidate, record } = caught ?? {};
-  return {
-    trial: candidate?.number ?? null,
-    trials,
-    wallMs: Math.round(wallMs),
-    property: record?.violations[0]?.property ?? null,
-    seed: record?.seed ?? null,
-    scenario: candidate?.scenario ?? null,
-    varied: (candidate?.plan ?? null) !== null,
-  };
-}
+const complain = (trial: string, message: string): void =>
+  void process.stderr.write(`${trial}: ${message}\n`);

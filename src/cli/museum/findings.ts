@@ -15,6 +15,9 @@ const fateSchema = z.strictObject({
   /** The number of the first trial that failed; null where none did. */
   trial: count.nullable(),
   trials: count,
+  /** In so many of them its rules decided something otherwise than the right ones. */
+  decided: count,
+  /** What its trials took, one after the other. */
   wallMs: count,
   /** What broke first; null where nothing did. */
   property: z.string().nullable(),
@@ -48,6 +51,17 @@ export type Fate = z.output<typeof fateSchema>;
 export type ShrunkFailure = z.output<typeof shrunkSchema>;
 export type Findings = z.output<typeof findingsSchema>;
 
+export const unsearched: Fate = {
+  trial: null,
+  trials: 0,
+  decided: 0,
+  wallMs: 0,
+  property: null,
+  seed: null,
+  scenario: null,
+  varied: false,
+};
+
 const fileName = 'findings.json';
 
 /** Those of an earlier run, or the fresh ones. Throws a UsageError for those of another search. */
@@ -61,8 +75,8 @@ export function readFindings(folder: string, fresh: Findings): Findings {
 }
 
 /** Whether so many trials would tell no more than what is known. */
-export const isKnown = (fate: Fate | undefined, trials: number): fate is Fate =>
-  fate !== undefined && (fate.trial !== null || fate.trials >= trials);
+export const isKnown = (fate: Fate, trials: number): boolean =>
+  fate.trial !== null || fate.trials >= trials;
 
 function parsed(file: string): Findings {
   try {

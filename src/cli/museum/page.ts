@@ -50,8 +50,9 @@ it is; no scenario, seed or trigger is made for a bug.
 
 This page is written by \`ordeal bugs --hunt --trials ${trials} --seed ${seed} --page docs/museum.md\`.
 *Drawn*: the first of so many plain seeds that fails, and after how long. *Hunted*: the same of a
-hunt, which learns from one trial for the next. Wall times are those of the machine it was written
-on.
+hunt, which learns from one trial for the next. Both searches run under the right rules, so that no
+exhibit guides them; each trial runs again under every exhibit that would have *decided* something
+otherwise in it. Times are those of one worker of the machine it was written on.
 
 ${summary(open, trials)}${head}${open.map((one) => row(one, facts)).join('')}${coveredSection(covered, facts)}${shrunkSection(facts.shrunk)}
 ## Not to be seen in a trial
@@ -117,8 +118,12 @@ function row({ exhibit, drawn, hunted }: Shown, facts: PageFacts): string {
   return `| ${cells.join(' | ')} | ${again(exhibit, drawn, hunted, facts)} |\n`;
 }
 
-const cell = ({ trial, trials, wallMs }: Fate): string =>
-  trial === null ? `not in ${trials}` : `${trial} (${secondsOf(wallMs)})`;
+const cell = (fate: Fate): string =>
+  fate.trial === null ? missed(fate) : `${fate.trial} (${secondsOf(fate.wallMs)})`;
+
+/** Where it decided often, a checker is missing; where never, a fault or a workload. */
+export const missed = ({ trials, decided }: Fate): string =>
+  `not in ${trials} (decided in ${decided})`;
 
 /** The seed is enough unless a hunt varied the plan. */
 function again({ id }: Exhibit, drawn: Fate, hunted: Fate, { folder }: PageFacts): string {

@@ -7,17 +7,18 @@ import { join } from 'node:path';
 import { counted } from '../../report/format.ts';
 import type { Exhibit } from '../../trial/museum/exhibit.ts';
 import { exhibits } from '../../trial/museum/registry.ts';
-import { parsePlan } from '../../trial/plan/plan.ts';
+import { type Plan, parsePlan } from '../../trial/plan/plan.ts';
 import { readCorpus, stockCorpus } from '../corpus.ts';
+import { reproduceCommand } from '../reproduce.ts';
 import { stockScenarioNames } from '../scenarios.ts';
 import { usualSearch } from '../search.ts';
 import { describe } from '../work/describe.ts';
 import type { DescribedScenario } from '../work/tasks.ts';
 import type { Workers } from '../work/workers.ts';
 import { writeAside } from '../write-aside.ts';
-import { type BlindSearch, searchFor } from './blind-search.ts';
-import { type Fate, type Findings, isKnown, keepFindings, type ShrunkFailure } from './findings.ts';
-import { type MutationScore, museumPage } from './page.ts';
+import { type BlindSearch, type Finder, searchFor } from './blind-search.ts';
+import { type Findings, keepFindings, type ShrunkFailure, unsearched } from './findings.ts';
+import { type MutationScore, missed, museumPage } from './page.ts';
 import { Shrinker } from './shrunk.ts';
 
 /** Where it is told. */
@@ -59,31 +60,51 @@ export class Tour {
     return new Tour(search, findings, place);
   }
 
-  async searchFor(exhibit: Exhibit): Promise<void> {
-    const { id, unseen } = exhibit;
-    if (unseen !== undefined)
-      say(`${id}: no trial can see it, since ${unseen.why}; see ${unseen.test}`);
-    if (unseen !== undefined) return;
-    const { drawn, hunted } = this.#findings.searched[id] ?? {};
-    const { trials } = this.#place;
-    if (isKnown(drawn, trials) && isKnown(hunted, trials)) return;
-    const look = async (hunts: boolean, known: Fate | undefined) =>
-      isKnown(known, trials)
-        ? { fate: known, found: null }
-        : await searchFor(exhibit, hunts, this.#search);
-    const now = { drawn: await look(false, drawn), hunted: await look(true, hunted) };
-    if (this.#search.interrupted.aborted) return;
-    const found = now.drawn.found ?? now.hunted.found;
-    // A plan that a hunt made cannot be had from its seed.
-    if (found !== null && found.candidate.plan !== null) {
-      const plan = `${JSON.stringify(found.plan)}\n`;
-      const problem = writeAside(this.#place.folder, { [`${id}.json`]: plan });
-      if (problem !== null) throw new Error(`the plan is not kept: ${problem}`);
+  async searchFor(chosen: readonly Exhibit[]): Promise<void> {
+    const { searched } = this.#findings;
+    const ids: string[] = [];
+    for (const { id, unseen } of chosen) {
+      if (unseen === undefined) ids.push(id);
+      else say(`${id}: no trial can see it, since ${unseen.why}; see ${unseen.test}`);
     }
-    const fates = { drawn: now.drawn.fate, hunted: now.hunted.fate };
-    this.#findings.searched[id] = fates;
-    this.#tell();
-    say(`${id}: drawn ${inWords(fates.drawn)}, hunted ${inWords(fates.hunted)}`);
+    for (const id of ids) searched[id] ??= { drawn: unsearched, hunted: unsearched };
+    for (const way of ['drawn', 'hunted'] as const) {
+      const known = new Map(ids.map((id) => [id, searched[id]![way]]));
+      await searchFor(known, way === 'hunted', this.#search, this.#finder(way));
+      this.#search.interrupted.throwIfAborted();
+      for (const id of ids) {
+        const fate = searched[id]![way];
+        if (fate.trial === null) say(`${id}: ${way} ${missed(fate)}`);
+      }
+    }
+  }
+
+  #finder(way: 'drawn' | 'hunted'): Finder {
+    const { searched } = this.#findings;
+    return {
+      onFates: (fates) => {
+        for (const [id, fate] of fates) searched[id]![way] = fate;
+        this.#tell();
+      },
+      onFound: (id, { trial, property, varied }, plan) => {
+        // A plan that a hunt made cannot be had from its seed.
+        if (varied && searched[id]!.drawn.trial === null) this.#keepPlan(id, plan);
+        say(`${id}: ${way} trial ${trial} (${property})`);
+      },
+      onAlarm: ({ candidate: { number, scenario, seed }, plan }) => {
+        const file = this.#keepPlan(`alarm-${way}-${number}`, plan);
+        const again = reproduceCommand(scenario, seed, file, null, null);
+        process.stderr.write(`a trial fails without any exhibit: ${again}\n`);
+      },
+    };
+  }
+
+  /** Returns its path. */
+  #keepPlan(name: string, plan: Plan): string {
+    const { folder } = this.#place;
+    const problem = writeAside(folder, { [`${name}.json`]: `${JSON.stringify(plan)}\n` });
+    if (problem !== null) throw new Error(`the plan is not kept: ${problem}`);
+    return join(folder, `${name}.json`);
   }
 
   /** What was found of it. */
@@ -140,6 +161,3 @@ export class Tour {
 }
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
-
-const inWords = ({ trial, trials, property }: Fate): string =>
-  trial === null ? `not in ${trials}` : `trial ${trial} (${property})`;

@@ -26,6 +26,18 @@ export class Workers {
     return (begun?.isAlive === true ? begun : this.#begin(index)).ask(task, input);
   }
 
+  /** Does something for each item, in their order, on whichever worker is free. */
+  async share<T>(
+    items: readonly T[],
+    act: (item: T, worker: number) => Promise<void>,
+  ): Promise<void> {
+    const left = items.values();
+    const drive = async (worker: number): Promise<void> => {
+      for (const item of left) await act(item, worker);
+    };
+    await Promise.all(Array.from({ length: this.count }, (_, worker) => drive(worker)));
+  }
+
   /** Lets them go, each when it is done with what it does. */
   end(): void {
     for (const worker of this.#processes.values()) worker.end();

@@ -18,7 +18,7 @@ afterAll(() => {
 });
 
 const nothing = { trial: null, wallMs: 9_000, property: null, seed: null, scenario: null };
-const fate = { ...nothing, trials: 40, varied: false };
+const fate = { ...nothing, trials: 40, decided: 0, varied: false };
 const fresh: Findings = { seed: 1, searched: {}, shrunk: {} };
 const known: Findings = { ...fresh, searched: { 'KIP-101': { drawn: fate, hunted: fate } } };
 
@@ -44,7 +44,7 @@ describe('what was found in the museum', () => {
     const place = { folder: folder.file('museum'), page: null, mutation: null, trials: 40 };
     const tour = await Tour.begin(workers, known, place, new AbortController().signal);
     const asked = vi.spyOn(workers, 'ask');
-    await tour.searchFor(exhibitOf('KIP-101')!);
+    await tour.searchFor([exhibitOf('KIP-101')!]);
     await tour.shrink(exhibitOf('KIP-101')!);
     expect(asked).not.toHaveBeenCalled();
   });

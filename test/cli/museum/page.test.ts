@@ -6,6 +6,7 @@ import { exhibitOf, exhibits } from '../../../src/trial/museum/registry.ts';
 const none: Fate = {
   trial: null,
   trials: 40,
+  decided: 3,
   wallMs: 60_000,
   property: null,
   seed: null,
@@ -57,7 +58,7 @@ describe('the page of the museum', () => {
     expect(rowOf('KIP-996')).toContain(
       '`replay swarm --seed 1000020 --plan docs/museum/KIP-996.json --bug KIP-996`',
     );
-    expect(rowOf('KAFKA-13091')).toMatch(/\| not in 40 \| not in 40 \| {2}\| {2}\|$/);
+    expect(rowOf('KAFKA-13091')).toMatch(/(\| not in 40 \(decided in 3\) ){2}\| {2}\| {2}\|$/);
   });
 
   it('does not count what another rule makes up for, and names that rule', () => {
