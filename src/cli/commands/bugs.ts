@@ -50,7 +50,7 @@ export async function bugs(ids: readonly string[], flags: BugsFlags): Promise<nu
     const tour = await Tour.begin(workers, findings, place, interrupted);
     await tour.searchFor(chosen);
     if (flags.shrink !== false) {
-      for (const exhibit of chosen) await tour.shrink(exhibit);
+      await tour.shrink(chosen);
       // They belong to the whole page.
       if (ids.length === 0) await tour.shrinkByDesign();
     }

@@ -139,7 +139,9 @@ function openFolder(folder: string): void {
 }
 
 function told(record: RunRecord, reproduce: string): string {
-  const faults = record.faults.map((fault) => `${atSecond(fault.at)}  ${faultInWords(fault)}\n`);
+  const faults = record.faults.map(
+    (fault) => `${fault.at < 0 ? 'never' : atSecond(fault.at)}  ${faultInWords(fault)}\n`,
+  );
   const failed = record.violations.length > 0 || record.reason !== null;
   const failure = failed ? describeFailure(record, reproduce) : '';
   const { scenario, seed, verdict, digest } = record;

@@ -6,8 +6,8 @@ type Rule = (...inputs: unknown[]) => unknown;
 type Room = Record<string, Rule>;
 
 /**
- * The right rules, beside which the wrong ones of exhibits are asked and not obeyed. Rules are pure:
- * under an exhibit that never answers otherwise the trial is the same, event by event.
+ * The right rules, beside which the wrong ones of exhibits are asked and not obeyed. Rules are
+ * pure: under an exhibit that never answers otherwise the trial is the same, event by event.
  */
 export class Dissent {
   readonly rules: RulesOnTrial;

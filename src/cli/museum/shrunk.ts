@@ -7,7 +7,7 @@ import type { Plan } from '../../trial/plan/plan.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { DescribedScenario } from '../work/tasks.ts';
-import type { Workers } from '../work/workers.ts';
+import type { Crew } from '../work/workers.ts';
 import { writeAside } from '../write-aside.ts';
 import type { ShrunkFailure } from './findings.ts';
 
@@ -27,12 +27,12 @@ const mostRuns = 400;
 const mostSeeds = 20;
 
 export class Shrinker {
-  readonly #workers: Workers;
+  readonly #workers: Crew;
   /** Where smallest plans go. */
   readonly #folder: string;
   readonly #interrupted: AbortSignal;
 
-  constructor(workers: Workers, folder: string, interrupted: AbortSignal) {
+  constructor(workers: Crew, folder: string, interrupted: AbortSignal) {
     this.#workers = workers;
     this.#folder = folder;
     this.#interrupted = interrupted;

@@ -36,13 +36,11 @@ export class Tour {
   readonly #search: BlindSearch;
   readonly #findings: Findings;
   readonly #place: Place;
-  readonly #shrinker: Shrinker;
 
   private constructor(search: BlindSearch, findings: Findings, place: Place) {
     this.#search = search;
     this.#findings = findings;
     this.#place = place;
-    this.#shrinker = new Shrinker(search.workers, place.folder, search.interrupted);
   }
 
   static async begin(
@@ -107,8 +105,17 @@ export class Tour {
     return join(folder, `${name}.json`);
   }
 
-  /** What was found of it. */
-  async shrink({ id }: Exhibit): Promise<void> {
+  /** What was found of them, each by one worker: several at one failure try much in vain. */
+  shrink(chosen: readonly Exhibit[]): Promise<void> {
+    return this.#search.workers.share(chosen, (exhibit, worker) => this.#shrink(exhibit, worker));
+  }
+
+  #shrinker(worker: number): Shrinker {
+    const { workers, interrupted } = this.#search;
+    return new Shrinker(workers.only(worker), this.#place.folder, interrupted);
+  }
+
+  async #shrink({ id }: Exhibit, worker: number): Promise<void> {
     const { searched: fates, shrunk } = this.#findings;
     const fate = Object.values(fates[id] ?? {}).find(({ trial }) => trial !== null);
     if (fate === undefined || id in shrunk) return;
@@ -116,16 +123,18 @@ export class Tour {
     const file = join(this.#place.folder, `${id}.json`);
     const plan = fate.varied ? parsePlan(readFileSync(file, 'utf8'), file) : null;
     const broken = { id, scenario, seed: fate.seed!, plan, bug: id };
-    await this.#keep(id, this.#shrinker.shrink(broken));
+    await this.#keep(id, this.#shrinker(worker).shrink(broken));
   }
 
   /** Stock scenarios that ask for more than their configuration promises. */
   async shrinkByDesign(): Promise<void> {
-    for (const name of stockScenarioNames()) {
-      if (name in this.#findings.shrunk) continue;
-      const scenario = await describe(this.#search.workers, name);
-      if (scenario.breaks !== null) await this.#keep(name, this.#shrinker.shrinkByDesign(scenario));
-    }
+    const { workers } = this.#search;
+    const names = stockScenarioNames().filter((name) => !(name in this.#findings.shrunk));
+    await workers.share(names, async (name, worker) => {
+      const scenario = await workers.ask(worker, 'describe', name);
+      if (scenario.breaks !== null)
+        await this.#keep(name, this.#shrinker(worker).shrinkByDesign(scenario));
+    });
   }
 
   /** One that cannot be shrunk is told, and the others go on. */

@@ -1,12 +1,16 @@
 /** The worker's side of a shrink: one plan, tried. */
+
+import { microsToMs } from '../../base/time.ts';
 import { Coverage } from '../../trial/coverage/coverage.ts';
 import type { SortName } from '../../trial/coverage/sorts.ts';
 import type { Plan } from '../../trial/plan/plan.ts';
 import { survivesAll } from '../../trial/plan/survives.ts';
 import { type PropertyName, propertyOf } from '../../trial/properties/registry.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
+import type { TrialOutcome } from '../../trial/runner/trial.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
 import type { ScriptedRecord } from '../../trial/scenario/workload.ts';
+import type { Timing } from '../../trial/shrink/attempts.ts';
 import { sentIn } from '../../trial/shrink/sent.ts';
 import { breaks, failureOf, type Signature, signatureOf } from '../../trial/shrink/signature.ts';
 import { fits } from '../../trial/shrink/sound.ts';
@@ -35,6 +39,7 @@ export interface Attempt extends Subject {
 }
 
 export interface Attempted {
+  readonly timing: Timing;
   readonly record: RunRecord;
   readonly plan: Plan;
   readonly sent: readonly ScriptedRecord[];
@@ -63,6 +68,7 @@ export async function examine(subject: Subject, watch?: Watch): Promise<Examined
     coverage.reached.flatMap(([sort, name, times]) => (sort === wanted && times > 0 ? [name] : []));
   return {
     record,
+    timing: timingOf(outcome, failure?.property),
     signature: failure === null ? null : signatureOf(failure),
     plan: outcome.plan,
     atRisk: reached('risk'),
@@ -83,7 +89,14 @@ export async function attempt(given: Attempt, watch?: Watch): Promise<Attempted 
   if (!breaks(record, signature)) return null;
   // They are asked for once: then the plan has them.
   const sent = plan.workload.script === undefined ? sentIn(outcome) : [];
-  return { record, plan, sent, survives };
+  return { record, plan, sent, survives, timing: timingOf(outcome, signature.property) };
+}
+
+function timingOf({ chaosUs, result }: TrialOutcome, property: string | undefined): Timing {
+  const at = result.violations.find((one) => one.property === property)?.at ?? result.virtualMs;
+  // It may have ended before chaos began.
+  const chaosAtMs = chaosUs < 0 ? result.virtualMs : microsToMs(chaosUs);
+  return { chaosAtMs, brokeAtMs: Math.ceil(at - chaosAtMs) };
 }
 
 /** What may be a mere consequence of something that is found later does not end a trial. */

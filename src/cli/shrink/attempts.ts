@@ -1,7 +1,7 @@
 /** Plans tried over the workers of a shrink, each once, within a number of runs and a time. */
 import type { Plan } from '../../trial/plan/plan.ts';
 import type { Attempts, Failing } from '../../trial/shrink/attempts.ts';
-import type { Workers } from '../work/workers.ts';
+import type { Crew } from '../work/workers.ts';
 import type { Attempt, Attempted } from './attempt.ts';
 
 export interface Limits {
@@ -11,7 +11,7 @@ export interface Limits {
 }
 
 export class WorkerAttempts implements Attempts {
-  readonly #workers: Workers;
+  readonly #workers: Crew;
   readonly #about: Omit<Attempt, 'plan'>;
   readonly #limits: Limits;
   readonly #onRun: (runs: number) => void;
@@ -21,7 +21,7 @@ export class WorkerAttempts implements Attempts {
   readonly #needed = new Set<string>();
 
   constructor(
-    workers: Workers,
+    workers: Crew,
     about: Omit<Attempt, 'plan'>,
     limits: Limits,
     onRun: (runs: number) => void,
@@ -67,7 +67,7 @@ export class WorkerAttempts implements Attempts {
     for (const text of texts.slice(0, Math.min(found + 1, next))) this.#needed.add(text);
     const result = results[found];
     if (result === undefined || result === null) return null;
-    return { plan: candidates[found]!, result: result.record, sent: result.sent };
+    return { plan: candidates[found]!, result: result.record, sent: result.sent, ...result.timing };
   }
 
   /** As many as there are runs left for. */

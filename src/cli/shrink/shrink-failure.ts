@@ -4,7 +4,7 @@ import type { RunRecord } from '../../trial/runner/result.ts';
 import type { Failing } from '../../trial/shrink/attempts.ts';
 import { shrink } from '../../trial/shrink/shrink.ts';
 import { breaks, type Signature } from '../../trial/shrink/signature.ts';
-import type { Workers } from '../work/workers.ts';
+import type { Crew } from '../work/workers.ts';
 import type { Examined, Subject } from './attempt.ts';
 import { type Limits, WorkerAttempts } from './attempts.ts';
 
@@ -33,7 +33,7 @@ export type OnShrink = (about: string, runs: number, best: Plan) => void;
  * reason of `limits.interrupted`.
  */
 export async function shrinkFailure(
-  workers: Workers,
+  workers: Crew,
   subject: Subject,
   limits: Limits,
   onRun: OnShrink = () => {},
@@ -49,7 +49,7 @@ export async function shrinkFailure(
     limits,
     (runs) => onRun(now.about, runs, now.best),
   );
-  const failing: Failing = { plan: first.plan, result: first.record, sent };
+  const failing: Failing = { plan: first.plan, result: first.record, sent, ...first.timing };
   const smallest = await shrink(failing, attempts, (about, { plan }) => {
     now = { about, best: plan };
   });
@@ -71,7 +71,7 @@ export async function shrinkFailure(
 }
 
 /** Runs it twice to its end: the same must come of it both times, and the same must break. */
-async function proven(workers: Workers, subject: Subject, signature: Signature): Promise<Examined> {
+async function proven(workers: Crew, subject: Subject, signature: Signature): Promise<Examined> {
   const last = workers.count - 1;
   const both = [workers.ask(0, 'examine', subject)];
   if (last > 0) both.push(workers.ask(last, 'examine', subject));

@@ -1,6 +1,9 @@
 import type { Input, Output, TaskName } from './tasks.ts';
 import { patienceSeconds, WorkerLost, WorkerProcess } from './worker-process.ts';
 
+/** All workers or some, for who only asks them. */
+export type Crew = Pick<Workers, 'count' | 'ask'>;
+
 /** A number of workers. One that was lost is replaced when it is needed again. */
 export class Workers {
   readonly count: number;
@@ -36,6 +39,10 @@ export class Workers {
       for (const item of left) await act(item, worker);
     };
     await Promise.all(Array.from({ length: this.count }, (_, worker) => drive(worker)));
+  }
+
+  only(worker: number): Crew {
+    return { count: 1, ask: (_, task, input) => this.ask(worker, task, input) };
   }
 
   /** Lets them go, each when it is done with what it does. */

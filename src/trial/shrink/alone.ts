@@ -5,63 +5,96 @@
  */
 import type { Fault } from '../faults/registry.ts';
 import type { Plan } from '../plan/plan.ts';
+import { isOfTrigger } from '../targets/single.ts';
 import type { Failing, Pass } from './attempts.ts';
+import { activitiesOf, limpOf } from './lists.ts';
 
 /** Of so few each is left out by itself. */
 const few = 3;
-/** So many together, at most. */
-const sizes = [12, 6, 3, 2];
-/** For each size: for those nearest to what broke, and for all. */
-const trials = 60;
-const near = 5;
 /** Since chaos began. */
 const startMs = 500;
+/** What clients began so long before the first of them, or after the last, may belong to them. */
+const aroundMs = 2_000;
 
+/** The last ones before the failure: few plans, of which one mostly does it. */
+export const lastAlone: Pass = async (failing, attempts) => {
+  const blows = blowsOf(failing);
+  if (blows.length <= few) return failing;
+  const sizes = [3, 6, 12, 24].filter((size) => size < blows.length);
+  const parts = sizes.map((size) => blows.slice(-size));
+  return (await attempts.first(underChances(failing.plan, parts, 4))) ?? failing;
+};
+
+/** So many together, at most. */
+const sizes = [12, 6, 3, 2];
+/** For each size. */
+const trials = 24;
+
+/** Any of them. */
 export const neighboursAlone: Pass = async (failing, attempts) => {
-  const faults = asTheyStruck(failing);
-  if (faults.length <= few) return failing;
+  const blows = blowsOf(failing);
+  if (blows.length <= few) return failing;
   for (const size of sizes) {
-    if (size >= faults.length) continue;
-    const parts = neighbours(faults, size).map((part) => alone(failing.plan, part));
-    const last = underChances(parts.slice(0, near), trials / near);
-    const found = await attempts.first([...last, ...underChances(parts, trials / parts.length)]);
+    if (size >= blows.length) continue;
+    const parts = neighbours(blows, size).slice(0, trials);
+    const chances = Math.ceil(trials / parts.length);
+    const found = await attempts.first(underChances(failing.plan, parts, chances));
     if (found !== null) return neighboursAlone(found, attempts);
   }
   return failing;
 };
 
-const underChances = (plans: readonly Plan[], chances: number): Plan[] =>
-  Array.from({ length: Math.max(1, Math.floor(chances)) }, (_, nth) =>
-    plans.map((plan) => ({ ...plan, chance: String(nth + 1) })),
-  ).flat();
+/** A fault that struck, said in two ways that need no fault before it. */
+interface Blow {
+  /** At the time and on the machine that came of its trigger. */
+  readonly timed: Fault;
+  /** Upon the first such sight from shortly before: another chance moves that. */
+  readonly waiting: Fault;
+}
 
-/** Without triggers: at the time and on the machine that came of them. */
-function asTheyStruck({ plan, result }: Failing): Fault[] {
-  const struck = result.faults.filter(({ at, struck }) => at >= 0 && struck.length > 0);
-  const timed = struck.find(({ id }) => plan.faults[id]!.when === undefined);
-  if (timed === undefined) return [];
-  const chaosMs = timed.at - plan.faults[timed.id]!.atMs;
-  return struck
+function blowsOf({ plan, result, chaosAtMs, brokeAtMs }: Failing): Blow[] {
+  return result.faults
+    .filter(({ at, struck }) => struck.length > 0 && at - chaosAtMs <= brokeAtMs)
     .map(({ id, at, struck: [first] }) => {
       const { when, ...fault } = plan.faults[id]!;
-      if (when === undefined) return fault as Fault;
-      const target = fault.target === 'who was seen' ? first!.machine : fault.target;
-      return { ...fault, target, atMs: Math.round(at - chaosMs) } as Fault;
+      if (when === undefined) return { timed: fault, waiting: fault } as Blow;
+      const atMs = Math.round(at - chaosAtMs);
+      const target = isOfTrigger(fault.target) ? first!.machine : fault.target;
+      const fromMs = atMs - when.afterMs - startMs;
+      const waits = fromMs <= fault.atMs ? { when } : { atMs: fromMs, when: { ...when, nth: 1 } };
+      return { timed: { ...fault, target, atMs }, waiting: { ...fault, ...waits } } as Blow;
     })
-    .sort((a, b) => a.atMs - b.atMs);
+    .sort((a, b) => a.timed.atMs - b.timed.atMs);
 }
 
 /** In time, the last first. Each two are together somewhere. */
-function neighbours(faults: readonly Fault[], size: number): Fault[][] {
-  const parts: Fault[][] = [];
-  for (let end = faults.length; end > 1; end -= Math.ceil(size / 2))
-    parts.push(faults.slice(Math.max(0, end - size), end));
+function neighbours(blows: readonly Blow[], size: number): Blow[][] {
+  const parts: Blow[][] = [];
+  for (let end = blows.length; end > 1; end -= Math.ceil(size / 2))
+    parts.push(blows.slice(Math.max(0, end - size), end));
   return parts;
 }
 
-function alone({ activities, limp, ...plan }: Plan, part: readonly Fault[]): Plan {
-  const earlierMs = Math.max(0, part[0]!.atMs - startMs);
-  const faults = part.map((fault) => ({ ...fault, atMs: fault.atMs - earlierMs }));
-  const phases = plan.phases && { ...plan.phases, chaosMs: 0 };
-  return { ...plan, ...(phases && { phases }), faults };
+const underChances = (plan: Plan, parts: readonly Blow[][], chances: number): Plan[] =>
+  Array.from({ length: chances }, (_, nth) =>
+    parts.map((part) => {
+      const faults = part.map(({ timed, waiting }) => (nth % 2 === 0 ? timed : waiting));
+      return { ...alone(plan, faults), chance: String(nth + 1) };
+    }),
+  ).flat();
+
+function alone(plan: Plan, part: readonly Fault[]): Plan {
+  const times = part.map(({ atMs }) => atMs);
+  const [firstMs, lastMs] = [Math.min(...times), Math.max(...times) + aroundMs];
+  const near = activitiesOf
+    .read(plan)
+    .filter(({ atMs }) => atMs >= firstMs - aroundMs && atMs <= lastMs);
+  const earlierMs = Math.max(0, Math.min(firstMs, near[0]?.atMs ?? firstMs) - startMs);
+  const earlier = <T extends { atMs: number }>(one: T): T => ({
+    ...one,
+    atMs: one.atMs - earlierMs,
+  });
+  const phases = plan.phases && { ...plan.phases, chaosMs: lastMs - earlierMs };
+  const moved = { ...plan, ...(phases && { phases }), faults: part.map(earlier) };
+  return limpOf.write(activitiesOf.write(moved, near.map(earlier)), []);
 }

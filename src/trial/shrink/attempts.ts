@@ -3,8 +3,15 @@ import type { Plan } from '../plan/plan.ts';
 import type { TrialResult } from '../runner/result.ts';
 import type { ScriptedRecord } from '../scenario/workload.ts';
 
+export interface Timing {
+  /** Virtual milliseconds at which chaos began. */
+  readonly chaosAtMs: number;
+  /** From then until it broke. */
+  readonly brokeAtMs: number;
+}
+
 /** A plan that breaks what it is about, and what came of it. */
-export interface Failing {
+export interface Failing extends Timing {
   readonly plan: Plan;
   readonly result: TrialResult;
   /** All that its producers sent. */

@@ -5,8 +5,9 @@
  */
 
 import type { Plan } from '../plan/plan.ts';
-import { neighboursAlone } from './alone.ts';
+import { lastAlone, neighboursAlone } from './alone.ts';
 import { type Attempts, each, type Failing, type Pass } from './attempts.ts';
+import { cutAtFailure } from './cut.ts';
 import { differencesOf, valuesOf } from './defaults.ts';
 import { activitiesOf, faultsOf, groupsOfPlan, limpOf, pointsOf, topicsOf } from './lists.ts';
 import { numbersOf } from './numbers.ts';
@@ -16,9 +17,12 @@ import { fewest, type ListOf } from './subset.ts';
 import { timesOf } from './times.ts';
 
 const of =
-  <T>(list: ListOf<T>): Pass =>
+  <T>(list: ListOf<T>, mostParts?: number): Pass =>
   (failing, attempts) =>
-    fewest(list, failing, attempts);
+    fewest(list, failing, attempts, mostParts);
+
+/** Where no eighth of the faults can go, they matter by chance, and single ones will not either. */
+const roughly = 8;
 
 /** As often as it makes anything smaller: else each step would have all other passes run again. */
 const whole =
@@ -49,8 +53,13 @@ const onlyFaults: Pass = async (failing, attempts) => {
 };
 
 export const passes: readonly { readonly about: string; readonly pass: Pass }[] = [
+  { about: 'time', pass: cutAtFailure },
   { about: 'faults', pass: onlyFaults },
   { about: 'faults', pass: onlyEffective },
+  { about: 'faults', pass: lastAlone },
+  { about: 'faults', pass: of(faultsOf, roughly) },
+  { about: 'time', pass: cutAtFailure },
+  { about: 'groups', pass: of(groupsOfPlan) },
   { about: 'faults', pass: neighboursAlone },
   { about: 'faults', pass: of(faultsOf) },
   { about: 'time', pass: each(timesOf) },

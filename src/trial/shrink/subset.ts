@@ -16,16 +16,19 @@ export const shortened = <T>(items: readonly T[], size: number, end = items.leng
 
 /**
  * Leaves out as many items as it can: all, halves, quarters and so on to single ones (delta
- * debugging), so that few that matter are found among many in few runs.
+ * debugging), so that few that matter are found among many in few runs. It ends before it would
+ * part the list into more than `mostParts`.
  */
 export async function fewest<T>(
   list: ListOf<T>,
   failing: Failing,
   attempts: Attempts,
+  mostParts = Infinity,
 ): Promise<Failing> {
   let best = failing;
   const countOf = ({ plan }: Failing): number => list.read(plan).length;
   for (let size = countOf(best); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    if (countOf(best) > size * mostParts) break;
     // The last go first: what comes after the failure has nothing to do with it.
     let end = countOf(best);
     while (end > 0) {

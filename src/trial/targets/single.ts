@@ -55,3 +55,16 @@ export const whoWasSeen = plainTarget('who was seen', {
   candidates: (roster) => roster.nodes,
   drawn: false,
 });
+
+export const whoAsked = plainTarget('who asked', {
+  means:
+    'the client whose answer the trigger of the fault has seen, and which has not heard it yet',
+  many: false,
+  resolve: (stage) => stage.asked ?? [],
+  candidates: (roster) => roster.clients,
+  drawn: false,
+});
+
+/** Whether it means anybody only in a fault with a trigger. */
+export const isOfTrigger = (target: string): boolean =>
+  target === whoWasSeen.form || target === whoAsked.form;

@@ -15,6 +15,8 @@ export interface Stage {
   readonly lastStruck: readonly string[];
   /** Whom the sight was about that the fault waited for; empty where it waited for none. */
   readonly seen: readonly string[];
+  /** The client whose request that sight was the answer to. */
+  readonly asked?: readonly string[];
 }
 
 /** What can be known of a trial before it runs. */

@@ -45,7 +45,7 @@ describe('what was found in the museum', () => {
     const tour = await Tour.begin(workers, known, place, new AbortController().signal);
     const asked = vi.spyOn(workers, 'ask');
     await tour.searchFor([exhibitOf('KIP-101')!]);
-    await tour.shrink(exhibitOf('KIP-101')!);
+    await tour.shrink([exhibitOf('KIP-101')!]);
     expect(asked).not.toHaveBeenCalled();
   });
 });

@@ -18,19 +18,30 @@ const sent = Array.from(
   { length: 3_000 },
   (_, n): ScriptedRecord => ({ by: 'p1', atMs: n * 10, topic: 'orders', key: n % 12 }),
 );
-const failingPlan = (plan: Plan): Failing => ({ plan, result, sent });
+const failingPlan = (plan: Plan): Failing => ({
+  plan,
+  result,
+  sent,
+  chaosAtMs: 7_000,
+  brokeAtMs: Infinity,
+});
 
 class Asked implements Attempts {
-  runs = 0;
+  /** Each plan runs once, however often it is asked for. */
+  readonly #tried = new Set<string>();
   readonly #fails: (plan: Plan) => boolean;
 
   constructor(fails: (plan: Plan) => boolean) {
     this.#fails = fails;
   }
 
+  get runs(): number {
+    return this.#tried.size;
+  }
+
   async first(candidates: readonly Plan[]): Promise<Failing | null> {
     for (const plan of candidates) {
-      this.runs++;
+      this.#tried.add(JSON.stringify(plan));
       if (this.#fails(plan)) return failingPlan(plan);
     }
     return null;
@@ -75,6 +86,21 @@ describe('shrinking a plan', () => {
     expect(smallest.plan.faults[0]!.atMs).toBeLessThan(12_000);
   });
 
+  it('begins by leaving out all that comes after the failure', async () => {
+    const plan = seedsWithFaults.find(({ activities }) => activities !== undefined)!;
+    const tried: Plan[] = [];
+    await shrink(
+      { ...failingPlan(plan), brokeAtMs: 9_000 },
+      new Asked((one) => tried.push(one) > 0),
+    );
+    const { activities = [], faults, phases } = tried[0]!;
+    expect(phases).toMatchObject({ chaosMs: 10_000, calmMs: 0 });
+    expect(faults).toHaveLength(plan.faults.filter(({ atMs }) => atMs < 10_000).length);
+    for (const { atMs, durationMs } of faults)
+      expect(atMs + durationMs).toBeLessThanOrEqual(10_000);
+    for (const { atMs } of activities) expect(atMs).toBeLessThan(10_000);
+  });
+
   it('leaves out whatever else a seed draws, and brings the configuration to its defaults', async () => {
     for (const plan of seedsWithFaults) {
       const { plan: smallest } = await shrink(failingPlan(plan), new Asked(() => true));
@@ -90,8 +116,8 @@ describe('shrinking a plan', () => {
   });
 
   it('says what is left in the plainest way, the same for seeds that drew it differently', async () => {
-    const stories = seedsWithFaults.map(async (plan) => {
-      const isEnough = ({ faults }: Plan) => faults.some(({ target }) => /^leader/.test(target));
+    const isEnough = ({ faults }: Plan) => faults.some(({ target }) => /^leader/.test(target));
+    const stories = seedsWithFaults.filter(isEnough).map(async (plan) => {
       const { plan: smallest } = await shrink(failingPlan(plan), new Asked(isEnough));
       expect(smallest.faults).toMatchObject([{ kind: 'crash', atMs: 0, durationMs: 0 }]);
       return storyOf(smallest);

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { rulesOf } from '../../../src/cli/job.ts';
+import { Dissent } from '../../../src/cli/museum/dissent.ts';
+import { exhibits } from '../../../src/trial/museum/registry.ts';
+import { runTrial, type TrialOptions } from '../../../src/trial/runner/trial.ts';
+import { scenario } from '../../../src/trial/scenario/scenario.ts';
+
+const short = scenario({
+  name: 'short',
+  description: 'A leader is restarted under a little load.',
+  workload: { producers: 1, consumers: 1, recordsPerSecond: 10 },
+  phases: { warmUpMs: 2_000, chaosMs: 1_000, calmMs: 0 },
+  faults: { script: [{ kind: 'restart', target: 'leader of orders-0', durationMs: 100 }] },
+});
+
+const digestOf = async (options: TrialOptions) =>
+  (await runTrial(short, '1', options)).result.digest;
+
+it('asking exhibits changes no trial, and under one that never dissents it is the same', async () => {
+  const dissent = new Dissent(exhibits);
+  const right = await digestOf({});
+  expect(await digestOf(dissent.rules)).toBe(right);
+  expect(dissent.ids).toContain('KIP-996');
+  expect(await digestOf(rulesOf('KIP-996'))).not.toBe(right);
+  const silent = exhibits.filter(({ id, rules }) => !dissent.ids.has(id) && 'replication' in rules);
+  expect(silent.length).toBeGreaterThan(3);
+  for (const { id } of silent) expect(await digestOf(rulesOf(id)), id).toBe(right);
+});
