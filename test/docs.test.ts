@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { kafkaPoints } from '../src/kafka/points.ts';
 import { activityKinds } from '../src/trial/activities/registry.ts';
 import { faultKinds } from '../src/trial/faults/registry.ts';
-import { sightNames } from '../src/trial/faults/trigger.ts';
+import { sightNames } from '../src/trial/faults/sights.ts';
 import { properties } from '../src/trial/properties/registry.ts';
 import { targetKinds } from '../src/trial/targets/registry.ts';
 import { traceSorts } from '../src/trial/trace/record.ts';

@@ -3,8 +3,8 @@
  * said once in the code, by `mark(…)`; a sweep with `--coverage` tells which were reached. `excused`
  * says why a sweep over the stock scenarios need not reach it.
  */
-const noDamage = 'it takes damaged files, and no seed draws faults that damage them';
-const noSessions = 'our followers and consumers open no fetch sessions';
+const noDamage = 'it takes files that are damaged just before a start, or missing';
+const noSessions = 'our followers and consumers open a new session after any fetch that fails';
 
 const replicas = {
   'high-watermark-held': {
@@ -178,7 +178,6 @@ const controllers = {
 const brokers = {
   'fetch-session-unknown': {
     means: 'a fetch names a session that the broker does not have',
-    excused: noSessions,
   },
   'fetch-session-epoch-refused': {
     means: 'a fetch of a session is not the one that is due',
@@ -188,7 +187,10 @@ const brokers = {
     means: 'a fetch of a session was sent twice, the first still waits',
     excused: noSessions,
   },
-  'fetch-session-evicted': { means: 'a session makes room for another', excused: noSessions },
+  'fetch-session-evicted': {
+    means: 'a session makes room for another',
+    excused: 'it takes a thousand readers of one broker',
+  },
   'registration-replaced': { means: 'a broker learns that its registration does not count' },
   'drained-in-vain': { means: 'a broker shuts down that no controller answers' },
   'shutdown-without-leave': {

@@ -101,6 +101,15 @@ export type LogObservation =
       readonly leaderEpoch: LeaderEpoch;
       readonly crc: number;
     })
+  /** The batch just appended at `offset` ends a transaction. */
+  | (Replica & {
+      readonly kind: 'marker-appended';
+      readonly offset: Offset;
+      readonly producerId: ProducerId;
+      readonly producerEpoch: ProducerEpoch;
+    })
+  /** A new segment begins at `baseOffset`; the one before is not flushed yet. */
+  | (Replica & { readonly kind: 'segment-rolled'; readonly baseOffset: Offset })
   /**
    * Everything at or above `to` was cut off. `highWatermark` is the replica's own at that moment.
    */
@@ -359,6 +368,13 @@ export type GroupObservation =
     })
   /** It has let go of its groups; nothing of this epoch follows. */
   | (Coordinated & { readonly kind: 'groups-unloaded' })
+  /** An open transaction has set an offset, by the record just appended at `at`. */
+  | (Coordinated & {
+      readonly kind: 'offset-staged';
+      readonly at: Offset;
+      readonly group: string;
+      readonly partition: string;
+    })
   /** A commit, or what was committed is taken away (`offset` −1: expired, deleted). */
   | (Kept & {
       readonly kind: 'offset-committed';

@@ -37,6 +37,10 @@ export function scaledLatency(model: LatencyModel, times: number): LatencyModel 
   };
 }
 
+/** The mean of the tail is twice its scale. */
+export const meanLatencyUs = ({ baseUs, jitterUs, tailUs, tailPerMille }: LatencyModel): number =>
+  baseUs + jitterUs + (2 * tailUs * tailPerMille) / 1000;
+
 /** A whole number of microseconds. At most one draw. */
 export function drawLatency(model: LatencyModel, stream: SimRandomStream): Micros {
   if (model.jitterUs === 0 && model.tailPerMille === 0) return model.baseUs;

@@ -228,7 +228,11 @@ export class Shard {
     by: Committer | null,
   ): void {
     for (const [i, record] of records.entries()) {
-      this.#stageOne(record, baseOffset + i, producer, by);
+      const at = baseOffset + i;
+      this.#stageOne(record, at, producer, by);
+      if (record.kind !== 'offset') continue;
+      const staged = { at, group: record.group, partition: `${record.topic}-${record.partition}` };
+      this.#environment.observe({ kind: 'offset-staged', ...this.#coordinated, ...staged });
     }
   }
 

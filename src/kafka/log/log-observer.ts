@@ -33,6 +33,20 @@ export class LogObserver {
     const crc = batch.crc(records, position);
     const kind = 'batch-appended';
     this.#observe({ kind, node, topicId, partition, baseOffset, lastOffset, leaderEpoch, crc });
+    if (batch.isControl(records, position)) this.#marker(records, position, baseOffset);
+  }
+
+  #marker(records: Uint8Array, position: number, offset: Offset): void {
+    if (!batch.isTransactional(records, position)) return;
+    const { node, topicId, partition } = this.#replica;
+    const producerId = batch.producerId(records, position);
+    const producerEpoch = batch.producerEpoch(records, position);
+    const kind = 'marker-appended';
+    this.#observe({ kind, node, topicId, partition, offset, producerId, producerEpoch });
+  }
+
+  rolled(baseOffset: Offset): void {
+    this.#observe({ kind: 'segment-rolled', ...this.#replica, baseOffset });
   }
 
   /** `bytes` were read from `from` on. */

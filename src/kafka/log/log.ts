@@ -516,6 +516,7 @@ export class Log {
 
   #roll(nowMs: WallMs): void {
     this.#segments.roll(this.#settings, nowMs);
+    this.#observer.rolled(this.logEndOffset);
     this.#store.takeSnapshot(this.#segments);
     pass({ points: this.#points }, 'segment-closed', () => this.#flushing.inBackground());
   }

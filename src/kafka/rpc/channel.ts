@@ -109,7 +109,7 @@ class ConnectionChannel implements Channel {
     const frame = encodeRequest(api, version, correlationId, this.#options.clientId, body);
     const pending: Pending = { api, version, correlationId, deadline, onResponse, frame: null };
     tell('asked', this, pending);
-    showSent(this.machine, api, body);
+    showSent(this, api, body);
     if (this.#link?.isOpen) {
       this.#link.write(frame);
       if (onResponse !== null) this.#sent.push(pending);

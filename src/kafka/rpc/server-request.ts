@@ -56,7 +56,7 @@ export class ServerRequest implements Request {
       return;
     }
     tell('answered', this.#origin, this, body);
-    showAnswered(this.#origin.machine, this, body);
+    showAnswered(this.#origin, this, body);
     this.#origin.answered(frame);
   }
 

@@ -93,8 +93,7 @@ function collect(value: unknown, found: Set<number>): void {
 }
 
 /** What is said over a connection, whole: a request as it is sent, or answered. */
-export interface Said {
-  readonly machine: string;
+export interface Said extends End {
   readonly request: unknown;
   /** Null of a request that is sent. */
   readonly answer: unknown;
@@ -115,14 +114,14 @@ export function readAll(readers: { sent: Readers; answered: Readers }): () => vo
   };
 }
 
-export function showSent(machine: string, api: { readonly name: string }, request: unknown): void {
-  onSent?.get(api.name)?.({ machine, request, answer: null });
+export function showSent(end: End, api: { readonly name: string }, request: unknown): void {
+  onSent?.get(api.name)?.({ machine: end.machine, peer: end.peer, request, answer: null });
 }
 
 export function showAnswered(
-  machine: string,
+  end: End,
   { api, body }: { readonly api: { readonly name: string }; readonly body: unknown },
   answer: unknown,
 ): void {
-  onAnswered?.get(api.name)?.({ machine, request: body, answer });
+  onAnswered?.get(api.name)?.({ machine: end.machine, peer: end.peer, request: body, answer });
 }

@@ -5,23 +5,18 @@
  */
 import * as z from 'zod';
 import type { ActiveFault, FaultKind } from '../../trial/faults/kind.ts';
-import { type SightName, triggerSchema } from '../../trial/faults/trigger.ts';
+import { sightOf } from '../../trial/faults/sights.ts';
+import { triggerSchema } from '../../trial/faults/trigger.ts';
+import { isTold } from '../machines/machine.ts';
 import type { Arena } from './arena.ts';
 
 const time = z.int().min(0).max(43_200_000);
-
-/** What happens too often to be told by processes of their own. */
-const unseen: readonly string[] = [
-  'appended',
-  'high-watermark-moved',
-  'quorum-high-watermark-moved',
-] satisfies SightName[];
 
 const commonFields = {
   /** In a played plan: milliseconds since it began; with `when`, from when on it may be seen. */
   atMs: time.default(0),
   when: triggerSchema
-    .refine(({ seen }) => !unseen.includes(seen), { error: 'Only a simulation sees that in time' })
+    .refine(({ seen }) => isTold(sightOf(seen)), { error: 'Only a simulation sees that in time' })
     .optional(),
   /** A broker, a role, or a client by its id. */
   target: z.string().min(1).max(300),

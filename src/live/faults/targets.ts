@@ -35,7 +35,7 @@ export function struckBy(target: string, stage: Stage): Struck {
   return { machines: resolveTarget(target, stage), client: null };
 }
 
-const ofTrialsOnly = /<client>|<process>|member of|^rack/;
+const ofTrialsOnly = /<client>|<process>|member of|^rack|who asked/;
 
 export const liveTargets = [
   ...targetKinds.filter(({ form }) => !ofTrialsOnly.test(form)),

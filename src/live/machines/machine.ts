@@ -36,7 +36,7 @@ export interface MachineEvents {
 }
 
 /** What the state of a cluster and its triggers are made of; the rest is too much, or no data. */
-const told: ReadonlySet<Observation['kind']> = new Set([
+const told: ReadonlySet<string> = new Set<Observation['kind']>([
   'partition-committed',
   'broker-committed',
   'topic-committed',
@@ -48,9 +48,10 @@ const told: ReadonlySet<Observation['kind']> = new Set([
   'isr-changed',
   'log-truncated',
   'log-opened',
+  'groups-loaded',
   'group-generation',
   'group-epoch',
   'member-assigned',
 ]);
 
-export const isTold = ({ kind }: Observation): boolean => told.has(kind);
+export const isTold = ({ kind }: { readonly kind: string }): boolean => told.has(kind);

@@ -57,6 +57,8 @@ export interface Consequences {
     readonly group: string;
     readonly configs: Readonly<Record<string, string | null>>;
   };
+  /** The `transaction.version` that the cluster may have from now on. */
+  readonly transactionVersion?: number;
   /** What it writes beside the steady load. */
   readonly records?: number;
   readonly bytes?: number;

@@ -5,6 +5,7 @@ import type { SettingsOverrides } from '../settings/settings.ts';
 import type { ClocksUnderFault } from './clocks.ts';
 import type { DisksUnderFault } from './disks.ts';
 import type { LinkFaults } from './links.ts';
+import type { RequestsUnderFault } from './requests.ts';
 import type { Roster } from './roster.ts';
 import type { Supervisor } from './supervisor.ts';
 import type { Wholeness } from './wholeness.ts';
@@ -17,6 +18,7 @@ export interface Arena {
   readonly wholeness: Wholeness;
   readonly supervisor: Supervisor;
   readonly links: LinkFaults;
+  readonly requests: RequestsUnderFault;
   readonly disks: DisksUnderFault;
   readonly clocks: ClocksUnderFault;
   /** The next process on a node's machine has these settings in place of the scenario's. */

@@ -48,10 +48,12 @@ import { MetadataCopies } from './rest/metadata-copies.ts';
 import { checkResults } from './results.ts';
 import { Standing } from './standing.ts';
 import type { Demand, Statement } from './statements/contract.ts';
+import { groupStatements } from './statements/of-groups.ts';
 import { livesStatements } from './statements/of-lives.ts';
 import { partitionStatements } from './statements/of-partitions.ts';
 import { producerDemands } from './statements/of-producers.ts';
 import { quorumStatements } from './statements/of-the-quorum.ts';
+import { transactionStatements } from './statements/of-transactions.ts';
 import { voteStatements } from './statements/of-votes.ts';
 import { noStorage, type Storage } from './stored/storage.ts';
 import { checkSurvival, putAtRisk } from './survival.ts';
@@ -150,6 +152,8 @@ export class Judge {
       partitionStatements(this.logs, timeouts.replicaLagMs, this.report),
       livesStatements(this.logs, this.#lives, this.report),
       producerDemands(this.report),
+      ...groupStatements(this.report),
+      ...transactionStatements(this.report),
       quorumStatements({ voters, fetchTimeoutMs: timeouts.quorumFetchMs }, this.report),
       voteStatements(this.logs, voters, this.report),
       ...own.invariants.map((make) => make(this.report)),

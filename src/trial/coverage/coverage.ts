@@ -8,6 +8,7 @@ import type { RpcEvent } from '../../kafka/rpc/tap.ts';
 import type { Arena } from '../arena/arena.ts';
 import type { Roster } from '../arena/roster.ts';
 import type { FaultReport } from '../faults/executor.ts';
+import type { Moment } from '../faults/sights.ts';
 import { Watch } from '../faults/trigger.ts';
 import { properties } from '../properties/registry.ts';
 import type { Sometimes } from '../scenario/sometimes.ts';
@@ -23,17 +24,25 @@ export type Features = ReadonlyMap<string, number>;
 /** Plain data, as it goes from a worker to who sums it up. */
 export type Reached = readonly (readonly [sort: SortName, name: string, count: number])[];
 
-/** Sorts by which a hunt knows whether a plan has reached something new. */
-const guides: readonly SortName[] = [
-  'mark',
-  'risk',
-  'sometimes',
-  'error',
-  'fault',
-  'order',
-  'parting',
-  'decision',
-];
+/**
+ * Sorts by which a hunt knows whether a plan has reached something new, and what one of each is
+ * worth: of kinds on targets there are thousands, and most say little of the cluster.
+ */
+const weights: Partial<Record<SortName, number>> = {
+  mark: 16,
+  risk: 16,
+  sometimes: 16,
+  error: 8,
+  fault: 1,
+  order: 2,
+  parting: 8,
+  decision: 16,
+};
+
+const guides = Object.keys(weights) as SortName[];
+
+export const weightOf = (feature: string): number =>
+  weights[feature.slice(0, feature.indexOf(' ')) as SortName] ?? 1;
 
 /** Properties that a mark puts at risk. */
 const markedRisks: ReadonlyMap<string, string> = new Map(
@@ -94,12 +103,17 @@ export class Coverage {
 
   observe(observation: Observation): void {
     this.#steps.observe(observation);
-    for (const { name, watch } of this.#hopes) {
-      if (watch.observe(observation)) this.add('sometimes', name);
-    }
+    this.see(observation);
     this.#order(observation);
     const parted = this.#parting.observe(observation);
     if (parted !== null) this.add('parting', parted);
+  }
+
+  /** Counts it where the scenario has hoped for it. */
+  see(moment: Moment): void {
+    for (const { name, watch } of this.#hopes) {
+      if (watch.observe(moment)) this.add('sometimes', name);
+    }
   }
 
   rpc({ step, api, errors }: RpcEvent): void {
@@ -142,7 +156,7 @@ export class Coverage {
   #order(observation: Observation): void {
     const { kind, node } = observation;
     if (commonplace.has(kind)) return;
-    const line = 'partition' in observation ? observation.partition : '';
+    const line = lineOf(observation);
     const told = describe(observation);
     const before = this.#latest.get(line);
     if (before !== undefined) {
@@ -166,6 +180,14 @@ const commonplace: ReadonlySet<Observation['kind']> = new Set([
   'high-watermark-stored',
 ]);
 
+/** What it concerns: an order of things that have nothing to do with each other is noise. */
+function lineOf(o: Observation): string {
+  if ('group' in o) return `group ${o.group}`;
+  if (o.kind === 'transaction') return `transaction ${o.transactionalId}`;
+  if ('coordinator' in o) return o.coordinator;
+  return 'partition' in o ? o.partition : '';
+}
+
 /** The kind with what distinguishes its dangerous forms. */
 function describe(o: Observation): string {
   switch (o.kind) {
@@ -182,6 +204,13 @@ function describe(o: Observation): string {
       return `${o.kind} ${o.role}`;
     case 'quorum-state':
       return `quorum ${o.role}`;
+    case 'transaction':
+      return `transaction ${o.status}`;
+    case 'member-assigned':
+      return o.revoking.length > 0 ? 'member revoking' : `member in epoch ${Math.min(o.epoch, 1)}`;
+    case 'offset-committed':
+      if (o.removal !== null) return `offset gone, ${o.removal.why}`;
+      return o.stagedAt === undefined ? o.kind : 'offset of a transaction';
     default:
       return o.kind;
   }

@@ -4,12 +4,13 @@
  * when its time comes is withheld.
  */
 import { microsToMs, msToMicros } from '../../base/time.ts';
-import type { Observation } from '../../kafka/observation.ts';
 import type { Arena } from '../arena/arena.ts';
 import { resolveTarget } from '../targets/registry.ts';
+import type { Stage } from '../targets/target.ts';
 import { Budget } from './budget.ts';
 import type { ActiveFault, AnyFaultKind, Effect } from './kind.ts';
 import { completeFault, type Fault, type FaultKindName, kindOf } from './registry.ts';
+import type { Moment } from './sights.ts';
 import { subjectOf, triggerInWords, Watch } from './trigger.ts';
 
 /** What became of one fault of the plan: plain data. */
@@ -100,14 +101,17 @@ export class FaultExecutor {
   }
 
   /** Told whatever the cluster shows, inside the event in which it happens. */
-  observe(observation: Observation): void {
+  observe(observation: Moment): void {
     for (const armed of this.#armed)
       if (armed.watch.observe(observation)) this.#triggered(armed, observation);
   }
 
   /** Apart from the loop that looks: there its closures would cost a context each time. */
-  #triggered(armed: Armed, observation: Observation): void {
-    const seen = [this.#arena.roster.machineOf(subjectOf(observation))];
+  #triggered(armed: Armed, observation: Moment): void {
+    const { clients, machineOf } = this.#arena.roster;
+    const asked =
+      observation.kind === 'answered' ? clients.filter((one) => one === observation.asker) : [];
+    const seen = { seen: [machineOf(subjectOf(observation))], asked };
     this.#armed = this.#armed.filter((one) => one !== armed);
     const { id, fault, afterMs } = armed;
     const label = `fault ${fault.kind} on ${fault.target}`;
@@ -155,11 +159,11 @@ export class FaultExecutor {
     this.#armed.push({ id, fault, afterMs: fault.when.afterMs, watch });
   }
 
-  #strike(id: number, fault: Fault, seen: readonly string[] = []): void {
+  #strike(id: number, fault: Fault, seen: Pick<Stage, 'seen' | 'asked'> = { seen: [] }): void {
     if (this.#over) return;
     const { world, roster, view } = this.#arena;
     const atMs = microsToMs(world.now);
-    const stage = { roster, view, lastStruck: this.#lastStruck, seen };
+    const stage = { roster, view, lastStruck: this.#lastStruck, ...seen };
     const machines = resolveTarget(fault.target, stage);
     const withheld =
       machines.length === 0 ? 'nobody has that role' : this.#budget.unmetNeed(fault, machines);

@@ -3,6 +3,7 @@
  * it needs of the budget. A fault strikes at a time or, with `when`, after something was seen.
  */
 import * as z from 'zod';
+import { apiByKey } from '../../kafka/protocol/apis.ts';
 import { triggerSchema } from './trigger.ts';
 
 /** Half a day to begin in and half a day to last: chaos is over within a day of virtual time. */
@@ -26,3 +27,10 @@ export const commonFields = {
 };
 
 export type CommonFields = typeof commonFields;
+
+/** As Kafka calls it: `Produce`, `OffsetCommit`. */
+export const apiName = z.enum([...apiByKey.values()].map(({ name }) => name));
+
+/** Words for effects that are counted by the name of an API. */
+export const wordsByApi = (words: (api: string) => string): Record<string, string> =>
+  Object.fromEntries(apiName.options.map((api) => [api, words(api)]));

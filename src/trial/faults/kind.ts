@@ -6,6 +6,7 @@ import * as z from 'zod';
 import type { RandomStream } from '../../host/random.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { Arena } from '../arena/arena.ts';
+import type { Guarantees } from '../guarantees/guarantees.ts';
 import type { Harm } from '../guarantees/harm.ts';
 import { type CommonFields, commonFields } from './fields.ts';
 import type { FaultInput } from './registry.ts';
@@ -55,6 +56,8 @@ export interface FaultKindInput<Name extends string, F extends z.ZodRawShape> {
    * the scenario's own, which may keep files and answer others.
    */
   readonly onClients?: boolean | 'own';
+  /** It has a field `api`, by which it strikes single requests. */
+  readonly onRequests?: 'holds' | 'loses';
   /** Who leads, and is struck by it for long enough, leads no more. */
   readonly unseats?: boolean;
   /** It touches nothing where brokers have one log directory. */
@@ -62,6 +65,8 @@ export interface FaultKindInput<Name extends string, F extends z.ZodRawShape> {
   /** It damages what is stored, which brokers find that read their records again soon enough. */
   readonly damages?: boolean;
   readonly fields: F;
+  /** Why a configuration does not survive this very fault, whatever the harm of its kind. */
+  beyond?(fault: FaultOf<Name, F>, guarantees: Guarantees): string | null;
   /** Draws its own parameters; called also where there are none to draw. */
   draw(random: RandomStream): { readonly [Field in keyof F]?: z.input<F[Field]> };
   /** Puts it in force. Draws nothing. */
@@ -92,11 +97,13 @@ export interface AnyFaultKind {
   readonly harm: Harm;
   readonly notDrawn?: string;
   readonly onClients?: boolean | 'own';
+  readonly onRequests?: 'holds' | 'loses';
   readonly unseats?: boolean;
   readonly onSpareDirectories?: boolean;
   readonly damages?: boolean;
   readonly words: Readonly<Record<string, string>>;
   readonly schema: z.ZodType;
+  beyond?(fault: AnyFault, guarantees: Guarantees): string | null;
   draw(random: RandomStream): object;
   strike(strike: Strike<AnyFault>): ActiveFault;
 }

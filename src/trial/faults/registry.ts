@@ -20,6 +20,7 @@ import { flappingLink } from './kinds/flapping-link.ts';
 import { fullDisk } from './kinds/full-disk.ts';
 import { ignoredSync } from './kinds/ignored-sync.ts';
 import { isolate } from './kinds/isolate.ts';
+import { lateRequest } from './kinds/late-request.ts';
 import { lostAnswer } from './kinds/lost-answer.ts';
 import { majorityRing } from './kinds/majority-ring.ts';
 import { misdirectedWrite } from './kinds/misdirected-write.ts';
@@ -64,6 +65,7 @@ const kinds = [
   clockJump,
   clockDrift,
   lostAnswer,
+  lateRequest,
   slowConnection,
   flappingLink,
   rollingRestart,
@@ -100,6 +102,7 @@ const stockSchema = z.discriminatedUnion('kind', [
   clockJump.schema,
   clockDrift.schema,
   lostAnswer.schema,
+  lateRequest.schema,
   slowConnection.schema,
   flappingLink.schema,
   rollingRestart.schema,

@@ -1,62 +1,16 @@
 /**
  * Triggers: a fault may strike when something is seen instead of at a time. What can be seen is an
- * observation of the cluster, by the names below; `of` narrows it to a partition or a machine.
+ * observation of the cluster or an answer, by the names of `sights.ts`;
+ * `of` narrows it to a partition or a machine.
  */
 import * as z from 'zod';
 import type { NodeId } from '../../base/ids.ts';
-import type { Observation } from '../../kafka/observation.ts';
 import type { ClusterView } from '../history/cluster-view.ts';
-
-type Sight = (observation: Observation) => boolean;
-
-const ofKind =
-  (kind: Observation['kind']): Sight =>
-  (observation) =>
-    observation.kind === kind;
-
-/** What a trigger can wait for, and which observations are it. */
-const sights = {
-  'leader-elected': ofKind('leader-started'),
-  'became-follower': ofKind('follower-started'),
-  truncated: ofKind('log-truncated'),
-  'log-opened': ofKind('log-opened'),
-  appended: ofKind('batch-appended'),
-  'high-watermark-moved': ofKind('high-watermark'),
-  /** A leader counts on one more than the controller has confirmed. */
-  'isr-expanding': (o) => o.kind === 'isr-changed' && o.maximalIsr.length > o.committedIsr.length,
-  'isr-shrunk': (o) => o.kind === 'partition-committed' && o.isr.length < o.replicas.length,
-  'isr-full': (o) => o.kind === 'partition-committed' && o.isr.length === o.replicas.length,
-  'elr-used': (o) => o.kind === 'partition-committed' && o.elr.length > 0,
-  registered: (o) => o.kind === 'broker-committed' && o.fenced,
-  unfenced: (o) => o.kind === 'broker-committed' && !o.fenced,
-  'shutting-down': (o) => o.kind === 'broker-committed' && o.inControlledShutdown,
-  'quorum-leader': (o) => o.kind === 'quorum-state' && o.role === 'leader',
-  'quorum-candidate': (o) => o.kind === 'quorum-state' && o.role === 'candidate',
-  'vote-granted': ofKind('vote-granted'),
-  'quorum-high-watermark-moved': ofKind('quorum-high-watermark'),
-} as const satisfies Record<string, Sight>;
-
-export type SightName = keyof typeof sights;
-
-export const sightNames = Object.keys(sights) as SightName[];
-
-/** What is seen of a node or of the quorum, never of a partition. */
-const ofNodes: ReadonlySet<SightName> = new Set([
-  'registered',
-  'unfenced',
-  'shutting-down',
-  'quorum-leader',
-  'quorum-candidate',
-  'vote-granted',
-  'quorum-high-watermark-moved',
-]);
-
-/** Whether a trigger that names a partition may ever see it. */
-export const isOfPartitions = (seen: SightName): boolean => !ofNodes.has(seen);
+import { type Moment, type Sight, type SightName, sightNames, sightOf } from './sights.ts';
 
 export const triggerSchema = z.strictObject({
   seen: z.enum(sightNames as [SightName, ...SightName[]]),
-  /** A partition (`orders-0`) or a machine (`b1`); anything when not given. */
+  /** A partition (`orders-0`) or a machine (`b1`), also one that asks; anything when not given. */
   of: z.string().min(1).max(300).optional(),
   /** The how manieth time, counted from the fault's `atMs` on. */
   nth: z.int().min(1).max(10_000).default(1),
@@ -84,21 +38,23 @@ export class Watch {
     view: Pick<ClusterView, 'isNews'>,
   ) {
     this.#trigger = trigger;
-    this.#sight = sights[trigger.seen];
+    this.#sight = sightOf(trigger.seen);
     this.#machineOf = machineOf;
     this.#view = view;
   }
 
   /** True once: at the sight that the trigger waits for. */
-  observe(observation: Observation): boolean {
+  observe(observation: Moment): boolean {
     const { of, nth } = this.#trigger;
-    if (!this.#sight(observation) || !this.#view.isNews(observation)) return false;
+    if (!this.#sight.is(observation)) return false;
+    if (observation.kind !== 'answered' && !this.#view.isNews(observation)) return false;
     if (of !== undefined && !this.#isOf(of, observation)) return false;
     this.#seen++;
     return this.#seen === nth;
   }
 
-  #isOf(name: string, observation: Observation): boolean {
+  #isOf(name: string, observation: Moment): boolean {
+    if (observation.kind === 'answered' && observation.asker === name) return true;
     if ('partition' in observation && observation.partition === name) return true;
     return this.#machineOf(subjectOf(observation)) === name;
   }
@@ -108,7 +64,7 @@ export class Watch {
  * The node that an observation is about, whichever shows it: the broker that is registered, who
  * comes into an ISR, who is elected.
  */
-export function subjectOf(observation: Observation): NodeId {
+export function subjectOf(observation: Moment): NodeId {
   switch (observation.kind) {
     case 'broker-committed':
       return observation.broker;

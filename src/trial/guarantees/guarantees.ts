@@ -63,6 +63,8 @@ export interface Guarantees {
   readonly faulty: boolean;
   /** Consumers ask for committed records only. */
   readonly readsCommitted: boolean;
+  /** No two transactions have one epoch: all speak the second protocol, all the time (KIP-890). */
+  readonly epochPerTransaction: boolean;
   /** The property that a scenario beyond the promise asks for, whether owed or not. */
   readonly asked: string | null;
 }
@@ -203,6 +205,26 @@ export function beyondPromise(
   return single === undefined
     ? null
     : `one machine may be all that holds what was acknowledged in ${single.topic}`;
+}
+
+/** These name their transaction by its epoch alone. */
+const ofOneTransaction = ['EndTxn', 'WriteTxnMarkers', 'TxnOffsetCommit'];
+
+/**
+ * Why Kafka's protocol does not survive that a request of this API is taken up behind later ones of
+ * its sender; null when it does.
+ */
+export function whyNotLate(
+  { epochPerTransaction, groups }: Guarantees,
+  api: string,
+): string | null {
+  if (api === 'ConsumerGroupHeartbeat')
+    return 'within one epoch nothing tells what a member owned once from what it owns';
+  if (api === 'OffsetCommit' && [...groups.values()].some(({ commits }) => commits === 'before'))
+    return 'it sets the offset back, and what was to be processed at most once is so again';
+  if (ofOneTransaction.includes(api) && !epochPerTransaction)
+    return 'in the first protocol it counts for a later transaction (KAFKA-17754)';
+  return null;
 }
 
 /** Whether the quorum elects and commits without so many of its voters. */

@@ -2,7 +2,7 @@
  * A corpus: few plans that reach together what a whole hunt has reached, and what is rare several
  * times, at little cost. The next hunt begins with them.
  */
-import type { Features } from '../coverage/coverage.ts';
+import { type Features, weightOf } from '../coverage/coverage.ts';
 import type { Plan } from '../plan/plan.ts';
 
 export interface CorpusMember {
@@ -13,7 +13,9 @@ export interface CorpusMember {
 }
 
 /** What a trial costs beside its events, in events. */
-const eventsBeside = 10_000;
+const eventsBeside = 50_000;
+
+export const costOf = ({ events }: CorpusMember): number => eventsBeside + events;
 
 /**
  * At most `most` of them, the one that adds most for its cost first. A feature counts the more the
@@ -23,13 +25,11 @@ export function chooseCorpus(members: readonly CorpusMember[], most: number): Pl
   const value = new Map<string, number>();
   for (const { features } of members)
     for (const feature of features.keys()) value.set(feature, (value.get(feature) ?? 0) + 1);
-  for (const [feature, having] of value) value.set(feature, 1 / having);
+  for (const [feature, having] of value) value.set(feature, weightOf(feature) / Math.sqrt(having));
   const left = [...members];
   const chosen: Plan[] = [];
   while (chosen.length < most && left.length > 0) {
-    const worths = left.map(
-      ({ features, events }) => worthOf(features, value) / (eventsBeside + events),
-    );
+    const worths = left.map((member) => worthOf(member.features, value) / costOf(member));
     const best = worths.indexOf(Math.max(...worths));
     const [{ plan, features }] = left.splice(best, 1) as [CorpusMember];
     chosen.push(plan);

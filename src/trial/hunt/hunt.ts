@@ -7,9 +7,9 @@ import { assert } from '../../base/assert.ts';
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { SimRandom } from '../../sim/random.ts';
-import type { Features } from '../coverage/coverage.ts';
+import { type Features, weightOf } from '../coverage/coverage.ts';
 import type { Plan } from '../plan/plan.ts';
-import { type CorpusMember, chooseCorpus } from './corpus.ts';
+import { type CorpusMember, chooseCorpus, costOf } from './corpus.ts';
 import { vary } from './mutate.ts';
 import { isFree } from './vary-activities.ts';
 
@@ -33,8 +33,6 @@ export interface Catch {
 /** A plan that reached something first. */
 interface Kept extends CorpusMember {
   readonly scenario: string;
-  /** How many features it was the first to reach; more are varied more often. */
-  readonly worth: number;
 }
 
 /** So many candidates are given out before any of them is learned from. */
@@ -51,8 +49,8 @@ export class Hunt {
   /** Plans to begin with that are not given out yet, the next one last. */
   readonly #corpus: Plan[];
   readonly #kept: Kept[] = [];
-  /** Buckets of counts reached, by feature: 1, 2, 3–4, 5–8, … */
-  readonly #reached = new Map<string, number>();
+  /** By feature: in how many trials, and the highest bucket of its count: 1, 2, 3–4, 5–8, … */
+  readonly #reached = new Map<string, { trials: number; bucket: number }>();
   #given = 0;
 
   /**
@@ -85,9 +83,8 @@ export class Hunt {
   /** Learns from a round, given in the order of its numbers. True for each that was new. */
   learn(round: readonly Catch[]): readonly boolean[] {
     return round.map(({ candidate, plan, features, events }) => {
-      const worth = this.#countNew(features);
-      if (worth === 0) return false;
-      this.#kept.push({ scenario: candidate.scenario, plan, features, events, worth });
+      if (!this.#count(features)) return false;
+      this.#kept.push({ scenario: candidate.scenario, plan, features, events });
       return true;
     });
   }
@@ -103,8 +100,8 @@ export class Hunt {
     const known = number % 4 === 0 ? undefined : this.#corpus.pop();
     if (known !== undefined)
       return { number, scenario: known.scenario, seed: known.seed, plan: known };
-    // Three of four vary what is known once there is something to vary.
-    const varies = this.#kept.length > 0 && this.#random.int(4) > 0;
+    // A variation keeps its configuration, and most of what is rare needs another one.
+    const varies = this.#kept.length > 0 && this.#random.int(2) > 0;
     if (varies) return this.#varied(number);
     return this.#fresh(number);
   }
@@ -129,26 +126,37 @@ export class Hunt {
     return { number, scenario: one.scenario, seed, plan: { ...plan, seed } };
   }
 
-  /** Of two drawn, the one of more worth; late ones count, so that the hunt goes on deeper. */
+  /**
+   * Of a few drawn, the one that has most of what is rare by now, for its cost. Its variations make
+   * that less rare, so that the hunt moves on.
+   */
   #draw(kept: readonly Kept[]): Kept {
-    const [a, b] = [drawOne(kept, this.#random), drawOne(kept.slice(-recent), this.#random)];
-    return b.worth >= a.worth ? b : a;
+    const some = Array.from({ length: contenders }, () => drawOne(kept, this.#random));
+    const worths = some.map((one) => this.#rarityOf(one.features) / costOf(one));
+    return some[worths.indexOf(Math.max(...worths))]!;
   }
 
-  #countNew(features: Features): number {
-    let worth = 0;
+  #rarityOf(features: Features): number {
+    let sum = 0;
+    for (const feature of features.keys())
+      sum += weightOf(feature) / this.#reached.get(feature)!.trials;
+    return sum;
+  }
+
+  /** True where any is new, or came more often than ever. */
+  #count(features: Features): boolean {
+    let isNew = false;
     for (const [feature, count] of features) {
-      const bucket = bucketOf(count);
-      const known = this.#reached.get(feature) ?? 0;
-      if (bucket <= known) continue;
-      worth += known === 0 ? 4 : 1;
-      this.#reached.set(feature, bucket);
+      const { trials = 0, bucket = 0 } = this.#reached.get(feature) ?? {};
+      const now = bucketOf(count);
+      if (now > bucket) isNew = true;
+      this.#reached.set(feature, { trials: trials + 1, bucket: Math.max(bucket, now) });
     }
-    return worth;
+    return isNew;
   }
 }
 
-const recent = 24;
+const contenders = 6;
 
 function bucketOf(count: number): number {
   let bucket = 1;

@@ -2,9 +2,10 @@
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Fault } from '../faults/registry.ts';
-import { sightNames } from '../faults/trigger.ts';
+import { sightOf, sightsOf } from '../faults/sights.ts';
 import type { Plan } from '../plan/plan.ts';
 import { redrawPoints } from '../plan/points.ts';
+import { isOfTrigger } from '../targets/single.ts';
 import { varyActivities } from './vary-activities.ts';
 
 type Variation = (plan: Plan, other: Plan, random: RandomStream) => readonly Fault[];
@@ -31,7 +32,11 @@ const variations: readonly Variation[] = [
   ({ faults }, _, random) =>
     changeOne(faults, random, (fault) => {
       const afterMs = random.int(drawOne([2, 20, 500], random));
-      const when = { seen: drawOne(sightNames, random), nth: 1 + random.int(8), afterMs };
+      const near =
+        fault.when === undefined
+          ? sightsOf('partitions', 'nodes')
+          : sightsOf(sightOf(fault.when.seen).field);
+      const when = { seen: drawOne(near, random), nth: 1 + random.int(8), afterMs };
       return { ...fault, when };
     }),
   /** Repeats one a little later. */
@@ -46,7 +51,7 @@ const variations: readonly Variation[] = [
       // Who waits for nothing sees nobody.
       const sees = fault.when !== undefined;
       const same = others.filter(
-        ({ kind, target }) => kind === fault.kind && (sees || target !== 'who was seen'),
+        ({ kind, target }) => kind === fault.kind && (sees || !isOfTrigger(target)),
       );
       if (same.length === 0) return fault;
       const { target, needs } = drawOne(same, random);

@@ -2,6 +2,7 @@
 import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
 import type { Address } from '../../host/network.ts';
 import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
+import type { LatencyModel } from '../../sim/latency.ts';
 import { administratorName } from '../activities/registry.ts';
 import type { Roster } from '../arena/roster.ts';
 import { type GroupMember, membersOf } from '../groups/group.ts';
@@ -99,6 +100,15 @@ export function planCluster(scenario: Scenario): ClusterPlan {
     },
     bootstrap: brokers.map((host) => ({ host, port: brokerPort })),
   };
+}
+
+/** Of every link. */
+export function latencyOf({
+  latencyUs,
+  jitterUs,
+  tailPerMille,
+}: Scenario['network']): LatencyModel {
+  return { baseUs: latencyUs, jitterUs, tailUs: latencyUs * 10, tailPerMille };
 }
 
 const hasActivities = ({ activities }: Scenario): boolean => activities.script.length > 0;

@@ -3,15 +3,16 @@
  * all, so that runs differ in quality, not only in detail. Faults come one by one, in storms (many
  * within a second), as echoes (the same again on the same machine), as follow-ups (the new leader
  * falls too, soon after its election), as chases (one new leader after the other, while another
- * node is held up) and upon triggers. Budget: only what the configuration survives is drawn; what
- * destroys data strikes where others have it.
+ * node is held up), upon triggers, and in dialogues with coordinators. Budget: only what the
+ * configuration survives is drawn; what destroys data strikes where others have it.
  */
 import { drawOne } from '../../base/draw.ts';
 import type { RandomSource, RandomStream } from '../../host/random.ts';
 import { findsDamage, mostScrubIntervalMs } from '../faults/damage.ts';
 import type { AnyFaultKind } from '../faults/kind.ts';
 import { type Fault, type FaultKindName, kindOf } from '../faults/registry.ts';
-import { isOfPartitions, sightNames, type Trigger } from '../faults/trigger.ts';
+import { sightOf, sightsOf } from '../faults/sights.ts';
+import type { Trigger } from '../faults/trigger.ts';
 import type { Guarantees } from '../guarantees/guarantees.ts';
 import { destroysData } from '../guarantees/harm.ts';
 import { InvalidInputError, type Scenario } from '../scenario/scenario.ts';
@@ -20,8 +21,16 @@ import type { Cast } from '../targets/target.ts';
 import { drawActivities } from './activities.ts';
 import { withCleanup } from './cleanup.ts';
 import { castOf } from './cluster.ts';
+import {
+  type Blow,
+  dialoguesOf,
+  drawBlows,
+  drawOutage,
+  drawOutlived,
+  holdsRequests,
+} from './dialogues.ts';
 import { drawGroups } from './groups.ts';
-import { guaranteesOf } from './guarantees-of.ts';
+import { consequencesOf, guaranteesOf } from './guarantees-of.ts';
 import { drawLimp } from './limp.ts';
 import type { Plan } from './plan.ts';
 import { drawPoints, type PlannedPoint } from './points.ts';
@@ -130,6 +139,7 @@ interface Strike {
   readonly target: string;
   readonly durationMs: number;
   readonly when?: Trigger;
+  readonly api?: string;
 }
 
 /** What one node holds at a time, and another is elected to. */
@@ -147,6 +157,9 @@ const stormMs = 1_000;
 /** Within this time a follower catches up; a second blow before it has, is the dangerous one. */
 const followUpMs = 2_000;
 const mostNth = 12;
+const oneInOutlived = 5;
+/** Where nodes fall all the time no group gets anything done: some seeds mostly spare them. */
+const dialoguePercents = [0, 15, 40, 90];
 
 class Draw {
   readonly #scenario: Scenario;
@@ -180,12 +193,40 @@ class Draw {
   }
 
   all(): readonly Fault[] {
-    const { everyMs } = this.#config;
-    const step = (): number => Math.floor(everyMs / 2) + this.#random.int(everyMs);
-    for (let atMs = step(); atMs < this.#scenario.phases.chaosMs; atMs += step()) {
-      this.#strikes[this.#drawPattern()](atMs);
+    const { everyMs, targets } = this.#config;
+    const { phases, workload } = this.#scenario;
+    const random = this.#random;
+    const step = (): number => Math.floor(everyMs / 2) + random.int(everyMs);
+    const dialogues = targets === undefined ? dialoguesOf(workload, this.#cast.roster) : [];
+    const percent = dialogues.length === 0 ? 0 : drawOne(dialoguePercents, random);
+    const holds =
+      targets === undefined && this.#mix.some((name) => holdsRequests(this.#kindOf(name)));
+    for (let atMs = step(); atMs < phases.chaosMs; atMs += step()) {
+      const isDialogue = percent > 0 && random.int(100) < percent;
+      if (isDialogue && this.#deals(drawBlows(drawOne(dialogues, random), random), atMs)) continue;
+      if (holds && random.int(oneInOutlived) === 0) this.#deals(drawOutlived(random), atMs);
+      else this.#strikes[this.#drawPattern()](atMs);
     }
+    if (percent > 0) this.#addOutages();
     return this.#faults;
+  }
+
+  #addOutages(): void {
+    for (const activity of this.#scenario.activities.script) {
+      const group = consequencesOf(activity).movesOffsetsOf;
+      if (group === undefined || this.#random.int(2) === 0) continue;
+      this.#deals([drawOutage(group, this.#random)], activity.atMs);
+    }
+  }
+
+  /** False where the scenario has no kind for any of them. */
+  #deals(blows: readonly Blow[], atMs: number): boolean {
+    const before = this.#faults.length;
+    for (const { fits, ...strike } of blows) {
+      const kinds = this.#config.kinds.filter((name) => fits(this.#kindOf(name)));
+      if (kinds.length > 0) this.#add({ atMs, ...strike }, kinds);
+    }
+    return this.#faults.length > before;
   }
 
   readonly #strikes: Record<Pattern, (atMs: number) => void> = {
@@ -280,36 +321,31 @@ class Draw {
     const random = this.#random;
     const of = random.int(2) === 0 ? drawOne(this.#cast.partitions, random) : undefined;
     const trigger = {
-      seen: drawOne(sightNames, random),
+      seen: drawOne(sightsOf('partitions', 'nodes'), random),
       nth: 1 + random.int(mostNth),
       // Mostly at once or soon: what is dangerous is over in milliseconds.
       afterMs: random.int(3) === 0 ? 0 : random.int(drawOne([10, 100, this.#followUpMs], random)),
     };
-    return of === undefined || !isOfPartitions(trigger.seen) ? trigger : { ...trigger, of };
+    return of === undefined || sightOf(trigger.seen).field !== 'partitions'
+      ? trigger
+      : { ...trigger, of };
   }
 
   /** Draws a fault of the mix, its target too where none is given; null when none is allowed. */
   #add(
-    strike: Pick<Strike, 'atMs' | 'when'> & { readonly target?: string },
+    strike: Pick<Strike, 'atMs'> & Partial<Strike>,
     kinds: readonly FaultKindName[] = this.#mix,
   ): Fault | null {
     const random = this.#random;
     const kind = this.#kindOf(drawOne(kinds, random));
     const target = strike.target ?? this.#drawTarget(kind);
-    const durationMs = this.#drawDuration();
+    const durationMs = strike.durationMs ?? this.#drawDuration();
     const parameters = kind.draw(random);
     if (target === null || this.#beyond(kind, target) !== null) return null;
     const needs = this.#needsOf(kind, target);
-    return this.#push(
-      kind.schema.parse({
-        kind: kind.name,
-        ...strike,
-        target,
-        durationMs,
-        needs,
-        ...parameters,
-      }) as Fault,
-    );
+    const fields = { kind: kind.name, ...parameters, ...strike, target, durationMs, needs };
+    const fault = kind.schema.parse(fields) as Fault;
+    return kind.beyond?.(fault, this.#guarantees) ? null : this.#push(fault);
   }
 
   /** One in five is over in less than the scenario's shortest: a machine that is back at once. */

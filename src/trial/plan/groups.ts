@@ -63,7 +63,7 @@ function drawGroup(
   const heartbeatIntervalMs = Math.floor(sessionTimeoutMs / drawOne([3, 5, 10], random));
   return groupSchema.parse({
     ...given,
-    members: drawOne([1, 1, 2, 3, 5], random),
+    members: drawOne([1, 2, 3, 3, 5], random),
     assignors: drawOne(
       [
         ['range'],

@@ -46,8 +46,23 @@ export function guaranteesOf(
     groups: promisedGroups(scenario, workload, { consequences, faults, stays }),
     faulty: faults.length > 0,
     readsCommitted: isolationOf(workload) === 'read_committed',
+    epochPerTransaction: speakSecondProtocol(scenario, workload, consequences),
     asked: scenario.breaks ?? null,
   };
+}
+
+function speakSecondProtocol(
+  { cluster }: Promising,
+  { client, each = [], transactions, versionsBack }: Plan['workload'],
+  consequences: readonly Consequences[],
+): boolean {
+  const levels = [nodeSettings(cluster.settings), ...consequences].map(
+    (one) => one.transactionVersion ?? 2,
+  );
+  const protocols = [transactions, ...each.map((one) => one.transactions)].map((one) =>
+    one ? one.protocol : 2,
+  );
+  return client === undefined && versionsBack === 0 && Math.min(...levels, ...protocols) === 2;
 }
 
 interface Happening {

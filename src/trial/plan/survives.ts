@@ -36,7 +36,11 @@ export function survivesAll(scenario: Scenario, plan: Plan): boolean {
   const guarantees = guaranteesOf(whole, plan);
   const cast = castOf(whole);
   const { kinds } = scenario.faults;
-  return plan.faults.every(
-    (fault) => beyondBudget(guarantees, cast, kindOf(fault, kinds), fault.target) === null,
-  );
+  return plan.faults.every((fault) => {
+    const kind = kindOf(fault, kinds);
+    return (
+      (kind.beyond?.(fault, guarantees) ?? beyondBudget(guarantees, cast, kind, fault.target)) ===
+      null
+    );
+  });
 }

@@ -33,12 +33,14 @@ export function withTransactions(scenario: Scenario, random: RandomStream): Scen
   // An unclean leader may lack the end of a transaction, and nobody writes that again.
   if (scenario.topics.some(({ configs }) => configs[unclean] === 'true')) return scenario;
   const timeoutsMs = isFastNetwork(network) ? [1_000, 3_000, 10_000] : [10_000];
+  // Drawn one by one, hardly a seed would have all as Kafka 4 has it, which promises most.
+  const isNewest = random.int(2) === 0;
   const hasPipeline = groups.length > 0 && random.int(4) > 0;
   const oneInWrites = hasPipeline ? drawOne([1, 2, 4], random) : 1 + random.int(2);
   const each = Array.from({ length: workload.producers }, (_, index) => {
     const own = workload.each?.[index] ?? {};
     const writes = (index === 0 && !hasPipeline) || random.int(oneInWrites) === 0;
-    return writes ? { ...own, ...drawTransacting(workload, timeoutsMs, random) } : own;
+    return writes ? { ...own, ...drawTransacting(workload, timeoutsMs, isNewest, random) } : own;
   });
   const [first, ...others] = groups;
   const pipeline = hasPipeline && {
@@ -50,12 +52,15 @@ export function withTransactions(scenario: Scenario, random: RandomStream): Scen
   const isolation = random.int(5) === 0 ? { isolation: 'read_uncommitted' as const } : {};
   return {
     ...scenario,
-    cluster: { ...cluster, settings: { ...cluster.settings, ...drawSettings(scenario, random) } },
+    cluster: {
+      ...cluster,
+      settings: { ...cluster.settings, ...drawSettings(scenario, isNewest, random) },
+    },
     topics: pipeline ? [...scenario.topics, drawResults(scenario, random)] : scenario.topics,
     workload: {
       ...workload,
       ...isolation,
-      versionsBack: Math.min(workload.versionsBack, mostBack),
+      versionsBack: isNewest ? 0 : Math.min(workload.versionsBack, mostBack),
       each,
       ...(pipeline ? { groups: [pipeline, ...others] } : {}),
     },
@@ -68,6 +73,7 @@ const careful = { acks: 'all', idempotent: true } as const;
 function drawTransacting(
   { producers, recordsPerSecond }: Workload,
   timeoutsMs: readonly number[],
+  isNewest: boolean,
   random: RandomStream,
 ): Own {
   // One that takes longer than a second hardly ever ends between faults.
@@ -78,7 +84,7 @@ function drawTransacting(
     // From far away one producer ends a handful of them: with all aborted nothing would be proved.
     abortPerMille: producers === 1 ? 0 : abortPerMille,
     timeoutMs: drawOne(timeoutsMs, random),
-    protocol: drawOne([1, 2, 2] as const, random),
+    protocol: isNewest ? (2 as const) : drawOne([1, 2, 2] as const, random),
   };
   return { ...careful, transactions };
 }
@@ -109,12 +115,12 @@ function drawResults({ topics }: Scenario, random: RandomStream): Scenario['topi
   });
 }
 
-function drawSettings({ cluster, topics }: Scenario, random: RandomStream) {
+function drawSettings({ cluster, topics }: Scenario, isNewest: boolean, random: RandomStream) {
   const replicationFactor = Math.min(3, cluster.brokers);
   // As careful with how transactions end as the topic is with its records.
   const minInsync = Number(topics[0]!.configs['min.insync.replicas'] ?? 1);
   return {
-    transactionVersion: drawOne([0, 1, 2, 2], random),
+    transactionVersion: isNewest ? 2 : drawOne([0, 1, 2], random),
     transactionStateLogNumPartitions: 1 + random.int(4),
     transactionStateLogReplicationFactor: replicationFactor,
     transactionStateLogMinIsr: Math.min(replicationFactor, minInsync),

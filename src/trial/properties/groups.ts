@@ -2,7 +2,7 @@
 import { fromLoss, property } from './property.ts';
 
 /** A coordinator that lost part of its partition's log knows less than was committed. */
-const fromLostLog = [
+export const fromLostLog = [
   ...fromLoss,
   'leader-completeness',
   'candidate-completeness',

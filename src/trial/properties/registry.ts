@@ -34,6 +34,13 @@ import {
 } from './cluster.ts';
 import { compactionComplete, compactionSafe } from './compaction.ts';
 import {
+  answersWhatIsKept,
+  assignedAsJoined,
+  claimsWhatItGot,
+  fencesTheStale,
+  stableOffsets,
+} from './coordinators.ts';
+import {
   balanced,
   closeReturns,
   committedOffsetDurable,
@@ -193,6 +200,11 @@ const all = [
   groupConverges,
   closeReturns,
   noSilentZombie,
+  answersWhatIsKept,
+  assignedAsJoined,
+  claimsWhatItGot,
+  fencesTheStale,
+  stableOffsets,
   neverSpins,
   latencyPromised,
   availabilityPromised,

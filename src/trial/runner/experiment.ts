@@ -9,7 +9,7 @@ import { msToMicros } from '../../base/time.ts';
 import { spinning } from '../../foreign/process/spinning.ts';
 import type { ClientRules } from '../../kafka/client/rules.ts';
 import type { Observation } from '../../kafka/observation.ts';
-import { listenToRpc, type RpcEvent, readAll, type Said } from '../../kafka/rpc/tap.ts';
+import { listenToRpc, type RpcEvent } from '../../kafka/rpc/tap.ts';
 import { EscapeError } from '../../sim/guard.ts';
 import { SimRandom } from '../../sim/random.ts';
 import type { DigestRecording, TraceSink } from '../../sim/trace.ts';
@@ -35,7 +35,7 @@ import { resultTopics } from '../groups/group.ts';
 import { ClusterView } from '../history/cluster-view.ts';
 import { History } from '../history/history.ts';
 import { Incarnations, topicOf } from '../history/incarnations.ts';
-import { type ClusterPlan, planCluster } from '../plan/cluster.ts';
+import { type ClusterPlan, latencyOf, planCluster } from '../plan/cluster.ts';
 import { drawPlan } from '../plan/draw.ts';
 import { guaranteesOf } from '../plan/guarantees-of.ts';
 import { configured, type Plan } from '../plan/plan.ts';
@@ -50,6 +50,7 @@ import { checkPlan, checkScenario } from './check-plan.ts';
 import { checkClient } from './foreign-clients.ts';
 import type { Hand } from './hand.ts';
 import { Nodes, type NodesWatch } from './nodes.ts';
+import { overhear } from './overhear.ts';
 import { checkEntries } from './own-machines.ts';
 import { promptWithinMs } from './promptness.ts';
 
@@ -169,40 +170,12 @@ export class Experiment {
     const endCount = this.coverage?.begin(this.scenario.sometimes, this.arena);
     const isHeard = this.coverage !== null || this.#isTraced;
     const endListening = isHeard ? listenToRpc((event) => this.#observeRpc(event)) : null;
-    const endReading = this.#readAll();
+    const endReading = overhear(this);
     return () => {
       endReading();
       endCount?.();
       endListening?.();
     };
-  }
-
-  /** Shows the judge what nodes and clients say to each other. */
-  #readAll(): () => void {
-    const { cluster, judge, world } = this;
-    const nodes = new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId]));
-    const reading = <Shown>(
-      handlers: ReadonlyMap<string, (shown: Shown) => void>,
-      shown: (said: Said) => object,
-    ) =>
-      new Map(
-        [...handlers].map(([api, read]) => [
-          api,
-          (said: Said) => {
-            // What a process says after it has ended itself, to the end of the event, nobody hears.
-            const isHeard = world.machine(said.machine).state === 'running';
-            if (isHeard) read(shown(said) as Shown);
-          },
-        ]),
-      );
-    return readAll({
-      sent: reading(judge.demands, ({ machine, request }) => {
-        return { atUs: world.now, machine, request };
-      }),
-      answered: reading(judge.statements, ({ machine, request, answer }) => {
-        return { atUs: world.now, node: nodes.get(machine), request, answer };
-      }),
-    });
   }
 
   /**
@@ -313,6 +286,7 @@ export class Experiment {
       ),
       supervisor,
       links: new LinkFaults(),
+      requests: this.nodes.requests,
       disks: new DisksUnderFault(),
       clocks: new ClocksUnderFault(),
       reconfigure: (machine, settings) => this.nodes.reconfigure(machine, settings),
@@ -378,8 +352,7 @@ export class Experiment {
 }
 
 function worldOf({ network }: Scenario, seed: string, trace: TraceSink | null): World {
-  const { latencyUs: baseUs, jitterUs, tailPerMille } = network;
-  const latency = { baseUs, jitterUs, tailUs: baseUs * 10, tailPerMille };
+  const latency = latencyOf(network);
   return new World({ seed, tieBreak: 'random', splitWrites: true, trace, network: { latency } });
 }
 

@@ -3,7 +3,7 @@ import type { NodeId } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../base/time.ts';
 import { wallEpochMs } from '../../sim/clock.ts';
-import { type Chore, choresLeft } from '../checkers/rest/chores.ts';
+import { type Chore, choresLeft, stillLeft } from '../checkers/rest/chores.ts';
 import { choresDone } from '../properties/cluster.ts';
 import type { Experiment } from './experiment.ts';
 
@@ -28,7 +28,7 @@ export async function keepsHouse(experiment: Experiment): Promise<void> {
     world.now - restedUs > msToMicros(withinMs + spareMs);
   while (chores.length > 0 && !chores.some(overdue)) {
     await experiment.runUntil(world.now + stepUs);
-    chores = left();
+    chores = stillLeft(chores, left());
   }
   for (const { node, partition, what } of chores.filter(overdue)) {
     const about = { node, partition, what, ms: microsToMs(world.now - restedUs) };

@@ -8,6 +8,7 @@ import type { NodeConfig } from '../../kafka/config.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import type { Machine, ProcessEnd } from '../../sim/machine.ts';
 import type { World } from '../../sim/world.ts';
+import { RequestsUnderFault } from '../arena/requests.ts';
 import type { Supervisor } from '../arena/supervisor.ts';
 import type { LiveNode } from '../checkers/rest/at-rest.ts';
 import type { ClusterPlan } from '../plan/cluster.ts';
@@ -23,6 +24,7 @@ export interface NodesWatch {
 }
 
 export class Nodes {
+  readonly requests = new RequestsUnderFault();
   readonly #cluster: ClusterPlan;
   readonly #scenario: Scenario;
   readonly #supervisor: Supervisor;
@@ -79,11 +81,10 @@ export class Nodes {
       if (observation.kind === 'log-directory-offline') this.#supervisor.restartSoon(machine);
       this.#watch.observe(observation, machine.incarnation);
     };
-    const program = kafkaNode(config, observe, this.#rules);
     return (host) => {
       this.#running.set(machine.name, config);
       this.#watch.started(config.nodeId, machine.lastEnd);
-      return program(host);
+      return kafkaNode(config, observe, this.#rules, this.requests.interceptOf(host))(host);
     };
   }
 }

@@ -1,3 +1,5 @@
+import { meanLatencyUs } from '../../sim/latency.ts';
+import { latencyOf } from '../plan/cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { nodeSettings } from '../settings/settings.ts';
 
@@ -18,7 +20,7 @@ export function promptWithinMs({ cluster, network, workload }: Scenario): number
   const own = workload.each ?? [];
   const lingerMs = Math.max(workload.lingerMs, ...own.map((each) => each.lingerMs ?? 0));
   const inFlight = Math.max(workload.maxInFlight, ...own.map((each) => each.maxInFlight ?? 0));
-  const wayMs = (network.latencyUs + network.jitterUs) / 1_000;
+  const wayMs = meanLatencyUs(latencyOf(network)) / 1_000;
   // A broker takes a connection's requests one by one: once there was a backlog, each waits for all.
   const ways = waysOfRequest * (inFlight + 1);
   const withinMs = Math.ceil(2 * lingerMs + ways * wayMs + spareMs);

@@ -4,7 +4,7 @@ import { coordinatorOf, everyMemberOf, memberOf, transactionCoordinatorOf } from
 import { allBrokers, allNodes, rack } from './groups.ts';
 import { anyOwn, everyOwn } from './own.ts';
 import { followerOf, laggardOf, leaderOf, nextLeaderOf } from './partition-roles.ts';
-import { client, controller, lastStruck, node, whoWasSeen } from './single.ts';
+import { client, controller, lastStruck, node, whoAsked, whoWasSeen } from './single.ts';
 import type { Cast, Stage, TargetKind } from './target.ts';
 
 export const targetKinds: readonly TargetKind[] = [
@@ -26,6 +26,7 @@ export const targetKinds: readonly TargetKind[] = [
   everyOwn,
   lastStruck,
   whoWasSeen,
+  whoAsked,
 ];
 
 interface Named {

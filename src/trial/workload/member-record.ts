@@ -161,9 +161,11 @@ export class MemberRecord {
 
   /** The application goes back, to read these again. */
   goesBack(handfuls: readonly Handful[]): void {
-    for (const { name, partition, topic } of handfuls) {
-      const key = keyOf({ topic, partition });
-      if (this.#owned.has(key)) this.#owned.set(key, { name, session: this.#role.nextSession() });
+    for (const key of handfuls.map(keyOf)) {
+      // It may be of another topic by now than they were.
+      const owned = this.#owned.get(key);
+      if (owned !== undefined)
+        this.#owned.set(key, { ...owned, session: this.#role.nextSession() });
     }
   }
 

@@ -44,7 +44,7 @@ export class Transacting {
 
   /** The open transaction, or a new one; null while none may be begun. */
   get open(): Transaction | null {
-    if (this.#isBusy || this.#producer === null) return null;
+    if (this.#isBusy || this.#isClosed || this.#producer === null) return null;
     if (this.#record === null) {
       const { by, history, now } = this.#role;
       this.#producer.beginTransaction();

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { defaultNodeSettings, defaultTopicSettings } from '../../../src/kafka/config.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { ClusterLogs } from '../../../src/trial/checkers/partition-logs.ts';
-import { choresLeft, type House } from '../../../src/trial/checkers/rest/chores.ts';
+import { choresLeft, type House, stillLeft } from '../../../src/trial/checkers/rest/chores.ts';
 import { MetadataCopies } from '../../../src/trial/checkers/rest/metadata-copies.ts';
 import { noStorage, type StoredBatch } from '../../../src/trial/checkers/stored/storage.ts';
 import { ClusterView } from '../../../src/trial/history/cluster-view.ts';
@@ -49,7 +49,7 @@ function house({ leader = 1, retentionMs = 5 * second, nowMs = second, everyMs =
 }
 
 it('records that are kept for a short time are to go', () => {
-  expect(choresLeft(house({}))).toEqual([
+  expect(choresLeft(house({}))).toMatchObject([
     { node: 1, partition, what: 'delete the records from offset 0 on', withinMs: 7 * second },
   ]);
 });
@@ -63,5 +63,17 @@ it('nobody waits for those that are kept for long, or that are of the future', (
 
 it('the preferred replica is to lead again', () => {
   const [chore] = choresLeft(house({ leader: 2, retentionMs: -1 }));
-  expect(chore).toEqual({ node: 1, partition, what: 'lead it again', withinMs: 4 * second });
+  expect(chore).toEqual({
+    kind: 'election',
+    node: 1,
+    partition,
+    what: 'lead it again',
+    withinMs: 4 * second,
+  });
+});
+
+it('a chore that comes while others are waited for is not late with them', () => {
+  const [old] = choresLeft(house({}));
+  const further = { ...old!, what: 'delete the next segment' };
+  expect(stillLeft([old!], [further, { ...old!, kind: 'election' }])).toEqual([further]);
 });

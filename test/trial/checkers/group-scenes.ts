@@ -1,6 +1,7 @@
 /** Histories of one group, written line by line, and what its coordinators show of it. */
 import type { GroupObservation, MemberShare, Observation } from '../../../src/kafka/observation.ts';
 import { Judge } from '../../../src/trial/checkers/judge.ts';
+import type { StatedApi, Statement } from '../../../src/trial/checkers/statements/contract.ts';
 import type { OwnershipChange, Stay } from '../../../src/trial/history/groups.ts';
 import { History } from '../../../src/trial/history/history.ts';
 import { appended, guarantees, propertiesOf } from './scenes.ts';
@@ -62,6 +63,13 @@ export class GroupScene {
   told(told: Told, at = this.#at++): number {
     this.#observe({ ...told, at, group, found: false } as GroupObservation);
     return at;
+  }
+
+  /** Node 1 answers a request about the group; with success, unless the answer says otherwise. */
+  answers(api: StatedApi, request: object, answer: object = {}): this {
+    const said = { request: { groupId: group, ...request }, answer: { errorCode: 0, ...answer } };
+    this.judge.statements.get(api)!({ atUs: this.#tick(), node: 1, ...said } as Statement);
+    return this;
   }
 
   /** The next coordinator finds these records at these places, and serves. */

@@ -35,16 +35,17 @@ describe('prompt-when-calm', () => {
   });
 
   it('is asked where followers wait much longer for new records than records take', () => {
-    const within = (settings: object, latencyUs: number) =>
+    const within = (settings: object, latencyUs: number, tailPerMille = 0) =>
       promptWithinMs(
         scenario({
           name: 'prompt',
           description: 'Only its times are wanted.',
           cluster: { settings },
-          network: { latencyUs, jitterUs: 0 },
+          network: { latencyUs, jitterUs: 0, tailPerMille },
         }),
       );
     expect(within({}, 500)).toBe(48);
+    expect(within({}, 500, 50)).toBe(66);
     expect(within({ replicaFetchWaitMaxMs: 50 }, 500)).toBeNull();
     expect(within({ replicaFetchMaxBytes: 1_000 }, 500)).toBeNull();
     expect(within({}, 50_000)).toBeNull();

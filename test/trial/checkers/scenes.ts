@@ -77,7 +77,14 @@ export class Scene {
 export function guarantees(others: Partial<Guarantees> = {}): Guarantees {
   const promised = { idempotent: true, acks: 'all', faulty: true, asked: null } as const;
   const none = { topics: new Map(), producers: new Map(), groups: new Map() };
-  return { ...none, initial: [], readsCommitted: true, ...promised, ...others };
+  return {
+    ...none,
+    initial: [],
+    readsCommitted: true,
+    epochPerTransaction: true,
+    ...promised,
+    ...others,
+  };
 }
 
 export function judgeClients(

@@ -41,6 +41,10 @@ const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
   },
   'clock-drift': { fault: strike('clock-drift'), effect: /drift by 50000 parts per million/ },
   'lost-answer': { fault: strike('lost-answer', { answers: 5 }), effect: /lost 5 answers/ },
+  'late-request': {
+    fault: strike('late-request', { requests: 2 }),
+    effect: /held 2 requests of Produce/,
+  },
   'slow-connection': {
     fault: strike('slow-connection', { nth: 3, lagMs: 200 }),
     effect: /slowed [1-9]\d* segments of one connection/,

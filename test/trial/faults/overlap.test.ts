@@ -5,6 +5,7 @@ import type { Arena } from '../../../src/trial/arena/arena.ts';
 import { ClocksUnderFault } from '../../../src/trial/arena/clocks.ts';
 import { DisksUnderFault } from '../../../src/trial/arena/disks.ts';
 import { LinkFaults } from '../../../src/trial/arena/links.ts';
+import { RequestsUnderFault } from '../../../src/trial/arena/requests.ts';
 import type { Roster } from '../../../src/trial/arena/roster.ts';
 import { Supervisor } from '../../../src/trial/arena/supervisor.ts';
 import { Wholeness } from '../../../src/trial/arena/wholeness.ts';
@@ -36,6 +37,7 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
     view,
     wholeness: new Wholeness(world, view, [], false),
     supervisor: new Supervisor(world),
+    requests: new RequestsUnderFault(),
     links: new LinkFaults(),
     disks: new DisksUnderFault(),
     clocks: new ClocksUnderFault(),

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
-import { sightNames, subjectOf, triggerSchema, Watch } from '../../../src/trial/faults/trigger.ts';
+import { sightsOf } from '../../../src/trial/faults/sights.ts';
+import { subjectOf, triggerSchema, Watch } from '../../../src/trial/faults/trigger.ts';
 import { ClusterView } from '../../../src/trial/history/cluster-view.ts';
 import { runTrial } from '../../../src/trial/runner/trial.ts';
 import { scenario } from '../../../src/trial/scenario/scenario.ts';
@@ -12,7 +13,7 @@ function watch(trigger: object): Pick<Watch, 'observe'> {
   const watch = new Watch(triggerSchema.parse(trigger), (node) => `b${node}`, view);
   return {
     observe(observation) {
-      view.observe(observation);
+      if (observation.kind !== 'answered') view.observe(observation);
       return watch.observe(observation);
     },
   };
@@ -78,7 +79,7 @@ const triggered = (...script: FaultInput[]) =>
   scenario({
     name: 'triggered',
     description: 'Faults that strike when something is seen.',
-    topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
+    topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2', 'segment.ms': '5000' } }],
     cluster: { settings: { replicaLagTimeMaxMs: 2_000 } },
     phases: { warmUpMs: 4_000, chaosMs: 12_000, calmMs: 1_000 },
     faults: { script },
@@ -110,7 +111,7 @@ describe('a fault with a trigger', () => {
   });
 
   it('can wait for each of the sights, and all come in an eventful trial', async () => {
-    const script = sightNames.map((seen): FaultInput => {
+    const script = sightsOf('partitions', 'nodes').map((seen): FaultInput => {
       return { kind: 'clock-jump', atMs: 0, target: 'b1', durationMs: 10, when: { seen } };
     });
     const events: FaultInput[] = [

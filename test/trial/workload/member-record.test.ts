@@ -25,7 +25,7 @@ it('a member goes on with the topic that was made anew, whatever it had fetched 
   record.owns('assigned', [partition]);
   handOver('old');
   record.listeners().onTopicChange!('orders', 0, 'new');
-  handOver('old');
+  record.goesBack(handOver('old'));
   handOver('new');
   const told = history.groups.ownership.map(({ does, partitions: [name] }) => `${does} ${name}`);
   expect(told).toEqual(['assigned orders-0', 'revoked orders-0', 'assigned orders-0#2']);

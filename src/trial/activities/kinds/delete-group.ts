@@ -1,8 +1,7 @@
 import { drawOne } from '../../../base/draw.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { activityKind, duration, groupName } from '../activity.ts';
-
-const againMs = 1_000;
+import { drawWithinMs, insist } from '../insist.ts';
 
 export const deleteGroup = activityKind({
   name: 'delete-group',
@@ -13,7 +12,7 @@ export const deleteGroup = activityKind({
   draw: (random, { groups }) =>
     groups.length === 0
       ? null
-      : { group: drawOne(groups, random).name, withinMs: drawOne([0, 10_000, 30_000], random) },
+      : { group: drawOne(groups, random).name, withinMs: drawWithinMs(random) },
   consequences: ({ group }) => ({ movesOffsetsOf: group }),
   async run({ group, withinMs }, { groupAdmin, perform, wait }) {
     const what = {
@@ -22,8 +21,6 @@ export const deleteGroup = activityKind({
       doneBefore: [errorCode.groupIdNotFound],
     };
     const remove = () => perform(what, (options) => groupAdmin.deleteGroups([group], options));
-    for (let leftMs = withinMs; !(await remove()) && leftMs > 0; leftMs -= againMs) {
-      await wait(againMs);
-    }
+    await insist(withinMs, wait, remove);
   },
 });

@@ -1,22 +1,29 @@
 import { drawOne } from '../../../base/draw.ts';
-import { activityKind, groupName, topicName } from '../activity.ts';
+import { activityKind, duration, groupName, topicName } from '../activity.ts';
+import { drawWithinMs, insist } from '../insist.ts';
 import { partitionsKnown } from '../partitions-known.ts';
 
 export const deleteOffsets = activityKind({
   name: 'delete-offsets',
-  does: 'the administrator deletes what `group` has committed in `topic`; refused while a member subscribes to it',
+  does: 'the administrator deletes what `group` has committed in `topic`; refused while a member subscribes to it, and tried again each second for `withinMs`',
   by: 'administrator',
   ofGroups: true,
-  fields: { group: groupName, topic: topicName },
+  fields: { group: groupName, topic: topicName, withinMs: duration.default(0) },
   draw(random, { groups, topics }) {
     if (groups.length === 0) return null;
-    return { group: drawOne(groups, random).name, topic: drawOne(topics, random).name };
+    return {
+      group: drawOne(groups, random).name,
+      topic: drawOne(topics, random).name,
+      withinMs: drawWithinMs(random),
+    };
   },
   consequences: ({ group, topic }) => ({ movesOffsetsOf: group, needs: topic }),
-  async run({ group, topic }, { directory, groupAdmin, perform }) {
+  async run({ group, topic, withinMs }, { directory, groupAdmin, perform, wait }) {
     const partitions = partitionsKnown(directory, topic);
-    await perform({ kind: 'delete-offsets', about: { group, topic } }, (options) =>
-      groupAdmin.deleteConsumerGroupOffsets(group, partitions, options),
-    );
+    const remove = () =>
+      perform({ kind: 'delete-offsets', about: { group, topic } }, (options) =>
+        groupAdmin.deleteConsumerGroupOffsets(group, partitions, options),
+      );
+    await insist(withinMs, wait, remove);
   },
 });

@@ -1,30 +1,39 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
-import { activityKind, groupName, topicName } from '../activity.ts';
+import { activityKind, duration, groupName, topicName } from '../activity.ts';
+import { drawWithinMs, insist } from '../insist.ts';
 import { partitionsKnown } from '../partitions-known.ts';
 
 export const resetOffsets = activityKind({
   name: 'reset-offsets',
-  does: 'the administrator sets what `group` has committed in `topic` to the `earliest` or `latest` offset of each partition; refused while the group has members',
+  does: 'the administrator sets what `group` has committed in `topic` to the `earliest` or `latest` offset of each partition; refused while the group has members, and tried again each second for `withinMs`',
   by: 'administrator',
   ofGroups: true,
-  fields: { group: groupName, topic: topicName, to: z.enum(['earliest', 'latest']) },
+  fields: {
+    group: groupName,
+    topic: topicName,
+    to: z.enum(['earliest', 'latest']),
+    withinMs: duration.default(0),
+  },
   draw(random, { groups, topics }) {
     if (groups.length === 0) return null;
     return {
       group: drawOne(groups, random).name,
       topic: drawOne(topics, random).name,
       to: drawOne(['earliest', 'latest'] as const, random),
+      withinMs: drawWithinMs(random),
     };
   },
   consequences: ({ group, topic }) => ({ movesOffsetsOf: group, needs: topic }),
-  async run({ group, topic, to }, { admin, directory, groupAdmin, perform }) {
+  async run({ group, topic, to, withinMs }, { admin, directory, groupAdmin, perform, wait }) {
     const asked = partitionsKnown(directory, topic).map((each) => ({ ...each, at: to }));
-    await perform({ kind: 'reset-offsets', about: { group, topic, to } }, async (options) => {
-      const found = await admin.listOffsets(asked, options);
-      const offsets = found.map(({ partition, offset }) => ({ topic, partition, offset }));
-      await groupAdmin.alterConsumerGroupOffsets(group, offsets, options);
-      return { offsets: offsets.map(({ offset }) => offset) };
-    });
+    const reset = () =>
+      perform({ kind: 'reset-offsets', about: { group, topic, to } }, async (options) => {
+        const found = await admin.listOffsets(asked, options);
+        const offsets = found.map(({ partition, offset }) => ({ topic, partition, offset }));
+        await groupAdmin.alterConsumerGroupOffsets(group, offsets, options);
+        return { offsets: offsets.map(({ offset }) => offset) };
+      });
+    await insist(withinMs, wait, reset);
   },
 });

@@ -14,6 +14,8 @@ export const setTransactionVersion = activityKind({
     if (coordinators.length === 0) return null;
     return { version: random.int(3), change: drawOne(changes, random) };
   },
+  consequences: ({ change, version }) =>
+    change === 'upgrade' ? {} : { transactionVersion: version },
   async run({ change, version }, { admin, perform }) {
     await perform({ kind: 'set-transaction-version', about: { version, change } }, (options) =>
       admin.updateFeature(transactionFeature, version, change, options),

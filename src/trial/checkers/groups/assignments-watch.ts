@@ -25,6 +25,7 @@ import {
   spreadByTopic,
   spreadOf,
   stickiness,
+  takenAtOnce,
 } from './shares.ts';
 
 /** An assignment that is judged. */
@@ -146,7 +147,9 @@ class Targets {
 function judge(sharing: Sharing, deleted: ReadonlySet<string>, report: Report): void {
   const { assignor, epoch, group, seen, shares } = sharing;
   atRisk(legalAssignment);
-  const wrong = illegal(shares, deleted);
+  // Cooperative members read on while their group rebalances (KIP-429).
+  const wrong =
+    illegal(shares, deleted) ?? (assignor === 'cooperative-sticky' ? takenAtOnce(shares) : null);
   const place = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] as const };
   if (wrong !== null) report(legalAssignment, { about: { group, epoch, ...wrong }, ...place });
   if (shares.length > 1) checkBalance(sharing, report);

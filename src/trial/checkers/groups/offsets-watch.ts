@@ -31,6 +31,7 @@ export function offsetsWatch(report: Report): GroupWatch {
       const { coordinator, leaderEpoch, group, partition } = seen.observation;
       if (!seen.observation.found) {
         checkExpiry(seen, report);
+        checkOvertaken(log, seen, report);
         checkSignature(log, seen, holdings, report);
         return;
       }
@@ -62,18 +63,27 @@ function reportLost(
   known: Committed,
   seen: Committed | SeenOf<'groups-loaded'>,
   report: Report,
+  how = `node ${seen.observation.node} loads`,
 ): void {
   const { group, partition, offset: owed, coordinator, leaderEpoch } = known.observation;
   // Who learns late that it was elected cannot have what a later one has committed meanwhile.
   if (seen.observation.leaderEpoch < leaderEpoch) return;
   const told = isOf(seen, 'offset-committed') ? seen.observation.offset : -1;
-  const how = `node ${seen.observation.node} loads`;
   report(committedOffsetDurable, {
     about: { group, partition, owed, told, how },
     atUs: seen.atUs,
     partition: coordinator,
     evidence: [seenEvidence(known), seenEvidence(seen)],
   });
+}
+
+/** Offsets count in the order of the log: a transaction that ends late undoes no later commit. */
+function checkOvertaken(log: GroupLog, seen: Committed, report: Report): void {
+  const { at, partition, stagedAt } = seen.observation;
+  const known = log.offsets.get(partition);
+  if (stagedAt === undefined || known === undefined || known.observation.found) return;
+  if (known.observation.at < at && judgedAt(known.observation) > stagedAt)
+    reportLost(known, seen, report, 'an earlier transaction sets');
 }
 
 function checkExpiry(seen: Committed, report: Report): void {

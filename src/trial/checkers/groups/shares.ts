@@ -29,6 +29,18 @@ export function illegal(
   return null;
 }
 
+/** The first partition that somebody gets who did not have it, while another has it still. */
+export function takenAtOnce(shares: readonly Share[]): ReturnType<typeof illegal> {
+  const owners = new Map(shares.flatMap(({ had, memberId }) => had.map((one) => [one, memberId])));
+  for (const { gets, had, memberId } of shares) {
+    const own = new Set(had);
+    const partition = gets.find((one) => owners.has(one) && !own.has(one));
+    if (partition !== undefined)
+      return { partition, first: owners.get(partition)!, second: memberId };
+  }
+  return null;
+}
+
 /** Whether all subscribe to the same topics. */
 export function haveOneSubscription(shares: readonly Share[]): boolean {
   const all = shares.map(({ topics }) => topics && [...new Set(topics)].sort().join());

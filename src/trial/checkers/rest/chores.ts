@@ -13,6 +13,7 @@ import type { MetadataCopies } from './metadata-copies.ts';
 const longestMs = 30_000;
 
 export interface Chore {
+  readonly kind: 'election' | 'retention';
   readonly node: NodeId;
   readonly partition: string;
   /** What is to be done, and has not been. */
@@ -37,6 +38,13 @@ export function choresLeft(house: House): Chore[] {
   ]);
 }
 
+/** Of those that are left, the ones that were before: what has come since has had less time. */
+export function stillLeft(before: readonly Chore[], left: readonly Chore[]): Chore[] {
+  const keyOf = ({ kind, node, partition }: Chore): string => `${kind} ${node} ${partition}`;
+  const known = new Set(before.map(keyOf));
+  return left.filter((chore) => known.has(keyOf(chore)));
+}
+
 function moveBack({ logs, settingsOf, view }: House, state: CommittedPartition): Chore[] {
   const { leader, replicas, topicId } = state;
   const settings = settingsOf(view.controller);
@@ -46,7 +54,9 @@ function moveBack({ logs, settingsOf, view }: House, state: CommittedPartition):
   const everyMs = 1_000 * settings.leaderImbalanceCheckIntervalSeconds;
   if (everyMs > longestMs) return [];
   const { partition } = logs.partition(state.partition, topicId);
-  return [{ node: preferred, partition, what: 'lead it again', withinMs: 2 * everyMs }];
+  return [
+    { kind: 'election', node: preferred, partition, what: 'lead it again', withinMs: 2 * everyMs },
+  ];
 }
 
 /** Whole segments go, the oldest first, by the time of the newest record in each. */
@@ -68,5 +78,13 @@ function deleteOld(
   // A record from the future, or without any time, stays as long as it likes.
   if (!(newestMs >= 0 && newestMs <= nowMs)) return [];
   const what = `delete the records from offset ${start} on`;
-  return [{ node, partition: known.partition, what, withinMs: retentionMs + 2 * everyMs }];
+  return [
+    {
+      kind: 'retention',
+      node,
+      partition: known.partition,
+      what,
+      withinMs: retentionMs + 2 * everyMs,
+    },
+  ];
 }

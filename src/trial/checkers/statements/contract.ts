@@ -6,9 +6,14 @@
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
+import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
+import type { joinGroupApi } from '../../../kafka/protocol/apis/11-join-group.ts';
+import type { syncGroupApi } from '../../../kafka/protocol/apis/14-sync-group.ts';
+import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import type { voteApi } from '../../../kafka/protocol/apis/52-vote.ts';
 import type { alterPartitionApi } from '../../../kafka/protocol/apis/56-alter-partition.ts';
 import type { brokerHeartbeatApi } from '../../../kafka/protocol/apis/63-broker-heartbeat.ts';
+import type { consumerGroupHeartbeatApi } from '../../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import type { Api, RequestOf, ResponseInput } from '../../../kafka/protocol/schema.ts';
 import type { Facts } from '../../history/operations.ts';
 import type { Evidence } from '../evidence.ts';
@@ -31,6 +36,7 @@ export interface Demand<A extends Api = Api> {
 /** What somebody does with the requests of each API that concerns it, as they are sent. */
 export interface DemandHandlers {
   readonly Fetch?: (demand: Demand<typeof fetchApi>) => void;
+  readonly JoinGroup?: (demand: Demand<typeof joinGroupApi>) => void;
   readonly Produce?: (demand: Demand<typeof produceApi>) => void;
 }
 
@@ -38,6 +44,13 @@ export interface DemandHandlers {
 export interface StatementHandlers {
   readonly Produce?: (statement: Statement<typeof produceApi>) => void;
   readonly Fetch?: (statement: Statement<typeof fetchApi>) => void;
+  readonly OffsetFetch?: (statement: Statement<typeof offsetFetchApi>) => void;
+  readonly JoinGroup?: (statement: Statement<typeof joinGroupApi>) => void;
+  readonly SyncGroup?: (statement: Statement<typeof syncGroupApi>) => void;
+  readonly WriteTxnMarkers?: (statement: Statement<typeof writeTxnMarkersApi>) => void;
+  readonly ConsumerGroupHeartbeat?: (
+    statement: Statement<typeof consumerGroupHeartbeatApi>,
+  ) => void;
   readonly Vote?: (statement: Statement<typeof voteApi>) => void;
   readonly AlterPartition?: (statement: Statement<typeof alterPartitionApi>) => void;
   readonly BrokerHeartbeat?: (statement: Statement<typeof brokerHeartbeatApi>) => void;

@@ -92,6 +92,19 @@ describe('a member of KIP-848', () => {
     });
   });
 
+  it('asks for its assignment in each heartbeat once one may be taken up late', () => {
+    const lab = new Lab().stable(0);
+    lab.script.pass(5);
+    lab.script.answer(api, null);
+    lab.beat([0]);
+    lab.script.pass(5);
+    expect(lab.body).toMatchObject({
+      rebalanceTimeoutMs: 300_000,
+      subscribedTopicNames: ['t'],
+      topicPartitions: [{ topicId: 'T', partitions: [0] }],
+    });
+  });
+
   it('gives up first, reports that, and then takes', () => {
     const lab = new Lab().stable(0, 1);
     lab.epoch = 2;

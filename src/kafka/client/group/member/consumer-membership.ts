@@ -51,6 +51,11 @@ export class ConsumerMembership implements Membership {
   #selection: TopicSelection | null = null;
   /** Nothing of what the coordinator was told counts: it is told all again. */
   #tellAll = true;
+  /**
+   * A heartbeat that was given up may still be taken up, and what is answered to it nobody hears.
+   * Only who tells all is told its assignment again.
+   */
+  #hasStraggler = false;
   #toldSelection: TopicSelection | null = null;
   #toldOwned: readonly OwnedPartition[] | null = null;
   /** The assignment is taken over. */
@@ -240,7 +245,7 @@ export class ConsumerMembership implements Membership {
   #heartbeat(nowUs: Micros): void {
     const selection = this.#selection as TopicSelection;
     const joins = this.#phase === 'out';
-    const all = joins || this.#tellAll;
+    const all = joins || this.#tellAll || this.#hasStraggler;
     const { groupId, instanceId, rack, maxPollIntervalUs, requestTimeoutUs, sessionTimeoutUs } =
       this.#settings;
     const owned = this.#owned;
@@ -261,6 +266,7 @@ export class ConsumerMembership implements Membership {
     this.#out = out;
     const timeoutUs = Math.min(requestTimeoutUs, Math.floor(sessionTimeoutUs / 3));
     this.#world.send(consumerGroupHeartbeatApi, body, { timeoutUs }, (response, failure) => {
+      if (failure === 'no-answer') this.#hasStraggler = true;
       // What the coordinator knows is unclear until it has answered.
       if (this.#out !== out) return;
       this.#out = null;

@@ -1,0 +1,19 @@
+/** What is refused while a group has members an administrator asks for until it has none. */
+import { drawOne } from '../../base/draw.ts';
+import type { RandomStream } from '../../host/random.ts';
+import type { AdministratorActor } from './actors.ts';
+
+const againMs = 1_000;
+
+/** Not for long: meanwhile he does nothing else. */
+export const drawWithinMs = (random: RandomStream): number => drawOne([0, 4_000, 10_000], random);
+
+/** Tries once, and each second again until it is done or that time has been waited. */
+export async function insist(
+  withinMs: number,
+  wait: AdministratorActor['wait'],
+  attempt: () => Promise<boolean>,
+): Promise<void> {
+  for (let leftMs = withinMs; !(await attempt()) && leftMs > 0; leftMs -= againMs)
+    await wait(againMs);
+}

@@ -1,0 +1,59 @@
+import type { Host } from '../../host/host.ts';
+import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
+
+/** A request that a node has read and not taken up yet. */
+export interface Arrival {
+  readonly request: Request;
+  /** Of the process that has read it. */
+  readonly host: Host;
+  readonly handle: (request: Request) => void;
+}
+
+/** True where it has taken the request: it is then its business to have it handled. */
+export type Catcher = (arrival: Arrival) => boolean;
+
+/** Faults that strike single requests, between a node's listeners and its handlers. */
+export class RequestsUnderFault {
+  readonly #catchers = new Map<string, Set<Catcher>>();
+
+  /** Offers it each request of that machine, until what it returns is called. */
+  catch(machine: string, catcher: Catcher): () => void {
+    const catchers = this.#of(machine).add(catcher);
+    return () => catchers.delete(catcher);
+  }
+
+  /** For one process of a node. */
+  interceptOf(host: Host): Intercept {
+    const catchers = this.#of(host.machine);
+    return (request, handle) => {
+      if (catchers.size > 0) {
+        for (const catcher of catchers) if (catcher({ request, host, handle })) return;
+      }
+      handle(request);
+    };
+  }
+
+  #of(machine: string): Set<Catcher> {
+    const catchers = this.#catchers.get(machine) ?? new Set();
+    this.#catchers.set(machine, catchers);
+    return catchers;
+  }
+}
+
+/** The same request; in place of its answer, whichever, `end` runs. */
+export function unanswered(request: Request, end: () => void): Request {
+  const { api, version, correlationId, body, session } = request;
+  const ends = { respond: end, respondNothing: end, disconnect: end };
+  return {
+    api,
+    version,
+    correlationId,
+    body,
+    session,
+    ...ends,
+    guard: request.guard.bind(request),
+  };
+}
+
+/** `p1` of `p1:40001`. */
+export const machineOfPeer = (peer: string): string => peer.split(':', 1)[0]!;

@@ -1,0 +1,67 @@
+/** Shows what nodes and clients say to each other to the judge, and to triggers. */
+import { readAll, type Said } from '../../kafka/rpc/tap.ts';
+import type { World } from '../../sim/world.ts';
+import { machineOfPeer } from '../arena/requests.ts';
+import type { Judge } from '../checkers/judge.ts';
+import type { Demand, Statement } from '../checkers/statements/contract.ts';
+import type { Coverage } from '../coverage/coverage.ts';
+import type { FaultExecutor } from '../faults/executor.ts';
+import { type Answered, sightOf } from '../faults/sights.ts';
+import type { ClusterPlan } from '../plan/cluster.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+
+interface Overheard {
+  readonly scenario: Scenario;
+  readonly plan: Plan;
+  readonly world: World;
+  readonly cluster: ClusterPlan;
+  readonly judge: Judge;
+  readonly faults: FaultExecutor;
+  readonly coverage: Coverage | null;
+}
+
+type Readers = Map<string, (said: Said) => void>;
+
+/** From now on, until what it returns is called. */
+export function overhear(trial: Overheard): () => void {
+  const { cluster, coverage, faults, judge, world } = trial;
+  const nodes = new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId]));
+  const sent: Readers = new Map();
+  const answered: Readers = new Map();
+  const read = (readers: Readers, api: string, show: (said: Said) => void): void => {
+    const others = readers.get(api);
+    readers.set(api, (said) => {
+      others?.(said);
+      // What a process says after it has ended itself, to the end of the event, nobody hears.
+      if (world.machine(said.machine).state === 'running') show(said);
+    });
+  };
+  for (const [api, show] of judge.demands) {
+    read(sent, api, ({ machine, request }) =>
+      show({ atUs: world.now, machine, request } as Demand),
+    );
+  }
+  for (const [api, show] of judge.statements) {
+    read(answered, api, ({ machine, request, answer }) =>
+      show({ atUs: world.now, node: nodes.get(machine), request, answer } as Statement),
+    );
+  }
+  for (const api of awaitedApis(trial)) {
+    read(answered, api, ({ machine, peer }) => {
+      const asker = machineOfPeer(peer);
+      const moment: Answered = { kind: 'answered', node: nodes.get(machine)!, api, asker };
+      faults.observe(moment);
+      coverage?.see(moment);
+    });
+  }
+  return readAll({ sent, answered });
+}
+
+function awaitedApis({ plan, scenario }: Overheard): ReadonlySet<string> {
+  const triggers = [
+    ...plan.faults.flatMap(({ when }) => when ?? []),
+    ...scenario.sometimes.filter((hope) => typeof hope !== 'string'),
+  ];
+  return new Set(triggers.flatMap(({ seen }) => sightOf(seen).apis));
+}
