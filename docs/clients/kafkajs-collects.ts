@@ -1,0 +1,4 @@
+import { scenario } from 'ordeal';
+import { workersOf } from './workers.ts';
+
+export default scenario(workersOf('collects'));
