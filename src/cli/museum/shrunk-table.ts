@@ -1,6 +1,7 @@
 import { counted, grouped } from '../../report/format.ts';
 import type { ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
+import { mostRuns } from './shrunk.ts';
 
 /** The part of the museum's page that tells what of each failure matters. */
 export function shrunkSection(shrunk: readonly ShrunkFailure[]): string {
@@ -11,7 +12,7 @@ export function shrunkSection(shrunk: readonly ShrunkFailure[]): string {
 ## What is left of them
 
 Each failure above, and each of a stock scenario that breaks something by design, went through
-\`ordeal shrink\`: the smallest plan that still breaks the same property in the same way. The median has
+\`ordeal shrink\`: of at most ${mostRuns} plans the smallest that still breaks the same property in the same way. The median has
 ${counted(faults, 'fault')} and took ${seconds.toFixed(0)} s.
 
 | failure | broke | faults | records | plans tried | seconds | again |

@@ -22,7 +22,8 @@ export interface Broken {
   readonly bug: string | null;
 }
 
-const mostRuns = 400;
+/** Faults come first, and are few by then; `ordeal shrink` goes on from there. */
+export const mostRuns = 120;
 /** Every trial of a scenario that breaks by design may do so, and most do. */
 const mostSeeds = 20;
 

@@ -251,7 +251,7 @@ function meanIntervalUs(workload: Workload): Micros {
 /** What a former process had still to send when it ended is not sent late. */
 function sendScripted(
   host: Host,
-  { index, beganUs, now, finished }: ProducerRole,
+  { index, beganUs, now, finished, workload }: ProducerRole,
   script: readonly ScriptedRecord[],
   writer: Writer,
 ): void {
@@ -262,6 +262,9 @@ function sendScripted(
       if (!finished()) writer.sendScripted(record);
     });
   }
+  // Its last records need not fill a transaction.
+  const act = { step: () => {}, end: () => writer.finish() };
+  if (workload.transactions) every(host, msToMicros(500), finished, act);
 }
 
 /**
