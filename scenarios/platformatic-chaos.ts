@@ -21,8 +21,9 @@ export default scenario({
     maxInFlight: 1,
     groups: [{ name: 'billing', members: 2 }],
   },
-  // What was fetched before a rebalance is handed out behind it, and members join again for ever.
-  mayBreak: ['nonmonotonic-poll', 'poll-skip', 'group-converges'],
+  // What was fetched before a rebalance is handed out behind it, and members join again for ever,
+  // also without giving up what they have.
+  mayBreak: ['nonmonotonic-poll', 'poll-skip', 'group-converges', 'exclusive-ownership'],
   phases: { warmUpMs: 8_000, chaosMs: 20_000 },
   faults: {
     random: {

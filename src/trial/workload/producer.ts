@@ -82,7 +82,7 @@ class Writer {
 
   constructor(host: Host, role: ProducerRole, nextIncarnation: () => number) {
     const { bootstrap, index, workload } = role;
-    const rules = { ...clientRules, ...clientRulesOf(workload.wrongRules), ...role.rules };
+    const rules = { ...clientRules, ...role.rules, ...clientRulesOf(workload.wrongRules) };
     this.#host = host;
     this.#role = role;
     const { versionsBack } = workload;

@@ -10,6 +10,7 @@ import pausedLeader from '../../../scenarios/paused-leader.ts';
 import type { NodeRules } from '../../../src/kafka/broker/node-rules.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import { kafkaReplicationRules } from '../../../src/kafka/replication/rules.ts';
+import { Coverage } from '../../../src/trial/coverage/coverage.ts';
 import type { PropertyName } from '../../../src/trial/properties/registry.ts';
 import { runTrial } from '../../../src/trial/runner/trial.ts';
 import { type Scenario, scenario } from '../../../src/trial/scenario/scenario.ts';
@@ -71,7 +72,8 @@ describe('a trial finds out that', () => {
 it('producers whose first batch was overtaken renumber it: record-order, unless they go right', async () => {
   const { breaks, ...promise } = firstBatchOvertaken;
   const right = scenario({ ...promise, workload: { ...promise.workload, wrongRules: [] } });
-  const { result } = await runTrial(firstBatchOvertaken, '1');
+  // Who counts the answers of rules, as a shrink and a hunt do, leaves the wrong ones in force.
+  const { result } = await runTrial(firstBatchOvertaken, '1', { coverage: new Coverage() });
   expect(result.violations.map(({ property }) => property)).toContain(breaks);
   expect((await runTrial(right, '1')).result).toMatchObject({ verdict: 'pass', violations: [] });
 });
