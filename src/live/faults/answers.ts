@@ -1,21 +1,18 @@
 /** Faults of single answers, by which a client shows what it does in doubt. */
 import * as z from 'zod';
-import { apis } from '../../kafka/protocol/apis.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
+import { apiName } from '../../trial/faults/fields.ts';
 import { lostAnswer as lostInTrial } from '../../trial/faults/kinds/lost-answer.ts';
 import type { Peers } from '../node/orders.ts';
 import { together } from './arena.ts';
 import { ordered } from './connections.ts';
 import { asInTrial, liveKind } from './kind.ts';
 
-const apiNames = apis.map(({ name }) => name) as [string, ...string[]];
 const codes = new Map(Object.values(errorCode).map((code) => [errorName(code), code]));
 const errorNames = [...codes.keys()].filter((name) => name !== 'NONE') as [string, ...string[]];
 
 export const lostAnswer = asInTrial(lostInTrial, {
   onClients: true,
-  /** Only answers of this API: `Produce`, `OffsetCommit`. */
-  more: { api: z.enum(apiNames).optional() },
   strike({ answers: times, api = null, to }, struck, arena) {
     const { machines, client } = struck;
     if (client !== null || to === 'clients') {
@@ -36,7 +33,7 @@ export const errorAnswer = liveKind({
   does: 'the next `answers` requests of clients for `api` are not carried out, and answered by `error`, such as `NOT_COORDINATOR`',
   onClients: true,
   fields: {
-    api: z.enum(apiNames),
+    api: apiName,
     error: z.enum(errorNames),
     answers: z.int().min(1).max(1_000_000).default(1),
   },

@@ -11,18 +11,15 @@ type Whom = 'brokers' | 'nodes' | 'clients' | 'everybody';
 
 export const isolate = asInTrial(isolateInTrial, {
   onClients: true,
-  more: {},
   strike: ({ from }, struck, arena) => hold(struck, from, { in: true, out: true }, arena),
 });
 
 export const clog = asInTrial(clogInTrial, {
   onClients: true,
-  more: {},
   strike: (_, struck, arena) => hold(struck, 'everybody', { in: true, out: true }, arena),
 });
 
 export const oneWayPartition = asInTrial(oneWayInTrial, {
-  more: {},
   strike: ({ direction, from }, struck, arena) =>
     hold(struck, from, { in: direction === 'inbound', out: direction === 'outbound' }, arena),
 });

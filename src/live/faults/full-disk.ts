@@ -3,7 +3,6 @@ import { together } from './arena.ts';
 import { asInTrial } from './kind.ts';
 
 export const fullDisk = asInTrial(fullInTrial, {
-  more: {},
   strike: (_, { machines }, arena) =>
     together(machines.map((machine) => arena.order(machine, { does: 'fill-disk' }))),
 });

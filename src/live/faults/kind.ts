@@ -64,16 +64,9 @@ export function liveKind<const Name extends string, F extends z.ZodRawShape>(
 }
 
 /** A kind of a trial, as it is done to real processes and connections. */
-export function asInTrial<
-  const Name extends string,
-  F extends z.ZodRawShape,
-  More extends z.ZodRawShape,
->(
+export function asInTrial<const Name extends string, F extends z.ZodRawShape>(
   { name, does, fields }: FaultKind<Name, F>,
-  {
-    more,
-    ...how
-  }: { more: More } & Omit<LiveKindInput<Name, F & More>, 'name' | 'does' | 'fields'>,
-): LiveKind<Name, F & More> {
-  return liveKind({ name, does, fields: { ...fields, ...more }, ...how });
+  how: Omit<LiveKindInput<Name, F>, 'name' | 'does' | 'fields'>,
+): LiveKind<Name, F> {
+  return liveKind({ name, does, fields, ...how });
 }

@@ -6,19 +6,16 @@ import { type Arena, together } from './arena.ts';
 import { asInTrial, type Struck } from './kind.ts';
 
 export const crash = asInTrial(crashInTrial, {
-  more: {},
   strike: (_, struck, arena) =>
     downed(struck, arena, 'killed', (machine) => arena.machine(machine).crash()),
 });
 
 export const restart = asInTrial(restartInTrial, {
-  more: {},
   strike: (_, struck, arena) =>
     downed(struck, arena, 'stopped', (machine) => arena.machine(machine).stop()),
 });
 
 export const pause = asInTrial(pauseInTrial, {
-  more: {},
   strike: (_, { machines }, arena) =>
     together(
       machines.map((name) => {
