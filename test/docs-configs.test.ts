@@ -16,7 +16,8 @@ defaults are those of Apache Kafka 4.1. Where the last column says why a setting
 accepted, kept and told, and changes nothing yet; all others do their work, and at once when they
 are altered.
 
-Settings of brokers that are not listed, those for TLS and SASL among them, are refused. A cluster
+Of Kafka's settings of brokers only those for encryption, authentication and authorization are not
+listed. They are refused: to accept them would feign protection. A cluster
 holds at most 4,000 replicas of partitions times the number of its brokers, and one request adds at
 most 10,000 records to its metadata; what goes beyond is refused with \`POLICY_VIOLATION\`. One
 request names at most 50,000 topics (Metadata) or 10,000 resources (\`DescribeConfigs\`).

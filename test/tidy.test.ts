@@ -67,7 +67,7 @@ const ambient: readonly [RegExp, string][] = [
     'arithmetic that differs between engines',
   ],
   [/\b(setTimeout|setInterval|setImmediate)\b/, 'system timers'],
-  [/\bprocess\.|\bDeno\.|\bBun\./, 'the runtime'],
+  [/(?<!')\bprocess\.|\bDeno\.|\bBun\./, 'the runtime'],
   [/from 'node:/, 'a module of the runtime'],
   [/\b(localeCompare|Intl)\b/, 'the locale'],
   [/\bcrypto\.|(?<![.#\w])(?<!^ *)fetch\(/, 'the outside'],

@@ -84,6 +84,10 @@ export interface NodeSettings {
   readonly groupInitialRebalanceDelayMs: number;
   readonly groupMaxSize: number;
   // transactions
+  /** How long a leader's request to add partitions waits at their coordinator for its turn. */
+  readonly addPartitionsToTxnRetryBackoffMs: number;
+  /** How long the leader repeats it before the producer hears CONCURRENT_TRANSACTIONS. */
+  readonly addPartitionsToTxnRetryBackoffMaxMs: number;
   readonly transactionStateLogNumPartitions: number;
   readonly transactionStateLogReplicationFactor: number;
   readonly transactionStateLogMinIsr: number;
@@ -235,6 +239,8 @@ export const defaultNodeSettings: NodeSettings = {
   groupMaxSessionTimeoutMs: 1_800_000,
   groupInitialRebalanceDelayMs: 3000,
   groupMaxSize: 2_147_483_647,
+  addPartitionsToTxnRetryBackoffMs: 20,
+  addPartitionsToTxnRetryBackoffMaxMs: 100,
   transactionStateLogNumPartitions: 50,
   transactionStateLogReplicationFactor: 3,
   transactionStateLogMinIsr: 2,

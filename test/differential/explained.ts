@@ -329,11 +329,18 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'not yet',
-    what: 'Settings of brokers',
-    why: 'DescribeConfigs lists the settings that ours has; those of other parts of Kafka are missing.',
+    what: 'Settings of brokers for security',
+    why: 'Ours has no encryption, authentication or authorization, and does not tell their settings.',
     cases: /^DescribeConfigs .*: (broker|all brokers)/,
-    path: /\.configs\[[a-z0-9._]+\]$/,
+    path: /\.configs\[(ssl|sasl|security|delegation|authorizer|principal|listener\.security|connection\.failed|connections\.max\.reauth)\.[a-z0-9._]+\]$/,
     ours: /^\(absent\)$/,
+  },
+  {
+    standing: 'better',
+    what: 'What the nodes of this comparison were started with',
+    why: 'Each cluster tells its own addresses, which ours does not let alter; Apache was given a few settings more.',
+    cases: /^DescribeConfigs .*: broker/,
+    path: /\.configs\[((advertised\.)?listeners|log\.dir|controller\.(quorum\.voters|listener\.names)|unstable\.api\.versions\.enable|share\.coordinator\.state\.topic\.(num\.partitions|replication\.factor))\]/,
   },
   {
     standing: 'not yet',

@@ -50,7 +50,7 @@ export function transactionsOf(parts: TransactionParts): Transactions {
     takeProducerId: (done: (code: number, id: number) => void) => producerIds.take(done),
   };
   const coordinator = new TransactionCoordinator(environment, image, topic);
-  const verifier = new Verifier(questions, coordinator, timeoutUs);
+  const verifier = new Verifier(questions, coordinator, host.clock, settings);
   return {
     coordinator,
     verifier,

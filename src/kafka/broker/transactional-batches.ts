@@ -6,7 +6,7 @@
 import { pass } from '../points.ts';
 import { errorCode } from '../protocol/errors.ts';
 import { isTransactional, producerEpoch, producerId } from '../records/batch.ts';
-import type { ProducePartition, Verification } from '../replication/contract.ts';
+import { byProtocol, type ProducePartition, type Verification } from '../replication/contract.ts';
 import type { TransactionPartition } from '../transaction/transaction.ts';
 import type { BrokerContext } from './context.ts';
 import type { Problem } from './produced-batch.ts';
@@ -59,7 +59,9 @@ export function verifyBatches(
       const code = codeOf(partition);
       const part = batches[at] as ProducePartition;
       checked[at] =
-        code === errorCode.none ? { ...part, verified: shown } : problemOf(code, version);
+        code === errorCode.none
+          ? { ...part, verified: byProtocol(shown, adds) }
+          : problemOf(code, version);
     }
     done(checked);
   };

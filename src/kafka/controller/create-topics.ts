@@ -5,7 +5,8 @@
  * than those registered: fenced replicas join the ISR later. `min.insync.replicas` above the
  * replication factor is taken, as Kafka does; it then counts as that factor (KIP-966).
  */
-import { type NodeId, noNode, type Uuid, zeroUuid } from '../../base/ids.ts';
+import { type NodeId, type Uuid, zeroUuid } from '../../base/ids.ts';
+import { anyNodeWith } from '../metadata/broker-configs.ts';
 import { configResource } from '../metadata/config-def.ts';
 import { describeTopicValues } from '../metadata/describe-configs.ts';
 import { isCoordinatorsOwn, isReservedTopic } from '../metadata/internal-topics.ts';
@@ -211,12 +212,6 @@ function createdResult(
   assignment: readonly NodeId[][],
 ): Result {
   const { image, settings } = context;
-  const controller = {
-    nodeId: noNode,
-    rack: null,
-    dataDirectory: '',
-    settings,
-  };
   return {
     name,
     topicId,
@@ -226,7 +221,7 @@ function createdResult(
     numPartitions: assignment.length,
     replicationFactor: assignment[0]?.length ?? 0,
     // What was set is told as it was written.
-    configs: describeTopicValues(image, configs, controller).map((entry) => ({
+    configs: describeTopicValues(image, configs, anyNodeWith(settings)).map((entry) => ({
       ...entry,
       value: configs.get(entry.name) ?? entry.value,
     })),

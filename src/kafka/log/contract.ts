@@ -56,9 +56,9 @@ export interface AppendTerms {
   readonly transactionVersion?: number | undefined;
   /**
    * `Log.markersBefore` as the coordinator was asked whether this batch belongs to an open transaction,
-   * and said yes; not given: it was not asked (KIP-890).
+   * and said yes; `any`: markers since then do not matter; not given: it was not asked (KIP-890).
    */
-  readonly verifiedAfter?: number | undefined;
+  readonly verifiedAfter?: number | 'any' | undefined;
 }
 
 /**

@@ -221,7 +221,7 @@ export class Producers {
     { verifiedAfter }: AppendTerms,
   ): void {
     if (entry?.hasOpen(epoch) || !this.#rules.demandsVerification()) return;
-    if (verifiedAfter === this.markersOf(id)) return;
+    if (verifiedAfter === 'any' || verifiedAfter === this.markersOf(id)) return;
     mark('transaction-not-verified');
     const detail = `producer ${id} has no open transaction that this batch could belong to`;
     throw new KafkaError(errorCode.invalidTxnState, detail);

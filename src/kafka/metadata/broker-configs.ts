@@ -4,22 +4,32 @@
  * takes effect at once; the rest of what works is fixed when a node starts. Kafka's settings for
  * encryption and authentication are not known here: to accept them would feign protection.
  */
+
+import { noNode } from '../../base/ids.ts';
 import {
   defaultNodeSettings,
   defaultTopicSettings,
   logDirectoryName,
   type NodeConfig,
 } from '../config.ts';
+import { absentConfigs } from './absent-configs.ts';
 import { byName, type ConfigDef, type ConfigKind, configType, valueProblem } from './config-def.ts';
-import { anyText, boolean, int, listOf, long, oneOf, ratio, short } from './config-kinds.ts';
+import {
+  anyList,
+  anyText,
+  boolean,
+  int,
+  listOf,
+  long,
+  oneOf,
+  ratio,
+  short,
+} from './config-kinds.ts';
 import { type TopicConfig, topicConfigs } from './topic-configs.ts';
 import { settingText } from './topic-settings.ts';
 
 /** What of a node's own configuration is told. */
-export type StartedNode = Pick<
-  NodeConfig,
-  'nodeId' | 'rack' | 'dataDirectory' | 'moreLogDirectories' | 'settings'
->;
+export type StartedNode = Omit<NodeConfig, 'clusterId'>;
 
 export interface BrokerConfig extends ConfigDef {
   /** May be altered while the broker runs. */
@@ -87,6 +97,32 @@ const fixedHere = (setting: NodeSetting, kind: ConfigKind, about: string): Broke
   idle: atStart,
 });
 
+const roles = ['broker', 'controller'] as const;
+const rolesOf = (node: StartedNode) => roles.filter((role) => node.roles[role]);
+
+function listenersOf(node: StartedNode): string {
+  const listeners = {
+    broker: `PLAINTEXT://${node.advertisedHost}:${node.brokerPort}`,
+    controller: `CONTROLLER://${node.advertisedHost}:${node.controllerPort}`,
+  };
+  return rolesOf(node)
+    .map((role) => listeners[role])
+    .join(',');
+}
+
+/** For who tells settings of topics without being a broker: only `settings` say anything. */
+export const anyNodeWith = (settings: NodeConfig['settings']): StartedNode => ({
+  nodeId: noNode,
+  roles: { broker: false, controller: false },
+  rack: null,
+  advertisedHost: '',
+  brokerPort: 0,
+  controllerPort: 0,
+  voters: [],
+  dataDirectory: '',
+  settings,
+});
+
 const nodeConfigs: readonly BrokerConfig[] = [
   {
     ...identity('broker.id', int(), "The node's id.", ({ nodeId }) => String(nodeId)),
@@ -96,7 +132,28 @@ const nodeConfigs: readonly BrokerConfig[] = [
   identity('log.dirs', anyText, 'Where the node keeps its data.', (node) =>
     [node.dataDirectory, ...(node.moreLogDirectories ?? [])].map(logDirectoryName).join(','),
   ),
+  identity('log.dir', anyText, 'The first of log.dirs.', (node) =>
+    logDirectoryName(node.dataDirectory),
+  ),
+  identity('listeners', anyText, 'Where the node is reached.', listenersOf),
+  identity('advertised.listeners', anyText, 'What others are told of that.', listenersOf),
+  identity('process.roles', listOf(...roles), 'What the node is.', (node) =>
+    rolesOf(node).join(','),
+  ),
+  identity('controller.quorum.voters', anyList, 'The voters of the quorum.', ({ voters }) =>
+    voters.map(({ host, nodeId, port }) => `${nodeId}@${host}:${port}`).join(','),
+  ),
   identity('node.id', int(0), "The node's id.", ({ nodeId }) => String(nodeId)),
+  fixed(
+    'addPartitionsToTxnRetryBackoffMaxMs',
+    int(0),
+    'How long a leader tries to add a partition while the transaction before has not ended.',
+  ),
+  fixed(
+    'addPartitionsToTxnRetryBackoffMs',
+    int(1),
+    'How long each of those tries waits at the coordinator.',
+  ),
   fixed('autoCreateTopicsEnable', boolean, 'Whether a topic comes about when a client names it.'),
   fixed('autoLeaderRebalanceEnable', boolean, 'Whether leaderships go back to preferred replicas.'),
   fixed('brokerHeartbeatIntervalMs', int(), 'How often a broker is heard by the controller.'),
@@ -392,6 +449,7 @@ const hours: readonly BrokerConfig[] = topicConfigs.flatMap(({ brokerFallback, b
 export const brokerConfigs: readonly BrokerConfig[] = [
   ...nodeConfigs,
   ...idleConfigs,
+  ...absentConfigs.map((config) => ({ ...config, started: () => config.fallback })),
   ...topicConfigs.flatMap(behind),
   ...hours,
 ].sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -12,6 +12,7 @@ export const configType = {
   long: 5,
   double: 6,
   list: 7,
+  class: 8,
 } as const;
 
 /** Where a value comes from. */

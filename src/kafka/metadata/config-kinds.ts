@@ -91,6 +91,8 @@ export const list = (
   },
 });
 
+export const anyList: ConfigKind = list('any', () => null);
+
 export const listOf = (...values: readonly string[]): ConfigKind =>
   list(`list of ${values.join(', ')}`, (entries) =>
     entries.every((entry) => values.includes(entry))

@@ -46,8 +46,15 @@ export interface Coordinator {
 export interface Verification {
   readonly leaderEpoch: LeaderEpoch;
   /** Markers of the producer that it had met. */
-  readonly markers: number;
+  readonly markers: number | 'any';
 }
+
+/**
+ * In the second protocol, where the leader `adds` the partition, the marker of the transaction
+ * before may come meanwhile. That of the batch's own has a higher epoch, which keeps the batch out.
+ */
+export const byProtocol = (verified: Verification, adds: boolean): Verification =>
+  adds ? { ...verified, markers: 'any' } : verified;
 
 /** How a transaction coordinator ended what stands in these batches, which are its markers. */
 export interface MarkerTerms {

@@ -18,6 +18,7 @@ import {
   holds,
   isNextOf,
   isPreparing,
+  nameOf,
   type Transaction,
   type TransactionPartition,
 } from './transaction.ts';
@@ -100,12 +101,14 @@ export const addPartitions =
     const problem = claimProblem(claim, current);
     if (current === null || problem !== errorCode.none) return answer(problem);
     const isOngoing = current.status === 'Ongoing';
-    const added = partitions.filter((one) => !isOngoing || !holds(current, one));
-    if (isOngoing && added.length === 0) return answer(errorCode.none);
+    const before = isOngoing ? current.partitions : [];
+    const added = new Map(partitions.map((one) => [nameOf(one), one]));
+    for (const one of before) added.delete(nameOf(one));
+    if (isOngoing && added.size === 0) return answer(errorCode.none);
     const next: Transaction = {
       ...current,
       status: 'Ongoing',
-      partitions: isOngoing ? [...current.partitions, ...added] : added,
+      partitions: [...before, ...added.values()],
       startMs: isOngoing ? current.startMs : nowMs,
       lastUpdateMs: nowMs,
       clientVersion,

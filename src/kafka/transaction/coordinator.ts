@@ -11,8 +11,8 @@ import { transactionsTopic } from '../metadata/internal-topics.ts';
 import { pass } from '../points.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { LeadershipListener } from '../replication/leaderships.ts';
-import { type Decide, refusal } from './decision.ts';
-import { type OnAnswer, type ShardEnvironment, TransactionShard } from './shard.ts';
+import { type Decide, type OnAnswer, refusal } from './decision.ts';
+import { type ShardEnvironment, TransactionShard } from './shard.ts';
 
 export class TransactionCoordinator implements LeadershipListener {
   readonly #environment: ShardEnvironment;

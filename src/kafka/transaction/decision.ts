@@ -17,6 +17,8 @@ export interface TransactionAnswer {
   readonly producerEpoch: number;
 }
 
+export type OnAnswer = (answer: TransactionAnswer) => void;
+
 export type Decision =
   /** Nothing changes. */
   | { readonly kind: 'answer'; readonly answer: TransactionAnswer }

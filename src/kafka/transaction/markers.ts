@@ -16,7 +16,7 @@ import {
 } from '../protocol/apis/27-write-txn-markers.ts';
 import { errorCode } from '../protocol/errors.ts';
 import { byTopic } from './records.ts';
-import type { TransactionPartition } from './transaction.ts';
+import { nameOf, type TransactionPartition } from './transaction.ts';
 
 export interface EndToTell {
   readonly producerId: ProducerId;
@@ -38,8 +38,6 @@ const firstBackoffUs: Micros = 50_000;
 const longestBackoffUs: Micros = 1_000_000;
 const version = 2;
 
-const keyOf = ({ topic, index }: TransactionPartition): string => `${topic}-${index}`;
-
 export class Markers {
   readonly #parts: MarkerParts;
   readonly #end: EndToTell;
@@ -57,7 +55,7 @@ export class Markers {
     this.#parts = parts;
     this.#end = end;
     this.#done = done;
-    this.#owed = new Map(end.partitions.map((one) => [keyOf(one), one]));
+    this.#owed = new Map(end.partitions.map((one) => [nameOf(one), one]));
     pass(parts.host, 'transaction-prepared', () => {
       if (!this.#isCancelled) this.#after(0);
     });
@@ -94,7 +92,7 @@ export class Markers {
   #ask(leader: NodeId, partitions: readonly TransactionPartition[]): void {
     const channel = this.#parts.channels.to(leader);
     if (channel === null) return;
-    for (const one of partitions) this.#asked.add(keyOf(one));
+    for (const one of partitions) this.#asked.add(nameOf(one));
     const { coordinatorEpoch, isCommit, producerEpoch, producerId, transactionVersion } = this.#end;
     const topics = byTopic(partitions).map(({ topic: name, partitionIds: partitionIndexes }) => ({
       name,
@@ -111,7 +109,7 @@ export class Markers {
     const { timeoutUs } = this.#parts;
     channel.send(writeTxnMarkersApi, version, { markers: [marker] }, timeoutUs, (answer) => {
       if (this.#isCancelled) return;
-      for (const one of partitions) this.#asked.delete(keyOf(one));
+      for (const one of partitions) this.#asked.delete(nameOf(one));
       if (answer !== null) this.#take(answer);
       this.#next();
     });

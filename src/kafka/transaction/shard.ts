@@ -2,8 +2,9 @@
  * The coordinator of the transactional ids that one partition of `__transaction_state` keeps, while
  * this broker leads that partition in one epoch (see `shard-log.ts`). Each id has one change at a
  * time: what is decided is appended, holds once it is committed, and is answered then; who asks
- * meanwhile hears CONCURRENT_TRANSACTIONS. Behind a Prepare follow the markers, and behind these
- * the end; a coordinator that finds a Prepare in its log goes on there.
+ * meanwhile hears CONCURRENT_TRANSACTIONS, but for leaders (`waiting-adds.ts`). Behind a Prepare
+ * follow the markers, and behind these the end; a coordinator that finds a Prepare in its log
+ * goes on there.
  */
 import type { LeaderEpoch, NodeId } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
@@ -18,7 +19,7 @@ import { errorCode } from '../protocol/errors.ts';
 import { buildBatch } from '../records/builder.ts';
 import type { LedPartition } from '../replication/led-partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
-import { type Decide, type Decision, refusal, type TransactionAnswer } from './decision.ts';
+import { type Decide, type Decision, type OnAnswer, refusal } from './decision.ts';
 import { complete, isOverdue, timeOut } from './ending.ts';
 import { type EndToTell, type MarkerParts, Markers } from './markers.ts';
 import {
@@ -27,7 +28,8 @@ import {
   type TransactionRecord,
 } from './records.ts';
 import type { TransactionRules } from './rules.ts';
-import { isPreparing, type Transaction } from './transaction.ts';
+import { isPreparing, nameOf, type Transaction } from './transaction.ts';
+import { type Adding, WaitingAdds } from './waiting-adds.ts';
 
 export interface ShardEnvironment {
   readonly host: Host;
@@ -40,8 +42,6 @@ export interface ShardEnvironment {
   /** A producer id that nobody has, or why there is none now. */
   readonly takeProducerId: (done: (code: number, id: number) => void) => void;
 }
-
-export type OnAnswer = (answer: TransactionAnswer) => void;
 
 interface Entry {
   transaction: Transaction | null;
@@ -56,6 +56,7 @@ export class TransactionShard {
   readonly #environment: ShardEnvironment;
   readonly #log: ShardLog<TransactionRecord>;
   readonly #entries = new Map<string, Entry>();
+  readonly #adds: WaitingAdds;
   #overdueCheck: Timer | null = null;
   #expiryCheck: Timer | null = null;
 
@@ -69,6 +70,8 @@ export class TransactionShard {
     this.#environment = environment;
     this.index = index;
     this.leaderEpoch = leaderEpoch;
+    const waitUs = msToMicros(settings.addPartitionsToTxnRetryBackoffMs);
+    this.#adds = new WaitingAdds(host.timers, waitUs, this.step.bind(this));
     this.#log = new ShardLog({
       host,
       place: { topic: transactionsTopic, index, leaderEpoch },
@@ -110,6 +113,12 @@ export class TransactionShard {
   /** Decides about one id; `done` hears the answer once, when it holds. */
   step(id: string, decide: Decide, done: OnAnswer): void {
     this.#decide(id, decide, null, done);
+  }
+
+  /** For a leader, which may wait a short time until the transaction before has ended. */
+  add(id: string, adding: Adding): void {
+    const current = this.transaction(id);
+    this.#adds.add(id, adding, this.isChanging(id) || (current !== null && isPreparing(current)));
   }
 
   unload(): void {
@@ -194,7 +203,8 @@ export class TransactionShard {
     else {
       this.#observe(id, next);
       if (isPreparing(next)) this.#tellEnd(id, entry, next);
-      else if (next.status === 'Ongoing') this.#watchOpen();
+      else this.#adds.wake(id);
+      if (next.status === 'Ongoing') this.#watchOpen();
     }
   }
 
@@ -296,7 +306,7 @@ export class TransactionShard {
       status,
       producerId,
       producerEpoch,
-      partitions: partitions.map(({ topic, index }) => `${topic}-${index}`),
+      partitions: partitions.map(nameOf),
     });
   }
 }

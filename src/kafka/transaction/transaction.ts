@@ -66,3 +66,6 @@ export const holds = (
   { partitions }: Transaction,
   { topic, index }: TransactionPartition,
 ): boolean => partitions.some((one) => one.topic === topic && one.index === index);
+
+/** `orders-0`. */
+export const nameOf = ({ topic, index }: TransactionPartition): string => `${topic}-${index}`;

@@ -1,9 +1,13 @@
 /**
  * Asks the coordinators of transactions whether partitions that this broker leads belong to an open
  * one, or has them added (KIP-890). One request is under way to each coordinator; what comes
- * meanwhile travels together in the next, each transactional id once.
+ * meanwhile travels together in the next, each transactional id once. A leader that adds asks again
+ * for a while where the transaction before has not ended, which spares the producer its back-off.
  */
 import type { Micros, NodeId } from '../../base/ids.ts';
+import { msToMicros } from '../../base/time.ts';
+import type { Clock } from '../../host/clock.ts';
+import type { NodeSettings } from '../config.ts';
 import type { BrokerChannels } from '../coordinator/broker-channels.ts';
 import {
   type AddPartitionsToTxnResponse,
@@ -13,7 +17,7 @@ import { errorCode } from '../protocol/errors.ts';
 import type { TransactionCoordinator } from './coordinator.ts';
 import { byTopic } from './records.ts';
 import type { ProducerClaim } from './rules.ts';
-import type { TransactionPartition } from './transaction.ts';
+import { nameOf, type TransactionPartition } from './transaction.ts';
 
 export interface Verifying extends ProducerClaim {
   readonly transactionalId: string;
@@ -28,6 +32,8 @@ export type OnVerified = (codeOf: (partition: TransactionPartition) => number) =
 interface Waiting {
   readonly asked: Verifying;
   readonly done: OnVerified;
+  /** Until then it is asked again. */
+  readonly untilUs: Micros;
 }
 
 interface Queue {
@@ -40,17 +46,22 @@ const version = 5;
 export class Verifier {
   readonly #channels: BrokerChannels;
   readonly #coordinator: Pick<TransactionCoordinator, 'partitionOf'>;
+  readonly #clock: Clock;
   readonly #timeoutUs: Micros;
+  readonly #patienceUs: Micros;
   readonly #queues = new Map<NodeId, Queue>();
 
   constructor(
     channels: BrokerChannels,
     coordinator: Pick<TransactionCoordinator, 'partitionOf'>,
-    timeoutUs: Micros,
+    clock: Clock,
+    settings: NodeSettings,
   ) {
     this.#channels = channels;
     this.#coordinator = coordinator;
-    this.#timeoutUs = timeoutUs;
+    this.#clock = clock;
+    this.#timeoutUs = msToMicros(settings.requestTimeoutMs);
+    this.#patienceUs = msToMicros(settings.addPartitionsToTxnRetryBackoffMaxMs);
   }
 
   /** `done` runs once, within the call or later. */
@@ -65,7 +76,7 @@ export class Verifier {
       queue = { waiting: [], isBusy: false };
       this.#queues.set(leader, queue);
     }
-    queue.waiting.push({ asked, done });
+    queue.waiting.push({ asked, done, untilUs: this.#clock.monotonicUs() + this.#patienceUs });
     this.#send(leader, queue);
   }
 
@@ -90,9 +101,19 @@ export class Verifier {
     const body = { transactions };
     channel.send(addPartitionsToTxnApi, version, body, this.#timeoutUs, (answer) => {
       queue.isBusy = false;
-      for (const { asked, done } of together.values()) done(codesIn(answer, asked));
+      for (const one of together.values()) {
+        const codeOf = codesIn(answer, one.asked);
+        if (this.#asksAgain(one, codeOf(one.asked.partitions[0]!))) queue.waiting.push(one);
+        else one.done(codeOf);
+      }
       this.#send(leader, queue);
     });
+  }
+
+  /** Without a pause: the coordinator has waited before it answered so. */
+  #asksAgain({ asked, untilUs }: Waiting, code: number): boolean {
+    if (!asked.adds || code !== errorCode.concurrentTransactions) return false;
+    return this.#clock.monotonicUs() < untilUs;
   }
 }
 
@@ -125,5 +146,5 @@ function codesIn(answer: AddPartitionsToTxnResponse | null, { transactionalId }:
     }
   }
   const otherwise = answer.errorCode || errorCode.unknownServerError;
-  return ({ topic, index }: TransactionPartition) => codes.get(`${topic}-${index}`) ?? otherwise;
+  return (partition: TransactionPartition) => codes.get(nameOf(partition)) ?? otherwise;
 }

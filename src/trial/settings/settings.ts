@@ -77,6 +77,8 @@ const least: Readonly<Record<NumberNames, number>> = {
   offsetsLoadBufferSize: 1,
   offsetsCommitTimeoutMs: 10,
   offsetMetadataMaxBytes: 0,
+  addPartitionsToTxnRetryBackoffMs: 1,
+  addPartitionsToTxnRetryBackoffMaxMs: 0,
   transactionStateLogNumPartitions: 1,
   transactionStateLogReplicationFactor: 1,
   transactionStateLogMinIsr: 1,

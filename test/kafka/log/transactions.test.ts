@@ -153,6 +153,16 @@ describe('a batch that begins a transaction here', () => {
 });
 
 describe('a marker of the second protocol', () => {
+  it('keeps a verified batch of its own transaction out, and lets one of the next in', () => {
+    const log = openLog(new MemoryDisk());
+    const verified = (epoch: number): number =>
+      codeOf(() =>
+        log.append(transactional(1, epoch), 0, { origin: 'client', verifiedAfter: 'any' }),
+      );
+    end(log, 1, 'commit', 1, 2);
+    expect([verified(0), verified(1)]).toEqual([errorCode.invalidProducerEpoch, errorCode.none]);
+  });
+
   it('has a higher epoch than what it ends, and is taken again where nothing is open', () => {
     const log = openLog(new MemoryDisk());
     send(log, 1, 4);

@@ -4,7 +4,11 @@ import {
   defaultTopicSettings,
   type NodeSettings,
 } from '../../../src/kafka/config.ts';
-import { brokerConfigs } from '../../../src/kafka/metadata/broker-configs.ts';
+import {
+  anyNodeWith,
+  brokerConfigs,
+  brokerConfigsProblem,
+} from '../../../src/kafka/metadata/broker-configs.ts';
 import { canonical } from '../../../src/kafka/metadata/config-def.ts';
 import {
   type ConfigEntry,
@@ -22,7 +26,7 @@ const settings: NodeSettings = {
   ...defaultNodeSettings,
   topicDefaults: { ...defaultTopicSettings, minInsyncReplicas: 2 },
 };
-const node = { nodeId: 1, rack: null, dataDirectory: 'data', settings };
+const node = { ...anyNodeWith(settings), nodeId: 1, dataDirectory: 'data' };
 
 const named = (entries: readonly ConfigEntry[], name: string) =>
   entries.find((each) => each.name === name);
@@ -118,6 +122,27 @@ describe('describing a broker', () => {
     const readOnly = (name: string) => named(entries, name)?.readOnly;
     expect(readOnly('log.retention.ms')).toBe(false);
     expect(readOnly('num.partitions')).toBe(true);
+  });
+
+  it('tells what the node is, and where it and the voters are reached', () => {
+    const voters = [1, 2].map((nodeId) => ({ nodeId, host: `v${nodeId}`, port: 9093 }));
+    const roles = { broker: true, controller: false };
+    const broker = { ...node, roles, voters, advertisedHost: 'b', brokerPort: 9092 };
+    const told = describeBroker(new MetadataImage(), broker);
+    const names = ['process.roles', 'listeners', 'controller.quorum.voters'];
+    expect(names.map((name) => named(told, name)?.value)).toEqual([
+      'broker',
+      'PLAINTEXT://b:9092',
+      '1@v1:9093,2@v2:9093',
+    ]);
+  });
+
+  it('knows the settings of parts that it has not, but feigns no protection', () => {
+    const problem = (name: string, value: string) => brokerConfigsProblem(new Map([[name, value]]));
+    expect(named(entries, 'delete.topic.enable')).toMatchObject({ value: 'true', readOnly: true });
+    expect(problem('remote.fetch.max.wait.ms', '1')).toBeNull();
+    expect(problem('remote.fetch.max.wait.ms', '0')).toMatch(/at least 1/);
+    expect(problem('ssl.client.auth', 'required')).toMatch(/Unknown/);
   });
 
   it('tells each setting once, in order, with a default that is valid', () => {

@@ -89,32 +89,36 @@ export class TransactionCluster extends GroupCluster {
   }
 
   /** One record of a transaction; the code's name. Version 12 adds the partition itself. */
-  async send(
+  async send(...asked: Parameters<TransactionCluster['sendOnce']>): Promise<string> {
+    for (;;) {
+      const code = await this.sendOnce(...asked);
+      if (!passing.has(code)) return errorName(code);
+      await this.run(0.1);
+    }
+  }
+
+  async sendOnce(
     producer: TestProducer,
     partition: number,
     value: string,
     baseSequence = 0,
     version = 12,
-  ): Promise<string> {
+  ): Promise<number> {
     const { producerEpoch, producerId, transactionalId } = producer;
-    for (;;) {
-      const records = buildBatch({
-        records: [this.record(value)],
-        producerId,
-        producerEpoch,
-        baseSequence,
-        transactional: true,
-      });
-      const partitionData = [{ index: partition, records }];
-      const to = await this.leaderOf(this.ledger, partition, this.anyBroker);
-      const topicData = [{ name: this.ledger, topicId: zeroUuid, partitionData }];
-      const body = { transactionalId, acks: -1, timeoutMs: 10_000, topicData };
-      const answer = await this.tryCall(to, produceApi, version, body);
-      const result = typeof answer === 'string' ? undefined : answer.responses[0];
-      const code = result?.partitionResponses[0]?.errorCode ?? errorCode.notEnoughReplicas;
-      if (!passing.has(code)) return errorName(code);
-      await this.run(0.1);
-    }
+    const records = buildBatch({
+      records: [this.record(value)],
+      producerId,
+      producerEpoch,
+      baseSequence,
+      transactional: true,
+    });
+    const partitionData = [{ index: partition, records }];
+    const to = await this.leaderOf(this.ledger, partition, this.anyBroker);
+    const topicData = [{ name: this.ledger, topicId: zeroUuid, partitionData }];
+    const body = { transactionalId, acks: -1, timeoutMs: 10_000, topicData };
+    const answer = await this.tryCall(to, produceApi, version, body);
+    const result = typeof answer === 'string' ? undefined : answer.responses[0];
+    return result?.partitionResponses[0]?.errorCode ?? errorCode.notEnoughReplicas;
   }
 
   /** Version 5 raises the epoch: the producer of the next transaction, or the code's name. */

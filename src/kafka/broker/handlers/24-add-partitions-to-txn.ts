@@ -15,6 +15,7 @@ import {
 import { errorCode } from '../../protocol/errors.ts';
 import { serve } from '../../rpc/served-api.ts';
 import { addPartitions, verifyPartition } from '../../transaction/beginning.ts';
+import type { OnAnswer } from '../../transaction/decision.ts';
 import type { TransactionPartition } from '../../transaction/transaction.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
 import { fencedCode } from '../fenced-code.ts';
@@ -31,7 +32,7 @@ const handleAddPartitionsToTxn: BrokerHandler<typeof addPartitionsToTxnApi> = (
 ) => {
   const { body, version } = request;
   if (version < firstFromBrokers) {
-    add(context, body, 0, (codeOf) => {
+    add(context, body, 'producer', (codeOf) => {
       const isKnown = version >= firstWithProducerFenced;
       const resultsByTopic = resultsOf(body.topics, (one) => fencedCode(codeOf(one), isKnown));
       request.respond({ resultsByTopic });
@@ -55,7 +56,7 @@ const handleAddPartitionsToTxn: BrokerHandler<typeof addPartitionsToTxnApi> = (
   });
   for (const [at, transaction] of body.transactions.entries()) {
     if (transaction.verifyOnly) told(at, verify(context, transaction));
-    else add(context, transaction, 2, (codeOf) => told(at, codeOf));
+    else add(context, transaction, 'leader', (codeOf) => told(at, codeOf));
   }
 };
 
@@ -67,7 +68,7 @@ type Asked = Pick<
 function add(
   context: BrokerContext,
   asked: Asked,
-  clientVersion: number,
+  by: 'producer' | 'leader',
   done: (codeOf: CodeOf) => void,
 ): void {
   const { topics, transactionalId } = asked;
@@ -83,8 +84,11 @@ function add(
         : errorCode.operationNotAttempted,
     );
   } else {
-    const decide = addPartitions(asked, partitions, clientVersion);
-    context.transactions.step(transactionalId, decide, ({ errorCode: code }) => done(() => code));
+    const shard = context.transactions.shardOf(transactionalId);
+    const told: OnAnswer = ({ errorCode: code }) => done(() => code);
+    if (typeof shard === 'number') done(() => shard);
+    else if (by === 'leader') shard.add(transactionalId, { claim: asked, partitions, done: told });
+    else shard.step(transactionalId, addPartitions(asked, partitions, 0), told);
   }
 }
 

@@ -14,6 +14,7 @@ import type { Shard } from '../../group/shard.ts';
 import { offsetsTopic } from '../../metadata/internal-topics.ts';
 import { txnOffsetCommitApi } from '../../protocol/apis/28-txn-offset-commit.ts';
 import { errorCode } from '../../protocol/errors.ts';
+import { byProtocol } from '../../replication/contract.ts';
 import type { Request } from '../../rpc/contract.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
@@ -76,8 +77,9 @@ function commit(
     return;
   }
   const own = { topic: offsetsTopic, index: shard.index };
-  const verified = shard.verificationOf(transaction);
+  const known = shard.verificationOf(transaction);
   const adds = version >= firstOfSecondProtocol;
+  const verified = known && byProtocol(known, adds);
   const go = (): void => {
     const verifiedWork = { ...work, transaction: { ...transaction, verified } };
     commitOffsets(context.host, shard, verifiedWork, (code) => {

@@ -1,0 +1,209 @@
+/**
+ * Settings of Apache Kafka 4.1's brokers for which there is nothing to set here. Tools ask for
+ * them, so they are told with their defaults, and those that Kafka lets alter are kept.
+ */
+import { type ConfigDef, type ConfigKind, configType } from './config-def.ts';
+import { anyList, anyText, boolean, int, long, short } from './config-kinds.ts';
+
+type Row = readonly [name: string, kind: ConfigKind, fallback: string | null, altered?: 'dynamic'];
+type AbsentConfig = ConfigDef & { readonly dynamic: boolean };
+
+const className: ConfigKind = { ...anyText, type: configType.class };
+const alwaysSo = 'the default always holds';
+
+const family = (about: string, idle: string, rows: readonly Row[]): AbsentConfig[] =>
+  rows.map(([name, kind, fallback, altered]) => ({
+    name,
+    kind,
+    fallback,
+    about,
+    idle,
+    dynamic: altered === 'dynamic',
+  }));
+
+export const absentConfigs: readonly AbsentConfig[] = [
+  family('A setting of share groups (KIP-932).', 'there are classic and consumer groups only', [
+    ['group.share.assignors', anyList, 'simple'],
+    ['group.share.delivery.count.limit', int(2, 10), '5'],
+    ['group.share.heartbeat.interval.ms', int(1), '5000'],
+    ['group.share.max.heartbeat.interval.ms', int(1), '15000'],
+    ['group.share.max.record.lock.duration.ms', int(30000, 3600000), '60000'],
+    ['group.share.max.session.timeout.ms', int(1), '60000'],
+    ['group.share.max.share.sessions', int(1), '2000'],
+    ['group.share.max.size', int(1, 1000), '200'],
+    ['group.share.min.heartbeat.interval.ms', int(1), '5000'],
+    ['group.share.min.record.lock.duration.ms', int(1000, 30000), '15000'],
+    ['group.share.min.session.timeout.ms', int(1), '45000'],
+    ['group.share.partition.max.record.locks', int(100, 10000), '2000'],
+    ['group.share.record.lock.duration.ms', int(1000, 3600000), '30000'],
+    ['group.share.session.timeout.ms', int(1), '45000'],
+    ['share.coordinator.append.linger.ms', int(0), '5'],
+    ['share.coordinator.load.buffer.size', int(1), '5242880'],
+    ['share.coordinator.snapshot.update.records.per.snapshot', int(0), '500'],
+    ['share.coordinator.state.topic.compression.codec', int(), '0'],
+    ['share.coordinator.state.topic.min.isr', short(1), '2'],
+    ['share.coordinator.state.topic.num.partitions', int(1), '50'],
+    ['share.coordinator.state.topic.replication.factor', short(1), '3'],
+    ['share.coordinator.state.topic.segment.bytes', int(1), '104857600'],
+    ['share.coordinator.threads', int(1), '1'],
+    ['share.coordinator.write.timeout.ms', int(1), '5000'],
+    ['share.fetch.purgatory.purge.interval.requests', int(), '1000'],
+  ]),
+  family('A setting of streams groups (KIP-1071).', 'there are classic and consumer groups only', [
+    ['group.streams.heartbeat.interval.ms', int(1), '5000'],
+    ['group.streams.max.heartbeat.interval.ms', int(1), '15000'],
+    ['group.streams.max.session.timeout.ms', int(1), '60000'],
+    ['group.streams.max.size', int(1), '2147483647'],
+    ['group.streams.max.standby.replicas', int(0), '2'],
+    ['group.streams.min.heartbeat.interval.ms', int(1), '5000'],
+    ['group.streams.min.session.timeout.ms', int(1), '45000'],
+    ['group.streams.num.standby.replicas', int(0), '0'],
+    ['group.streams.session.timeout.ms', int(1), '45000'],
+  ]),
+  family('A setting of tiered storage (KIP-405).', 'all records lie with the brokers', [
+    ['remote.fetch.max.wait.ms', int(1), '500', 'dynamic'],
+    ['remote.list.offsets.request.timeout.ms', long(1), '30000', 'dynamic'],
+    ['remote.log.index.file.cache.total.size.bytes', long(1), '1073741824', 'dynamic'],
+    ['remote.log.manager.copier.thread.pool.size', int(1), '10', 'dynamic'],
+    ['remote.log.manager.copy.max.bytes.per.second', long(1), '9223372036854775807', 'dynamic'],
+    ['remote.log.manager.copy.quota.window.num', int(1), '11'],
+    ['remote.log.manager.copy.quota.window.size.seconds', int(1), '1'],
+    ['remote.log.manager.expiration.thread.pool.size', int(1), '10', 'dynamic'],
+    ['remote.log.manager.fetch.max.bytes.per.second', long(1), '9223372036854775807', 'dynamic'],
+    ['remote.log.manager.fetch.quota.window.num', int(1), '11'],
+    ['remote.log.manager.fetch.quota.window.size.seconds', int(1), '1'],
+    ['remote.log.manager.task.interval.ms', long(1), '30000'],
+    ['remote.log.manager.thread.pool.size', int(1), '2'],
+    ['remote.log.metadata.custom.metadata.max.bytes', int(0), '128'],
+    [
+      'remote.log.metadata.manager.class.name',
+      anyText,
+      'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager',
+    ],
+    ['remote.log.metadata.manager.class.path', anyText, null],
+    ['remote.log.metadata.manager.impl.prefix', anyText, 'rlmm.config.'],
+    ['remote.log.metadata.manager.listener.name', anyText, null],
+    ['remote.log.reader.max.pending.tasks', int(1), '100'],
+    ['remote.log.reader.threads', int(1), '10', 'dynamic'],
+    ['remote.log.storage.manager.class.name', anyText, null],
+    ['remote.log.storage.manager.class.path', anyText, null],
+    ['remote.log.storage.manager.impl.prefix', anyText, 'rsm.config.'],
+    ['remote.log.storage.system.enable', boolean, 'false'],
+  ]),
+  family('How quotas are measured.', 'there are no quotas', [
+    ['alter.log.dirs.replication.quota.window.num', int(1), '11'],
+    ['alter.log.dirs.replication.quota.window.size.seconds', int(1), '1'],
+    ['client.quota.callback.class', className, null],
+    ['controller.quota.window.num', int(1), '11'],
+    ['controller.quota.window.size.seconds', int(1), '1'],
+    ['quota.window.num', int(1), '11'],
+    ['quota.window.size.seconds', int(1), '1'],
+    ['replication.quota.window.num', int(1), '11'],
+    ['replication.quota.window.size.seconds', int(1), '1'],
+  ]),
+  family('How metrics are gathered and told.', 'there are no metrics', [
+    ['kafka.metrics.polling.interval.secs', int(1), '10'],
+    ['kafka.metrics.reporters', anyList, ''],
+    ['metric.reporters', anyList, 'org.apache.kafka.common.metrics.JmxReporter', 'dynamic'],
+    ['metrics.num.samples', int(1), '2'],
+    ['metrics.recording.level', anyText, 'INFO'],
+    ['metrics.sample.window.ms', long(1), '30000'],
+    ['telemetry.max.bytes', int(1), '1048576'],
+  ]),
+  family('A class of Java that judges requests.', 'no classes are loaded', [
+    ['alter.config.policy.class.name', className, null],
+    ['create.topic.policy.class.name', className, null],
+  ]),
+  family(
+    'How the metadata log and its snapshots are kept.',
+    'the metadata log stays whole, in the first log directory',
+    [
+      ['metadata.log.dir', anyText, null],
+      ['metadata.log.max.record.bytes.between.snapshots', long(1), '20971520'],
+      ['metadata.log.max.snapshot.interval.ms', long(0), '3600000'],
+      ['metadata.log.segment.bytes', int(8388608), '1073741824'],
+      ['metadata.log.segment.ms', long(), '604800000'],
+      ['metadata.max.idle.interval.ms', int(0), '500'],
+      ['metadata.max.retention.bytes', long(), '104857600'],
+      ['metadata.max.retention.ms', long(), '604800000'],
+    ],
+  ),
+  family(
+    'After how many requests those that wait no more are forgotten.',
+    'a request is forgotten when it is answered',
+    [
+      ['delete.records.purgatory.purge.interval.requests', int(), '1'],
+      ['fetch.purgatory.purge.interval.requests', int(), '1000'],
+      ['producer.purgatory.purge.interval.requests', int(), '1000'],
+    ],
+  ),
+  family('How work is handed to threads.', 'a node works in one thread', [
+    ['group.coordinator.append.linger.ms', int(0), '5'],
+    ['group.coordinator.threads', int(1), '4'],
+    ['num.replica.alter.log.dirs.threads', int(), null],
+    ['queued.max.requests', int(1), '500'],
+  ]),
+  family(
+    'Buffers and time-outs of sockets.',
+    'buffers are those of the system, and these time-outs are fixed',
+    [
+      ['controller.socket.timeout.ms', int(), '30000'],
+      ['replica.socket.receive.buffer.bytes', int(), '65536'],
+      ['socket.connection.setup.timeout.max.ms', long(), '30000'],
+      ['socket.connection.setup.timeout.ms', long(), '10000'],
+      ['socket.listen.backlog.size', int(1), '50'],
+      ['socket.receive.buffer.bytes', int(), '102400'],
+      ['socket.send.buffer.bytes', int(), '102400'],
+    ],
+  ),
+  family(
+    'How nodes find each other.',
+    'a node has one listener for each role, and knows the voters',
+    [
+      ['controller.listener.names', anyText, null],
+      ['controller.quorum.bootstrap.servers', anyList, ''],
+      ['early.start.listeners', anyText, null],
+      ['inter.broker.listener.name', anyText, null],
+    ],
+  ),
+  family(
+    'How often recovery points and starts of logs are written to the disk.',
+    'they are written without an interval of their own',
+    [
+      ['log.flush.offset.checkpoint.interval.ms', int(0), '60000'],
+      ['log.flush.start.offset.checkpoint.interval.ms', int(0), '60000'],
+    ],
+  ),
+  family(
+    'How many connections a broker takes from these addresses.',
+    'connections are bounded in all only',
+    [['max.connections.per.ip.overrides', anyText, '', 'dynamic']],
+  ),
+  family('A bound of what can be set for a consumer group.', alwaysSo, [
+    ['group.consumer.max.heartbeat.interval.ms', int(1), '15000'],
+    ['group.consumer.max.session.timeout.ms', int(1), '60000'],
+    ['group.consumer.min.heartbeat.interval.ms', int(1), '5000'],
+    ['group.consumer.min.session.timeout.ms', int(1), '45000'],
+  ]),
+  family('Whether the broker does what the name says.', alwaysSo, [
+    ['controlled.shutdown.enable', boolean, 'true'],
+    ['delete.topic.enable', boolean, 'true'],
+    ['log.cleaner.enable', boolean, 'true'],
+    ['transaction.two.phase.commit.enable', boolean, 'false'],
+  ]),
+  family('The protocols of groups.', 'there are classic and consumer groups only', [
+    ['group.coordinator.rebalance.protocols', anyList, 'classic,consumer,streams'],
+  ]),
+  family('Goes where log.retention.ms is not given.', alwaysSo, [
+    ['log.retention.minutes', int(), null],
+  ]),
+  family('How many partitions one answer of DescribeTopicPartitions tells.', alwaysSo, [
+    ['max.request.partition.size.limit', int(1), '2000'],
+  ]),
+  family('The codec of the offsets topic; 0 is none.', alwaysSo, [
+    ['offsets.topic.compression.codec', int(), '0'],
+  ]),
+  family("How many bytes a follower's fetch waits for.", alwaysSo, [
+    ['replica.fetch.min.bytes', int(), '1'],
+  ]),
+].flat();
