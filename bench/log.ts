@@ -1,17 +1,10 @@
 /** How fast the log appends and reads on the simulated disk, and how fast CRC-32C is. */
 import { crc32c } from '../src/base/crc32c.ts';
-import { zeroUuid } from '../src/base/ids.ts';
 import type { Disk } from '../src/host/disk.ts';
-import type { Host } from '../src/host/host.ts';
-import { defaultTopicSettings } from '../src/kafka/config.ts';
-import { Log } from '../src/kafka/log/log.ts';
-import { observeNothing } from '../src/kafka/observation.ts';
 import * as batch from '../src/kafka/records/batch.ts';
 import { buildBatch } from '../src/kafka/records/builder.ts';
-import { World } from '../src/sim/world.ts';
+import { openLog, simulatedDisk, startMs } from './disks.ts';
 import type { BenchRow } from './row.ts';
-
-const startMs = 1_700_000_000_000;
 
 export async function benchLog(share = 1): Promise<BenchRow[]> {
   const rows: BenchRow[] = [];
@@ -31,28 +24,10 @@ export async function benchLog(share = 1): Promise<BenchRow[]> {
   return rows;
 }
 
-async function emptyDisk(): Promise<Disk> {
-  const world = new World({ seed: 'log' });
-  let host: Host | null = null;
-  world.addMachine('m').start((given) => {
-    host = given;
-    return { stop: () => given.exit(0, 'stopped') };
-  });
-  await world.runUntil(0);
-  if (host === null) throw new Error('the machine did not start');
-  return (host as Host).disk;
-}
+const emptyDisk = async (): Promise<Disk> => (await simulatedDisk()).disk;
 
 function run(disk: Disk, valueBytes: number, batches: number) {
-  const log = Log.open({
-    disk,
-    directory: 'bench-0',
-    settings: defaultTopicSettings,
-    cleanShutdown: true,
-    wallMs: () => startMs,
-    replica: { node: 1, topicId: zeroUuid, partition: 'bench-0' },
-    observe: observeNothing,
-  });
+  const log = openLog(disk, 'bench-0');
   const value = new Uint8Array(valueBytes).fill(120);
   const record = { timestamp: startMs, key: null, value, headers: [] };
   const records = buildBatch({ records: [record] });

@@ -6,8 +6,8 @@
  *
  *   --quick      shows that all of it runs: very little of everything
  *   --seeds N    so many seeds of the reference scenario; 200 show that memory does not grow
- *   --only PARTS some, with commas between them: kernel, codec, rpc, log, groups, transactions,
- *                checkers, reference, sweep, trace, page, foreign
+ *   --only PARTS some, with commas between them: kernel, codec, rpc, log, storage, groups,
+ *                transactions, checkers, reference, grouped, sweep, trace, page, foreign
  */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -19,8 +19,9 @@ import { benchGroups } from './groups.ts';
 import { benchKernel } from './kernel.ts';
 import { benchLog } from './log.ts';
 import { benchPage } from './page.ts';
-import { benchReference } from './reference.ts';
-import type { BenchRow } from './row.ts';
+import { benchGrouped, benchReference } from './reference.ts';
+import { type BenchRow, print } from './row.ts';
+import { benchStorage } from './storage.ts';
 import { benchSweep } from './sweep.ts';
 import { benchTrace } from './trace.ts';
 import { benchTransactions } from './transactions.ts';
@@ -52,6 +53,10 @@ const parts: Readonly<Record<string, Part>> = {
     title: `Log: append and read back one batch of one record, on the simulated disk`,
     run: ({ share }) => benchLog(share),
   },
+  storage: {
+    title: `Storage: batches of 16 keyed records of 1 KB, on the simulated disk and on real files`,
+    run: ({ share }) => benchStorage(share),
+  },
   groups: {
     title: `Groups: rebalances with our client, fail-over, commits; three brokers`,
     run: ({ share }) => benchGroups(share),
@@ -67,6 +72,10 @@ const parts: Readonly<Record<string, Part>> = {
   reference: {
     title: `Reference scenario: three brokers, 50 records/s, a fault every 10 s, all checkers`,
     run: ({ seeds }) => benchReference(seeds),
+  },
+  grouped: {
+    title: `Reference scenario with its three consumers in a group, beside the plain one`,
+    run: ({ seeds }) => benchGrouped(Math.ceil(seeds / 3)),
   },
   sweep: {
     title: `Sweep: the command over the reference scenario, and how soon it answers`,
@@ -116,7 +125,7 @@ async function main(): Promise<void> {
   console.log(`${runtime()}; a target stands beside its number`);
   for (const [name, part] of Object.entries(parts)) {
     if (!wanted.includes(name)) continue;
-    print(part, await apart(name, values.quick, seeds));
+    print(part.title, await apart(name, values.quick, seeds));
   }
 }
 
@@ -134,30 +143,6 @@ function apart(part: string, quick: boolean, seeds: number): Promise<BenchRow[]>
       else resolve(rows);
     });
   });
-}
-
-function print({ title }: Part, rows: readonly BenchRow[]): void {
-  console.log(`\n${title}`);
-  const names = Math.max(...rows.map((row) => row.name.length));
-  for (const row of rows) {
-    const value = shown(row.value).padStart(12);
-    console.log(`  ${row.name.padEnd(names)} ${value} ${row.unit}${verdict(row)}`);
-  }
-}
-
-function verdict({ value, target, atMost }: BenchRow): string {
-  if (target === undefined) return '';
-  const reached = atMost === true ? value <= target : value >= target;
-  const bound = atMost === true ? 'at most' : 'at least';
-  return `   (target: ${bound} ${shown(target)}, ${reached ? 'reached' : 'not reached'})`;
-}
-
-/** Three significant digits or more, thousands apart. */
-function shown(value: number): string {
-  const digits = value >= 100 ? 0 : value >= 10 ? 1 : 2;
-  const [whole, fraction] = value.toFixed(digits).split('.') as [string, string?];
-  const grouped = whole.replace(/\B(?=(\d{3})+$)/g, ' ');
-  return fraction === undefined ? grouped : `${grouped}.${fraction}`;
 }
 
 function runtime(): string {

@@ -1,5 +1,7 @@
 import reference from '../scenarios/reference.ts';
+import { type GroupProtocol, groupSchema, protocols } from '../src/trial/groups/group.ts';
 import { runTrial } from '../src/trial/runner/trial.ts';
+import type { Scenario } from '../src/trial/scenario/scenario.ts';
 import type { BenchRow } from './row.ts';
 
 /**
@@ -15,12 +17,7 @@ export async function benchReference(seeds: number): Promise<BenchRow[]> {
   let peakBytes = 0;
   let quarterBytes = 0;
   for (let seed = 1; seed <= seeds + warmUpTrials; seed++) {
-    const span = seed <= warmUpTrials ? first : rest;
-    const start = performance.now();
-    const { result } = await runTrial(reference, String(seed));
-    span.wallMs += performance.now() - start;
-    span.virtualMs += result.virtualMs;
-    span.events += result.events;
+    await runInto(seed <= warmUpTrials ? first : rest, reference, seed);
     const { rss } = process.memoryUsage();
     if (seed * 4 <= seeds) quarterBytes = Math.max(quarterBytes, rss);
     peakBytes = Math.max(peakBytes, rss);
@@ -29,7 +26,7 @@ export async function benchReference(seeds: number): Promise<BenchRow[]> {
   const speed = 'virtual s per wall s';
   const megabyte = 1_000_000;
   const rows: BenchRow[] = [
-    { name, value: rest.virtualMs / rest.wallMs, unit: speed, target: 200 },
+    { name, value: rest.virtualMs / rest.wallMs, unit: speed, target: 500 },
     {
       name: `reference, the first ${warmUpTrials} seeds`,
       value: first.virtualMs / first.wallMs,
@@ -48,6 +45,38 @@ export async function benchReference(seeds: number): Promise<BenchRow[]> {
   if (quarterBytes === 0) return rows;
   const value = quarterBytes / megabyte;
   return [...rows, { name: `${name}: peak of the first quarter`, value, unit: 'MB' }];
+}
+
+/** The same seeds in turn, so that what the machine does meanwhile meets all alike. */
+export async function benchGrouped(seeds: number): Promise<BenchRow[]> {
+  const inGroup = (protocol: GroupProtocol): Scenario => {
+    const { workload } = reference;
+    const group = { name: 'readers', protocol, members: workload.consumers, commits: 'auto' };
+    return {
+      ...reference,
+      workload: { ...workload, consumers: 0, groups: [groupSchema.parse(group)] },
+    };
+  };
+  const all = [reference, ...protocols.map(inGroup)].map((one) => ({ one, span: newSpan() }));
+  for (let seed = 1; seed <= seeds + warmUpTrials; seed++) {
+    for (const { one, span } of all)
+      await runInto(seed > warmUpTrials ? span : newSpan(), one, seed);
+  }
+  const [plain, ...grouped] = all.map(({ span }) => span.virtualMs / span.wallMs);
+  return grouped.map((speed, at) => ({
+    name: `speed in a ${protocols[at]} group, ${seeds} seeds`,
+    value: speed / plain!,
+    unit: '×',
+    target: 0.9,
+  }));
+}
+
+async function runInto(span: Span, scenario: Scenario, seed: number): Promise<void> {
+  const start = performance.now();
+  const { result } = await runTrial(scenario, String(seed));
+  span.wallMs += performance.now() - start;
+  span.virtualMs += result.virtualMs;
+  span.events += result.events;
 }
 
 interface Span {

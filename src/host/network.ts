@@ -73,6 +73,11 @@ export interface Connection {
    * connection is closed.
    */
   write(bytes: Uint8Array): boolean;
+  /**
+   * As one `write` of them all, but they are only read. A network has it that copies by itself; the
+   * simulated one hands its receiver the very array.
+   */
+  writePieces?(pieces: readonly Uint8Array[]): boolean;
   /** Stops `onData` until `resumeReading`; the peer's bytes wait, and finally the peer itself. */
   pauseReading(): void;
   resumeReading(): void;

@@ -2,6 +2,8 @@
  * The port's disk on a folder of the file system. Calls other than the two syncs are synchronous,
  * as the port says; file handles stay open until closed, or until the disk is cut off.
  */
+
+import { Buffer } from 'node:buffer';
 import {
   closeSync,
   constants,
@@ -102,7 +104,8 @@ class RealFile implements DiskFile {
 
   read(position: number, length: number): Uint8Array {
     return this.#attempt('read', () => {
-      const bytes = new Uint8Array(length);
+      // Not cleared first: only what was read is handed out.
+      const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer, 0, length);
       let filled = 0;
       while (filled < length) {
         const count = readSync(this.#handle, bytes, filled, length - filled, position + filled);

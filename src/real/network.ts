@@ -107,6 +107,8 @@ function track(open: Set<{ cutOff(): void }>, socket: Socket, connection: RealCo
   socket.once('close', () => open.delete(connection));
 }
 
+const mostUnsent = 1 << 20;
+
 class RealConnection implements Connection {
   readonly peer: string;
   readonly #socket: Socket;
@@ -162,7 +164,14 @@ class RealConnection implements Connection {
   write(bytes: Uint8Array): boolean {
     if (this.#reason !== null || this.#socket.writableEnded) return true;
     this.#socket.write(bytes);
-    return this.#socket.writableLength <= 1 << 20;
+    return this.#socket.writableLength <= mostUnsent;
+  }
+
+  writePieces(pieces: readonly Uint8Array[]): boolean {
+    this.#socket.cork();
+    for (const piece of pieces) this.write(piece);
+    this.#socket.uncork();
+    return this.#reason !== null || this.#socket.writableLength <= mostUnsent;
   }
 
   pauseReading(): void {

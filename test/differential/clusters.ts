@@ -51,14 +51,20 @@ export async function startOurs(onRemoval: OnRemoval): Promise<Cluster> {
   };
 }
 
-const javaOptions = ['-Xmx700m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+export interface Apache {
+  readonly jars: string;
+  readonly javaOptions: readonly string[];
+}
 
 /** Apache Kafka out of the jars in a folder; resolves when the processes are started. */
-export async function startApache(jars: string, onRemoval: OnRemoval): Promise<Cluster> {
+export async function startApache(
+  { jars, javaOptions }: Apache,
+  onRemoval: OnRemoval,
+): Promise<Cluster> {
   const first = await freePorts(6);
   const folder = mkdtempSync(join(tmpdir(), 'differential-apache-'));
   const clusterId = randomBytes(16).toString('base64url');
-  const java = ['-cp', join(jars, '*'), ...javaOptions];
+  const java = ['-cp', join(jars, '*'), '-Xmx700m', ...javaOptions];
   const files = nodeIds.map((id) => {
     const file = join(folder, `node-${id}.properties`);
     writeFileSync(file, properties(id, first, join(folder, `data-${id}`)));

@@ -198,3 +198,7 @@ export class KafkaError extends Error {
     this.code = code;
   }
 }
+
+/** A batch is so for a message, or for a segment. */
+export const isTooLarge = (code: number): boolean =>
+  code === errorCode.messageTooLarge || code === errorCode.recordListTooLarge;

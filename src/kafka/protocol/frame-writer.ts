@@ -2,15 +2,17 @@
  * The writer behind all encoders. Messages are written one after another into a slab, and a
  * finished one is handed out as a view of its part of it: no copy, and one allocation per slab
  * instead of one per message. Bytes beyond `blobBytes` (record batches) are not copied into the
- * slab; they are remembered by place and copied once, into a frame of the exact size.
+ * slab; they are remembered by place, and the message is handed out in pieces.
  */
-import { assert } from '../../base/assert.ts';
-import { ByteWriter } from '../../base/bytes.ts';
+import { ByteWriter, joinBytes } from '../../base/bytes.ts';
 
 /** A slab that one large message has made larger than this is not used for the next. */
 const slabBytes = 64 * 1024;
 /** Measured on Node: below some kilobytes a second copy costs less than an array of its own. */
 const blobBytes = 4096;
+
+/** A message in one array, or in several that follow each other. */
+export type Encoded = Uint8Array | Uint8Array[];
 
 interface Blob {
   /** Where it belongs, counted from the message's start without the blobs before it. */
@@ -57,30 +59,22 @@ export class FrameWriter extends ByteWriter {
   }
 
   /** Gives the message that began at `begin`. */
-  finish(): Uint8Array {
-    const { start, position } = this;
-    if (this.#blobs.length === 0) return this.bytes.subarray(start, position);
-    const frame = this.#withBlobs();
-    this.position = start;
-    return frame;
-  }
-
-  #withBlobs(): Uint8Array {
-    const frame = new Uint8Array(this.length);
-    let from = this.start;
-    let to = 0;
+  finish(): Encoded {
+    const { bytes, start, position } = this;
+    if (this.#blobs.length === 0) return bytes.subarray(start, position);
+    const pieces: Uint8Array[] = [];
+    let from = start;
     for (const blob of this.#blobs) {
-      const until = this.start + blob.at;
-      frame.set(this.bytes.subarray(from, until), to);
-      to += until - from;
-      frame.set(blob.bytes, to);
-      to += blob.bytes.length;
-      from = until;
+      pieces.push(bytes.subarray(from, start + blob.at), blob.bytes);
+      from = start + blob.at;
     }
-    frame.set(this.bytes.subarray(from, this.position), to);
-    assert(to + this.position - from === frame.length, 'a frame is filled to its end');
+    pieces.push(bytes.subarray(from, position));
     this.#blobs = [];
     this.#blobBytes = 0;
-    return frame;
+    return pieces;
   }
 }
+
+/** In one array; pieces are copied. */
+export const whole = (encoded: Encoded): Uint8Array =>
+  Array.isArray(encoded) ? joinBytes(encoded) : encoded;

@@ -6,6 +6,7 @@
  * are written by our own kind. Bytes and records of a decoded body are views into the frame.
  */
 import { asMalformed, codecOf, reader, skipTags, writer } from './codec.ts';
+import { type Encoded, whole } from './frame-writer.ts';
 import { MalformedError } from './malformed.ts';
 import { mostRequestElements } from './message-reader.ts';
 import type { Api, Message, RequestInput, RequestOf, ResponseInput, ResponseOf } from './schema.ts';
@@ -40,7 +41,7 @@ export function encodeRequest<A extends Api>(
   writer.string(clientId);
   if (version >= api.flexibleFrom) writer.int8(0);
   codec.encode(body);
-  return framed();
+  return whole(framed());
 }
 
 /**
@@ -53,6 +54,16 @@ export function encodeResponse<A extends Api>(
   correlationId: number,
   body: ResponseInput<A>,
 ): Uint8Array {
+  return whole(encodeUncopied(api, version, correlationId, body));
+}
+
+/** The same; large records of `body` are pieces of it, as they are. */
+export function encodeUncopied<A extends Api>(
+  api: A,
+  version: number,
+  correlationId: number,
+  body: ResponseInput<A>,
+): Encoded {
   const codec = codecOf(api.response, version);
   writer.begin();
   writer.reserve(9);
@@ -63,7 +74,7 @@ export function encodeResponse<A extends Api>(
   return framed();
 }
 
-function framed(): Uint8Array {
+function framed(): Encoded {
   writer.view.setInt32(writer.start, writer.length - lengthPrefixBytes);
   return writer.finish();
 }
@@ -162,7 +173,7 @@ export function encodeMessage<In>(
 ): Uint8Array {
   writer.begin();
   codecOf(message, version).encode(body);
-  return writer.finish().slice();
+  return whole(writer.finish()).slice();
 }
 
 /** The same behind its version as an int16. */
@@ -174,7 +185,7 @@ export function encodeVersioned<In>(
   writer.begin();
   writer.int16(version);
   codecOf(message, version).encode(body);
-  return writer.finish().slice();
+  return whole(writer.finish()).slice();
 }
 
 export function decodeMessage<Out>(

@@ -4,6 +4,7 @@
  * version, then the body. A reader looks at `recordHeader` first and picks the table by its key.
  */
 import { asMalformed, codecOf, reader, writer } from './codec.ts';
+import { whole } from './frame-writer.ts';
 import { MalformedError } from './malformed.ts';
 import { decodeMessage } from './message.ts';
 import type { Decoded, Encodable, Fields, Message } from './schema.ts';
@@ -81,7 +82,7 @@ function encodeRecord<In>(
   writer.unsignedVarint(key);
   writer.unsignedVarint(version);
   codec.encode(value);
-  return writer.finish().slice();
+  return whole(writer.finish()).slice();
 }
 
 function decodeRecord<Out>(key: number, message: Message<Out>, bytes: Uint8Array): Out {

@@ -13,6 +13,7 @@ import type { Connection, ConnectionHandler } from '../../host/network.ts';
 import { pass } from '../points.ts';
 import { apiVersionsApi } from '../protocol/apis/18-api-versions.ts';
 import { apiByKey } from '../protocol/apis.ts';
+import { type Encoded, whole } from '../protocol/frame-writer.ts';
 import { MalformedError } from '../protocol/malformed.ts';
 import {
   decodeHeaderTail,
@@ -136,13 +137,19 @@ export class ServerConnection implements ConnectionHandler, Reader {
   }
 
   /** Called once per request: its frame, or null where there is no answer. */
-  answered(frame: Uint8Array | null): void {
+  answered(frame: Encoded | null): void {
     if (this.#closed) return;
     this.#busy = false;
     this.#heldBytes -= this.#frameBytes;
     this.#arrivals.gone(this.#frameBytes);
-    if (frame !== null && !this.#connection.write(frame)) this.#blocked = true;
+    if (frame !== null && !this.#write(frame)) this.#blocked = true;
     if (!this.#running) this.#run();
+  }
+
+  #write(frame: Encoded): boolean {
+    const connection = this.#connection;
+    if (!Array.isArray(frame)) return connection.write(frame);
+    return connection.writePieces?.(frame) ?? connection.write(whole(frame));
   }
 
   /** Handles frames until one must be waited for, then queues what else has arrived. */

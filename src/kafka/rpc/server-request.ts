@@ -5,7 +5,8 @@
  */
 import { assert } from '../../base/assert.ts';
 import { errorCode } from '../protocol/errors.ts';
-import { encodeResponse } from '../protocol/message.ts';
+import type { Encoded } from '../protocol/frame-writer.ts';
+import { encodeResponse, encodeUncopied } from '../protocol/message.ts';
 import type { Api } from '../protocol/schema.ts';
 import type { Request } from './contract.ts';
 import { errorAnswer } from './error-answers.ts';
@@ -19,7 +20,7 @@ export interface Origin {
   readonly session: Session;
   readonly isClosed: boolean;
   /** Called once per request: its frame, or null where there is no answer. */
-  answered(frame: Uint8Array | null): void;
+  answered(frame: Encoded | null): void;
   close(): void;
   failed(doing: string, error: unknown): void;
 }
@@ -47,9 +48,9 @@ export class ServerRequest implements Request {
   respond(body: unknown): void {
     this.#answerOnce();
     if (this.#origin.isClosed) return;
-    let frame: Uint8Array;
+    let frame: Encoded;
     try {
-      frame = encodeResponse(this.api, this.version, this.correlationId, body);
+      frame = encodeUncopied(this.api, this.version, this.correlationId, body);
     } catch (error) {
       this.#answered = false;
       this.fail(error);

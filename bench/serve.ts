@@ -1,0 +1,96 @@
+/**
+ * `npm run bench:serve -- --kafka DIR`: `serve` beside Apache Kafka, three nodes each, in turn.
+ * Kafka's own ProducerPerformance writes with acks=all, kcat reads. The first round warms both up;
+ * of the others the best counts. Needs Java and kcat, and 3 GB in the temporary folder a round.
+ */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { parseArgs, promisify } from 'node:util';
+import { assert } from '../src/base/assert.ts';
+import { findKafka, withClusters } from '../test/differential/side-by-side.ts';
+import { costOf } from './cost.ts';
+import { type BenchRow, print } from './row.ts';
+
+/** `target` is what ours is to have of Apache's number. */
+interface Measure extends Omit<BenchRow, 'value'> {
+  readonly take: (broker: string, topic: string) => Promise<number>;
+}
+
+const { values } = parseArgs({ options: { kafka: { type: 'string' } } });
+const { jars, version } = findKafka(values.kafka);
+const run = promisify(execFile);
+const rounds = 3;
+const [small, large] = [1_000_000, 300_000];
+
+const measures: readonly Measure[] = [
+  {
+    name: 'produce, 100 B',
+    unit: 'records/s',
+    target: 2,
+    take: async (broker, topic) => (await produce(broker, topic, small, 100)).perSecond,
+  },
+  {
+    name: 'produce, 1 KB',
+    unit: 'records/s',
+    target: 2,
+    take: async (broker, topic) => (await produce(broker, topic, large, 1000)).perSecond,
+  },
+  { name: 'consume both', unit: 'records/s', target: 1, take: consume },
+  {
+    name: 'p99 at 500 records/s',
+    unit: 'ms',
+    target: 1,
+    atMost: true,
+    take: async (broker, topic) => (await produce(broker, topic, 4000, 100, 500)).p99Ms,
+  },
+];
+
+async function tool(name: string, flags: string): Promise<string> {
+  const java = ['-cp', join(jars, '*'), `org.apache.kafka.tools.${name}`];
+  return (await run('java', [...java, ...flags.split(' ')])).stdout;
+}
+
+async function produce(broker: string, topic: string, count: number, bytes: number, rate = -1) {
+  const load = `--num-records ${count} --record-size ${bytes} --throughput ${rate}`;
+  const settings = `--producer-props acks=all bootstrap.servers=${broker}`;
+  const said = await tool('ProducerPerformance', `--topic ${topic} ${load} ${settings}`);
+  const [, sent, perSecond, p99Ms] = /(\d+) records sent, (\S+) .* (\d+) ms 99th/.exec(said) ?? [];
+  assert(Number(sent) === count, `all records are sent: ${said}`);
+  return { perSecond: Number(perSecond), p99Ms: Number(p99Ms) };
+}
+
+async function consume(broker: string, topic: string): Promise<number> {
+  const count = small + large;
+  // With its own bounds librdkafka rests for a second whenever a broker is faster than its reader.
+  const queue = '-X queued.min.messages=10000000 -X queued.max.messages.kbytes=2000000';
+  const flags = `-C -q -b ${broker} -t ${topic} -o beginning -c ${count} -f . ${queue}`;
+  const { wallS } = await costOf(() => run('kcat', flags.split(' '), { maxBuffer: count }));
+  return count / wallS;
+}
+
+function rowsOf(measure: Measure, taken: readonly (readonly number[])[]): BenchRow[] {
+  const { atMost, name, unit } = measure;
+  const [apache, ours] = taken.map((all) => (atMost ? Math.min : Math.max)(...all.slice(1)));
+  return [
+    { name: `${name}: Apache`, value: apache!, unit },
+    { name: `${name}: ours`, value: ours!, unit },
+    { ...measure, value: ours! / apache!, unit: '×' },
+  ];
+}
+
+await withClusters({ jars, javaOptions: [] }, async (partners) => {
+  const brokers = partners.map(({ cluster }) => `127.0.0.1:${cluster.ports[0]}`);
+  const all = measures.map((measure) => ({ measure, taken: brokers.map((): number[] => []) }));
+  for (let round = 0; round < rounds; round++) {
+    const topic = `round-${round}`;
+    const shape = `--topic ${topic} --partitions 6 --replication-factor 3`;
+    for (const [at, broker] of brokers.entries()) {
+      await tool('TopicCommand', `--bootstrap-server ${broker} --create ${shape}`);
+      for (const { measure, taken } of all) taken[at]!.push(await measure.take(broker, topic));
+    }
+  }
+  print(
+    `Beside Apache Kafka ${version}`,
+    all.flatMap(({ measure, taken }) => rowsOf(measure, taken)),
+  );
+});
