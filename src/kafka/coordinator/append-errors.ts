@@ -2,7 +2,7 @@
  * What a client is told of an append that failed: of its coordinator's state, not of a partition
  * that is none of its business.
  */
-import { errorCode } from '../protocol/errors.ts';
+import { errorCode, isTooLarge } from '../protocol/errors.ts';
 
 const told: ReadonlyMap<number, number> = new Map([
   [errorCode.unknownTopicOrPartition, errorCode.coordinatorNotAvailable],
@@ -19,6 +19,4 @@ export const toldOfAppend = (code: number): number => told.get(code) ?? code;
 
 /** The same for a commit of offsets, which is too large by the notes in it. */
 export const toldOfCommit = (code: number): number =>
-  code === errorCode.messageTooLarge || code === errorCode.recordListTooLarge
-    ? errorCode.invalidCommitOffsetSize
-    : toldOfAppend(code);
+  isTooLarge(code) ? errorCode.invalidCommitOffsetSize : toldOfAppend(code);

@@ -2,11 +2,11 @@
  * Reads a coordinator's partition from its start to where loading ends, a piece an event, so that
  * requests pass in between however long the log is. Records of kinds that are none of ours are
  * skipped, whatever else cannot be read ends it: a coordinator that does not know all must not
- * answer.
+ * answer. A read that the disk refuses is repeated, until it succeeds or another replica leads.
  */
-import type { Offset, ProducerId } from '../../base/ids.ts';
+import type { Micros, Offset, ProducerId } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
-import { KafkaError } from '../protocol/errors.ts';
+import { errorCode, KafkaError } from '../protocol/errors.ts';
 import { MalformedError } from '../protocol/malformed.ts';
 import { isControl, isTransactional, lastOffset, producerId } from '../records/batch.ts';
 import { readEndMarker } from '../records/control.ts';
@@ -33,6 +33,8 @@ export interface LoaderOptions<R> extends LogReader<R> {
   readonly done: (problem: string | null) => void;
 }
 
+const againUs: Micros = 500_000;
+
 export class Loader<R> {
   readonly #options: LoaderOptions<R>;
   #next: Offset;
@@ -48,8 +50,8 @@ export class Loader<R> {
     this.#isCancelled = true;
   }
 
-  #schedule(): void {
-    this.#options.host.timers.after(0, () => this.#step());
+  #schedule(delayUs: Micros = 0): void {
+    this.#options.host.timers.after(delayUs, () => this.#step());
   }
 
   #step(): void {
@@ -59,6 +61,10 @@ export class Loader<R> {
     try {
       if (this.#next < end) this.#readSome();
     } catch (error) {
+      if (error instanceof KafkaError && error.code === errorCode.kafkaStorageError) {
+        this.#schedule(againUs);
+        return;
+      }
       const isExpected = error instanceof KafkaError || error instanceof MalformedError;
       if (!isExpected) throw error;
       problem = error.message;

@@ -195,14 +195,18 @@ export class Segment implements SegmentSummary {
     const limit = upTo >= this.endOffset ? this.size : this.#recent.find(upTo, this.size);
     const recent = this.#recent.find(from, this.size);
     const start = recent >= 0 ? recent : this.positionOf(from);
-    if (limit >= 0 && limit - start <= maxBytes) {
-      return limit > start
-        ? this.#asPlaced(from, start, this.#file.read(start, limit - start), epochs)
-        : empty;
-    }
-    const end = limit >= 0 ? limit : this.size;
-    const bytes = this.#file.read(start, Math.min(maxBytes, end - start));
-    return this.#asPlaced(from, start, this.#trim(bytes, start, upTo), epochs);
+    const length = Math.max(0, (limit >= 0 ? limit : this.size) - start);
+    const piece = length === 0 ? empty : this.#file.read(start, Math.min(maxBytes, length));
+    const bytes = limit >= 0 && length <= maxBytes ? piece : this.#trim(piece, start, upTo);
+    if (bytes.length === 0 && from < this.endOffset) this.#expectSound(from, start);
+    return this.#asPlaced(from, start, bytes, epochs);
+  }
+
+  /** A damaged header may say that its batch ends anywhere: readers would take that for the end. */
+  #expectSound(from: Offset, start: number): void {
+    const whole = this.#readBatch(start);
+    if (whole === null || !this.#holds(from, whole) || !batch.hasValidCrc(whole, 0))
+      throw damaged(this.#file.path, start);
   }
 
   /**
@@ -233,22 +237,14 @@ export class Segment implements SegmentSummary {
     return isFirst && batch.lastOffset(bytes) >= from;
   }
 
-  /** Position of the first batch that ends at or above `offset`; `size` if there is none. */
+  /** Of the first batch that ends at or above `offset`, or of damage before it; else `size`. */
   positionOf(offset: Offset): number {
     if (offset >= this.endOffset) return this.size;
     const recent = this.#recent.find(offset, this.size);
     if (recent >= 0) return recent;
-    let found = this.size;
-    this.scan(
-      this.index.positionOf(offset),
-      (bytes, position, at) => {
-        if (batch.lastOffset(bytes, position) < offset) return true;
-        found = at;
-        return false;
-      },
-      lookUpBytes,
-    );
-    return found;
+    const isBelow = (bytes: Uint8Array, position: number): boolean =>
+      batch.lastOffset(bytes, position) < offset;
+    return this.scan(this.index.positionOf(offset), isBelow, lookUpBytes);
   }
 
   /** Cuts `bytes`, read at `start`, behind the last whole batch that ends below `upTo`. */

@@ -23,7 +23,7 @@ export interface LedPartitionOptions {
   readonly completions: Completions;
   readonly deadlines: Deadlines;
   /**
-   * Of what a read threw; an I/O error ends the process. Where records are not what they were, it
+   * Of what a read threw. Where records cannot be read, or are not what they were, it
    * has the replica healed, so that another one may lead.
    */
   readonly codeOfRead: (error: unknown, partition: Partition) => number;

@@ -273,7 +273,7 @@ export class ReplicaManager {
     try {
       return listOffset(found, query, this.#rules);
     } catch (error) {
-      return failedListOffset(this.#codeOfServedRead(error, found));
+      return failedListOffset(this.#codeOfRead(error, found));
     }
   }
 
@@ -369,7 +369,7 @@ export class ReplicaManager {
       brokers,
       selectReplica: settings.replicaSelectorClass === '' ? null : rackAware(rack, brokers),
       codeOf: (error, doing) => this.#codeOf(error, doing),
-      codeOfRead: (error, partition) => this.#codeOfServedRead(error, partition),
+      codeOfRead: (error, partition) => this.#codeOfRead(error, partition),
     });
   }
 
@@ -404,22 +404,18 @@ export class ReplicaManager {
     return errorCode.unknownServerError;
   }
 
-  /** The same of a read: a replica that turns out to be damaged is healed. */
+  /**
+   * The same of a read: a replica that turns out to be damaged is healed. Whether one sector cannot
+   * be read, or the directory, or nothing was wrong but this once, a second look tells.
+   */
   #codeOfRead(error: unknown, partition: Partition): number {
+    if (error instanceof DiskError && error.code === 'EIO' && error.doing === 'read') {
+      this.#scrubber.examine(partition).catch((failure) => this.#onError(failure));
+      return errorCode.kafkaStorageError;
+    }
     const code = this.#codeOf(error, `reading ${partition.name}`);
     if (code === errorCode.corruptMessage) this.#roles.heal(partition);
     return code;
-  }
-
-  /**
-   * The same where who reads will ask again: whether one sector cannot be read, or the directory,
-   * or nothing was wrong but this once, a second look tells.
-   */
-  #codeOfServedRead(error: unknown, partition: Partition): number {
-    const isUnread = error instanceof DiskError && error.code === 'EIO' && error.doing === 'read';
-    if (!isUnread) return this.#codeOfRead(error, partition);
-    this.#scrubber.examine(partition).catch((failure) => this.#onError(failure));
-    return errorCode.kafkaStorageError;
   }
 
   #onError(error: unknown): void {

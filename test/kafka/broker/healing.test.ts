@@ -3,6 +3,7 @@ import type { NodeId } from '../../../src/base/ids.ts';
 import { incrementalAlterConfigsApi } from '../../../src/kafka/protocol/apis/44-incremental-alter-configs.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
+import { GroupCluster } from '../group/cluster.ts';
 import { TestCluster } from './cluster.ts';
 import { Files } from './damage.ts';
 
@@ -128,6 +129,26 @@ describe('a replica whose disk damages what it holds', () => {
       return topics[0]!.partitions[0]!.leaderId !== leader;
     });
     expect(await readAll(cluster, await cluster.leaderOf('orders', 0))).toEqual(values);
+    expect(cluster.exits).toEqual([]);
+  });
+
+  it('does not end a coordinator that loads it: another one serves', async () => {
+    const cluster = await GroupCluster.started({
+      settings: { ...settings, logScrubIntervalMs: 3_600_000 },
+    });
+    await cluster.setBrokerConfig('log.flush.interval.messages', '1');
+    await cluster.commit('g', 0, 7);
+    await cluster.run(31);
+    const first = await cluster.coordinatorOf('g');
+    const kept = cluster.observations.find((one) => one.kind === 'offset-committed')!;
+    const { replicas } = cluster.observations
+      .filter((one) => one.kind === 'partition-committed')
+      .find((one) => one.partition === kept.coordinator)!;
+    const next = replicas.find((id) => id !== first)!;
+    cluster.machine(next).disk.faults.breakSectors(200, (path) => /_offsets.*\.log$/.test(path));
+    cluster.machine(first).crash();
+    expect(await cluster.committed('g', 0)).toBe(7);
+    expect(cluster.warnings.join('\n')).toMatch(/sectors that cannot be read/);
     expect(cluster.exits).toEqual([]);
   });
 

@@ -141,6 +141,25 @@ describe('a follower appends', () => {
     expect(codeOf(() => log.read(0, 1000, 2))).toBe(2);
   });
 
+  it('takes no flipped bit of a header for its end', () => {
+    const batches = Array.from({ length: 100 }, (_, offset) => replicated(offset, 1, ['a']));
+    const size = batches[0]!.length;
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    log.appendAsFollower(joined(...batches));
+    const file = disk.open(`${log.directory}/00000000000000000000.log`);
+    for (let bit = 0; bit < 27 * 8; bit++) {
+      file.write(
+        size,
+        batches[1]!.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte)),
+      );
+      for (const from of [1, 2]) {
+        const read = () => expect(log.read(from, 2 * size, 100).length).toBeGreaterThan(0);
+        expect([null, 2], `bit ${bit}`).toContain(codeOf(read));
+      }
+    }
+  });
+
   it('refuses batches below its end and damaged ones, as a whole', () => {
     const log = openLog(new MemoryDisk());
     log.appendAsFollower(replicated(0, 1, ['a', 'b']));
