@@ -83,6 +83,7 @@ export class PartitionQueue {
     const retry = this.#firstWaiting();
     if (retry !== null) {
       if (this.#producer !== null && retry !== this.underWay[0]) return notTimed;
+      if (this.#awaitsNumbers()) return notTimed;
       return leaderEpoch > retry.attemptEpoch ? nowUs : retry.notBeforeUs;
     }
     const head = this.fresh[0];
@@ -189,6 +190,11 @@ export class PartitionQueue {
     mark('batches-renumbered');
     this.#begin(identity);
     for (const batch of this.underWay) this.#assign(batch);
+  }
+
+  /** Behind a gap all is numbered anew once the last request is back. */
+  #awaitsNumbers(): boolean {
+    return this.#hasGap && this.requestsOut > 0 && !this.underWay.some((batch) => batch.mayStand);
   }
 
   #firstWaiting(): ProducerBatch | null {

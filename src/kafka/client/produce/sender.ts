@@ -11,7 +11,7 @@ import type { Micros } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
 import type { Timer } from '../../../host/timers.ts';
 import type { ProduceResponse } from '../../protocol/apis/00-produce.ts';
-import { errorCode, isRetriable } from '../../protocol/errors.ts';
+import { errorCode, isRetriable, isTooLarge } from '../../protocol/errors.ts';
 import type { RpcFailure } from '../../rpc/contract.ts';
 import { backoffDelayUs } from '../backoff.ts';
 import type { BrokerConnection } from '../connect/connection.ts';
@@ -290,7 +290,8 @@ export class Sender {
       else updater.request();
     }
     if (batch.finished) return;
-    if (code === errorCode.messageTooLarge && batch.records.length > 1) {
+    // To give it up would leave a gap, which holds what is in doubt behind it until its deadline.
+    if (isTooLarge(code) && batch.records.length > 1) {
       this.#parts.accumulator.split(batch);
       return;
     }

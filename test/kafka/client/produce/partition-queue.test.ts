@@ -73,6 +73,17 @@ describe('batches of a partition under way', () => {
     expect(lab.due()).toBe(true);
   });
 
+  it('are not sent across a gap while what was given up is still in a request', () => {
+    const lab = QueueLab.known();
+    const [first, second] = [lab.send(), lab.send()];
+    lab.queue.returned(second);
+    lab.queue.givenUp(first);
+    expect(lab.due()).toBe(false);
+    lab.queue.returned(first);
+    lab.queue.resolveGap();
+    expect([lab.due(), ...numbersOf(second)]).toEqual([true, 1, 0]);
+  });
+
   it('are sent again only from the first on, one at a time', () => {
     const lab = QueueLab.known();
     const [first, second] = [lab.send(), lab.send()];

@@ -384,19 +384,27 @@ describe('idempotence', () => {
 });
 
 describe('a batch that its broker finds too large', () => {
-  const noMoreThan = (lab: ProducerLab, records: number) => {
+  const noMoreThan = (
+    lab: ProducerLab,
+    records: number,
+    code: number = errorCode.messageTooLarge,
+  ) => {
     lab.cluster.intercept = (request) => {
       if (!isRequestOf(request, produceApi)) return false;
       if (recordCount(batchOf(request)) <= records) return false;
-      lab.cluster.refuse(request, errorCode.messageTooLarge);
+      lab.cluster.refuse(request, code);
       return true;
     };
   };
 
-  it.each([true, false])('goes on in pieces, once and in order (idempotent: %s)', async (on) => {
+  it.each([
+    [true, 'messageTooLarge'],
+    [false, 'messageTooLarge'],
+    [true, 'recordListTooLarge'],
+  ] as const)('goes on in pieces, once and in order (idempotent: %s, %s)', async (on, error) => {
     const lab = await ProducerLab.open({ idempotent: on, maxInFlight: on ? 5 : 1 });
     await lab.warmUp();
-    noMoreThan(lab, 2);
+    noMoreThan(lab, 2, errorCode[error]);
     const values = Array.from({ length: 11 }, (_, at) => `v${at}`);
     for (const value of values) lab.send(value, { partition: 0 });
     await lab.cluster.runFor(6);
