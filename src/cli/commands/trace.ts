@@ -81,7 +81,11 @@ async function say(lines: readonly string[]): Promise<void> {
   const { stdout } = process;
   if (lines.length === 0 || stdout.destroyed || stdout.write(`${lines.join('\n')}\n`)) return;
   await new Promise<void>((resolve) => {
-    for (const event of ['drain', 'close']) stdout.once(event, () => resolve());
+    const goOn = (): void => {
+      stdout.off('drain', goOn).off('close', goOn);
+      resolve();
+    };
+    stdout.on('drain', goOn).on('close', goOn);
   });
 }
 

@@ -65,6 +65,8 @@ export interface Case {
   readonly guarantees: Guarantees;
   /** Below which offset records of a partition were deleted, as its replicas showed. */
   readonly deletedBelow: (partition: string) => Offset;
+  /** Topics with such a partition, whether or not anybody has read it. */
+  readonly shortened: ReadonlySet<string>;
   /** Whether a record was taken away by compaction: nobody need have read it. */
   readonly isCompacted: (partition: string, offset: Offset) => boolean;
   /** How many epochs of leaders have committed records to it. */

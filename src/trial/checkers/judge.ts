@@ -262,7 +262,7 @@ export class Judge {
     const guarantees = this.#guarantees;
     const clients = { history, order, guarantees, epochsOf, isDeleted, endUs };
     const shown = { groups: this.groups, deposed: this.#deposed, deletedBelow, isCompacted };
-    const given: Case = { ...clients, ...shown, wasStruck };
+    const given: Case = { ...clients, ...shown, shortened: this.logs.shortened, wasStruck };
     for (const check of [...checkers, ...this.#own.checkers]) check(given, this.report);
     checkSurvival(history, this.logs, isLive, endUs, this.report);
     if (isCounted()) putAtRisk(history, this.logs, struckUntil);

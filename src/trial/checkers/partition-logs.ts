@@ -6,6 +6,7 @@
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { LogObservation } from '../../kafka/observation.ts';
 import type { Incarnations } from '../history/incarnations.ts';
+import { topicOf } from '../history/incarnations.ts';
 import type { Handlers } from '../history/seen.ts';
 import { type BatchFact, ReplicaLog } from './replica-log.ts';
 import { CommittedKeys } from './stored/committed-keys.ts';
@@ -149,6 +150,8 @@ export class PartitionLogs {
 
 /** The partitions of the cluster; one of a topic made anew under an old name is another one. */
 export class ClusterLogs {
+  /** Topics that have lost their oldest records. */
+  readonly shortened = new Set<string>();
   readonly incarnations: Incarnations;
   readonly storage: Storage;
   readonly #partitions = new Map<string, PartitionLogs>();
@@ -207,6 +210,7 @@ export class ClusterLogs {
       const logs = this.partition(partition, topicId);
       logs.replica(node).moveStart(start);
       logs.deletedBelow = Math.max(logs.deletedBelow, start);
+      if (start > 0) this.shortened.add(topicOf(partition));
     },
     'topic-committed': ({ observation }) => {
       if (observation.deleted) this.incarnations.deleted(observation.topicId);

@@ -6,7 +6,6 @@
  */
 import { atRisk } from '../../base/mark.ts';
 import type { Send } from '../history/history.ts';
-import { topicOf } from '../history/incarnations.ts';
 import type { Transaction } from '../history/transactions.ts';
 import {
   abortedRead,
@@ -73,7 +72,7 @@ function checkWhole(transaction: Transaction, given: Case, report: Report): void
 
 /** It was compacted, or its topic was deleted, or has lost its oldest records. */
 function mayBeGone({ offset, partition, topic }: Send, given: Case): boolean {
-  const { deletedBelow, guarantees, isCompacted, isDeleted, order } = given;
+  const { deletedBelow, guarantees, isCompacted, isDeleted } = given;
   if (offset >= 0 && partition !== null)
     return (
       isDeleted(partition) || offset < deletedBelow(partition) || isCompacted(partition, offset)
@@ -81,9 +80,7 @@ function mayBeGone({ offset, partition, topic }: Send, given: Case): boolean {
   // Nobody knows where one stands that was never acknowledged. Whichever topic of its name was
   // deleted, the first was.
   if (isDeleted(`${topic}-0`) || guarantees.topics.get(topic)?.isCompacted === true) return true;
-  return [...order.partitions.keys()].some(
-    (each) => topicOf(each) === topic && deletedBelow(each) > 0,
-  );
+  return given.shortened.has(topic);
 }
 
 /** Along each partition: nobody stands behind one that began after it had ended. */

@@ -67,8 +67,8 @@ export interface FaultKindInput<Name extends string, F extends z.ZodRawShape> {
   readonly fields: F;
   /** Why a configuration does not survive this very fault, whatever the harm of its kind. */
   beyond?(fault: FaultOf<Name, F>, guarantees: Guarantees): string | null;
-  /** Draws its own parameters; called also where there are none to draw. */
-  draw(random: RandomStream): { readonly [Field in keyof F]?: z.input<F[Field]> };
+  /** Draws its own parameters; also where there are none. `api`: it is aimed at such requests. */
+  draw(random: RandomStream, api?: string): { readonly [Field in keyof F]?: z.input<F[Field]> };
   /** Puts it in force. Draws nothing. */
   strike(strike: Strike<FaultOf<Name, F>>): ActiveFault;
   /** Counts of its effect in words, `%` for the number. */
@@ -104,7 +104,7 @@ export interface AnyFaultKind {
   readonly words: Readonly<Record<string, string>>;
   readonly schema: z.ZodType;
   beyond?(fault: AnyFault, guarantees: Guarantees): string | null;
-  draw(random: RandomStream): object;
+  draw(random: RandomStream, api?: string): object;
   strike(strike: Strike<AnyFault>): ActiveFault;
 }
 

@@ -340,7 +340,7 @@ class Draw {
     const kind = this.#kindOf(drawOne(kinds, random));
     const target = strike.target ?? this.#drawTarget(kind);
     const durationMs = strike.durationMs ?? this.#drawDuration();
-    const parameters = kind.draw(random);
+    const parameters = kind.draw(random, strike.api);
     if (target === null || this.#beyond(kind, target) !== null) return null;
     const needs = this.#needsOf(kind, target);
     const fields = { kind: kind.name, ...parameters, ...strike, target, durationMs, needs };

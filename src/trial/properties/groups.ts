@@ -77,7 +77,8 @@ export const givesUpCommitted = property({
     'a member that commits by itself gave a partition up in good order, and had not committed all ' +
     'that it was handed',
   risk: 'a member that commits by itself gives a partition up of which it was handed records',
-  pledge: 'always',
+  // Behind an unclean election a reader goes back to where the log was cut, and commits that.
+  pledge: 'committed-stays',
   say: (c: OffsetCase & { by: string; committed: number; behind: number }) =>
     `${c.by} of group ${c.group} gave up ${c.partition} after offset ${c.behind - 1}, and ` +
     (c.committed < 0 ? 'had committed nothing' : `had committed offset ${c.committed}`),

@@ -68,6 +68,15 @@ describe('a rebalance', () => {
     expect(stores('a-again')).toEqual(['assigned-as-joined']);
   });
 
+  it('assigned-as-joined: a group may be made anew before its first record is replicated', () => {
+    const broken = brokenBy((scene) => {
+      for (const memberId of ['a', 'b'])
+        scene.answers('JoinGroup', {}, { generationId: 1, members: [{ memberId }] });
+      scene.generation(1, 'range', share('a', parts(0)));
+    });
+    expect(broken).toEqual([]);
+  });
+
   it('claims-what-it-got: a member owns as of the generation whose share it was told', () => {
     const claims = (generation: number) =>
       brokenBy((scene) => {

@@ -364,6 +364,16 @@ describe('what is shared out', () => {
     expect(scene.broken()).toEqual(['sticky']);
   });
 
+  it('sticky: who is found subscribed behind its target has that target', () => {
+    const scene = new GroupScene();
+    scene.subscribes('a');
+    scene.target('a', parts(0, 1));
+    scene.loads([[scene.target('b', parts(2, 3)) + 1, { kind: 'targets-set', epoch: 1 }]]);
+    for (const memberId of ['b', 'c']) scene.subscribes(memberId);
+    scene.targets(2, ['a', parts(0)], ['b', parts(2, 3)], ['c', parts(1)]);
+    expect(scene.broken()).toEqual([]);
+  });
+
   it('sticky: a static member that comes back has what it had under its former id', () => {
     const comesBack = (...after: readonly (readonly [string, readonly string[]])[]) => {
       const scene = new GroupScene();

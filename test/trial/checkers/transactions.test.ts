@@ -79,7 +79,7 @@ describe('readers of committed records', () => {
     expect(propertiesOf(judgeClients(ledger))).toEqual(['torn-transaction']);
   });
 
-  it('are owed nothing of a topic that was deleted before anybody read it', () => {
+  it('are owed nothing of a topic that was deleted or emptied before anybody read it', () => {
     const ledger = new Ledger();
     const transaction = ledger.begin();
     const from = { producer: 0, incarnation: 0, key: null, acks: 'all', invokedUs: 1 } as const;
@@ -87,16 +87,18 @@ describe('readers of committed records', () => {
       ledger.history.invokeSend({ ...from, topic }, transaction);
     ledger.end(transaction, 'info');
     ledger.read([[0, 0]]);
-    const judgedWhere = (deleted: boolean) => {
+    const judgedWhere = (deleted: boolean, start = 0) => {
       const judge = new Judge([1], guarantees());
       judge.observe(appended(1, 0, 0), 0);
       const ofIt = { partition: 'deleted-0', topicId: 'another' };
       judge.observe({ ...appended(1, 0, 0), ...ofIt } as Observation, 0);
+      judge.observe({ kind: 'log-start-moved', node: 1, ...ofIt, start }, 0);
       const topic = { node: 1, offset: 9, topicId: 'another', topic: 'deleted', deleted };
       judge.observe({ kind: 'topic-committed', ...topic }, 0);
       return propertiesOf(judge.conclude(ledger.history, () => true, 1_000_000));
     };
     expect(judgedWhere(false)).toContain('torn-transaction');
+    expect(judgedWhere(false, 1)).not.toContain('torn-transaction');
     expect(judgedWhere(true)).not.toContain('torn-transaction');
   });
 

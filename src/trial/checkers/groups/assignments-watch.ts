@@ -126,7 +126,8 @@ class Targets {
     const { epoch, found, group } = seen.observation;
     const last = this.#last.get(group);
     const now = new Map<string, readonly string[]>();
-    for (const memberId of log.subscribed.keys())
+    // A load tells the newest record of each key: a subscription may follow its member's target.
+    for (const memberId of (found ? log.targetOf : log.subscribed).keys())
       now.set(memberId, log.targetOf.get(memberId)?.observation.partitions ?? []);
     this.#last.set(group, now);
     const isTakenOver = this.#converting.delete(group);

@@ -87,10 +87,14 @@ function generations(report: Report): Invariant {
   /** Both by node and group: the last answer to a leader, and the last generation replicated. */
   const joins = new Map<string, Statement<typeof joinGroupApi>>();
   const stored = new Map<string, number>();
+  /** Generations and members. A group that is made anew counts anew, while its records may lag. */
+  const told = new Set<string>();
   return {
     statements: {
       JoinGroup(said) {
-        if (said.answer.members.length > 0) joins.set(`${said.node} ${said.request.groupId}`, said);
+        const { generationId, members } = said.answer;
+        if (members.length > 0) joins.set(`${said.node} ${said.request.groupId}`, said);
+        for (const { memberId } of members) told.add(`${generationId} ${memberId}`);
       },
     },
     on: {
@@ -105,10 +109,9 @@ function generations(report: Report): Invariant {
         const join = joins.get(key);
         if (!isFirst || join?.answer.generationId !== generation) return;
         atRisk(assignedAsJoined);
-        const told = new Set(join.answer.members.map((member) => member.memberId));
-        const memberId = members.find((member) => !told.has(member));
+        const memberId = members.find((member) => !told.has(`${generation} ${member}`));
         if (memberId === undefined) return;
-        const says = { group, generation, members: [...told] };
+        const says = { group, generation, members: join.answer.members.map((one) => one.memberId) };
         report(assignedAsJoined, {
           about: { group, generation, memberId },
           atUs: seen.atUs,

@@ -20,10 +20,12 @@ export const lostAnswer = faultKind({
     answers: z.int().min(1).max(1_000).default(1),
     to: z.enum(['nodes', 'clients', 'everybody']).default('clients'),
   },
-  draw: (random) => ({
-    answers: 1 + random.int(drawOne([1, 5, 30], random)),
-    to: drawOne(['nodes', 'clients', 'everybody'] as const, random),
-  }),
+  draw(random, api) {
+    const answers = 1 + random.int(drawOne([1, 5, 30], random));
+    const to = drawOne(['nodes', 'clients', 'everybody'] as const, random);
+    // An API says by itself who asks.
+    return { answers, to: api === undefined ? to : 'everybody' };
+  },
   strike({ fault, machine: { name }, arena }) {
     const node = arena.world.network.node(name)!;
     const peers = new Set(counterparts(name, fault.to, arena));
