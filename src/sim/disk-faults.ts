@@ -252,6 +252,10 @@ export class DiskFaults {
     return true;
   }
 
+  get failsNextSync(): boolean {
+    return this.#failingSyncs > 0;
+  }
+
   refusesRead(): boolean {
     if (this.#failingReads === 0) return false;
     this.#failingReads--;

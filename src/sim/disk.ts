@@ -119,6 +119,8 @@ export class SimDisk {
     }
     const { owner, target, upTo, path } = request;
     let error: DiskError | null = null;
+    // A real process is not gone before its sync is over: none fails unheard under its successor.
+    if (owner.ended && this.faults.failsNextSync) return;
     if (this.faults.refusesSync(path)) {
       mark('sync-failed');
       error = new DiskError('EIO', path, 'sync');

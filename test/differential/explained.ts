@@ -268,7 +268,7 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'not yet',
     what: 'APIs that are not served',
-    why: 'Share groups, access control, quotas, telemetry and moving replicas between directories are not offered; ApiVersions says so, and the connection of who asks nevertheless is closed.',
+    why: 'Share groups, access control, quotas and telemetry are not offered; ApiVersions says so, and the connection of who asks nevertheless is closed.',
     cases: /: the shortest request$/,
     ours: /^(closed|0|\(absent\))$/,
   },
@@ -337,6 +337,12 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'better',
+    what: 'A static member comes back and wants other topics',
+    why: 'The group rebalances. Apache hands it the partitions of the former topics, and nobody reads the new ones until the next rebalance.',
+    cases: /^Classic group v\d: a static member is replaced with another subscription$/,
+  },
+  {
+    standing: 'better',
     what: 'What the nodes of this comparison were started with',
     why: 'Each cluster tells its own addresses, which ours does not let alter; Apache was given a few settings more.',
     cases: /^DescribeConfigs .*: broker/,
@@ -346,7 +352,7 @@ export const explanations: readonly Explanation[] = [
     standing: 'not yet',
     what: 'Where `min.insync.replicas` comes from',
     why: 'Apache with eligible leader replicas (4.1’s metadata.version) writes the value into the metadata log as a default of all brokers; ours stays the default it was started with.',
-    path: /\.configs\[min\.insync\.replicas\]\.(configSource|synonyms\[min\.insync\.replicas( #2)?\](\.source)?)$/,
+    path: /\.configs\[min\.insync\.replicas\](\.(configSource|synonyms\[min\.insync\.replicas( #2)?\](\.source)?))?$/,
     apache: /^(3|there)$/,
     ours: /^(5|\(absent\))$/,
   },

@@ -295,6 +295,23 @@ describe('syncs', () => {
     expect(machine.disk.tree.files().keys().next().value?.unsynced()).toHaveLength(1);
   });
 
+  it('of a process that has ended leave their failure to one that hears of it', async () => {
+    const { world, host, machine } = await machineWithDisk('1', {
+      syncLatency: constantLatency(500),
+    });
+    const file = host.disk.open('f', true);
+    file.write(0, text('cached'));
+    void file.sync();
+    machine.crash();
+    machine.disk.faults.failNextSyncs();
+    const again = (await boot(world, 'a')).host.disk.open('f');
+    await elapse(world, 1000);
+    expect(read(again)).toBe('cached');
+    const answer = again.sync().catch((error: Error) => error.message);
+    await elapse(world, 1000);
+    expect(await answer).toBe('EIO: cannot sync f');
+  });
+
   it('that fail take the dirty pages with them, and the next one is content', async () => {
     const booted = await machineWithDisk();
     const { world, machine } = booted;

@@ -5,6 +5,7 @@
  */
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
+import { defaultBatchBytes } from '../../kafka/client/produce/producer-types.ts';
 import {
   clusterSchema,
   networkSchema,
@@ -53,7 +54,7 @@ export function drawConfiguration(random: RandomStream): Configuration & { reado
     topics: topics.map(fitting(workload, network)),
     phases,
     network,
-    workload: { ...workload, versionsBack },
+    workload: { ...workload, versionsBack, recordsPerSecond: deliverable(workload, network) },
     pace,
   };
 }
@@ -96,6 +97,19 @@ export function fitting(
     const isTooSmall = Number(segmentBytes) < least;
     return isTooSmall ? { ...topic, configs: others } : topic;
   };
+}
+
+/**
+ * A producer gets one batch a partition acknowledged in three round trips, and all its keys may be
+ * of one. With more load its records run out of time in its own queue, also when all is well.
+ */
+function deliverable(
+  { producers, recordBytes, recordsPerSecond }: Configuration['workload'],
+  { jitterUs, latencyUs }: Configuration['network'],
+): number {
+  const inBatch = Math.ceil(defaultBatchBytes / (recordBytes + recordOverheadBytes));
+  const most = (producers * inBatch * 1e6) / (6 * (latencyUs + jitterUs));
+  return Math.min(recordsPerSecond, Math.floor(most));
 }
 
 /** A follower that gets less a fetch than comes in meanwhile, or hardly more, never catches up. */

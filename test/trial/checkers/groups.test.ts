@@ -211,6 +211,17 @@ describe('what a member reads', () => {
     expect(givesUp(false, 2)).toEqual([]);
   });
 
+  it('gives-up-committed: what retention has overtaken nobody can do twice', () => {
+    const scene = new GroupScene();
+    scene.records(6);
+    const stay = scene.stay('m1', null, true);
+    scene.owns(stay, 'a');
+    scene.reads(stay, 0, 1, 2);
+    scene.judge.logs.find('orders-0')!.deletedBelow = 4;
+    scene.owns(stay, 'a', 'revoked');
+    expect(scene.broken()).not.toContain('gives-up-committed');
+  });
+
   it('no-commit-past-read: commits no record that it was not given', () => {
     const scene = reading(2, 3);
     scene.commits(scene.history.groups.stays[0]!, 4);
@@ -261,6 +272,7 @@ describe('who owns a partition', () => {
       return scene.broken();
     };
     expect(busyFor(10_000, 'billing-1')).toEqual([]);
+    expect(busyFor(9_900, 'billing-1')).toEqual([]);
     expect(busyFor(10_000, null)).toEqual(['exclusive-ownership']);
     expect(busyFor(5_000, 'billing-1')).toEqual(['exclusive-ownership']);
   });

@@ -95,6 +95,8 @@ export interface TransactionSettings {
  */
 export const maxIdempotentInFlight = 5;
 
+export const defaultBatchBytes = 16_384;
+
 /** Fills in defaults; throws a ClientError that names what does not go together. */
 export function resolveProducerSettings(options: ProducerOptions): ProducerSettings {
   const acks = options.acks ?? 'all';
@@ -104,7 +106,7 @@ export function resolveProducerSettings(options: ProducerOptions): ProducerSetti
     acks: acks === 'all' ? -1 : acks,
     idempotent: options.idempotent ?? couldBeIdempotent,
     lingerUs: msToMicros(options.lingerMs ?? 5),
-    batchBytes: options.batchBytes ?? 16_384,
+    batchBytes: options.batchBytes ?? defaultBatchBytes,
     maxRequestBytes: options.maxRequestBytes ?? 1_048_576,
     bufferBytes: options.bufferBytes ?? 33_554_432,
     maxInFlight,

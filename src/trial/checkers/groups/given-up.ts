@@ -29,6 +29,8 @@ export const checkGivenUp: Checker = (given, report) => {
     for (const partition of change.partitions) {
       const { behind, commit } = works.take(change, partition);
       if (change.does !== 'revoked' || behind < 0 || isOfOther(given, partition)) continue;
+      // Who is out of range has no position to commit, and leaves nothing that could be repeated.
+      if (behind < given.deletedBelow(partition)) continue;
       atRisk(givesUpCommitted);
       const isSure = commit?.by.outcome === 'ok' && commit.by.completedUs <= change.atUs;
       if (commit !== null && (!isSure || commit.offset >= behind)) continue;

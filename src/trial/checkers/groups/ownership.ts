@@ -82,7 +82,10 @@ function isOverdue({ groups, polls }: History, stay: Stay, atUs: Micros): boolea
       .filter(({ completedUs, outcome }) => outcome === 'pending' || completedUs > atUs)
       .map(({ invokedUs }) => invokedUs),
   );
-  return atUs - busySinceUs >= stay.maxPollIntervalUs;
+  // The group waits from when its rebalance begins; a member hears of that a heartbeat later, and
+  // may have taken more records meanwhile.
+  const unawareUs = Math.min(stay.sessionTimeoutUs / 3, stay.maxPollIntervalUs / 2);
+  return atUs - busySinceUs >= stay.maxPollIntervalUs - unawareUs;
 }
 
 function checkZombies(given: Case, report: Report): void {
