@@ -37,7 +37,14 @@ export default scenario({
   phases: { chaosMs: 20_000 },
   faults: {
     script: [
-      { kind: 'crash', target: 'm1', atMs: 4_000, durationMs: 500 },
+      // The others may all fall between two transactions.
+      {
+        kind: 'crash',
+        target: 'every member of billing',
+        atMs: 4_000,
+        when: { seen: 'transaction-ongoing' },
+        durationMs: 500,
+      },
       { kind: 'crash', target: 'm2', atMs: 8_100, durationMs: 500 },
       { kind: 'crash', target: 'm1', atMs: 12_200, durationMs: 500 },
       { kind: 'crash', target: 'm2', atMs: 16_300, durationMs: 500 },

@@ -46,7 +46,7 @@ export function transactionsOf(parts: TransactionParts): Transactions {
     rules: rules.transaction,
     replicas,
     observe,
-    markers: { host, image, channels: markers, timeoutUs },
+    markers: { host, image, channels: markers, rules: rules.transaction, timeoutUs },
     takeProducerId: (done: (code: number, id: number) => void) => producerIds.take(done),
   };
   const coordinator = new TransactionCoordinator(environment, image, topic);

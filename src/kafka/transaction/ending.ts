@@ -32,7 +32,7 @@ export const endTransaction =
     if (claim.producerEpoch !== current.producerEpoch) return answer(errorCode.producerFenced);
     if (status === 'Ongoing') return prepare(current, isCommit, clientVersion, circumstances);
     // The next one, which may be over before the markers of this one are written.
-    if (isPreparing(current)) return answer(errorCode.concurrentTransactions);
+    if (isPreparing(current)) return answer(circumstances.rules.codeOfEarlyEnd(clientVersion));
     // Nothing is open. To abort that is no mistake in the second protocol, whose producer does not
     // know whether a partition was ever added.
     if (clientVersion >= 2) {

@@ -14,8 +14,8 @@ import {
   type WriteTxnMarkersResponse,
   writeTxnMarkersApi,
 } from '../protocol/apis/27-write-txn-markers.ts';
-import { errorCode } from '../protocol/errors.ts';
 import { byTopic } from './records.ts';
+import type { TransactionRules } from './rules.ts';
 import { nameOf, type TransactionPartition } from './transaction.ts';
 
 export interface EndToTell {
@@ -31,6 +31,7 @@ export interface MarkerParts {
   readonly host: Host;
   readonly image: MetadataImage;
   readonly channels: BrokerChannels;
+  readonly rules: TransactionRules;
   readonly timeoutUs: Micros;
 }
 
@@ -119,7 +120,7 @@ export class Markers {
     for (const { topics } of markers) {
       for (const { name, partitions } of topics) {
         for (const { errorCode: code, partitionIndex } of partitions) {
-          if (isSettled.has(code)) this.#owed.delete(`${name}-${partitionIndex}`);
+          if (this.#parts.rules.settlesMarker(code)) this.#owed.delete(`${name}-${partitionIndex}`);
         }
       }
     }
@@ -141,9 +142,3 @@ export class Markers {
     this.#backoffUs = Math.min(2 * this.#backoffUs, longestBackoffUs);
   }
 }
-
-/**
- * It is written; or the partition has met a later epoch of the producer, and so nothing of this
- * transaction is open there.
- */
-const isSettled: ReadonlySet<number> = new Set([errorCode.none, errorCode.invalidProducerEpoch]);

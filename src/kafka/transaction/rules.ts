@@ -3,6 +3,7 @@
  * are the default; a test swaps one to see what breaks.
  */
 import type { ProducerEpoch, ProducerId } from '../../base/ids.ts';
+import { errorCode } from '../protocol/errors.ts';
 import { lastEpoch, type Transaction } from './transaction.ts';
 
 /** Who a producer says to be. */
@@ -23,7 +24,7 @@ export interface TransactionRules {
    */
   epochAfterEnd(epoch: ProducerEpoch, clientVersion: number): ProducerEpoch;
   /**
-   * KAFKA-18464, KAFKA-20090: whether an epoch is the last that its id may have, so that a new id
+   * KAFKA-20090: whether an epoch is the last that its id may have, so that a new id
    * takes its place before there is none above it.
    */
   isExhausted(epoch: ProducerEpoch): boolean;
@@ -42,6 +43,16 @@ export interface TransactionRules {
    * or had it just before.
    */
   mayRaiseEpoch(claim: ProducerClaim, transaction: Transaction): boolean;
+  /**
+   * KAFKA-18464: what a producer hears that ends its next transaction, an empty one, before the
+   * markers of the last are written: that it shall ask again.
+   */
+  codeOfEarlyEnd(clientVersion: number): number;
+  /**
+   * KAFKA-19999: whether a partition that answers a marker so needs none any more. It is written;
+   * or the partition has met a later epoch of the producer, and nothing of this one is open there.
+   */
+  settlesMarker(code: number): boolean;
 }
 
 export const kafkaTransactionRules: TransactionRules = {
@@ -50,6 +61,8 @@ export const kafkaTransactionRules: TransactionRules = {
   isExhausted: (epoch) => epoch >= lastEpoch,
   storedNextProducerId: (next) => next,
   addsAreStored: () => true,
+  codeOfEarlyEnd: () => errorCode.concurrentTransactions,
+  settlesMarker: (code) => code === errorCode.none || code === errorCode.invalidProducerEpoch,
   mayRaiseEpoch: ({ producerId, producerEpoch }, transaction) =>
     transaction.producerEpoch === -1 ||
     producerId === transaction.producerId ||

@@ -41,6 +41,33 @@ export const kafka19446: Exhibit = {
   rules: { log: asOfFirstProtocol },
 };
 
+export const kafka19999: Exhibit = {
+  id: 'KAFKA-19999',
+  until: '4.2',
+  sentence: 'A marker that is sent again is refused as a late one, and its transaction never ends.',
+  promise: 'no transaction hangs',
+  rules: {
+    log: {
+      acceptsMarker: ({ knownEpoch, producerEpoch, transactionVersion }) =>
+        transactionVersion < 2 ? producerEpoch >= knownEpoch : producerEpoch > knownEpoch,
+    },
+    transaction: { settlesMarker: (code) => code === errorCode.none },
+  },
+};
+
+export const kafka18464: Exhibit = {
+  id: 'KAFKA-18464',
+  until: '4.0',
+  sentence: 'Who aborts an empty transaction before the last one has its markers is fenced.',
+  promise: 'a producer that was not fenced goes on',
+  rules: {
+    transaction: {
+      codeOfEarlyEnd: (clientVersion) =>
+        clientVersion < 2 ? errorCode.concurrentTransactions : errorCode.producerFenced,
+    },
+  },
+};
+
 export const kafka5376: Exhibit = {
   id: 'KAFKA-5376',
   until: '0.11',
@@ -98,6 +125,15 @@ export const kafka20090: Exhibit = {
   sentence: 'A producer whose epochs are used up gets no other id, and its transaction stays open.',
   promise: 'no transaction hangs',
   rules: { transaction: { isExhausted: () => false } },
+  unseen: { why: needsAllEpochs, test: transcripts },
+};
+
+export const kafka19367: Exhibit = {
+  id: 'KAFKA-19367',
+  until: '4.1',
+  sentence: 'An abort for a successor raises the epoch twice, in the end beyond what a log holds.',
+  promise: 'no transaction hangs',
+  rules: { transaction: { fencingEpoch: (epoch) => epoch + 2 } },
   unseen: { why: needsAllEpochs, test: transcripts },
 };
 

@@ -7,6 +7,7 @@ import {
   type MarkerParts,
   Markers,
 } from '../../../src/kafka/transaction/markers.ts';
+import { kafkaTransactionRules } from '../../../src/kafka/transaction/rules.ts';
 import { ManualHost } from '../replication/manual-host.ts';
 
 type Asked = RequestInput<typeof writeTxnMarkersApi>;
@@ -39,6 +40,7 @@ class Lab {
       host: this.world.host,
       image: { topicsByName: new Map([['orders', topic]]) },
       channels: { to: channel },
+      rules: kafkaTransactionRules,
       timeoutUs: 30_000_000,
     } as unknown as MarkerParts;
     const partitions = [0, 1].map((index) => ({ topic: 'orders', index }));

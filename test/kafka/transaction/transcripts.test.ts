@@ -204,6 +204,14 @@ describe('with a rule as it was once', () => {
     expect(wrong).toContain('a <- NONE, producer 7 epoch 32767');
   });
 
+  it('an abort for a successor goes beyond the highest epoch (KAFKA-19367)', () => {
+    const script = `${open}
+      epochs run out
+      b begins`;
+    expect(transcript(script)).toContain('epoch 32767');
+    expect(transcript(script, wrongRulesOf('KAFKA-19367', 'transaction'))).toContain('epoch 32768');
+  });
+
   it('a producer of an id that was given up gets another epoch (KIP-360)', () => {
     const script = `
       z begins
