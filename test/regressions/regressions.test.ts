@@ -9,6 +9,8 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import chaos from '../../scenarios/chaos.ts';
 import fullDisk from '../../scenarios/full-disk.ts';
+import groupChaos from '../../scenarios/group-chaos.ts';
+import jbodFailure from '../../scenarios/jbod-failure.ts';
 import swarm from '../../scenarios/swarm.ts';
 import type { Observation } from '../../src/kafka/observation.ts';
 import { Coverage } from '../../src/trial/coverage/coverage.ts';
@@ -37,6 +39,31 @@ const lateLeader: Sight = () => {
       newest.set(seen.partition, Math.max(known, seen.leaderEpoch));
     }
     return seen.kind === 'leader-started' && seen.leaderEpoch < (newest.get(seen.partition) ?? -1);
+  };
+};
+
+/** A classic group ends while it has members. */
+const converted: Sight = () => {
+  const members = new Map<string, number>();
+  return (seen) => {
+    if (seen.kind !== 'group-generation') return false;
+    const before = members.get(seen.group) ?? 0;
+    members.set(seen.group, seen.members.length);
+    return seen.generation < 0 && before > 0;
+  };
+};
+
+/** A replica compacts up to a marker that stands at its restored high watermark. */
+const compactedAhead: Sight = () => {
+  const known = new Set<string>();
+  return (seen) => {
+    if (seen.kind === 'marker-appended') known.add(`marker ${seen.partition} ${seen.offset}`);
+    if (seen.kind === 'high-watermark-restored')
+      known.add(`restored ${seen.partition} ${seen.highWatermark}`);
+    if (seen.kind !== 'log-compacting') return false;
+    return ['marker', 'restored'].every((what) =>
+      known.has(`${what} ${seen.partition} ${seen.to}`),
+    );
   };
 };
 
@@ -108,6 +135,24 @@ const regressions: readonly Regression[] = [
     scenario: swarm,
     cause: 'a join that a member had given up came late, and its partitions were given to others',
     recurs: 'coordinator-lost-before-asked',
+  },
+  {
+    plan: 'fetch-of-a-dead-follower-held',
+    scenario: jbodFailure,
+    cause: 'a leader waited for a dead follower whose fetch it took up late, and was blamed',
+    recurs: 'sync-failed',
+  },
+  {
+    plan: 'group-converted-while-described',
+    scenario: groupChaos,
+    cause: 'a group changed its protocol between two questions, and was told of as not there',
+    recurs: converted,
+  },
+  {
+    plan: 'compaction-before-a-marker-is-replicated',
+    scenario: swarm,
+    cause: 'the checker did not count a transaction whose marker only the compacting replica had',
+    recurs: compactedAhead,
   },
 ];
 

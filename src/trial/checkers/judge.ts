@@ -102,6 +102,8 @@ interface Timeouts {
   readonly quorumFetchMs: number;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMs: number;
+  /** So long the plan may hold a request in a node's queue; not at all where it is not given. */
+  readonly queuedMs?: number;
 }
 
 const kafkaTimeouts: Timeouts = { quorumFetchMs: 2_000, replicaLagMs: 30_000 };
@@ -149,7 +151,7 @@ export class Judge {
       recoveryInvariant(this.logs, this.report),
       compactionInvariant(this.logs, this.report),
       syncedInvariant(this.logs, voters, guarantees, this.report),
-      partitionStatements(this.logs, timeouts.replicaLagMs, this.report),
+      partitionStatements(this.logs, timeouts, this.report),
       livesStatements(this.logs, this.#lives, this.report),
       producerDemands(this.report),
       ...groupStatements(this.report),

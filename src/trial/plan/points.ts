@@ -121,3 +121,10 @@ export function pointProblems(points: readonly PlannedPoint[], nodes: readonly s
       : [`points.${index}.machine: "${machine}" is none of ${nodes.join(', ')}`],
   );
 }
+
+/** In milliseconds; 0 where the point is not among them. */
+export const longestHoldAt = (
+  name: PlannedPoint['name'],
+  points: readonly PlannedPoint[] = [],
+): number =>
+  Math.max(0, ...points.filter((one) => one.name === name).map(({ longestMs }) => longestMs));

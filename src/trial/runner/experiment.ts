@@ -39,6 +39,7 @@ import { type ClusterPlan, latencyOf, planCluster } from '../plan/cluster.ts';
 import { drawPlan } from '../plan/draw.ts';
 import { guaranteesOf } from '../plan/guarantees-of.ts';
 import { configured, type Plan } from '../plan/plan.ts';
+import { longestHoldAt } from '../plan/points.ts';
 import { chanceOf, planOfScenario } from '../plan/regression.ts';
 import { converges, unhandledException } from '../properties/cluster.ts';
 import { neverSpins } from '../properties/processes.ts';
@@ -148,6 +149,7 @@ export class Experiment {
       timeouts: {
         quorumFetchMs: settings.controllerQuorumFetchTimeoutMs,
         replicaLagMs: settings.replicaLagTimeMaxMs,
+        queuedMs: longestHoldAt('request-queued', this.plan.points),
       },
       own: this.#judging(),
     });

@@ -267,6 +267,8 @@ describe('who owns a partition', () => {
       const busy = scene.stay('m1', instanceId);
       scene.owns(busy, 'a');
       scene.reads(busy, 0);
+      const before = { stay: busy.id, atUs: scene.nowUs, partition: 'orders-1', offsets: [0] };
+      scene.history.groups.process(before);
       scene.pass(ms);
       scene.owns(scene.stay('m2'), 'b');
       return scene.broken();

@@ -138,8 +138,22 @@ export class GroupAdmin {
   }
 
   async #describe(call: AdminCall, groupId: string): Promise<GroupDescription> {
+    const asNew = await this.#describeNew(call, groupId);
+    if (asNew !== null) return asNew;
+    try {
+      return await this.#describeClassic(call, groupId);
+    } catch (error) {
+      // It may have gone over to the other protocol between the two questions.
+      const isGone = error instanceof ClientError && error.code === errorCode.groupIdNotFound;
+      const converted = isGone ? await this.#describeNew(call, groupId) : null;
+      if (converted === null) throw error;
+      return converted;
+    }
+  }
+
+  async #describeNew(call: AdminCall, groupId: string): Promise<GroupDescription | null> {
     const asNew = { groupIds: [groupId], includeAuthorizedOperations: false };
-    // Of a classic group the first question is answered with GROUP_ID_NOT_FOUND.
+    // Of a classic group this question is answered with GROUP_ID_NOT_FOUND.
     const answer = await this.#ask(call, groupId, consumerGroupDescribeApi, asNew, ({ groups }) => {
       const code = groups[0]?.errorCode ?? errorCode.unknownServerError;
       return code === errorCode.groupIdNotFound ? errorCode.none : code;
@@ -148,7 +162,10 @@ export class GroupAdmin {
       throw error;
     });
     const [asked] = answer?.groups ?? [];
-    if (asked !== undefined && asked.errorCode === errorCode.none) return describedNew(asked);
+    return asked?.errorCode === errorCode.none ? describedNew(asked) : null;
+  }
+
+  async #describeClassic(call: AdminCall, groupId: string): Promise<GroupDescription> {
     const body = { groups: [groupId] };
     const response = await this.#ask(call, groupId, describeGroupsApi, body, ({ groups }) => {
       return groups[0]?.errorCode ?? errorCode.unknownServerError;

@@ -71,10 +71,12 @@ function counts(log: GroupLog, { since }: Belief, atUs: Micros): boolean {
 /** Its application has been busy for longer than it may, and cannot have joined again. */
 function isOverdue({ groups, polls }: History, stay: Stay, atUs: Micros): boolean {
   const isOwn = (one: { readonly stay: number | null }): boolean => one.stay === stay.id;
-  const polledUs = polls.findLast((poll) => isOwn(poll) && poll.atUs <= atUs)?.atUs ?? atUs;
-  const isDone = groups.processed.some(
-    (one) => isOwn(one) && one.atUs >= polledUs && one.atUs <= atUs,
-  );
+  const poll = polls.findLast((one) => isOwn(one) && one.atUs <= atUs);
+  const polledUs = poll?.atUs ?? atUs;
+  // What it was handed before may be done in the very moment of that poll.
+  const isDone = groups.processed
+    .filter((one) => isOwn(one) && one.atUs >= polledUs && one.atUs <= atUs)
+    .some((one) => one.partition === poll?.partition && one.offsets[0] === poll.offsets[0]);
   const busySinceUs = Math.min(
     isDone ? atUs : polledUs,
     ...groups.commits

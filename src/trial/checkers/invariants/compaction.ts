@@ -85,6 +85,8 @@ function learn({ storage }: ClusterLogs, known: PartitionLogs, replica: ReplicaL
   storage.eachBatch(replica.node, plainName, (bytes, position) => {
     const offset = batch.baseOffset(bytes, position);
     const isNew = offset >= keys.end && batch.lastOffset(bytes, position) < learnable;
+    const isAhead = offset >= learnable && differing === null && !replica.isDamaged;
+    if (isAhead && batch.isControl(bytes, position)) keys.decide(bytes, position);
     if (!isSure || !isNew) return;
     // Of a damaged one only as far as all is without doubt as it was.
     if (replica.isDamaged)

@@ -47,9 +47,13 @@ interface Fetched {
  * member of the ISR has told its leader to have is committed at once, not when something else
  * happens (KAFKA-13091).
  */
-export function partitionStatements(logs: ClusterLogs, lagMs: number, report: Report): Invariant {
+export function partitionStatements(
+  logs: ClusterLogs,
+  { replicaLagMs, queuedMs = 0 }: { readonly replicaLagMs: number; readonly queuedMs?: number },
+  report: Report,
+): Invariant {
   const served = new ServedPartitions(logs);
-  const lagUs = msToMicros(lagMs);
+  const lagUs = msToMicros(replicaLagMs);
   const sessions = new FetchSessions();
   return {
     on: {
@@ -76,9 +80,11 @@ export function partitionStatements(logs: ClusterLogs, lagMs: number, report: Re
       Fetch: ({ atUs, request }) => {
         const by = replicaOf(request);
         if (by < 0) return;
+        // Its leader may take it up that much later, also when who asked has died since.
+        const heardUs = atUs + msToMicros(queuedMs);
         for (const [topic, partitions] of sessions.asked(request)) {
           const known = served.ofTopic(by, topic, topic);
-          for (const index of partitions.keys()) known?.[index]?.progress.asks(by, atUs);
+          for (const index of partitions.keys()) known?.[index]?.progress.asks(by, heardUs);
         }
       },
     },

@@ -44,7 +44,7 @@ export class CommittedKeys {
     this.end = batch.lastOffset(bytes, position) + 1;
     const producer = batch.producerId(bytes, position);
     if (batch.isControl(bytes, position)) {
-      this.#decide(producer, readEndMarker(bytes, position)?.type === 'commit');
+      this.decide(bytes, position);
       return;
     }
     // Without a key, from before the topic was compacted, a record is owed no place in it.
@@ -58,7 +58,10 @@ export class CommittedKeys {
     for (const { offset } of records) this.#undecided.add(offset);
   }
 
-  #decide(producer: ProducerId, isCommitted: boolean): void {
+  /** By the next marker of a producer, replicated or not: its coordinator never takes one back. */
+  decide(bytes: Uint8Array, position: number): void {
+    const producer = batch.producerId(bytes, position);
+    const isCommitted = readEndMarker(bytes, position)?.type === 'commit';
     for (const record of this.#open.get(producer) ?? []) {
       this.#undecided.delete(record.offset);
       if (isCommitted) this.#add(record);
