@@ -343,6 +343,14 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'better',
+    what: 'The shortest EndTxn',
+    why: 'It goes to one node, which coordinates its id in one cluster and not in the other.',
+    cases: /^EndTxn v0: the shortest request$/,
+    apache: /00(10|31)$/,
+    ours: /00(10|31)$/,
+  },
+  {
+    standing: 'better',
     what: 'What the nodes of this comparison were started with',
     why: 'Each cluster tells its own addresses, which ours does not let alter; Apache was given a few settings more.',
     cases: /^DescribeConfigs .*: broker/,

@@ -110,7 +110,7 @@ export class Verifier {
     });
   }
 
-  /** Without a pause: the coordinator has waited before it answered so. */
+  /** Without a pause: as a rule the coordinator has waited before it answered so. */
   #asksAgain({ asked, untilUs }: Waiting, code: number): boolean {
     if (!asked.adds || code !== errorCode.concurrentTransactions) return false;
     return this.#clock.monotonicUs() < untilUs;
