@@ -33,7 +33,7 @@ function promised(node: Node): string {
       .replace(/^\s*\n/, '')
       .trimEnd();
   if (node.kind === SyntaxKind.ClassDeclaration) {
-    const open = members!.filter((member) => !/^(private|#)/.test(member.getText()));
+    const open = members!.filter((member) => !/^(private|(async )?#)/.test(member.getText()));
     return [lines(node.pos, members!.at(0)!.pos), ...open.map(promised), '}'].join('\n');
   }
   if (body !== undefined) return `${lines(node.pos, body.pos)};`;
