@@ -42,6 +42,8 @@ export default defineConfig({
     maxWorkers: 3,
     // Ends what hangs; no test is decided by its time.
     testTimeout: 300_000,
+    hookTimeout: 300_000,
+    expect: { poll: { timeout: 120_000 } },
     projects: [
       {
         extends: true,

@@ -14,7 +14,7 @@ let door: string;
 beforeAll(async () => {
   cluster = await ServedCluster.start('--control', '0');
   door = /^control at (.+)$/m.exec(cluster.output)![1]!;
-}, 60_000);
+});
 afterAll(() => cluster.remove());
 
 interface Answer<T> {

@@ -43,7 +43,7 @@ beforeAll(async () => {
     replicationFactor: 3,
   }));
   await admin.createTopics({ topics, waitForLeaders: true });
-}, 60_000);
+});
 
 afterAll(async () => {
   for (const member of members) member.kill();
@@ -51,9 +51,9 @@ afterAll(async () => {
   // A node that has just come back is asked to stop as well.
   await cluster.remove();
   rmSync(folder, { recursive: true, force: true });
-}, 60_000);
+});
 
-/** The cluster is not stopped before kcat has ended. */
+/** No node is killed before kcat has ended. */
 const besideKcat = new Promise<void>((resolve) => {
   kcatHasEnded = resolve;
 });
@@ -66,6 +66,8 @@ describe.concurrent('a group of real clients', () => {
     await untilRead([first, second, third], 0, part);
     note('three members have read a third');
 
+    // The coordinator that is killed may be kcat's too, whose group is to stay as it is.
+    await besideKcat;
     const writing = produce('orders', part, 2 * part);
     const fourth = member('g');
     await fourth.hasStarted;
@@ -80,12 +82,14 @@ describe.concurrent('a group of real clients', () => {
     await until(() => fourth.joins > 0);
     note('two thirds are read');
 
-    // Each leaves; what they have read is committed then.
+    // What the killed one has read and not committed, others read when its session has run out.
+    const end = sum(await endsOf('orders'));
+    await until(async () => sum(await committedOffsets('g')) >= end);
     await Promise.all([second, third, fourth].map((each) => each.stop()));
     expectInOrder(all);
     const committed = await committedOffsets('g');
-    expect(sum(committed)).toBe(sum(await endsOf('orders')));
-    await Promise.all([cluster.untilReady(2), besideKcat]);
+    expect(sum(committed)).toBe(end);
+    await cluster.untilReady(2);
     expect(await cluster.stop()).toEqual([0, 0]);
     await cluster.startAll();
     expect(await committedOffsets('g')).toEqual(committed);
@@ -105,6 +109,7 @@ describe.concurrent('a group of real clients', () => {
 
   it('has kcat beside members of kafkajs, and reads on when that leaves', async (context) => {
     const kcat = findKcat();
+    context.onTestFinished(kcatHasEnded);
     if (kcat === null) {
       kcatHasEnded();
       context.skip('kcat is not installed');
@@ -127,7 +132,6 @@ describe.concurrent('a group of real clients', () => {
     await untilRead(ours, 600, 900);
     await Promise.all(ours.map((each) => each.stop()));
     expectInOrder([...ours, theirs]);
-    kcatHasEnded();
   });
 });
 

@@ -29,7 +29,7 @@ beforeAll(async () => {
   });
   const host = realHost({ machine: 'client', directory });
   client = new KafkaClient({ host, clientId: 'kills', bootstrap });
-}, 60_000);
+});
 
 afterAll(async () => {
   client.close();
@@ -62,7 +62,7 @@ it(
     // What only a kill has cut short is no damage.
     expect(cluster.output).not.toMatch(/damaged|missing|does not fit/);
   },
-  60_000 + kills * 15_000,
+  300_000 + kills * 15_000,
 );
 
 async function ask(path: string, body: object): Promise<void> {

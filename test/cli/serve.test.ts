@@ -19,7 +19,7 @@ let cluster: ServedCluster;
 
 beforeAll(async () => {
   cluster = await ServedCluster.start();
-}, 60_000);
+});
 
 afterAll(() => cluster.remove());
 

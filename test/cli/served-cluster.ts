@@ -131,7 +131,8 @@ function isAlive(pid: number): boolean {
 /** The first of `count` neighbouring ports on which nobody listens. */
 export async function freePorts(count: number): Promise<number> {
   for (;;) {
-    const first = 20_000 + Math.floor(Math.random() * 20_000);
+    // Below those that the system hands out, as it might while a node is down.
+    const first = 12_000 + Math.floor(Math.random() * 20_000);
     const free = await Promise.all(Array.from({ length: count }, (_, i) => isFree(first + i)));
     if (free.every((each) => each)) return first;
   }

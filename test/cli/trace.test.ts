@@ -9,7 +9,7 @@ afterAll(() => folder.remove());
 const file = folder.file('trace.jsonl');
 beforeAll(async () => {
   await captured(...folder.named(['replay', 'unhealed', '--seed', '1', '--trace', file]));
-}, 60_000);
+});
 
 const lines = async (...flags: string[]): Promise<string[]> => {
   const { code, stdout } = await captured('trace', file, ...flags);

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Kafka, logLevel, type Producer, type Transaction } from 'kafkajs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { findKcat, ServedCluster } from './served-cluster.ts';
 
 const run = promisify(execFile);
@@ -11,6 +11,8 @@ const topic = 'orders';
 const group = 'billing';
 const partitions = 3;
 const perTransaction = 9;
+/** Ends what hangs. */
+const patience = { timeout: 120_000, interval: 200 };
 
 let cluster: ServedCluster;
 let kafka: Kafka;
@@ -30,6 +32,14 @@ async function committed(): Promise<Map<string, number>> {
   for (const value of stdout.trim().split('\n')) counts.set(value, (counts.get(value) ?? 0) + 1);
   return counts;
 }
+
+/** A commit is answered before its markers are written: readers see it later. */
+const committedWith = (name: string): Promise<Map<string, number>> =>
+  vi.waitFor(async () => {
+    const read = await committed();
+    expect(read.get(name), name).toBe(perTransaction);
+    return read;
+  }, patience);
 
 /**
  * As many to each partition. Of one send to several leaders kafkajs forgets what is for one that
@@ -62,7 +72,7 @@ describe.skipIf(kcat === null && process.env.CI === undefined)(
       const shape = { numPartitions: partitions, replicationFactor: 3, configEntries };
       await admin.createTopics({ topics: [{ topic, ...shape }] });
       await admin.disconnect();
-    }, 60_000);
+    });
 
     afterAll(() => cluster?.remove());
 
@@ -95,7 +105,7 @@ describe.skipIf(kcat === null && process.env.CI === undefined)(
       }
       await (await producer.transaction()).abort();
       await producer.disconnect();
-      const read = await committed();
+      const read = await committedWith(`${lastCommitted} of t`);
       for (const [name, outcome] of told) {
         const count = read.get(name) ?? 0;
         if (outcome === 'committed') expect(count, name).toBe(perTransaction);
@@ -105,10 +115,14 @@ describe.skipIf(kcat === null && process.env.CI === undefined)(
       expect([...told.values()].filter((one) => one === 'committed').length).toBeGreaterThan(10);
       const admin = kafka.admin();
       await admin.connect();
-      const [kept] = await admin.fetchOffsets({ groupId: group, topics: [topic] });
+      // The group's coordinator gets a marker too, and may have to load first.
+      const offset = await vi.waitFor(async () => {
+        const [kept] = await admin.fetchOffsets({ groupId: group, topics: [topic] });
+        const found = Number(kept!.partitions.find(({ partition }) => partition === 0)!.offset);
+        expect(found).toBeGreaterThanOrEqual(lastCommitted);
+        return found;
+      }, patience);
       await admin.disconnect();
-      const offset = Number(kept!.partitions.find(({ partition }) => partition === 0)!.offset);
-      expect(offset).toBeGreaterThanOrEqual(lastCommitted);
       expect(read.get(`${offset} of t`)).toBe(perTransaction);
     });
 
@@ -121,7 +135,7 @@ describe.skipIf(kcat === null && process.env.CI === undefined)(
       await sendAll(transaction, 'taken over');
       await transaction.commit();
       await expect(left.commit()).rejects.toThrow();
-      const read = await committed();
+      const read = await committedWith('taken over');
       expect(read.has('left')).toBe(false);
       expect(read.get('taken over')).toBe(perTransaction);
       for (const producer of [zombie, next]) await producer.disconnect();

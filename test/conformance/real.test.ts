@@ -48,7 +48,7 @@ async function realStage(): Promise<Stage> {
     },
     address: (machine, port) => ({ host: machine, port }),
     async until(condition) {
-      const deadline = performance.now() + 5000;
+      const deadline = performance.now() + 120_000;
       while (!condition()) {
         if (performance.now() > deadline) throw new Error('the condition does not come to hold');
         await pause(1);

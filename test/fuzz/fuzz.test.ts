@@ -28,5 +28,5 @@ describe('a real cluster under mutated frames', () => {
     } finally {
       await cluster.remove();
     }
-  }, 180_000);
+  });
 });

@@ -13,11 +13,11 @@ let running: Cluster;
 
 beforeAll(async () => {
   running = await cluster({ topics: ['orders', { name: 'payments', partitions: 3 }] });
-}, 60_000);
+});
 afterEach(async () => {
   await running.endFaults();
   await running.waitFor({ isWhole: true });
-}, 60_000);
+});
 afterAll(() => running.close());
 
 const client = (clientId: string): Kafka =>

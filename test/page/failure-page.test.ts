@@ -19,7 +19,7 @@ describe.skipIf(!hasBrowser)('the page of a failure, in a browser (needs Chromiu
     page = await browser.newPage();
     troubles = watched(page);
     await openFile(page, file);
-  }, 120_000);
+  });
 
   afterAll(async () => {
     await browser.close();

@@ -12,7 +12,7 @@ describe.skipIf(!hasBrowser)('ordeal play, in a browser (needs Chromium)', () =>
   afterAll(async () => {
     await browser?.close();
     folder.remove();
-  }, 60_000);
+  });
 
   /** The address that the command will name: to be asked for before it can have spoken. */
   const address = ({ process: { stdout } }: Started): Promise<string> =>

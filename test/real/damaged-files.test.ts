@@ -40,9 +40,9 @@ beforeAll(async () => {
   await produce(0, count / 2);
   cpSync(join(directory, 'orders-0'), older, { recursive: true });
   await produce(count / 2, count);
-}, 60_000);
+});
 
-afterAll(() => cluster.remove(), 60_000);
+afterAll(() => cluster.remove());
 
 async function produce(from: number, to: number): Promise<void> {
   const producer = cluster.client.producer({ acks: 'all', batchBytes: 2_000 });
@@ -127,5 +127,5 @@ describe('after a clean stop, on real files', () => {
     await cluster.untilWhole(topics);
     expect(readFileSync(note, 'utf8')).toBe('notes');
     expect(cluster.lines.join('\n')).toContain('backup-2024 is left alone');
-  }, 30_000);
+  });
 });

@@ -35,7 +35,7 @@ beforeAll(() => {
     testResults: { assertionResults: Outcome[] }[];
   };
   outcomes = report.testResults.flatMap(({ assertionResults }) => assertionResults);
-}, 120_000);
+});
 afterAll(() => rmSync(attachments, { recursive: true }));
 
 const named = (name: string): Outcome => outcomes.find(({ fullName }) => fullName === name)!;

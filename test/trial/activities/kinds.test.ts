@@ -451,7 +451,7 @@ describe('every kind of activity', () => {
       },
     };
     seen = seenIn(await runTrial(busy, '1', { trace }), led, placed);
-  }, 60_000);
+  });
 
   it('breaks nothing, and every operation is recorded to its end', () => {
     expect(seen.outcome.result).toMatchObject({ verdict: 'pass', violations: [] });

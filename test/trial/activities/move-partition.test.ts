@@ -68,13 +68,13 @@ describe('a partition that moves through the cluster', () => {
     const finals = history.views.filter(({ phase }) => phase === 'final');
     for (const { replicas } of finals)
       expect(replicas['orders-0']).toEqual(moves.at(-1)!.about.replicas);
-  }, 60_000);
+  });
 
   it('may be one of all that move', async () => {
     const { result, history } = await trial([move(500, { partition: null, pick: 1 })], '2', 3);
     expect(result).toMatchObject({ verdict: 'pass', violations: [] });
     expect(history.operations.all.map(({ about }) => about.index)).toEqual([0, 1, 2]);
-  }, 60_000);
+  });
 
   it('may grow, shrink, and have its change taken back at once', async () => {
     const script = [
@@ -91,5 +91,5 @@ describe('a partition that moves through the cluster', () => {
       return (about.replicas as readonly number[] | null)?.length;
     });
     expect(counts).toEqual([4, 3, 2, 2, undefined, 3]);
-  }, 60_000);
+  });
 });

@@ -76,7 +76,7 @@ describe('members of groups where one dies, one freezes, and one is stopped', ()
     });
     outcome = await runTrial(troubled, '1');
     history = outcome.history;
-  }, 60_000);
+  });
 
   it('break nothing, and each has processed its share of all that was sent', () => {
     expect(outcome.result).toMatchObject({ verdict: 'pass', violations: [] });
@@ -182,7 +182,7 @@ describe('applications that commit before they process', () => {
       const committed = covering.at(-1)!.offsets.find((each) => each.partition === partition)!;
       expect(committed.offset).toBeGreaterThan(offsets.at(-1)!);
     }
-  }, 60_000);
+  });
 });
 
 describe('a wrong client', () => {
@@ -215,7 +215,7 @@ describe('a wrong client', () => {
     expect(await broken({})).toEqual([]);
     const wrong = await broken({ committable: ({ fetched }) => fetched });
     expect(wrong).toContain('processed-at-least-once');
-  }, 60_000);
+  });
 });
 
 describe('four partitions', () => {
@@ -232,5 +232,5 @@ describe('four partitions', () => {
       );
       expect(members.size).toBe(5);
     }
-  }, 60_000);
+  });
 });
