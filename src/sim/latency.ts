@@ -41,6 +41,10 @@ export function scaledLatency(model: LatencyModel, times: number): LatencyModel 
 export const meanLatencyUs = ({ baseUs, jitterUs, tailUs, tailPerMille }: LatencyModel): number =>
   baseUs + jitterUs + (2 * tailUs * tailPerMille) / 1000;
 
+/** The most that the heavy tail adds. */
+export const longestTailUs = ({ tailUs, tailPerMille }: LatencyModel): Micros =>
+  tailPerMille === 0 ? 0 : (tailUs * Math.max(...pareto)) / 1024;
+
 /** A whole number of microseconds. At most one draw. */
 export function drawLatency(model: LatencyModel, stream: SimRandomStream): Micros {
   if (model.jitterUs === 0 && model.tailPerMille === 0) return model.baseUs;

@@ -67,6 +67,16 @@ const compactedAhead: Sight = () => {
   };
 };
 
+/** A replica compacts a segment in whose middle its log starts. */
+const compactedBelowStart: Sight = () => {
+  const starts = new Map<string, number>();
+  return (seen) => {
+    if (seen.kind === 'log-start-moved') starts.set(`${seen.node} ${seen.partition}`, seen.start);
+    if (seen.kind !== 'log-compacted') return false;
+    return seen.from < (starts.get(`${seen.node} ${seen.partition}`) ?? 0);
+  };
+};
+
 const regressions: readonly Regression[] = [
   {
     plan: 'offsets-while-transactions-are-upgraded',
@@ -154,6 +164,18 @@ const regressions: readonly Regression[] = [
     cause: 'the checker did not count a transaction whose marker only the compacting replica had',
     recurs: compactedAhead,
   },
+  {
+    plan: 'compaction-below-the-log-start',
+    scenario: swarm,
+    cause: 'the checker took an aborted record that was deleted before it looked for committed',
+    recurs: compactedBelowStart,
+  },
+  {
+    plan: 'copy-that-awaits-its-restart',
+    scenario: swarm,
+    cause: 'the budget counted on a broker that was to restart uncleanly, having lost a disk',
+    recurs: 'log-directory-offline',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */
@@ -183,7 +205,7 @@ const mostSeeds = 30;
 
 describe('what once broke holds now:', () => {
   for (const { plan: name, scenario, cause, recurs } of regressions) {
-    it(cause, { timeout: 120_000 }, async () => {
+    it(cause, async () => {
       const file = resolve(import.meta.dirname, 'plans', `${name}.json`);
       const saved = parsePlan(readFileSync(file, 'utf8'), file);
       let came = false;

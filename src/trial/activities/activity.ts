@@ -64,6 +64,8 @@ export interface Consequences {
   readonly bytes?: number;
   /** A topic that must be there by the scenario or by another activity. */
   readonly needs?: string;
+  /** Topics of coordinators that the workload must have brought about. */
+  readonly coordinatedIn?: readonly string[];
 }
 
 export interface ActivityKindInput<Name extends string, By extends Role, F extends z.ZodRawShape> {

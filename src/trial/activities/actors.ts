@@ -4,6 +4,7 @@ import type { Address } from '../../host/network.ts';
 import type { Timers } from '../../host/timers.ts';
 import type { Admin, AdminOptions } from '../../kafka/client/admin/admin.ts';
 import type { GroupAdmin } from '../../kafka/client/admin/group-admin.ts';
+import type { KafkaClient } from '../../kafka/client/client.ts';
 import type { SeekTarget } from '../../kafka/client/consume/consumer-types.ts';
 import type { GroupProtocol } from '../groups/group.ts';
 import type { History } from '../history/history.ts';
@@ -38,6 +39,7 @@ interface Actor {
   /** Its own wall clock, as it stamps records. */
   readonly wallMs: () => WallMs;
   readonly admin: Admin;
+  wait(ms: number): Promise<void>;
   /**
    * Records an operation; true when it is certain that it was done. Never rejects: what went wrong
    * stands in the history.
@@ -56,10 +58,10 @@ export interface AdministratorActor extends Actor {
   topicId(name: string): Promise<Uuid | null>;
   /** Where the cluster says that a partition is; null where it does not say. */
   placement(topic: string, partition: number): Promise<Placement | null>;
-  wait(ms: number): Promise<void>;
 }
 
 export interface ConsumerActor extends Actor {
+  readonly client: KafkaClient;
   /** What it reads, as far as it has heard. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
   /** Where it stands; null where it does not read the partition or does not know yet. */

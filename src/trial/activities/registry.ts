@@ -10,6 +10,7 @@ import { alterGroup } from './kinds/alter-group.ts';
 import { alterTopic } from './kinds/alter-topic.ts';
 import { burst } from './kinds/burst.ts';
 import { changeDirectory } from './kinds/change-directory.ts';
+import { commitAlone } from './kinds/commit-alone.ts';
 import { createTopic } from './kinds/create-topic.ts';
 import { deleteGroup } from './kinds/delete-group.ts';
 import { deleteOffsets } from './kinds/delete-offsets.ts';
@@ -54,6 +55,7 @@ const kinds = [
   startLate,
   rest,
   lookUp,
+  commitAlone,
   silence,
   burst,
   largeRecords,
@@ -87,6 +89,7 @@ export const activitySchema = z.discriminatedUnion('kind', [
   startLate.schema,
   rest.schema,
   lookUp.schema,
+  commitAlone.schema,
   silence.schema,
   burst.schema,
   largeRecords.schema,

@@ -19,6 +19,8 @@ export class Supervisor {
   readonly #paused = new HoldCounts<Machine>();
   /** Those that have a disk which does not work yet. */
   readonly #ailing = new HoldCounts<Machine>();
+  /** The process of each machine that is to make way for another. */
+  readonly #outgoing = new Map<Machine, number>();
 
   constructor(world: World) {
     this.#world = world;
@@ -72,12 +74,18 @@ export class Supervisor {
 
   /** Its process goes on without a disk; only a new one looks at that again. */
   restartSoon(machine: Machine): void {
+    this.#outgoing.set(machine, machine.incarnation);
     this.#world.schedule(restartDelayUs, `restart ${machine.name}`, () => {
       if (this.#ailing.isHeld(machine)) return;
       // Who is frozen cannot be asked to stop.
       if (machine.state === 'paused') this.restartSoon(machine);
       else if (machine.state === 'running') machine.stop();
     });
+  }
+
+  /** Its process has had a disk fail: the next one may find that it has lost something. */
+  awaitsRestart(machine: Machine): boolean {
+    return this.#outgoing.get(machine) === machine.incarnation;
   }
 
   /** No fault holds the machine down. */

@@ -9,6 +9,7 @@ import type { NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import type { World } from '../../sim/world.ts';
 import type { ClusterView } from '../history/cluster-view.ts';
+import type { Supervisor } from './supervisor.ts';
 
 export interface WatchedNode {
   readonly machine: string;
@@ -19,6 +20,7 @@ export interface WatchedNode {
 export class Wholeness {
   readonly #world: World;
   readonly #view: ClusterView;
+  readonly #supervisor: Supervisor;
   readonly #nodes: readonly WatchedNode[];
   /** Which incarnation of its machine registered under each broker's newest epoch. */
   readonly #registered = new Map<NodeId, { epoch: number; incarnation: number }>();
@@ -31,12 +33,14 @@ export class Wholeness {
   constructor(
     world: World,
     view: ClusterView,
+    supervisor: Supervisor,
     nodes: readonly WatchedNode[],
     healsDamage: boolean,
   ) {
     this.#healsDamage = healsDamage;
     this.#world = world;
     this.#view = view;
+    this.#supervisor = supervisor;
     this.#nodes = nodes;
   }
 
@@ -82,6 +86,7 @@ export class Wholeness {
   #absence({ machine: name, nodeId, isBroker }: WatchedNode): string | null {
     const machine = this.#world.machine(name);
     if (machine.state !== 'running') return `${name} is down`;
+    if (this.#supervisor.awaitsRestart(machine)) return `${name} runs without one of its disks`;
     if (!isBroker) return null;
     if (this.#damaged.has(nodeId)) return `${name} has not found yet what its disk has damaged`;
     if (this.#registered.get(nodeId)?.incarnation !== machine.incarnation)

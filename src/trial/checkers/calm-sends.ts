@@ -18,6 +18,8 @@ const ownFaults: ReadonlySet<string> = new Set([
   'closed',
 ]);
 
+const fencings: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']);
+
 export interface Calm {
   /** From when on all was well; Infinity where that never came. */
   fromUs(): Micros;
@@ -57,8 +59,13 @@ export function calmSendsChecker(given: Calm): Checker {
 
 function checkTransactions(history: History, calm: Calm, report: Report): void {
   const calmUs = calm.fromUs();
+  const heardFrom = new Set<string>();
   for (const transaction of history.transactions.all) {
     const { beganUs, by, endedUs, endingUs, error: cause, outcome, values } = transaction;
+    // The last request of a dead process may have fenced its successor, who hears of it only now.
+    const isOldNews = !heardFrom.has(by) && fencings.has(cause ?? '');
+    if (endedUs >= calmUs) heardFrom.add(by);
+    if (isOldNews) continue;
     // One that commits for its group comes to nothing where the group has gone on.
     if (beganUs < calmUs || endingUs < 0 || by.startsWith('m')) continue;
     const hasFailed = outcome === 'fail' || outcome === 'info';

@@ -25,6 +25,7 @@ import { checkCommits } from './groups/commits.ts';
 import { checkDeletions } from './groups/deletions.ts';
 import { checkGivenUp } from './groups/given-up.ts';
 import { GroupLogs } from './groups/group-logs.ts';
+import { checkLoneCommits } from './groups/lone-commits.ts';
 import { offsetsWatch } from './groups/offsets-watch.ts';
 import { checkOwnership } from './groups/ownership.ts';
 import { compactionInvariant } from './invariants/compaction.ts';
@@ -65,6 +66,7 @@ const checkers: readonly Checker[] = [
   checkAnswers,
   checkCloses,
   checkCommits,
+  checkLoneCommits,
   checkGivenUp,
   checkContents,
   checkDeletions,

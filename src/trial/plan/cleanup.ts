@@ -57,6 +57,10 @@ const drawRetention = (random: RandomStream): Record<string, string> =>
     random,
   );
 
+/** Of a thousand records: one that is refused spoils its transaction, and most are to be sound. */
+const mostKeyless = (transactions: Workload['transactions']): number =>
+  Math.floor(50 / (transactions ? transactions.records : 1));
+
 /** Some producers still send records without a key, and learn that these are refused. */
 function withKeys(workload: Workload, random: RandomStream): Workload {
   const nullValuesPerMille = drawOne([50, 200, 500], random);
@@ -64,7 +68,7 @@ function withKeys(workload: Workload, random: RandomStream): Workload {
     ...own,
     ...(own.nullKeysPerMille === undefined
       ? {}
-      : { nullKeysPerMille: Math.min(own.nullKeysPerMille, 50) }),
+      : { nullKeysPerMille: Math.min(own.nullKeysPerMille, mostKeyless(own.transactions)) }),
     nullValuesPerMille,
   }));
   return { ...workload, nullValuesPerMille, ...(each === undefined ? {} : { each }) };

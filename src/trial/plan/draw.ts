@@ -31,6 +31,7 @@ import {
 } from './dialogues.ts';
 import { drawGroups } from './groups.ts';
 import { consequencesOf, guaranteesOf } from './guarantees-of.ts';
+import { withLimits } from './limits.ts';
 import { drawLimp } from './limp.ts';
 import type { Plan } from './plan.ts';
 import { drawPoints, type PlannedPoint } from './points.ts';
@@ -91,10 +92,11 @@ function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
     { ...scenario, ...configuration, cluster, workload },
     random.stream('groups'),
   );
-  const drawn = withCleanup(
+  const cleaned = withCleanup(
     withTransactions(grouped, random.stream('transactions')),
     random.stream('cleanup'),
   );
+  const drawn = withLimits(cleaned, random.stream('limits'));
   const { faults } = scenario;
   if (faults.random === undefined) return drawn;
   const paced = { ...faults.random, everyMs: pace.everyMs, durationMs: [...pace.durationMs] };

@@ -61,8 +61,9 @@ export async function startClients(experiment: Experiment, orders: Orders): Prom
     const active = own === null ? null : { ...own, directory };
     const { topics } = scenario;
     const isolation = isolationOf(plan.workload);
+    const { fetch } = plan.workload;
     const rack = rackOf(scenario, index);
-    const program = consumerProgram({ ...common, index, rack, isolation, topics, active });
+    const program = consumerProgram({ ...common, index, rack, isolation, fetch, topics, active });
     arena.supervisor.run(world.addMachine(name), program);
   }
   startMembers(experiment, share, foreign);

@@ -11,6 +11,7 @@ import type { ClientRules } from '../../kafka/client/rules.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import { listenToRpc, type RpcEvent } from '../../kafka/rpc/tap.ts';
 import { EscapeError } from '../../sim/guard.ts';
+import { longestTailUs } from '../../sim/latency.ts';
 import { SimRandom } from '../../sim/random.ts';
 import type { DigestRecording, TraceSink } from '../../sim/trace.ts';
 import { World } from '../../sim/world.ts';
@@ -283,6 +284,7 @@ export class Experiment {
       wholeness: new Wholeness(
         this.world,
         this.view,
+        supervisor,
         watched,
         findsDamage(this.scenario.cluster.settings),
       ),
@@ -358,8 +360,14 @@ function worldOf({ network }: Scenario, seed: string, trace: TraceSink | null): 
   return new World({ seed, tieBreak: 'random', splitWrites: true, trace, network: { latency } });
 }
 
-/** Requests with a short time-out may run out of it on the way, again and again. */
+/**
+ * Requests with a short time-out may run out of it on the way, again and again; and a few segments
+ * that take the heavy tail may use up all the time that a record has.
+ */
 function allowsForNetwork({ network, workload }: Scenario): boolean {
   const wayUs = network.latencyUs + network.jitterUs;
-  return msToMicros(workload.requestTimeoutMs) > 50 * wayUs;
+  return (
+    msToMicros(workload.requestTimeoutMs) > 50 * wayUs &&
+    msToMicros(workload.deliveryTimeoutMs) > 5 * longestTailUs(latencyOf(network))
+  );
 }

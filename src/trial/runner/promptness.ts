@@ -16,7 +16,9 @@ const spareMs = 20;
  * than that anyway.
  */
 export function promptWithinMs({ cluster, network, workload }: Scenario): number | null {
-  const { replicaFetchWaitMaxMs, replicaFetchMaxBytes } = nodeSettings(cluster.settings);
+  const settings = nodeSettings(cluster.settings);
+  const { fetchMaxBytes, replicaFetchMaxBytes, replicaFetchResponseMaxBytes } = settings;
+  const fetchBytes = Math.min(fetchMaxBytes, replicaFetchMaxBytes, replicaFetchResponseMaxBytes);
   const own = workload.each ?? [];
   const lingerMs = Math.max(workload.lingerMs, ...own.map((each) => each.lingerMs ?? 0));
   const inFlight = Math.max(workload.maxInFlight, ...own.map((each) => each.maxInFlight ?? 0));
@@ -24,6 +26,6 @@ export function promptWithinMs({ cluster, network, workload }: Scenario): number
   // A broker takes a connection's requests one by one: once there was a backlog, each waits for all.
   const ways = waysOfRequest * (inFlight + 1);
   const withinMs = Math.ceil(2 * lingerMs + ways * wayMs + spareMs);
-  const isTelling = 2 * withinMs < replicaFetchWaitMaxMs && replicaFetchMaxBytes >= ampleFetchBytes;
+  const isTelling = 2 * withinMs < settings.replicaFetchWaitMaxMs && fetchBytes >= ampleFetchBytes;
   return isTelling ? withinMs : null;
 }

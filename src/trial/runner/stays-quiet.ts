@@ -47,9 +47,10 @@ function loudest(
   // others' clients do is theirs to answer for.
   const isOwn = plan.workload.client === undefined && judge.groups.deletedTopics.size === 0;
   const own = isOwn ? clients.filter((name) => /^[pc]\d/.test(name)) : [];
+  const { maxWaitMs = usualWaitMs } = plan.workload.fetch ?? {};
   return [
     ...tooMany(requests, nodes, mostWithin(quietMs, Math.min(usualWaitMs, ...waits))),
-    ...tooMany(requests, own, mostWithin(quietMs, usualWaitMs)),
+    ...tooMany(requests, own, mostWithin(quietMs, Math.min(usualWaitMs, maxWaitMs))),
   ];
 }
 

@@ -5,6 +5,7 @@
 import { TopicNames, topicNameProblem } from '../../kafka/controller/topic-names.ts';
 import { brokerConfigsProblem } from '../../kafka/metadata/broker-configs.ts';
 import { groupConfigProblem } from '../../kafka/metadata/group-configs.ts';
+import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';
 import { topicConfigsProblem } from '../../kafka/metadata/topic-configs.ts';
 import type { Consequences } from '../activities/activity.ts';
 import { type Activity, activityKindOf, initialOf } from '../activities/registry.ts';
@@ -64,7 +65,7 @@ function timeProblems({ atMs }: Activity, field: string, { phases }: Scenario): 
 }
 
 function topicProblems(
-  { creates, deletes, needs, configures }: Consequences,
+  { creates, deletes, needs, configures, coordinatedIn = [] }: Consequences,
   field: string,
   topics: ReadonlySet<string>,
   { cluster, workload }: Scenario,
@@ -81,6 +82,10 @@ function topicProblems(
       `${field}.topic: "${needs}" is neither among the topics of the scenario nor created by ` +
         'another activity',
     );
+  }
+  for (const missing of coordinatedIn.filter((topic) => !topics.has(topic))) {
+    const wanted = missing === offsetsTopic ? 'groups' : 'transactions';
+    problems.push(`${field}: this trial has no ${missing}: give workload.${wanted}`);
   }
   if (creates !== undefined) {
     const { topic, replicationFactor, configs } = creates;

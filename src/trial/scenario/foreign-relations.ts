@@ -14,6 +14,7 @@ const ours: readonly (keyof Workload)[] = [
   'each',
   'transactions',
   'isolation',
+  'fetch',
   'versionsBack',
   'wrongRules',
 ];

@@ -42,6 +42,16 @@ export const transactionsSchema = z.strictObject({
   protocol: z.union([z.literal(1), z.literal(2)]).default(2),
 });
 
+const bytes = z.int().min(1).max(2_147_483_647);
+
+/** `fetch.min.bytes`, `fetch.max.wait.ms`, `fetch.max.bytes`, `max.partition.fetch.bytes`. */
+const fetchSchema = z.strictObject({
+  minBytes: bytes.exactOptional(),
+  maxWaitMs: z.int().min(10).max(1_000).exactOptional(),
+  maxBytes: bytes.exactOptional(),
+  maxPartitionBytes: bytes.exactOptional(),
+});
+
 const mostProducers = 16;
 const mostGroups = 8;
 
@@ -116,6 +126,8 @@ export const workloadSchema = z.strictObject({
   transactions: z.union([transactionsSchema, z.literal(false)]).optional(),
   /** What consumers read; committed records where anybody writes transactions. */
   isolation: z.enum(['read_committed', 'read_uncommitted']).optional(),
+  /** How those fetch that read every partition; as Kafka's own client where nothing is said. */
+  fetch: fetchSchema.optional(),
   /**
    * Of each API clients speak a version that is older by so many, where there is one. Members of
    * groups always know topics by their ids.

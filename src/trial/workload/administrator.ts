@@ -4,8 +4,7 @@
  * other.
  */
 import type { Micros } from '../../base/ids.ts';
-import { msToMicros } from '../../base/time.ts';
-import type { Host, Program } from '../../host/host.ts';
+import type { Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import { ClientError } from '../../kafka/client/errors.ts';
@@ -78,7 +77,7 @@ export function operatorProgram(role: OperatorRole): Program {
     const { name, bootstrap, finished, history, versionsBack } = role;
     const performer = new Performer(host, role, incarnations++);
     const client = new KafkaClient({ host, clientId: name, bootstrap, versionsBack });
-    const actor = actorOf(client, performer, role, host);
+    const actor = actorOf(client, performer, role);
     let last: Promise<void> = Promise.resolve();
     performer.begin(role, (activity: Activity) => {
       last = last.then(async () => {
@@ -101,7 +100,6 @@ function actorOf(
   client: KafkaClient,
   performer: Performer,
   { brokers, directory }: OperatorRole,
-  host: Host,
 ): AdministratorActor {
   const admin = client.admin();
   return {
@@ -134,9 +132,5 @@ function actorOf(
         throw error;
       }
     },
-    wait: (ms) =>
-      new Promise((resolve) => {
-        host.timers.after(msToMicros(ms), resolve);
-      }),
   };
 }

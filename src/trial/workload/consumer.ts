@@ -15,7 +15,7 @@ import type { ConsumerActor } from '../activities/actors.ts';
 import { activityKindOf } from '../activities/registry.ts';
 import { directoryLookUs, type TopicDirectory } from '../activities/topic-directory.ts';
 import type { History } from '../history/history.ts';
-import type { Isolation } from '../scenario/workload.ts';
+import type { Isolation, Workload } from '../scenario/workload.ts';
 import { handedOver } from './handed-over.ts';
 import { type ActivityShare, Performer } from './performer.ts';
 
@@ -36,6 +36,7 @@ export interface ConsumerRole {
   /** Null where the plan has no activities: topics stay as they are. */
   readonly active: (ActivityShare & { readonly directory: TopicDirectory }) | null;
   readonly isolation: Isolation;
+  readonly fetch: Workload['fetch'];
   /** Where it stands; null: nobody knows. */
   readonly rack: string | null;
 }
@@ -100,6 +101,7 @@ class Reader {
     this.#session = this.#nextSession();
     this.#ownSessions.clear();
     this.#consumer = this.#client.consumer({
+      ...this.#role.fetch,
       autoOffsetReset: 'earliest',
       isolation: this.#role.isolation,
       ...(this.#role.rack === null ? {} : { clientRack: this.#role.rack }),
@@ -163,6 +165,7 @@ class Reader {
     const partitions = () => (this.#consumer === null ? [] : this.#partitions);
     return {
       ...common,
+      client: this.#client,
       get partitions() {
         return partitions();
       },

@@ -48,7 +48,11 @@ export class Performer {
       what: Recorded,
       work: (options: AdminOptions) => Promise<Facts> | Promise<void>,
     ): Promise<boolean> => this.#perform(what, work);
-    return { name, history, now, timers, admin, perform, wallMs: () => clock.wallMs() };
+    const wait = (ms: number): Promise<void> =>
+      new Promise((resolve) => {
+        timers.after(msToMicros(ms), resolve);
+      });
+    return { name, history, now, timers, admin, perform, wait, wallMs: () => clock.wallMs() };
   }
 
   begin({ activities, beganUs }: ActivityShare, run: (activity: Activity) => void): void {

@@ -229,6 +229,10 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
       expect(result!.offset).toBeGreaterThan(0);
     },
   },
+  'commit-alone': {
+    activity: { by: 'c1', kind: 'commit-alone', atMs: 9_000, topic: 'orders', offset: 7 },
+    shows: ({ of }) => expect(of('commit-alone')[0]!.about).toMatchObject({ partitions: 5 }),
+  },
   silence: {
     activity: { by: 'p1', kind: 'silence', atMs: 3_000, durationMs: 2_000 },
     shows({ of, sends }) {

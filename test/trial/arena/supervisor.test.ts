@@ -20,7 +20,9 @@ it('a process that goes on without a disk is started anew, also if it is frozen 
   supervisor.recover(machine);
   await world.runUntil(secondsToMicros(5));
   expect(processes).toBe(1);
+  expect(supervisor.awaitsRestart(machine)).toBe(true);
   supervisor.resume(machine);
   await world.runUntil(secondsToMicros(10));
   expect(processes).toBe(2);
+  expect(supervisor.awaitsRestart(machine)).toBe(false);
 });

@@ -31,12 +31,13 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
     transactional: [],
     machineOf: (node) => `b${node}`,
   };
+  const supervisor = new Supervisor(world);
   const arena: Arena = {
     world,
     roster,
     view,
-    wholeness: new Wholeness(world, view, [], false),
-    supervisor: new Supervisor(world),
+    wholeness: new Wholeness(world, view, supervisor, [], false),
+    supervisor,
     requests: new RequestsUnderFault(),
     links: new LinkFaults(),
     disks: new DisksUnderFault(),

@@ -19,6 +19,7 @@ import { type Endpoint, endpointOf } from '../connect/connection-pool.ts';
 import { ClientError } from '../errors.ts';
 import { isCoordinatorError, leavesOpen } from '../group/coordinator-errors.ts';
 import { coordinatorIn, coordinatorQuery } from '../group/coordinator-query.ts';
+import { nobody } from '../group/member/membership.ts';
 import {
   type CommittedOffset,
   commitError,
@@ -43,7 +44,6 @@ export interface GroupListing {
 
 const defaultTimeoutMs = 60_000;
 /** Whoever commits so is no member: the group takes it only while it has none. */
-const nobody = { memberId: '', epoch: -1, instanceId: null };
 
 export class GroupAdmin {
   readonly #client: ClientParts;

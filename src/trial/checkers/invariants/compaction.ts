@@ -111,15 +111,17 @@ function begin(logs: ClusterLogs, known: PartitionLogs, node: number, to: Offset
     const end = batch.lastOffset(bytes, position) + 1;
     const horizon = batch.deleteHorizon(bytes, position);
     if (end <= to && !batch.isControl(bytes, position))
-      for (const { key, offset, value } of readRecords(bytes, position).map(recordFact)) {
+      for (const { offset, value } of readRecords(bytes, position).map(recordFact)) {
         present.add(offset);
-        // The marker that ended its transaction may stand behind all that is known.
-        if (!keys.isAborted(offset) && !keys.isUndecided(offset)) newest.set(key, offset);
         if (value === null && horizon !== null) horizons.set(offset, horizon);
       }
     if (batch.hasProducerId(bytes, position) && !batch.isControl(bytes, position))
       lastOf.set(batch.producerId(bytes, position), end - 1);
   });
+  // Only what is known to be committed: a marker may stand behind all that is known, and nobody has
+  // looked at what was deleted early.
+  for (const { key, offset } of keys.between(0, to))
+    if (present.has(offset)) newest.set(key, offset);
   return { present, newest, lastOf, horizons };
 }
 

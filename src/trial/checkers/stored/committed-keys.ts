@@ -34,7 +34,6 @@ export class CommittedKeys {
   readonly #aborted = new Set<Offset>();
   /** Of transactions whose marker has not been met. */
   readonly #open = new Map<ProducerId, CommittedRecord[]>();
-  readonly #undecided = new Set<Offset>();
   /** All that is replicated below is known. */
   end: Offset = 0;
 
@@ -55,7 +54,6 @@ export class CommittedKeys {
       return;
     }
     this.#open.set(producer, [...(this.#open.get(producer) ?? []), ...records]);
-    for (const { offset } of records) this.#undecided.add(offset);
   }
 
   /** By the next marker of a producer, replicated or not: its coordinator never takes one back. */
@@ -63,7 +61,6 @@ export class CommittedKeys {
     const producer = batch.producerId(bytes, position);
     const isCommitted = readEndMarker(bytes, position)?.type === 'commit';
     for (const record of this.#open.get(producer) ?? []) {
-      this.#undecided.delete(record.offset);
       if (isCommitted) this.#add(record);
       else this.#aborted.add(record.offset);
     }
@@ -92,11 +89,6 @@ export class CommittedKeys {
 
   isAborted(offset: Offset): boolean {
     return this.#aborted.has(offset);
-  }
-
-  /** Whether it may yet turn out to have been aborted. */
-  isUndecided(offset: Offset): boolean {
-    return this.#undecided.has(offset);
   }
 
   /** A compaction took it away, here or on another replica. */

@@ -20,6 +20,9 @@ export interface MemberIdentity {
   readonly instanceId: string | null;
 }
 
+/** As who commits for a group without being its member. */
+export const nobody: MemberIdentity = { memberId: '', epoch: -1, instanceId: null };
+
 /** What a member reads: these topics, or with KIP-848 what a pattern finds at the coordinator. */
 export interface TopicSelection {
   readonly topics: readonly string[];

@@ -1,0 +1,58 @@
+/**
+ * Draws limits for a swarm that Kafka's defaults put beyond the reach of a trial: full answers, full
+ * queues, too few fetch sessions, idle connections. None of them takes
+ * a promise away.
+ */
+import { drawOne } from '../../base/draw.ts';
+import type { RandomStream } from '../../host/random.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { isFastNetwork } from './swarm.ts';
+
+/** Each limit is tight in one seed of so many. */
+const oneInTight = 5;
+
+type Choices = Readonly<Record<string, readonly unknown[]>>;
+
+const ofBrokers = {
+  maxIncrementalFetchSessionCacheSlots: [0, 1, 3],
+  queuedMaxRequestsPerConnection: [1, 2],
+  queuedMaxRequestBytes: [65_536],
+  connectionsMaxIdleMs: [10_000],
+  replicaFetchResponseMaxBytes: [2_000, 20_000],
+  fetchMaxBytes: [2_000, 20_000],
+  transactionStateLogLoadBufferSize: [1, 1_000],
+};
+
+const ofTopics = {
+  'segment.jitter.ms': ['500'],
+  'segment.index.bytes': ['64', '256'],
+  'max.compaction.lag.ms': ['5000'],
+};
+
+const ofConsumers = {
+  minBytes: [500, 100_000],
+  maxWaitMs: [50],
+  maxBytes: [2_000, 20_000],
+  maxPartitionBytes: [1, 2_000],
+};
+
+export function withLimits(scenario: Scenario, random: RandomStream): Scenario {
+  const { cluster, network, topics, workload } = scenario;
+  // Little at a time from far away never catches up with the load.
+  if (!isFastNetwork(network)) return scenario;
+  return {
+    ...scenario,
+    cluster: { ...cluster, settings: { ...cluster.settings, ...someOf(ofBrokers, random) } },
+    topics: topics.map((topic) => ({
+      ...topic,
+      configs: { ...topic.configs, ...someOf(ofTopics, random) },
+    })),
+    workload: { ...workload, fetch: someOf(ofConsumers, random) },
+  };
+}
+
+function someOf<All extends Choices>(all: All, random: RandomStream) {
+  const tight = Object.entries(all).filter(() => random.int(oneInTight) === 0);
+  const drawn = tight.map(([name, values]) => [name, drawOne(values, random)]);
+  return Object.fromEntries(drawn) as { [Name in keyof All]?: All[Name][number] };
+}

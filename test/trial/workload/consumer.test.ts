@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import { runTrial } from '../../../src/trial/runner/trial.ts';
+import { scenario } from '../../../src/trial/scenario/scenario.ts';
+import type { Workload } from '../../../src/trial/scenario/workload.ts';
+
+async function pollsWith(fetch: Workload['fetch']): Promise<number> {
+  const reading = scenario({
+    name: 'reading',
+    description: 'One consumer of one partition.',
+    topics: [{ name: 'orders', partitions: 1 }],
+    workload: { consumers: 1, fetch },
+    phases: { chaosMs: 1_000, calmMs: 500 },
+  });
+  const { history, result } = await runTrial(reading, '1');
+  expect(result.violations).toEqual([]);
+  return history.polls.filter(({ phase }) => phase === 'workload').length;
+}
+
+it('a consumer that wants many bytes is handed records as often as it is to wait', async () => {
+  const patient = await pollsWith({ minBytes: 100_000 });
+  expect(await pollsWith({ minBytes: 100_000, maxWaitMs: 50 })).toBeGreaterThan(3 * patient);
+});
