@@ -176,6 +176,18 @@ const regressions: readonly Regression[] = [
     cause: 'the budget counted on a broker that was to restart uncleanly, having lost a disk',
     recurs: 'log-directory-offline',
   },
+  {
+    plan: 'move-of-a-damaged-replica',
+    scenario: swarm,
+    cause: 'a damaged replica was asked to move, and was never healed',
+    recurs: 'replica-healed',
+  },
+  {
+    plan: 'checkpoint-of-a-healed-replica',
+    scenario: swarm,
+    cause: 'a checkpoint that was under way was told as of the replica that had come since',
+    recurs: 'replica-healed',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

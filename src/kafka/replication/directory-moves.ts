@@ -24,6 +24,8 @@ export interface DirectoryMovesOptions {
   ) => void;
   /** Its records are not what they were. */
   readonly heal: (partition: Partition) => void;
+  /** The controller is to take it for lost, and must hear of no other place meanwhile. */
+  readonly isBeingHealed: (partition: Partition) => boolean;
   readonly onError: (error: unknown) => void;
 }
 
@@ -49,7 +51,8 @@ export class DirectoryMoves {
 
   /**
    * Has a replica, where there is one, go where a client names it. Answers a code; where the
-   * directory does not work, or the last move is not over, KAFKA_STORAGE_ERROR. Throws a DiskError.
+   * directory does not work, the last move is not over, or the replica is being healed,
+   * KAFKA_STORAGE_ERROR. Throws a DiskError.
    */
   ask(partition: Partition | undefined, directory: string): number {
     const { all, offline } = this.#options.directories;
@@ -59,7 +62,8 @@ export class DirectoryMoves {
     const target = all.find(({ path }) => logDirectoryName(path) === directory);
     if (target === undefined) return errorCode.logDirNotFound;
     if (partition === undefined) return errorCode.replicaNotAvailable;
-    if (this.#settling.has(partition)) return errorCode.kafkaStorageError;
+    if (this.#settling.has(partition) || this.#options.isBeingHealed(partition))
+      return errorCode.kafkaStorageError;
     this.#begin(partition, target);
     return errorCode.none;
   }
@@ -69,10 +73,10 @@ export class DirectoryMoves {
    * removed are.
    */
   resume(unfinished: readonly PlacedReplica[], former: readonly PlacedReplica[]): void {
-    const { hosted } = this.#options;
+    const { hosted, isBeingHealed } = this.#options;
     for (const { identity, store } of unfinished) {
       const partition = hosted.get(identity.topicId, identity.index);
-      if (partition === undefined) store.removeCopy(identity);
+      if (partition === undefined || isBeingHealed(partition)) store.removeCopy(identity);
       else this.#begin(partition, store);
     }
     for (const { identity, store } of former) {

@@ -68,6 +68,7 @@ export class ReplicaRoles {
           if (isTaken) onTaken();
         }),
       heal: (partition) => this.heal(partition),
+      isBeingHealed: (partition) => this.#isBeingHealed(partition),
       onError: environment.onError,
     });
   }
@@ -129,6 +130,10 @@ export class ReplicaRoles {
     for (const some of [this.#untrusted, this.#damaged, this.#healing]) some.delete(partition);
     hosted.delete(partition);
     partition.retire();
+  }
+
+  #isBeingHealed(partition: Partition): boolean {
+    return this.#damaged.has(partition) || this.#healing.has(partition);
   }
 
   #change(assign: () => void): void {
@@ -266,10 +271,7 @@ export class ReplicaRoles {
 
   /** To the controller, where it does not know and need not believe anything else for now. */
   #tellDirectory(partition: Partition, state: PartitionState): void {
-    const isOnItsWay =
-      this.moves.of(partition) !== undefined ||
-      this.#damaged.has(partition) ||
-      this.#healing.has(partition);
+    const isOnItsWay = this.moves.of(partition) !== undefined || this.#isBeingHealed(partition);
     if (isOnItsWay || directoryOf(state, this.#node) === partition.store.id) return;
     this.#options.assignments.want(state.topicId, state.index, partition.store.id);
   }

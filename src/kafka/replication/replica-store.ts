@@ -112,6 +112,7 @@ export class ReplicaStore {
   readonly #observe: Observe;
   readonly #logRules: LogRules;
   readonly #onFailure: (error: unknown) => void;
+  readonly #removed = new WeakSet<Log>();
   readonly #highWatermarks: OffsetCheckpoint;
   readonly #recoveryPoints: OffsetCheckpoint;
 
@@ -279,6 +280,7 @@ export class ReplicaStore {
     const doomed = doomedName(path, identity.topicId);
     if (disk.exists(path)) disk.rename(path, doomed);
     log.delete();
+    this.#removed.add(log);
     this.#removeOurs(doomed);
   }
 
@@ -290,16 +292,22 @@ export class ReplicaStore {
     const path = this.#path(identity);
     const to = moveAside(this.#host.disk, path, identity.topicId);
     log.delete();
+    this.#removed.add(log);
     this.#warn(`${path} ${reason}: moved to ${to}; remove it there once it is of no use`);
   }
 
   /** Durable when it resolves; rejects with a DiskError. */
   async writeHighWatermarks(partitions: Iterable<Partition>): Promise<void> {
-    const entries = Array.from(partitions, ({ topicId, topic, index, lastingHighWatermark }) => {
-      return { topicId, topic, index, offset: lastingHighWatermark };
-    });
+    const entries = Array.from(
+      partitions,
+      ({ topicId, topic, index, log, lastingHighWatermark }) => {
+        return { topicId, topic, index, log, offset: lastingHighWatermark };
+      },
+    );
     await this.#highWatermarks.write(entries);
-    for (const { topicId, topic, index, offset: highWatermark } of entries) {
+    for (const { topicId, topic, index, log, offset: highWatermark } of entries) {
+      // It says nothing of a replica that has taken this one's place meanwhile.
+      if (this.#removed.has(log)) continue;
       const replica = { node: this.#node, topicId, partition: `${topic}-${index}` };
       this.#observe({ kind: 'high-watermark-stored', ...replica, highWatermark });
     }

@@ -32,13 +32,16 @@ export function promptnessChecker(withinMs: number | null, calmUs: () => Micros)
   };
 }
 
-/** Those that were sent when all that their producer had sent before the calm was done. */
+/**
+ * Those that were sent when all that their producer had sent before the calm was done, and what
+ * queued up behind that: which takes as long again, at half the load that it can deliver.
+ */
 function undisturbed(sends: readonly Send[], calmUs: Micros): Send[] {
   const freeUs = new Map<number, Micros>();
   for (const { producer, invokedUs, completedUs, outcome } of sends) {
     if (invokedUs >= calmUs) break;
     const doneUs = outcome === 'pending' ? Number.POSITIVE_INFINITY : completedUs;
-    freeUs.set(producer, Math.max(doneUs, freeUs.get(producer) ?? 0));
+    freeUs.set(producer, Math.max(doneUs + (doneUs - calmUs), freeUs.get(producer) ?? 0));
   }
   return sends.filter(
     ({ producer, invokedUs, outcome, acks, transaction }) =>

@@ -27,11 +27,13 @@ function told(tookMs: number, stuckMs = tookMs): string[] {
 describe('prompt-when-calm', () => {
   it('half of the sends wait for a time-out while all is well', () => {
     expect(told(20)).toEqual([]);
-    expect(told(250)).toEqual(['half of 28 sends took 250 ms or more; 50 ms are enough']);
+    expect(told(250)).toEqual(['half of 27 sends took 250 ms or more; 50 ms are enough']);
   });
 
   it('who still waits for an answer from before says nothing', () => {
     expect(told(250, 9_000)).toEqual([]);
+    // Nor while it works off what queued up meanwhile.
+    expect(told(250, 1_500)).toEqual([]);
   });
 
   it('is asked where followers wait much longer for new records than records take', () => {
