@@ -1,5 +1,6 @@
 /** What is refused while a group has members an administrator asks for until it has none. */
 import { drawOne } from '../../base/draw.ts';
+import { msToMicros } from '../../base/time.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { AdministratorActor } from './actors.ts';
 
@@ -8,12 +9,12 @@ const againMs = 1_000;
 /** Not for long: meanwhile he does nothing else. */
 export const drawWithinMs = (random: RandomStream): number => drawOne([0, 4_000, 10_000], random);
 
-/** Tries once, and each second again until it is done or that time has been waited. */
+/** Tries once, and each second again until it is done or that time is over. */
 export async function insist(
   withinMs: number,
-  wait: AdministratorActor['wait'],
+  { now, wait }: Pick<AdministratorActor, 'now' | 'wait'>,
   attempt: () => Promise<boolean>,
 ): Promise<void> {
-  for (let leftMs = withinMs; !(await attempt()) && leftMs > 0; leftMs -= againMs)
-    await wait(againMs);
+  const endUs = now() + msToMicros(withinMs);
+  while (!(await attempt()) && now() < endUs) await wait(againMs);
 }

@@ -6,6 +6,7 @@
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { defaultBatchBytes } from '../../kafka/client/produce/producer-types.ts';
+import { meanLatencyUs } from '../../sim/latency.ts';
 import {
   clusterSchema,
   networkSchema,
@@ -13,6 +14,7 @@ import {
   topicSchema,
   workloadSchema,
 } from '../scenario/scenario.ts';
+import { latencyOf } from './cluster.ts';
 import type { Configuration } from './plan.ts';
 
 /** Whether a quorum with short time-outs still agrees, and records do not queue for seconds. */
@@ -101,15 +103,16 @@ export function fitting(
 
 /**
  * A producer gets one batch a partition acknowledged in three round trips, and all its keys may be
- * of one. With more load its records run out of time in its own queue, also when all is well.
+ * of one. With more than half that load it hardly works off a backlog, and its records run out of
+ * time in its own queue, also when all is well.
  */
 function deliverable(
   { producers, recordBytes, recordsPerSecond }: Configuration['workload'],
-  { jitterUs, latencyUs }: Configuration['network'],
+  network: Configuration['network'],
 ): number {
   const inBatch = Math.ceil(defaultBatchBytes / (recordBytes + recordOverheadBytes));
-  const most = (producers * inBatch * 1e6) / (6 * (latencyUs + jitterUs));
-  return Math.min(recordsPerSecond, Math.floor(most));
+  const most = (producers * inBatch * 1e6) / (6 * meanLatencyUs(latencyOf(network)));
+  return Math.min(recordsPerSecond, Math.ceil(most / 2));
 }
 
 /** A follower that gets less a fetch than comes in meanwhile, or hardly more, never catches up. */

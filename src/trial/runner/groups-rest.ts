@@ -27,7 +27,15 @@ export async function groupsRest(experiment: Experiment): Promise<void> {
   let left = obstacleNow();
   if (left !== null) atRisk(groupConverges);
   const ages = groupsOf(experiment.plan.workload).map((group) => group.metadataMaxAgeMs);
-  const withinUs = restWithinUs(history.groups, judge.groups, Math.max(0, ...ages));
+  const sessions = (experiment.plan.activities ?? []).map((one) =>
+    one.kind === 'alter-group' ? Number(one.configs['consumer.session.timeout.ms'] ?? 0) : 0,
+  );
+  const withinUs = restWithinUs(
+    history.groups,
+    judge.groups,
+    Math.max(0, ...ages),
+    Math.max(0, ...sessions),
+  );
   const deadlineUs = world.now + withinUs;
   while (left !== null && world.now < deadlineUs) {
     await experiment.runUntil(Math.min(deadlineUs, world.now + stepUs));

@@ -14,13 +14,13 @@ export const deleteGroup = activityKind({
       ? null
       : { group: drawOne(groups, random).name, withinMs: drawWithinMs(random) },
   consequences: ({ group }) => ({ movesOffsetsOf: group }),
-  async run({ group, withinMs }, { groupAdmin, perform, wait }) {
+  async run({ group, withinMs }, { groupAdmin, now, perform, wait }) {
     const what = {
       kind: 'delete-group',
       about: { group },
       doneBefore: [errorCode.groupIdNotFound],
     };
     const remove = () => perform(what, (options) => groupAdmin.deleteGroups([group], options));
-    await insist(withinMs, wait, remove);
+    await insist(withinMs, { now, wait }, remove);
   },
 });

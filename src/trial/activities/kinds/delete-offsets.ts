@@ -18,12 +18,12 @@ export const deleteOffsets = activityKind({
     };
   },
   consequences: ({ group, topic }) => ({ movesOffsetsOf: group, needs: topic }),
-  async run({ group, topic, withinMs }, { directory, groupAdmin, perform, wait }) {
+  async run({ group, topic, withinMs }, { directory, groupAdmin, now, perform, wait }) {
     const partitions = partitionsKnown(directory, topic);
     const remove = () =>
       perform({ kind: 'delete-offsets', about: { group, topic } }, (options) =>
         groupAdmin.deleteConsumerGroupOffsets(group, partitions, options),
       );
-    await insist(withinMs, wait, remove);
+    await insist(withinMs, { now, wait }, remove);
   },
 });

@@ -25,7 +25,7 @@ export const resetOffsets = activityKind({
     };
   },
   consequences: ({ group, topic }) => ({ movesOffsetsOf: group, needs: topic }),
-  async run({ group, topic, to, withinMs }, { admin, directory, groupAdmin, perform, wait }) {
+  async run({ group, topic, to, withinMs }, { admin, directory, groupAdmin, now, perform, wait }) {
     const asked = partitionsKnown(directory, topic).map((each) => ({ ...each, at: to }));
     const reset = () =>
       perform({ kind: 'reset-offsets', about: { group, topic, to } }, async (options) => {
@@ -34,6 +34,6 @@ export const resetOffsets = activityKind({
         await groupAdmin.alterConsumerGroupOffsets(group, offsets, options);
         return { offsets: offsets.map(({ offset }) => offset) };
       });
-    await insist(withinMs, wait, reset);
+    await insist(withinMs, { now, wait }, reset);
   },
 });

@@ -63,14 +63,16 @@ export function liveStays({ stays }: GroupHistory): ReadonlyMap<string, readonly
 
 /**
  * How long that may take: twice all time-outs and the time after which members look for new
- * partitions, and half a minute for the network.
+ * partitions, and half a minute for the network. `alteredSessionMs`: the longest that an
+ * administrator has given a group, of which its members know nothing.
  */
 export function restWithinUs(
   history: GroupHistory,
   logs: GroupLogs,
   metadataMaxAgeMs: number,
+  alteredSessionMs: number,
 ): Micros {
-  let sessionUs = 0;
+  let sessionUs = msToMicros(alteredSessionMs);
   for (const { sessionTimeoutUs } of history.stays)
     sessionUs = Math.max(sessionUs, sessionTimeoutUs);
   let rebalanceMs = 0;
