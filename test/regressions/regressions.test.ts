@@ -188,6 +188,12 @@ const regressions: readonly Regression[] = [
     cause: 'a checkpoint that was under way was told as of the replica that had come since',
     recurs: 'replica-healed',
   },
+  {
+    plan: 'damaged-header-below-min-bytes',
+    scenario: swarm,
+    cause: 'a fetch that wanted more bytes met a damaged header, which ended its broker',
+    recurs: 'replica-damaged',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

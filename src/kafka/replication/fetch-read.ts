@@ -175,7 +175,7 @@ function preferredReplica(
 /**
  * Bytes that a fetch has waited for: all that a partition could give within its limits, even where
  * whole batches fill them less. So a reader whose limits are reached is answered, for waiting would
- * bring it nothing.
+ * bring it nothing. Throws a KafkaError where a header is damaged.
  */
 export function bytesAvailable(
   partition: Partition,

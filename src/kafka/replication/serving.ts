@@ -265,7 +265,7 @@ export class Serving {
 
   /** Whether limits, not a want of records, keep this fetch below its least number of bytes. */
   #hasReachedLimits(work: FetchWork, results: readonly FetchResult[]): boolean {
-    const { hosted, rules } = this.#options;
+    const { codeOfRead, hosted, rules } = this.#options;
     if (work.minBytes <= 1) return false;
     let bytes = 0;
     let left = work.maxBytes;
@@ -273,7 +273,13 @@ export class Serving {
       const found = hosted.find(part);
       const result = results[i];
       if (typeof found === 'number' || result === undefined) continue;
-      bytes += bytesAvailable(found, work, part, left, result, rules);
+      try {
+        bytes += bytesAvailable(found, work, part, left, result, rules);
+      } catch (error) {
+        // Waiting mends no damage, and what stands before it is good.
+        codeOfRead(error, found);
+        return true;
+      }
       left = Math.max(0, left - result.records.length);
     }
     return bytes >= work.minBytes;

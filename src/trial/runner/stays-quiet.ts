@@ -16,13 +16,18 @@ const usualWaitMs = 500;
 const mostTries = 3;
 
 export async function staysQuiet(experiment: Experiment): Promise<void> {
-  const { judge, world } = experiment;
+  const { history, judge, world } = experiment;
   atRisk(quietAtRest);
   let loud: readonly Asked[] = [];
   for (let tries = 0; tries === 0 || (loud.length > 0 && tries < mostTries); tries++) {
+    const polled = history.polls.length;
     const endCount = experiment.countRequests();
     await experiment.runUntil(world.now + msToMicros(quietMs));
-    loud = loudest(experiment, endCount());
+    // Who is still handed records does not wait for new ones.
+    const behind = new Set(history.polls.slice(polled).map(({ consumer }) => `c${consumer} Fetch`));
+    loud = loudest(experiment, endCount()).filter(
+      (one) => !behind.has(`${one.machine} ${one.api}`),
+    );
   }
   for (const { api, count, machine, most, peer } of loud) {
     const about = { machine, peer, api, count, most, ms: quietMs };
