@@ -77,6 +77,17 @@ const compactedBelowStart: Sight = () => {
   };
 };
 
+/** A member that stays loses partitions without being asked to give them up. */
+const takenAtOnce: Sight = () => {
+  const had = new Map<string, number>();
+  return (seen) => {
+    if (seen.kind !== 'member-assigned') return false;
+    const before = had.get(seen.memberId) ?? 0;
+    had.set(seen.memberId, seen.assigned.length);
+    return seen.epoch > 0 && seen.assigned.length + seen.revoking.length < before;
+  };
+};
+
 const regressions: readonly Regression[] = [
   {
     plan: 'offsets-while-transactions-are-upgraded',
@@ -193,6 +204,12 @@ const regressions: readonly Regression[] = [
     scenario: swarm,
     cause: 'a fetch that wanted more bytes met a damaged header, which ended its broker',
     recurs: 'replica-damaged',
+  },
+  {
+    plan: 'taken-while-told-as-not-owned',
+    scenario: swarm,
+    cause: 'a member took partitions while its heartbeat said that it had none: two owned them',
+    recurs: takenAtOnce,
   },
 ];
 

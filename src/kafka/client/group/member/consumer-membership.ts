@@ -203,8 +203,10 @@ export class ConsumerMembership implements Membership {
     }
     const mine = new Set(this.#owned.map(idKeyOf));
     const added = assigned.filter((each) => !mine.has(idKeyOf(each)));
-    if (added.length > 0) this.#take(added);
-    else this.#settled = !waiting;
+    // A heartbeat that has no answer yet says that it lacks them: they may be another's by now.
+    const isAnswered = this.#out === null && !this.#tellAll;
+    if (added.length === 0) this.#settled = !waiting;
+    else if (isAnswered) this.#take(added);
   }
 
   /** What is owned keeps the name under which it was taken. */
