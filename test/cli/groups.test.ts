@@ -101,8 +101,8 @@ describe.concurrent('a group of real clients', () => {
     await fifth.stop();
     expect(Math.min(...numbersOf([fifth]))).toBe(2 * part);
     expectInOrder([fifth]);
-    await admin.deleteGroups(['g']);
-    const { groups } = await admin.listGroups();
+    await again(() => admin.deleteGroups(['g']));
+    const { groups } = await again(() => admin.listGroups());
     expect(groups.map(({ groupId }) => groupId)).not.toContain('g');
     note('the rest is read, the group deleted');
   });
@@ -156,7 +156,7 @@ const member = (groupId: string, topic?: string): GroupMember =>
  */
 async function produce(topic: string, from: number, to: number): Promise<void> {
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
-  await producer.connect();
+  await again(() => producer.connect());
   await Promise.all(
     range(0, partitions).map(async (partition) => {
       const numbers = range(from, to).filter((each) => each % partitions === partition);
@@ -164,7 +164,7 @@ async function produce(topic: string, from: number, to: number): Promise<void> {
         const messages = numbers
           .slice(at, at + 500)
           .map((each) => ({ value: `${each}`, partition }));
-        await producer.send({ topic, acks: -1, messages });
+        await again(() => producer.send({ topic, acks: -1, messages }));
       }
     }),
   );
@@ -209,16 +209,16 @@ function expectInOrder(those: readonly GroupMember[]): void {
 }
 
 async function committedOffsets(groupId: string): Promise<Record<number, number>> {
-  const [told] = await fetchOffsets(groupId);
+  const [told] = await again(() => admin.fetchOffsets({ groupId, topics: ['orders'] }));
   const found = told!.partitions.map(({ offset, partition }) => [partition, Number(offset)]);
   return Object.fromEntries(found);
 }
 
-/** kafkajs does not ask again where the coordinator is still loading. */
-async function fetchOffsets(groupId: string): ReturnType<Admin['fetchOffsets']> {
+/** kafkajs gives up where a coordinator still loads, and often where a connection closes. */
+async function again<T>(ask: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
-      return await admin.fetchOffsets({ groupId, topics: ['orders'] });
+      return await ask();
     } catch (error) {
       if (!(error as { retriable?: boolean }).retriable) throw error;
       await pause(100);
@@ -227,7 +227,7 @@ async function fetchOffsets(groupId: string): ReturnType<Admin['fetchOffsets']> 
 }
 
 async function endsOf(topic: string): Promise<Record<number, number>> {
-  const ends = await admin.fetchTopicOffsets(topic);
+  const ends = await again(() => admin.fetchTopicOffsets(topic));
   return Object.fromEntries(ends.map(({ high, partition }) => [partition, Number(high)]));
 }
 

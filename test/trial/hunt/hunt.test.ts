@@ -42,8 +42,9 @@ describe('a hunt', () => {
     expect(candidates.slice(0, roundSize).every(({ plan }) => plan === null)).toBe(true);
     const later = candidates.slice(roundSize);
     const varied = later.filter(({ plan }) => plan !== null).length;
-    expect(varied).toBeGreaterThan(later.length / 2);
-    expect(varied).toBeLessThan(later.length);
+    // One in two, by chance.
+    expect(varied).toBeGreaterThan(later.length / 4);
+    expect(varied).toBeLessThan((3 * later.length) / 4);
   });
 
   it('keeps only what is new: the same again is worth nothing', () => {
