@@ -53,7 +53,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** No node is killed before kcat has ended. */
+/** The cluster is not stopped before kcat has ended. */
 const besideKcat = new Promise<void>((resolve) => {
   kcatHasEnded = resolve;
 });
@@ -66,8 +66,6 @@ describe.concurrent('a group of real clients', () => {
     await untilRead([first, second, third], 0, part);
     note('three members have read a third');
 
-    // The coordinator that is killed may be kcat's too, whose group is to stay as it is.
-    await besideKcat;
     const writing = produce('orders', part, 2 * part);
     const fourth = member('g');
     await fourth.hasStarted;
@@ -82,14 +80,12 @@ describe.concurrent('a group of real clients', () => {
     await until(() => fourth.joins > 0);
     note('two thirds are read');
 
-    // What the killed one has read and not committed, others read when its session has run out.
-    const end = sum(await endsOf('orders'));
-    await until(async () => sum(await committedOffsets('g')) >= end);
+    // Each leaves; what they have read is committed then.
     await Promise.all([second, third, fourth].map((each) => each.stop()));
     expectInOrder(all);
     const committed = await committedOffsets('g');
-    expect(sum(committed)).toBe(end);
-    await cluster.untilReady(2);
+    expect(sum(committed)).toBe(sum(await endsOf('orders')));
+    await Promise.all([cluster.untilReady(2), besideKcat]);
     expect(await cluster.stop()).toEqual([0, 0]);
     await cluster.startAll();
     expect(await committedOffsets('g')).toEqual(committed);
@@ -101,15 +97,14 @@ describe.concurrent('a group of real clients', () => {
     await fifth.stop();
     expect(Math.min(...numbersOf([fifth]))).toBe(2 * part);
     expectInOrder([fifth]);
-    await again(() => admin.deleteGroups(['g']));
-    const { groups } = await again(() => admin.listGroups());
+    await admin.deleteGroups(['g']);
+    const { groups } = await admin.listGroups();
     expect(groups.map(({ groupId }) => groupId)).not.toContain('g');
     note('the rest is read, the group deleted');
   });
 
   it('has kcat beside members of kafkajs, and reads on when that leaves', async (context) => {
     const kcat = findKcat();
-    context.onTestFinished(kcatHasEnded);
     if (kcat === null) {
       kcatHasEnded();
       context.skip('kcat is not installed');
@@ -132,6 +127,7 @@ describe.concurrent('a group of real clients', () => {
     await untilRead(ours, 600, 900);
     await Promise.all(ours.map((each) => each.stop()));
     expectInOrder([...ours, theirs]);
+    kcatHasEnded();
   });
 });
 
@@ -156,7 +152,7 @@ const member = (groupId: string, topic?: string): GroupMember =>
  */
 async function produce(topic: string, from: number, to: number): Promise<void> {
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
-  await again(() => producer.connect());
+  await producer.connect();
   await Promise.all(
     range(0, partitions).map(async (partition) => {
       const numbers = range(from, to).filter((each) => each % partitions === partition);
@@ -164,7 +160,7 @@ async function produce(topic: string, from: number, to: number): Promise<void> {
         const messages = numbers
           .slice(at, at + 500)
           .map((each) => ({ value: `${each}`, partition }));
-        await again(() => producer.send({ topic, acks: -1, messages }));
+        await producer.send({ topic, acks: -1, messages });
       }
     }),
   );
@@ -209,16 +205,16 @@ function expectInOrder(those: readonly GroupMember[]): void {
 }
 
 async function committedOffsets(groupId: string): Promise<Record<number, number>> {
-  const [told] = await again(() => admin.fetchOffsets({ groupId, topics: ['orders'] }));
+  const [told] = await fetchOffsets(groupId);
   const found = told!.partitions.map(({ offset, partition }) => [partition, Number(offset)]);
   return Object.fromEntries(found);
 }
 
-/** kafkajs gives up where a coordinator still loads, and often where a connection closes. */
-async function again<T>(ask: () => Promise<T>): Promise<T> {
+/** kafkajs does not ask again where the coordinator is still loading. */
+async function fetchOffsets(groupId: string): ReturnType<Admin['fetchOffsets']> {
   for (;;) {
     try {
-      return await ask();
+      return await admin.fetchOffsets({ groupId, topics: ['orders'] });
     } catch (error) {
       if (!(error as { retriable?: boolean }).retriable) throw error;
       await pause(100);
@@ -227,7 +223,7 @@ async function again<T>(ask: () => Promise<T>): Promise<T> {
 }
 
 async function endsOf(topic: string): Promise<Record<number, number>> {
-  const ends = await again(() => admin.fetchTopicOffsets(topic));
+  const ends = await admin.fetchTopicOffsets(topic);
   return Object.fromEntries(ends.map(({ high, partition }) => [partition, Number(high)]));
 }
 
