@@ -86,6 +86,11 @@ export class Machine {
     return this.#node.powered ? 'dead' : 'off';
   }
 
+  /** Its process was asked for a clean shutdown, and has not ended yet. */
+  get isStopping(): boolean {
+    return this.#isStopping;
+  }
+
   /** How many processes it has had. */
   get incarnation(): number {
     return this.#incarnation;

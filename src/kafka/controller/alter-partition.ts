@@ -58,6 +58,7 @@ export function alterPartition(
         if (partition === undefined) return refuse(index, errorCode.unknownTopicOrPartition);
         const members = membersOf(version, proposal);
         const code = problem(context, brokerId, partition, proposal, members);
+        if (code === errorCode.ineligibleReplica) records.push(outdating(context, partition));
         return code === errorCode.none
           ? accept(context, partition, proposal, members, records)
           : refuse(index, code);
@@ -66,6 +67,13 @@ export function alterPartition(
   });
   return { records, response: { throttleTimeMs: 0, errorCode: errorCode.none, topics } };
 }
+
+/**
+ * A leader stops counting on who was refused. A copy of its proposal that was given up may still be
+ * on its way, and come when that one is eligible again: a new partition epoch makes it void.
+ */
+const outdating = (context: DecisionContext, partition: PartitionState): MetadataRecord =>
+  changePartition(context, partition, { mayLead: mayLeadIn(context), raisesEpoch: true })!;
 
 const membersOf = (version: number, proposal: Proposal): readonly Member[] =>
   version >= 3

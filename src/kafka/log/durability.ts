@@ -5,8 +5,10 @@
  * one flush runs; one more waits and serves all who ask meanwhile, so that whatever was appended
  * before a call is durable when its promise resolves.
  */
+
+import type { Offset } from '../../base/ids.ts';
 import type { Disk } from '../../host/disk.ts';
-import { temporarySuffix } from './names.ts';
+import { parseOffsetFileName, temporarySuffix } from './names.ts';
 import type { Segment } from './segment.ts';
 
 export class Durability {
@@ -66,6 +68,14 @@ export class Durability {
   removeLater(name: string): void {
     this.#pending.delete(name);
     this.#leaving.add(name);
+  }
+
+  /** Removes now those segments that were to go later, and begin at `offset` or behind it. */
+  removeLeavingFrom(offset: Offset): void {
+    for (const name of this.#leaving) {
+      const file = parseOffsetFileName(name);
+      if (file?.kind === 'log' && file.offset >= offset) this.remove(name);
+    }
   }
 
   /** Creates an empty file, of which only the name matters. */

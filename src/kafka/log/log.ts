@@ -434,14 +434,14 @@ export class Log {
   }
 
   /**
-   * Takes the place of a log of which it has all records: with its start and its epochs, also those
-   * that have no records yet, and with its directory marked by `name` instead of `former`.
+   * Takes the place of a log of which it has all records: with its start, settings and epochs, also
+   * those that have no records yet, and its directory marked by `name` instead of `former`.
    */
   replace(other: Log, former: string, name: string): void {
     this.advanceLogStart(other.logStartOffset);
     this.#flushing.guard(() => this.#durability.rename(former, name));
     this.#observer.opened(this.#logStart, this.logEndOffset, true, this.#knowledge());
-    this.#observer.settings(this.#settings);
+    this.updateSettings(other.#settings);
     for (const { epoch, startOffset } of other.#epochs.entries) {
       if (epoch > this.latestEpoch) this.#epochs.assign(epoch, startOffset);
     }

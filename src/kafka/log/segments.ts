@@ -219,6 +219,8 @@ export class Segments {
   }
 
   #remove(segment: Segment): void {
+    // What it has replaced would else stand for those offsets again.
+    if (segment.compactedTo !== null) this.#durability.removeLeavingFrom(segment.baseOffset);
     segment.retire();
     this.#durability.remove(segment.fileName('log'));
     this.#durability.remove(segment.fileName('index'));

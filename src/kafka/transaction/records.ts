@@ -48,7 +48,7 @@ function readTransaction(bytes: Uint8Array): Transaction {
   const partitions = (value.partitions ?? []).flatMap(({ topic, partitionIds }) =>
     partitionIds.map((index) => ({ topic, index })),
   );
-  return { ...value, status, partitions, lastProducerEpoch: -1 };
+  return { ...value, status, partitions };
 }
 
 /** Topics in the order in which they come first. */

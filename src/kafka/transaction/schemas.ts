@@ -36,5 +36,7 @@ export const transactionLogValue = defineMessage({
     lastUpdateMs: int64(),
     startMs: int64(),
     clientVersion: int16({ since: 1, tag: 2, default: 0 }),
+    // Ours, far from Kafka's tags; its tools pass over one that they do not know.
+    lastProducerEpoch: int16({ since: 1, tag: 100, default: -1 }),
   },
 });

@@ -36,7 +36,7 @@ export interface Transaction {
   readonly producerEpoch: ProducerEpoch;
   /**
    * The epoch whose producer asked for the present one, so that it may ask again (KIP-360); −1 none
-   * did. The log does not keep it.
+   * did. The log keeps it, for it may be the next coordinator that is asked.
    */
   readonly lastProducerEpoch: ProducerEpoch;
   readonly timeoutMs: number;

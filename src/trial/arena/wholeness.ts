@@ -86,6 +86,7 @@ export class Wholeness {
   #absence({ machine: name, nodeId, isBroker }: WatchedNode): string | null {
     const machine = this.#world.machine(name);
     if (machine.state !== 'running') return `${name} is down`;
+    if (machine.isStopping) return `${name} shuts down`;
     if (this.#supervisor.awaitsRestart(machine)) return `${name} runs without one of its disks`;
     if (!isBroker) return null;
     if (this.#damaged.has(nodeId)) return `${name} has not found yet what its disk has damaged`;

@@ -237,6 +237,7 @@ export class ClusterLogs {
   #opened(opened: Extract<LogObservation, { kind: 'log-opened' }>, boot: number): void {
     const { node, partition, start, end, clean } = opened;
     const replica = this.#replica(opened);
+    this.storage.opened?.(node, partition, opened.topicId);
     replica.reopen(start, end, this.storage.logOf(node, partition), this.storage.pastOf(node));
     replica.openedClean = clean;
     replica.boot = boot;

@@ -95,6 +95,9 @@ export class ReplicaLog {
   }
 
   append(batch: BatchFact): void {
+    // A cut that met damage has not told how far it came.
+    const isCutUntold = this.#mayEndAt < this.end && batch.baseOffset < this.end;
+    if (isCutUntold) this.truncate(batch.baseOffset);
     this.#batches.push(batch);
     this.end = batch.lastOffset + 1;
     if (!this.recovering) this.endBeforeLoss = 0;

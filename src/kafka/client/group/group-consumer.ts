@@ -108,6 +108,14 @@ export class GroupConsumer {
     return this.#membership.identity;
   }
 
+  /**
+   * As what it was given its partitions: what to sign a transaction's offsets with. A generation
+   * that it has only joined is in no log yet, and the next coordinator may give its number again.
+   */
+  get owner(): MemberIdentity {
+    return { ...this.member, epoch: this.#membership.assignedEpoch };
+  }
+
   /** Replaces the subscription. */
   subscribe(topics: readonly string[]): void {
     this.#mustBeOpen();
@@ -247,8 +255,9 @@ export class GroupConsumer {
       const { closeIsBounded } = this.#client.settings.rules;
       if (closeIsBounded()) timer = timers.after(timeoutUs, end);
       this.#membership.leave(() => this.#committer.whenIdle(end));
-      this.#rebalancing.run();
     });
+    // Only now does the application count as inside: a listener may have waited for that.
+    this.#rebalancing.run();
     return this.#closing;
   }
 

@@ -48,7 +48,7 @@ export class Transformer {
     const records = consumer.poll(maxRecords);
     if (records.length === 0) return 0;
     // As it was when it read them: a later generation may have given them to others.
-    const { member } = consumer;
+    const member = consumer.owner;
     this.#again = new Map(records.toReversed().map((record) => [keyOf(record), record]));
     try {
       producer.beginTransaction();

@@ -77,13 +77,12 @@ function isOverdue({ groups, polls }: History, stay: Stay, atUs: Micros): boolea
   const isDone = groups.processed
     .filter((one) => isOwn(one) && one.atUs >= polledUs && one.atUs <= atUs)
     .some((one) => one.partition === poll?.partition && one.offsets[0] === poll.offsets[0]);
-  const busySinceUs = Math.min(
-    isDone ? atUs : polledUs,
-    ...groups.commits
-      .filter((one) => isOwn(one) && one.invokedUs <= atUs)
-      .filter(({ completedUs, outcome }) => outcome === 'pending' || completedUs > atUs)
-      .map(({ invokedUs }) => invokedUs),
-  );
+  let busySinceUs = isDone ? atUs : polledUs;
+  // It gives nothing up while commits are under way, of which one may follow the other.
+  for (const { invokedUs, completedUs, outcome } of groups.commits.filter(isOwn).reverse()) {
+    if (outcome === 'pending' || completedUs >= busySinceUs)
+      busySinceUs = Math.min(busySinceUs, invokedUs);
+  }
   // The group waits from when its rebalance begins; a member hears of that a heartbeat later, and
   // may have taken more records meanwhile.
   const unawareUs = Math.min(stay.sessionTimeoutUs / 3, stay.maxPollIntervalUs / 2);

@@ -9,6 +9,8 @@ import type { TopicSettings } from '../../../kafka/config.ts';
 interface Follower {
   offset: Offset;
   atUs: Micros;
+  /** A request that it had given up came late: its leader may have taken that for the newest. */
+  isSetBack?: boolean;
 }
 
 type Isr = readonly NodeId[];
@@ -56,9 +58,7 @@ export class Progress {
    * answer only, which may never come.
    */
   asks(follower: NodeId, atUs: Micros): void {
-    const known = this.#followers.get(follower);
-    if (known === undefined) this.#followers.set(follower, { offset: -1, atUs });
-    else known.atUs = atUs;
+    this.#followers.set(follower, { offset: this.#followers.get(follower)?.offset ?? -1, atUs });
   }
 
   /** Its leader has answered a follower that has all below `offset`. */
@@ -69,7 +69,8 @@ export class Progress {
       this.#followers.set(follower, { offset, atUs });
       return;
     }
-    known.offset = offset;
+    known.isSetBack ||= offset < known.offset;
+    known.offset = known.isSetBack ? Math.min(known.offset, offset) : offset;
     known.atUs = atUs;
   }
 

@@ -2,7 +2,7 @@
  * What lies on the disks of the cluster, as the checkers read it: past the nodes and their code,
  * so that a replica is not believed about itself. Only the format of the files is known here.
  */
-import type { NodeId, Offset, ProducerEpoch, ProducerId, WallMs } from '../../../base/ids.ts';
+import type { NodeId, Offset, ProducerEpoch, ProducerId, Uuid, WallMs } from '../../../base/ids.ts';
 import { segmentFileName, sortSegments } from '../../../kafka/log/names.ts';
 import * as batch from '../../../kafka/records/batch.ts';
 import {
@@ -52,6 +52,8 @@ const all: OffsetRange = { from: 0, to: Number.POSITIVE_INFINITY };
 
 /** The disks of all nodes. */
 export interface Storage {
+  /** Which topic a name means on a node from now on: a failed directory may hold a former one. */
+  opened?(node: NodeId, partition: string, topicId: Uuid): void;
   /**
    * The whole log, or the segments that begin in a range of it. Null where nothing can be said: no
    * such directory, or sectors that cannot be read.
@@ -93,13 +95,18 @@ interface ReadSegment {
 export class SimStorage implements Storage {
   readonly #diskOf: (node: NodeId) => SimDisk;
   readonly #segments = new WeakMap<FileContent, ReadSegment>();
+  readonly #topicIds = new Map<string, Uuid>();
 
   constructor(diskOf: (node: NodeId) => SimDisk) {
     this.#diskOf = diskOf;
   }
 
+  opened(node: NodeId, partition: string, topicId: Uuid): void {
+    this.#topicIds.set(`${node} ${partition}`, topicId);
+  }
+
   logOf(node: NodeId, partition: string, range = all): StoredLog | null {
-    const directory = replicaIn(this.#diskOf(node), partition);
+    const directory = this.#find(node, partition);
     return directory === null ? null : this.#readLog(directory, range);
   }
 
@@ -109,7 +116,7 @@ export class SimStorage implements Storage {
     visit: (bytes: Uint8Array, position: number) => void,
     range = all,
   ): void {
-    const directory = replicaIn(this.#diskOf(node), partition);
+    const directory = this.#find(node, partition);
     if (directory === null) return;
     for (const [, file] of segmentsOf(directory, range)) {
       const bytes = file.read(0, file.size);
@@ -132,6 +139,10 @@ export class SimStorage implements Storage {
 
   electionOf(node: NodeId): KeptElection | null | undefined {
     return readElection(this.#diskOf(node).tree.root);
+  }
+
+  #find(node: NodeId, partition: string): Directory | null {
+    return replicaIn(this.#diskOf(node), partition, this.#topicIds.get(`${node} ${partition}`));
   }
 
   /** The batches of all segments of a log; null where some of them cannot be read. */
@@ -170,25 +181,24 @@ export class SimStorage implements Storage {
  * Where a replica lies: in the data directory, or in a log directory beside it. While it moves
  * there are two; what serves is the one that has moved most often, and is marked as whole.
  */
-function replicaIn({ tree }: SimDisk, partition: string): Directory | null {
+function replicaIn({ tree }: SimDisk, partition: string, topicId?: Uuid): Directory | null {
   const inRoot = tree.get(partition);
-  let found = inRoot instanceof Directory ? inRoot : null;
-  if (!tree.root.entries.has('disk2')) return found;
-  for (const name of tree.root.entries.keys()) {
-    if (!/^disk\d+$/.test(name)) continue;
-    const other = tree.get(`${name}/${partition}`);
-    if (other instanceof Directory && movesOf(other) > (found === null ? -1 : movesOf(found))) {
-      found = other;
-    }
-  }
-  return found;
+  const first = inRoot instanceof Directory ? inRoot : null;
+  if (!tree.root.entries.has('disk2')) return first;
+  const others = [...tree.root.entries.keys()].filter((name) => /^disk\d+$/.test(name));
+  const marked = [first, ...others.map((name) => tree.get(`${name}/${partition}`))].flatMap(
+    (directory) => (directory instanceof Directory ? markOf(directory) : []),
+  );
+  marked.sort((a, b) => b.moves - a.moves);
+  return (marked.find(({ id }) => id === topicId) ?? marked[0])?.directory ?? first;
 }
 
-/** −1: it does not stand for the replica. */
-function movesOf(directory: Directory): number {
+/** None where it does not stand for a replica. */
+function markOf(directory: Directory) {
   const file = directory.entries.get(partitionMetadataName);
   const bytes = file instanceof FileContent ? file.read(0, file.size) : null;
-  return bytes === null ? -1 : (parseMetadata(new TextDecoder().decode(bytes))?.moves ?? -1);
+  const metadata = bytes === null ? null : parseMetadata(new TextDecoder().decode(bytes));
+  return metadata === null ? [] : [{ ...metadata, directory }];
 }
 
 /** By base offset, rising. */

@@ -91,6 +91,10 @@ export class ClassicMembership implements Membership {
     return { memberId: this.#memberId, epoch: this.#generation, instanceId };
   }
 
+  get assignedEpoch(): number {
+    return this.#assignedGeneration;
+  }
+
   get owned(): readonly TopicPartition[] {
     return this.#owned;
   }

@@ -85,6 +85,10 @@ export class ConsumerMembership implements Membership {
     return { memberId: this.#memberId, epoch, instanceId };
   }
 
+  get assignedEpoch(): number {
+    return this.identity.epoch;
+  }
+
   get owned(): readonly TopicPartition[] {
     return this.#owned.map(named);
   }

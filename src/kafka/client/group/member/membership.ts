@@ -31,6 +31,8 @@ export interface TopicSelection {
 
 export interface Membership {
   readonly identity: MemberIdentity;
+  /** The generation or member epoch in which it got what it owns; −1 where there is none. */
+  readonly assignedEpoch: number;
   readonly owned: readonly TopicPartition[];
   /** Null: nothing any more; what is owned is given up and the group is left. */
   subscribe(selection: TopicSelection | null): void;
