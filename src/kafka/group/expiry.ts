@@ -53,9 +53,12 @@ export function expiredRecords(group: Group, expiry: Expiry): GroupRecord[] {
     } else left += 1;
   }
   // Also of a group that somebody asked to join, and nobody did.
-  const hasMore = group.stored !== null || group.members !== null;
+  const hasMore = group.stored !== null || group.members !== null || offsets.hasStaged;
   if (offsets.hasStaged && expiry.rules.sparesStaged()) left += 1;
   if (left === 0 && hasMore && (standing === 'empty' || standing === 'simple')) {
+    // A group that goes takes all with it.
+    for (const { partition, topic } of offsets.stagedOffsets())
+      records.push({ kind: 'offset', group: group.id, topic, partition, value: null });
     records.push(...tombstonesOf(group));
   }
   return records;

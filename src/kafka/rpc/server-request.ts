@@ -47,7 +47,10 @@ export class ServerRequest implements Request {
 
   respond(body: unknown): void {
     this.#answerOnce();
-    if (this.#origin.isClosed) return;
+    if (this.#origin.isClosed) {
+      showAnswered(this.#origin, this, body);
+      return;
+    }
     let frame: Encoded;
     try {
       frame = encodeUncopied(this.api, this.version, this.correlationId, body);

@@ -97,6 +97,8 @@ export interface Said extends End {
   readonly request: unknown;
   /** Null of a request that is sent. */
   readonly answer: unknown;
+  /** The request has had its effect, but its connection is closed: the answer goes nowhere. */
+  readonly isClosed?: boolean;
 }
 
 type Readers = ReadonlyMap<string, (said: Said) => void>;
@@ -119,9 +121,9 @@ export function showSent(end: End, api: { readonly name: string }, request: unkn
 }
 
 export function showAnswered(
-  end: End,
+  { machine, peer, isClosed }: End & { readonly isClosed: boolean },
   { api, body }: { readonly api: { readonly name: string }; readonly body: unknown },
   answer: unknown,
 ): void {
-  onAnswered?.get(api.name)?.({ machine: end.machine, peer: end.peer, request: body, answer });
+  onAnswered?.get(api.name)?.({ machine, peer, request: body, answer, isClosed });
 }

@@ -1,5 +1,6 @@
 import type { Host } from '../../host/host.ts';
 import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
+import { showAnswered } from '../../kafka/rpc/tap.ts';
 
 /** A request that a node has read and not taken up yet. */
 export interface Arrival {
@@ -40,10 +41,14 @@ export class RequestsUnderFault {
   }
 }
 
-/** The same request; in place of its answer, whichever, `end` runs. */
-export function unanswered(request: Request, end: () => void): Request {
+/** The same request; in place of its answer, whichever, `end` runs. Checkers still see that. */
+export function unanswered({ host, request }: Arrival, end: () => void = () => {}): Request {
   const { api, version, correlationId, body, session } = request;
-  const ends = { respond: end, respondNothing: end, disconnect: end };
+  const respond = (answer: unknown): void => {
+    showAnswered({ machine: host.machine, peer: session.peer, isClosed: true }, request, answer);
+    end();
+  };
+  const ends = { respond, respondNothing: end, disconnect: end };
   return {
     api,
     version,
@@ -53,6 +58,13 @@ export function unanswered(request: Request, end: () => void): Request {
     ...ends,
     guard: request.guard.bind(request),
   };
+}
+
+/** Has its process handle it, if that still lives. `isHungUp`: its connection was closed. */
+export function takeUp(arrival: Arrival, isHungUp: boolean): void {
+  const { handle, host, request } = arrival;
+  const work = request.guard(() => handle(isHungUp ? unanswered(arrival) : request));
+  host.timers.after(0, work);
 }
 
 /** `p1` of `p1:40001`. */

@@ -34,3 +34,14 @@ export const apiName = z.enum([...apiByKey.values()].map(({ name }) => name));
 /** Words for effects that are counted by the name of an API. */
 export const wordsByApi = (words: (api: string) => string): Record<string, string> =>
   Object.fromEntries(apiName.options.map((api) => [api, words(api)]));
+
+/** What is asked in every cluster, and changes something there. */
+export const askedEverywhere = [
+  'Produce',
+  'Fetch',
+  'AlterPartition',
+  'BrokerHeartbeat',
+  'BrokerRegistration',
+  'Vote',
+  'BeginQuorumEpoch',
+];

@@ -57,7 +57,7 @@ export interface FaultKindInput<Name extends string, F extends z.ZodRawShape> {
    */
   readonly onClients?: boolean | 'own';
   /** It has a field `api`, by which it strikes single requests. */
-  readonly onRequests?: 'holds' | 'loses';
+  readonly onRequests?: 'holds' | 'loses' | 'scatters';
   /** Who leads, and is struck by it for long enough, leads no more. */
   readonly unseats?: boolean;
   /** It touches nothing where brokers have one log directory. */
@@ -97,7 +97,7 @@ export interface AnyFaultKind {
   readonly harm: Harm;
   readonly notDrawn?: string;
   readonly onClients?: boolean | 'own';
-  readonly onRequests?: 'holds' | 'loses';
+  readonly onRequests?: 'holds' | 'loses' | 'scatters';
   readonly unseats?: boolean;
   readonly onSpareDirectories?: boolean;
   readonly damages?: boolean;

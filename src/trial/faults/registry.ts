@@ -38,6 +38,7 @@ import { slowNetwork } from './kinds/slow-network.ts';
 import { slowStart } from './kinds/slow-start.ts';
 import { split } from './kinds/split.ts';
 import { stalledDisk } from './kinds/stalled-disk.ts';
+import { stragglers } from './kinds/stragglers.ts';
 import { swizzle } from './kinds/swizzle.ts';
 import { unreadableSector } from './kinds/unreadable-sector.ts';
 import { wipe } from './kinds/wipe.ts';
@@ -66,6 +67,7 @@ const kinds = [
   clockDrift,
   lostAnswer,
   lateRequest,
+  stragglers,
   slowConnection,
   flappingLink,
   rollingRestart,
@@ -103,6 +105,7 @@ const stockSchema = z.discriminatedUnion('kind', [
   clockDrift.schema,
   lostAnswer.schema,
   lateRequest.schema,
+  stragglers.schema,
   slowConnection.schema,
   flappingLink.schema,
   rollingRestart.schema,

@@ -48,7 +48,8 @@ export function overhear(trial: Overheard): () => void {
     );
   }
   for (const api of awaitedApis(trial)) {
-    read(answered, api, ({ machine, peer }) => {
+    read(answered, api, ({ isClosed, machine, peer }) => {
+      if (isClosed === true) return;
       const asker = machineOfPeer(peer);
       const moment: Answered = { kind: 'answered', node: nodes.get(machine)!, api, asker };
       faults.observe(moment);

@@ -127,6 +127,11 @@ describe('AlterPartition finds a member ineligible', () => {
     expect(propose(rebooted).code).toBe(errorCode.ineligibleReplica);
   });
 
+  it('and makes void a copy of that proposal which is still on its way', () => {
+    const after = propose(fenced).context.image.partition(topicId, 0);
+    expect(after).toMatchObject({ isr: [1, 2], leaderEpoch: 5, partitionEpoch: 11 });
+  });
+
   it('but not where the leader could not say its epoch', () => {
     expect(propose({ epochs: { 3: -1 } }).code).toBe(errorCode.none);
     expect(propose({ ...rebooted, version: 2 }).code).toBe(errorCode.none);

@@ -74,6 +74,18 @@ describe('compaction', () => {
     },
   );
 
+  it('leaves nothing of what it has replaced when the log is emptied', async () => {
+    const disk = new MemoryDisk();
+    const log = open(disk);
+    filled(log, ['a=1', 'b=1', 'a=2', 'c=1', 'b=2', 'a=3', 'd=1']);
+    await compact(log);
+    // As a power loss leaves it that undid the removal.
+    disk.open(`${log.directory}/00000000000000000000.log`, true).close();
+    open(disk).truncateFullyAndStartAt(20);
+    const segments = disk.list(log.directory).filter((name) => name.endsWith('.log'));
+    expect(segments).toEqual(['00000000000000000020.log']);
+  });
+
   it('touches nothing above the high watermark', async () => {
     const log = open(new MemoryDisk(), { settings: { segmentIndexBytes: 4 } });
     filled(log, ['a=1', 'a=2', 'a=3', 'a=4']);

@@ -1,6 +1,7 @@
 /** Several log directories, one of which is slow or fails while others wait for it. */
 import { describe, expect, it } from 'vitest';
 import { DiskError } from '../../../src/host/disk.ts';
+import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
@@ -139,3 +140,15 @@ async function toldDirectory(bench: Bench): Promise<string | undefined> {
   sent?.done({ throttleTimeMs: 0, errorCode: 0, directories: directories ?? [] });
   return directories?.find(({ topics }) => topics.some((one) => one.topicId === topicId))?.id;
 }
+
+it('a replica works after a move by the settings that came meanwhile', async () => {
+  const bench = new Bench({ directories }).start().create({ replicas: [1] });
+  expect(bench.manager.moveToDirectory('orders', 0, '/disk2')).toBe(0);
+  await settle();
+  bench.world.advance(0);
+  bench.partition.updateSettings({ ...defaultTopicSettings, maxMessageBytes: 10 });
+  answerAssignment(bench, true);
+  await settle();
+  expect(bench.partition.store.path).toBe('disk2');
+  expect(bench.produce(1)).toMatchObject([{ errorCode: errorCode.messageTooLarge }]);
+});

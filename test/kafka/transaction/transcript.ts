@@ -64,7 +64,8 @@ class Teller {
       this.#nowMs += Number(name) * 1000;
       this.#step(timeOut, null);
     } else if (verb === 'begins') {
-      this.#step(initProducer(timeoutMs, words.includes('again') ? known : null), name);
+      const decide = initProducer(timeoutMs, words.includes('again') ? known : null);
+      this.#step(decide, name, words.includes('deaf'));
     } else if (verb === 'adds') {
       const partitions = words.filter((word) => word !== 'v1').map(partitionOf);
       this.#step(addPartitions(known, partitions, version), name);

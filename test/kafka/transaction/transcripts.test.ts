@@ -23,6 +23,16 @@ describe('transcripts of a transaction', () => {
       a adds orders-0`,
     ));
 
+  it('tells a new epoch again to who did not hear it, also after a fail-over', () =>
+    golden(
+      'repeated-beginning',
+      `
+      a begins
+      a begins again deaf
+      the coordinator moves
+      a begins again`,
+    ));
+
   it('keeps its epoch in the first protocol', () =>
     golden(
       'first-protocol',

@@ -45,6 +45,7 @@ const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
     fault: strike('late-request', { requests: 2 }),
     effect: /held 2 requests of Produce/,
   },
+  stragglers: { fault: strike('stragglers'), effect: /made [1-9]\d* requests of Produce late/ },
   'slow-connection': {
     fault: strike('slow-connection', { nth: 3, lagMs: 200 }),
     effect: /slowed [1-9]\d* segments of one connection/,
@@ -147,6 +148,13 @@ describe('faults', () => {
     expect(alone.faults.at(-1)!.withheld).toMatch(
       /beyond the budget while others may lack orders-/,
     );
+  });
+
+  it('a broker that is still shutting down is no copy, though its fault is over', async () => {
+    const stop: FaultInput = { kind: 'restart', atMs: 1_000, target: 'b2', durationMs: 0 };
+    const cut: FaultInput = { ...stop, kind: 'wipe', atMs: 1_001, target: 'b3', needs: 'whole' };
+    const { result } = await runTrial(oneFault(stop, cut), '1');
+    expect(result.faults[1]!.withheld).toBe('beyond the budget while b2 shuts down');
   });
 
   it('until a loss is known to the cluster, nobody is struck who may have to make up for it', async () => {

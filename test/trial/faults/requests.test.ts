@@ -30,14 +30,16 @@ const everywhere = { target: 'all brokers', durationMs: 900 };
 describe('a request that its own repetition overtakes', () => {
   const late = { kind: 'late-request', hangsUp: true, ...everywhere } as const;
 
-  it('is written twice, unless its producer is idempotent', async () => {
+  const both = [late, { kind: 'stragglers', ...everywhere }] as const;
+
+  it.each(both)('by $kind is written twice, unless its producer is idempotent', async (fault) => {
     const broken = async (idempotent: boolean) => {
       const given = scenario({
         name: 'overtaken',
         description: 'A produce is overtaken.',
         workload: { idempotent },
         phases: { chaosMs: 1_000, calmMs: 500 },
-        faults: { script: [late] },
+        faults: { script: [fault] },
         breaks: 'duplicate',
       });
       return (await runTrial(given, '1')).result.violations.map(({ property }) => property);

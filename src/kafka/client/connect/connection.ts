@@ -91,11 +91,14 @@ export class BrokerConnection {
     else callback(this.#closed ? 'closed' : 'refused');
   }
 
-  /** The newest version that both sides are to speak; −1 where there is none. Only when ready. */
-  version(api: Api): number {
+  /**
+   * The newest version that both sides are to speak, not below `least`; −1 where there is none.
+   * Only when ready.
+   */
+  version(api: Api, least = 0): number {
     const range = this.#versions.get(api.key);
     if (range === undefined) return -1;
-    const oldest = Math.max(range[0], api.minVersion);
+    const oldest = Math.max(range[0], api.minVersion, least);
     const newest = Math.min(range[1], api.maxVersion);
     return newest < oldest ? -1 : Math.max(oldest, newest - this.#settings.versionsBack);
   }

@@ -38,6 +38,8 @@ export interface CommitterParts {
   readonly settings: ClientSettings;
   readonly link: CoordinatorLink;
   readonly groupId: string;
+  /** It is a member by KIP-848. */
+  readonly hasMemberEpochs: boolean;
   readonly identity: () => MemberIdentity;
   readonly refused: (identity: MemberIdentity, code: number) => void;
   /** Told of each commit as it is asked for; what it returns, of its outcome. */
@@ -61,6 +63,9 @@ const fencing: ReadonlySet<number> = new Set([
   errorCode.fencedMemberEpoch,
   errorCode.rebalanceInProgress,
 ]);
+
+/** Of OffsetCommit, and of OffsetFetch. */
+const firstWithMemberEpoch = 9;
 
 export class Committer {
   readonly #parts: CommitterParts;
@@ -165,7 +170,8 @@ export class Committer {
   #linkOptions(deadlineUs: Micros): LinkOptions {
     const leftUs = Math.max(1000, deadlineUs - this.#nowUs());
     const timeoutUs = Math.min(this.#parts.settings.requestTimeoutUs, leftUs);
-    return { timeoutUs, lane: 'offsets', maxVersion: newestByName };
+    const minVersion = this.#parts.hasMemberEpochs ? firstWithMemberEpoch : 0;
+    return { timeoutUs, lane: 'offsets', minVersion, maxVersion: newestByName };
   }
 
   #next(): void {

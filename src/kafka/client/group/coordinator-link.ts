@@ -25,6 +25,8 @@ export interface LinkOptions {
   readonly lane: Lane;
   /** Not beyond this version, though both sides may speak it. */
   readonly maxVersion?: number;
+  /** An older one cannot say what has to be said. */
+  readonly minVersion?: number;
 }
 
 /** Which of the connections a request takes. */
@@ -160,7 +162,7 @@ function sendOn<A extends Api>(
   settle: OnAnswer<A>,
   fail: (failure: LinkFailure) => void,
 ): void {
-  const newest = connection.version(api);
+  const newest = connection.version(api, options.minVersion);
   if (newest < 0) {
     fail('unsupported-version');
     return;

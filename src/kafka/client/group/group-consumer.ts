@@ -79,6 +79,7 @@ export class GroupConsumer {
       settings: client.settings,
       link: this.#link,
       groupId: options.groupId,
+      hasMemberEpochs: options.groupProtocol === 'consumer',
       identity: () => this.#membership.identity,
       refused: (identity, code) => this.#membership.commitRefused(identity, code),
       asked: options.onCommit,

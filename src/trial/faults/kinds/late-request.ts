@@ -1,20 +1,9 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
-import { type Arrival, unanswered } from '../../arena/requests.ts';
+import { type Arrival, takeUp } from '../../arena/requests.ts';
 import { whyNotLate } from '../../guarantees/guarantees.ts';
-import { apiName, wordsByApi } from '../fields.ts';
+import { apiName, askedEverywhere, wordsByApi } from '../fields.ts';
 import { faultKind } from '../kind.ts';
-
-/** What is asked in every cluster, and changes something there. */
-const everywhere = [
-  'Produce',
-  'Fetch',
-  'AlterPartition',
-  'BrokerHeartbeat',
-  'BrokerRegistration',
-  'Vote',
-  'BeginQuorumEpoch',
-];
 
 export const lateRequest = faultKind({
   name: 'late-request',
@@ -32,7 +21,7 @@ export const lateRequest = faultKind({
   },
   beyond: ({ api }, guarantees) => whyNotLate(guarantees, api),
   draw: (random) => ({
-    api: drawOne(everywhere, random),
+    api: drawOne(askedEverywhere, random),
     requests: drawOne([1, 1, 2, 5], random),
     hangsUp: random.int(2) === 0,
   }),
@@ -47,11 +36,7 @@ export const lateRequest = faultKind({
     return {
       end() {
         release();
-        for (const { handle, host, request } of held) {
-          const late = hangsUp ? unanswered(request, () => {}) : request;
-          const takeUp = request.guard(() => handle(late));
-          host.timers.after(0, takeUp);
-        }
+        for (const arrival of held) takeUp(arrival, hangsUp);
       },
       effect: () => ({ [api]: held.length }),
     };

@@ -45,7 +45,8 @@ export const lostAnswer = faultKind({
 /** The network knows no APIs: such answers are lost where the node gives them. */
 const losing =
   (api: string, loss: AnswerLoss): Catcher =>
-  ({ request, handle }) => {
+  (arrival) => {
+    const { request, handle } = arrival;
     if (request.api.name !== api || loss.left === 0) return false;
     if (!loss.peers.has(machineOfPeer(request.session.peer))) return false;
     loss.left--;
@@ -53,6 +54,6 @@ const losing =
       loss.lost++;
       request.disconnect();
     };
-    handle(unanswered(request, lose));
+    handle(unanswered(arrival, lose));
     return true;
   };

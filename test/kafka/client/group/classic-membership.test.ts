@@ -166,6 +166,15 @@ describe('a classic member', () => {
     });
   });
 
+  it('owns by the generation that gave it partitions, not by one that it has only joined', () => {
+    const lab = new Lab('cooperative-sticky').stable(0, 1);
+    lab.heartbeat(errorCode.rebalanceInProgress);
+    lab.joined();
+    expect([lab.member.identity.epoch, lab.member.assignedEpoch]).toEqual([2, 1]);
+    lab.synced(0, 1);
+    expect(lab.member.assignedEpoch).toBe(2);
+  });
+
   it('after a missed sync says to own what it owned in the generation it got (KAFKA-13419)', () => {
     const claims = (wrong: boolean): number => {
       const rules = wrong
