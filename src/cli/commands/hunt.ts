@@ -139,6 +139,9 @@ export function huntSeed(text: string | undefined): number {
 export const workersOf = (text: string | undefined): number =>
   text === undefined ? availableParallelism() : parseCount(text, '--workers');
 
+const cutShort =
+  '  (a hunt may end a trial that has failed: a replay runs on, to another digest)\n';
+
 /** What a hunt has found: one of each distinct failure, and how coverage grew. */
 class Quarry {
   known: ReadonlyMap<string, string> = new Map();
@@ -194,6 +197,6 @@ class Quarry {
     if (problem !== null) process.stderr.write(`ordeal: results are not kept: ${problem}\n`);
     const kept = problem === null ? join(folder, planName) : null;
     const again = reproduceCommand(file, record.seed, kept, this.#outputDir ?? null);
-    return `trial ${candidate.number}${describeFailure(record, again)}`;
+    return `trial ${candidate.number}${describeFailure(record, again)}${cutShort}`;
   }
 }

@@ -8,7 +8,7 @@
 
 import type { Offset } from '../../base/ids.ts';
 import type { Disk } from '../../host/disk.ts';
-import { parseOffsetFileName, temporarySuffix } from './names.ts';
+import { epochCheckpointName, parseOffsetFileName, temporarySuffix } from './names.ts';
 import type { Segment } from './segment.ts';
 
 export class Durability {
@@ -121,12 +121,16 @@ export class Durability {
   /** Makes the segments, the pending files and the directory's entries durable. */
   async sync(segments: readonly Segment[]): Promise<void> {
     const leaving = [...this.#leaving];
+    const due = new Set(this.#pending.keys());
     const dirty = segments.filter((segment) => segment.isDirty);
     if (dirty.length === 1) await (dirty[0] as Segment).sync();
     else if (dirty.length > 1) await Promise.all(dirty.map((segment) => segment.sync()));
+    // An index has its segment believed, also by a recovery point that a former replica of this
+    // name has left: so it comes behind the segment's sync, and behind its epochs.
+    const epochs = this.pending(epochCheckpointName);
+    if (epochs !== null) await this.#write(epochCheckpointName, epochs);
     for (const [name, bytes] of this.#pending) {
-      if (this.#isStopped) return;
-      await this.#write(name, bytes);
+      if (due.has(name) || !name.endsWith('.index')) await this.#write(name, bytes);
     }
     if (!this.#isStopped) await this.#syncEntries();
     for (const name of leaving) if (this.#leaving.has(name)) this.remove(name);

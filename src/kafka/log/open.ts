@@ -238,7 +238,7 @@ class SegmentLoader {
       const base = batch.baseOffset(bytes, position);
       if (epoch < this.#epoch || base !== segment.endOffset || base >= next) return false;
       this.#epoch = epoch;
-      if (!isCached) this.#epochs.assign(epoch, base);
+      if (!isCached || epoch > this.#epochs.latest) this.#epochs.assign(epoch, base);
       return true;
     };
     const { rules } = this.#context;

@@ -15,6 +15,7 @@ import { Log } from '../log/log.ts';
 import type { LogRules } from '../log/rules.ts';
 import type { Observe } from '../observation.ts';
 import {
+  type CheckpointEntry,
   highWatermarkCheckpoint,
   OffsetCheckpoint,
   recoveryPointCheckpoint,
@@ -115,6 +116,11 @@ export class ReplicaStore {
   readonly #removed = new WeakSet<Log>();
   readonly #highWatermarks: OffsetCheckpoint;
   readonly #recoveryPoints: OffsetCheckpoint;
+  /**
+   * The newest high watermark of each replica, by path. One that has moved away keeps it as long as
+   * its copy lies here: until then the checkpoint of its new directory may lack it.
+   */
+  readonly #kept = new Map<string, CheckpointEntry>();
 
   /** `onFailure` is told of what the disk refuses while nobody waits for it. */
   constructor(
@@ -176,8 +182,10 @@ export class ReplicaStore {
     for (const name of disk.list(this.path)) {
       const identity = this.#identify(name);
       if (identity === null) continue;
+      const known = highWatermarks.get(name);
+      if (known !== undefined) this.#kept.set(this.#path(identity), { ...identity, offset: known });
       if (moved.has(name)) {
-        elsewhere.push({ identity, store: this, highWatermark: highWatermarks.get(name) ?? 0 });
+        elsewhere.push({ identity, store: this, highWatermark: known ?? 0 });
         continue;
       }
       if (this.#isUnfinished(name)) {
@@ -191,10 +199,10 @@ export class ReplicaStore {
         recoveryPoint,
       });
       if (log === null) {
+        this.#kept.delete(this.#path(identity));
         incomplete.add(name);
         continue;
       }
-      const known = highWatermarks.get(name);
       if (this.#isIncomplete(log, name, former, recoveryPoint, known ?? 0)) incomplete.add(name);
       if (altered.has(name) || log.lacksStart) untrusted.add(name);
       const directoryDurable = this.#makeDurable(log.directory);
@@ -245,6 +253,7 @@ export class ReplicaStore {
 
   /** Removes a copy that does not stand for the replica. Throws a DiskError. */
   removeCopy(identity: PartitionIdentity): void {
+    this.#kept.delete(this.#path(identity));
     if (this.#host.disk.exists(this.#path(identity))) this.#removeOurs(this.#path(identity));
   }
 
@@ -281,6 +290,7 @@ export class ReplicaStore {
     if (disk.exists(path)) disk.rename(path, doomed);
     log.delete();
     this.#removed.add(log);
+    this.#kept.delete(path);
     this.#removeOurs(doomed);
   }
 
@@ -293,6 +303,7 @@ export class ReplicaStore {
     const to = moveAside(this.#host.disk, path, identity.topicId);
     log.delete();
     this.#removed.add(log);
+    this.#kept.delete(path);
     this.#warn(`${path} ${reason}: moved to ${to}; remove it there once it is of no use`);
   }
 
@@ -304,7 +315,8 @@ export class ReplicaStore {
         return { topicId, topic, index, log, offset: lastingHighWatermark };
       },
     );
-    await this.#highWatermarks.write(entries);
+    for (const entry of entries) this.#kept.set(entry.log.directory, entry);
+    await this.#highWatermarks.write([...this.#kept.values()]);
     for (const { topicId, topic, index, log, offset: highWatermark } of entries) {
       // It says nothing of a replica that has taken this one's place meanwhile.
       if (this.#removed.has(log)) continue;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findDamage } from '../../../src/kafka/log/damage.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
+import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { batchOf, contents, openLog, replicated } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
@@ -198,3 +199,18 @@ function withOffset(bytes: Uint8Array, offset: number): Uint8Array {
   bytes[7] = offset;
   return bytes;
 }
+
+it('a log has all its epochs, though its recovery point is that of a former replica', async () => {
+  for (let turns = 0; turns < 100; turns++) {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { settings: { segmentIndexBytes: 4 } });
+    const records = [{ timestamp: 1, key: null, value: null, headers: [] }];
+    for (let epoch = 0; epoch < 5; epoch++) log.append(buildBatch({ records }), epoch);
+    // Its process ends at some step of the flushes that are under way.
+    for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+    log.abandon();
+    const next = openLog(disk, { cleanShutdown: false, recoveryPoint: 5 });
+    const ends = [0, 1, 2, 3].map((epoch) => next.endOffsetForEpoch(epoch).endOffset);
+    expect(ends).toEqual([1, 2, 3, 4]);
+  }
+});

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { DiskError } from '../../../src/host/disk.ts';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
+import { readText } from '../../../src/kafka/log/durable-file.ts';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
@@ -151,4 +152,18 @@ it('a replica works after a move by the settings that came meanwhile', async () 
   await settle();
   expect(bench.partition.store.path).toBe('disk2');
   expect(bench.produce(1)).toMatchObject([{ errorCode: errorCode.messageTooLarge }]);
+});
+
+it('a directory keeps the high watermark of a replica that has left, until its copy goes', async () => {
+  const bench = new Bench({ directories }).start().create({ replicas: [1] });
+  bench.produce(1);
+  const { partition, world } = bench;
+  const without = async () => {
+    await partition.store.writeHighWatermarks([]);
+    return readText(world.disk, 'data/replication-offset-checkpoint');
+  };
+  await partition.store.writeHighWatermarks([partition]);
+  expect(await without()).toContain('orders 0 1');
+  partition.store.removeCopy(partition);
+  expect(await without()).not.toContain('orders');
 });
