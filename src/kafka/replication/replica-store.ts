@@ -14,6 +14,7 @@ import { pathIn } from '../log/durable-file.ts';
 import { Log } from '../log/log.ts';
 import type { LogRules } from '../log/rules.ts';
 import type { Observe } from '../observation.ts';
+import { KafkaError } from '../protocol/errors.ts';
 import {
   type CheckpointEntry,
   highWatermarkCheckpoint,
@@ -331,7 +332,8 @@ export class ReplicaStore {
    */
   writeRecoveryPoints(partitions: Iterable<Partition>): Promise<void> {
     return this.#recoveryPoints.write(
-      Array.from(partitions, ({ topic, index, highWatermark, log }) => ({
+      Array.from(partitions, ({ topicId, topic, index, highWatermark, log }) => ({
+        topicId,
         topic,
         index,
         offset: Math.min(log.recoveryPoint, highWatermark),
@@ -399,7 +401,12 @@ export class ReplicaStore {
   }
 
   #readCheckpoint(checkpoint: OffsetCheckpoint, former: FormerLogs): ReadonlyMap<string, Offset> {
-    const offsets = former.suspects.changed.has(checkpoint.name) ? null : checkpoint.read();
+    const isOutdated = (name: string, topicId: Uuid): boolean => {
+      const found = kindOfDirectory(this.#host.disk, this.path, name);
+      return 'id' in found && found.id !== topicId;
+    };
+    const isChanged = former.suspects.changed.has(checkpoint.name);
+    const offsets = isChanged ? null : checkpoint.read(isOutdated);
     if (offsets !== null) return offsets;
     this.#warn(`${pathIn(this.path, checkpoint.name)} is damaged, and counts for nothing`);
     return new Map();
@@ -414,13 +421,16 @@ export class ReplicaStore {
    * replica does not keep the others from being served. Throws a DiskError.
    */
   #openIfReadable(identity: PartitionIdentity, former: FormerLog): Log | null {
+    let again = former;
     try {
       return this.#open(identity, this.#defaults, former);
     } catch (error) {
-      if (!isUnreadable(error)) throw error;
+      // What was believed is damaged: all is verified then, and cut where it is not sound.
+      if (error instanceof KafkaError) again = { ...former, cleanShutdown: false, isSuspect: true };
+      else if (!isUnreadable(error)) throw error;
     }
     try {
-      return this.#open(identity, this.#defaults, former);
+      return this.#open(identity, this.#defaults, again);
     } catch (error) {
       if (!isUnreadable(error)) throw error;
       mark('replica-unreadable');

@@ -43,8 +43,8 @@ export function overhear(trial: Overheard): () => void {
     );
   }
   for (const [api, show] of judge.statements) {
-    read(answered, api, ({ machine, request, answer }) =>
-      show({ atUs: world.now, node: nodes.get(machine), request, answer } as Statement),
+    read(answered, api, ({ machine, request, answer, isClosed }) =>
+      show({ atUs: world.now, node: nodes.get(machine), request, answer, isClosed } as Statement),
     );
   }
   for (const api of awaitedApis(trial)) {

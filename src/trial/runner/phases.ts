@@ -30,6 +30,9 @@ const setUpWithinUs = secondsToMicros(60);
 /** How often it is looked whether the cluster is where it should be. */
 const stepUs = secondsToMicros(0.5);
 
+/** A heartbeat that a fault has held up may cost a broker a short session so long after. */
+const aftermathUs = secondsToMicros(2);
+
 /** Throws Inconclusive, or EndsEarly where code on trial threw or enough was seen. */
 export async function runPhases(experiment: Experiment): Promise<void> {
   const orders: Orders = {
@@ -130,7 +133,8 @@ async function calm(experiment: Experiment): Promise<void> {
   const { world, scenario, plan, healingUs } = experiment;
   if (plan.limp !== undefined) {
     // What delay points held when chaos ended may be held still.
-    const longestUs = Math.max(0, ...pointSettings(plan.points ?? []).map(({ maxUs }) => maxUs));
+    const heldUs = pointSettings(plan.points ?? []).map(({ maxUs }) => maxUs);
+    const longestUs = Math.max(aftermathUs, ...heldUs);
     await experiment.runUntil(Math.max(world.now, healingUs + longestUs));
     if (obstacle(experiment) === null) {
       await limp(experiment, plan.limp);

@@ -4,7 +4,7 @@
  * does and is told. It leaves its group when it is stopped; a process that died joins again.
  */
 import type { Micros } from '../../base/ids.ts';
-import { msToMicros } from '../../base/time.ts';
+import { microsToMs, msToMicros } from '../../base/time.ts';
 import type { Host, Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
@@ -87,8 +87,8 @@ class Member {
   #life: Life | null = null;
   #isWanted = false;
   #ends = false;
-  /** What the application's next work takes at least. */
-  #stallMs = 0;
+  /** No work of the application is done before then. */
+  #stalledUntilUs: Micros = 0;
 
   constructor(host: Host, role: GroupMemberRole, deployment: Deployment) {
     const { bootstrap, member, versionsBack } = role;
@@ -119,7 +119,7 @@ class Member {
     this.#isWanted = true;
     if (this.#life !== null || this.#ends) return;
     const life = new Life(this.#host, this.#role, this.#client, this.#deployment, () =>
-      this.#takeWorkMs(),
+      this.#workMs(),
     );
     this.#life = life;
     void life.run().then((failed) => {
@@ -145,10 +145,12 @@ class Member {
     this.#client.close();
   }
 
-  #takeWorkMs(): number {
-    const workMs = Math.max(this.#stallMs, this.#role.member.group.processingMs);
-    this.#stallMs = 0;
-    return workMs;
+  #workMs(): number {
+    const { member, now } = this.#role;
+    return Math.max(
+      Math.floor(microsToMs(this.#stalledUntilUs - now())),
+      member.group.processingMs,
+    );
   }
 
   #actor(performer: Performer): MemberActor {
@@ -165,7 +167,7 @@ class Member {
         this.#life?.subscribe(selection);
       },
       stall: (ms) => {
-        this.#stallMs = Math.max(this.#stallMs, ms);
+        this.#stalledUntilUs = Math.max(this.#stalledUntilUs, this.#role.now() + msToMicros(ms));
       },
     };
   }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { writeText } from '../../../src/kafka/log/durable-file.ts';
 import {
   highWatermarkCheckpoint,
   recoveryPointCheckpoint,
@@ -30,6 +31,17 @@ describe('replicas on disk', () => {
     expect(next.fetch()[0]?.records.length).toBeGreaterThan(0);
   });
 
+  it.each([
+    [topicId, 1],
+    [otherTopicId, 0],
+  ])('take a high watermark of their own topic, and none of a former: %s', async (id, taken) => {
+    const bench = new Bench().start().create({});
+    bench.produce(1);
+    const { world } = bench;
+    await writeText(world.disk, 'data', highWatermarkCheckpoint, `0\n1\norders 0 1 ${id}\n`);
+    expect(new Bench({ world }).start(false).create({}).partition.highWatermark).toBe(taken);
+  });
+
   it('keep the high watermark as of the last checkpoint', async () => {
     const bench = new Bench().start().create({});
     bench.produce(1);
@@ -38,7 +50,9 @@ describe('replicas on disk', () => {
     bench.produce(1);
     bench.world.advance(5_000_000);
     await settle();
-    expect(bench.world.disk.text(`data/${highWatermarkCheckpoint}`)).toBe('0\n1\norders 0 1\n');
+    expect(bench.world.disk.text(`data/${highWatermarkCheckpoint}`)).toBe(
+      `0\n1\norders 0 1 ${topicId}\n`,
+    );
     const next = new Bench({ world: bench.world }).start(false).create({});
     expect([next.partition.highWatermark, next.partition.log.logEndOffset]).toEqual([1, 2]);
   });
@@ -178,7 +192,7 @@ describe('a shutdown', () => {
     await done;
     expect(bench.world.timersPending).toBe(0);
     expect(bench.world.disk.text('data/recovery-point-offset-checkpoint')).toBe(
-      '0\n1\norders 0 0\n',
+      `0\n1\norders 0 0 ${topicId}\n`,
     );
   });
 });

@@ -24,6 +24,8 @@ export interface Statement<A extends Api = Api> {
   readonly node: NodeId;
   readonly request: RequestOf<A>;
   readonly answer: ResponseInput<A>;
+  /** Who asked has given up: nobody hears this. */
+  readonly isClosed?: boolean;
 }
 
 /** A request, by the machine that sends it. */

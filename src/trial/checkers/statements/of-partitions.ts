@@ -158,7 +158,7 @@ function checkProgress(
 ): void {
   const { node, atUs } = statement;
   if (by >= 0 && asked !== undefined && told.divergingEpoch === undefined)
-    progress.fetched(node, by, asked.fetchOffset, atUs);
+    progress.fetched(node, by, asked.fetchOffset, statement);
   const { highWatermark } = told;
   const { end } = logs.replica(node);
   if (end > highWatermark) atRisk(highWatermarkMoves);

@@ -5,6 +5,7 @@
  */
 import type { Micros, NodeId, Offset } from '../../../base/ids.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';
+import type { Statement } from './contract.ts';
 
 interface Follower {
   offset: Offset;
@@ -62,14 +63,19 @@ export class Progress {
   }
 
   /** Its leader has answered a follower that has all below `offset`. */
-  fetched(leader: NodeId, follower: NodeId, offset: Offset, atUs: Micros): void {
+  fetched(
+    leader: NodeId,
+    follower: NodeId,
+    offset: Offset,
+    { atUs, isClosed = false }: Pick<Statement, 'atUs' | 'isClosed'>,
+  ): void {
     if (leader !== this.#leader) return;
     const known = this.#followers.get(follower);
     if (known === undefined) {
       this.#followers.set(follower, { offset, atUs });
       return;
     }
-    known.isSetBack ||= offset < known.offset;
+    known.isSetBack ||= isClosed || offset < known.offset;
     known.offset = known.isSetBack ? Math.min(known.offset, offset) : offset;
     known.atUs = atUs;
   }
