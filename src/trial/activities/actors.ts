@@ -95,7 +95,7 @@ export interface MemberActor extends Actor {
     readonly topics: readonly string[];
     readonly pattern: string | null;
   }): void;
-  /** Its application takes so long for the records that it is handed next. */
+  /** Its application is not done with its next records before so much time has passed. */
   stall(ms: number): void;
 }
 

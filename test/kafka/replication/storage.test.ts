@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { writeText } from '../../../src/kafka/log/durable-file.ts';
+import { batchHeaderSize, setLeaderEpoch } from '../../../src/kafka/records/batch.ts';
+import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import {
   highWatermarkCheckpoint,
   recoveryPointCheckpoint,
@@ -195,4 +197,19 @@ describe('a shutdown', () => {
       `0\n1\norders 0 0 ${topicId}\n`,
     );
   });
+});
+
+it('a start that meets a damaged marker in what it believed cuts the log there', async () => {
+  const bench = new Bench({ topic: { segmentIndexBytes: 4 } }).start().create(alone);
+  const marker = buildEndMarker(7, 0, { type: 'commit', coordinatorEpoch: 0, timestamp: 1 });
+  setLeaderEpoch(marker, 0, 0);
+  bench.partition.log.appendAsFollower(marker);
+  bench.produce(1);
+  await bench.manager.shutdown();
+  const { disk } = bench.world;
+  for (const name of disk.list('data/orders-0'))
+    if (name.endsWith('.snapshot')) disk.remove(`data/orders-0/${name}`);
+  disk.open('data/orders-0/00000000000000000000.log').write(batchHeaderSize, Uint8Array.of(126));
+  expect(again(bench.world, false).partition.log.logEndOffset).toBe(0);
+  expect(disk.list('data/orders-0').join()).toMatch(/0\.log\./);
 });

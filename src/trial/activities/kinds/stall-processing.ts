@@ -3,7 +3,7 @@ import { onMember } from '../on-client.ts';
 
 export const stallProcessing = activityKind({
   name: 'stall-processing',
-  does: "a member's application takes `durationMs` for the records that it is handed next, perhaps longer than `max.poll.interval.ms` allows",
+  does: "a member's application is not done with the records that it is handed next before `durationMs` have passed, perhaps longer than `max.poll.interval.ms` allows",
   by: 'member',
   ofGroups: true,
   fields: { durationMs: duration },

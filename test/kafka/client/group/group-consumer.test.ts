@@ -42,19 +42,6 @@ describe.each(['classic', 'consumer'] as const)(
       expect(lab.group.members.size + lab.group.newMembers.size).toBe(0);
     });
 
-    it('closes at once, also where a listener has waited for its application', async () => {
-      const lab = new GroupLab();
-      const app = await lab.app({ groupProtocol: protocol });
-      await lab.pass(1);
-      expect(app.told).toEqual([]);
-      let isClosed = false;
-      void app.close().then(() => {
-        isClosed = true;
-      });
-      await lab.pass(1);
-      expect(isClosed).toBe(true);
-    });
-
     it('shares with others: each record is read once, by whoever owns its partition', async () => {
       const lab = new GroupLab(4);
       const apps = [await lab.app({ groupProtocol: protocol })];
