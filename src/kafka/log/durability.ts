@@ -125,6 +125,7 @@ export class Durability {
     const dirty = segments.filter((segment) => segment.isDirty);
     if (dirty.length === 1) await (dirty[0] as Segment).sync();
     else if (dirty.length > 1) await Promise.all(dirty.map((segment) => segment.sync()));
+    if (this.#isStopped) return;
     // An index has its segment believed, also by a recovery point that a former replica of this
     // name has left: so it comes behind the segment's sync, and behind its epochs.
     const epochs = this.pending(epochCheckpointName);

@@ -76,7 +76,7 @@ export function parseCheckpoint(text: string, isOutdated?: IsOutdated): Map<stri
   if (lines[1] !== String(lines.length - 2)) return null;
   const offsets = new Map<string, Offset>();
   for (const line of lines.slice(2)) {
-    const parts = /^(\S+) (\d+) (\d+)(?: ([\w-]{22}))?$/.exec(line);
+    const parts = /^([\w.-]{1,249}) (\d+) (\d+)(?: ([\w-]{22}))?$/.exec(line);
     const offset = Number(parts?.[3]);
     if (parts === null || !Number.isSafeInteger(offset)) return null;
     const name = `${parts[1]}-${parts[2]}`;

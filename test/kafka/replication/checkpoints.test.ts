@@ -33,6 +33,7 @@ describe('an offset checkpoint', () => {
   it.each([
     '1\n0\n',
     '0\n1\norders 0 -1\n',
+    '0\n1\n../orders 0 1\n',
     '0\n1\norders 0\n',
     '0\n1\n\0\0\0\n',
     '0\n2\norders 0 1\n',
