@@ -12,6 +12,7 @@ import fullDisk from '../../scenarios/full-disk.ts';
 import groupChaos from '../../scenarios/group-chaos.ts';
 import jbodFailure from '../../scenarios/jbod-failure.ts';
 import swarm from '../../scenarios/swarm.ts';
+import transactionalChaos from '../../scenarios/transactional-chaos.ts';
 import type { Observation } from '../../src/kafka/observation.ts';
 import { Coverage } from '../../src/trial/coverage/coverage.ts';
 import { parsePlan } from '../../src/trial/plan/plan.ts';
@@ -39,6 +40,17 @@ const lateLeader: Sight = () => {
       newest.set(seen.partition, Math.max(known, seen.leaderEpoch));
     }
     return seen.kind === 'leader-started' && seen.leaderEpoch < (newest.get(seen.partition) ?? -1);
+  };
+};
+
+/** A transactional id gets two new epochs with no transaction between them. */
+const lateBeginning: Sight = () => {
+  const unused = new Map<string, number>();
+  return (seen) => {
+    if (seen.kind !== 'transaction' || seen.status !== 'Empty') return false;
+    const before = unused.get(seen.transactionalId);
+    unused.set(seen.transactionalId, seen.producerEpoch);
+    return before === seen.producerEpoch - 1;
   };
 };
 
@@ -210,6 +222,12 @@ const regressions: readonly Regression[] = [
     scenario: swarm,
     cause: 'a member took partitions while its heartbeat said that it had none: two owned them',
     recurs: takenAtOnce,
+  },
+  {
+    plan: 'given-up-beginning-in-the-calm',
+    scenario: transactionalChaos,
+    cause: 'an InitProducerId that was given up came in the calm, and its fencing was blamed',
+    recurs: lateBeginning,
   },
 ];
 

@@ -110,6 +110,8 @@ export class Experiment {
   readonly #isTraced: boolean;
   /** From when on all was well again, and load went on; Infinity until then. */
   calmUs: Micros = Number.POSITIVE_INFINITY;
+  /** When the last InitProducerId came that was given up: it fences who has asked again since. */
+  lateFencingUs: Micros = 0;
   /** From when on no fault is at work. */
   healingUs: Micros = Number.POSITIVE_INFINITY;
   #requests: Map<string, number> | null = null;
@@ -256,7 +258,10 @@ export class Experiment {
     const inTime = promisesChecker(promises, calmUs);
     const prompt = promptnessChecker(promptWithinMs(this.scenario), calmUs);
     const served = calmSendsChecker({
-      fromUs: () => (allowsForNetwork(this.scenario) ? this.calmUs : Number.POSITIVE_INFINITY),
+      fromUs: () =>
+        allowsForNetwork(this.scenario)
+          ? Math.max(this.calmUs, this.lateFencingUs)
+          : Number.POSITIVE_INFINITY,
       isServed: (topic) => this.#isServed(topic),
       transactionTimeoutUs: msToMicros(leastTransactionTimeoutMs(this.scenario.workload)),
     });

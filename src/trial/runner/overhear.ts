@@ -1,4 +1,6 @@
 /** Shows what nodes and clients say to each other to the judge, and to triggers. */
+
+import type { Micros } from '../../base/ids.ts';
 import { readAll, type Said } from '../../kafka/rpc/tap.ts';
 import type { World } from '../../sim/world.ts';
 import { machineOfPeer } from '../arena/requests.ts';
@@ -19,6 +21,7 @@ interface Overheard {
   readonly judge: Judge;
   readonly faults: FaultExecutor;
   readonly coverage: Coverage | null;
+  lateFencingUs: Micros;
 }
 
 type Readers = Map<string, (said: Said) => void>;
@@ -47,6 +50,9 @@ export function overhear(trial: Overheard): () => void {
       show({ atUs: world.now, node: nodes.get(machine), request, answer, isClosed } as Statement),
     );
   }
+  read(answered, 'InitProducerId', ({ isClosed }) => {
+    if (isClosed === true) trial.lateFencingUs = world.now;
+  });
   for (const api of awaitedApis(trial)) {
     read(answered, api, ({ isClosed, machine, peer }) => {
       if (isClosed === true) return;
