@@ -11,7 +11,7 @@ interface Follower {
   offset: Offset;
   atUs: Micros;
   /** A request that it had given up came late: its leader may have taken that for the newest. */
-  isSetBack?: boolean;
+  isSetBack: boolean;
 }
 
 type Isr = readonly NodeId[];
@@ -59,7 +59,13 @@ export class Progress {
    * answer only, which may never come.
    */
   asks(follower: NodeId, atUs: Micros): void {
-    this.#followers.set(follower, { offset: this.#followers.get(follower)?.offset ?? -1, atUs });
+    const known = this.#followers.get(follower);
+    if (known === undefined) {
+      this.#followers.set(follower, { offset: -1, atUs, isSetBack: false });
+      return;
+    }
+    known.atUs = atUs;
+    known.isSetBack = false;
   }
 
   /** Its leader has answered a follower that has all below `offset`. */
@@ -72,7 +78,7 @@ export class Progress {
     if (leader !== this.#leader) return;
     const known = this.#followers.get(follower);
     if (known === undefined) {
-      this.#followers.set(follower, { offset, atUs });
+      this.#followers.set(follower, { offset, atUs, isSetBack: false });
       return;
     }
     known.isSetBack ||= isClosed || offset < known.offset;
