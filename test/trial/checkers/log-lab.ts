@@ -22,6 +22,7 @@ import { guarantees, ordersLog, propertiesOf } from './scenes.ts';
 export type Distort = (observation: Observation, machine: Machine) => Observation;
 
 const settings = { ...defaultTopicSettings, segmentBytes: 400, indexIntervalBytes: 150 };
+const doomed = 'orders-0.doomed';
 const newest = (names: readonly string[]): string =>
   names
     .filter((name) => name.endsWith('.log'))
@@ -78,9 +79,9 @@ export class LogLab {
   /** As a broker does whose replica goes and comes again: the new one begins empty. */
   replace(): void {
     const { disk } = this.#host;
-    disk.rename('orders-0', 'orders-0.doomed');
+    disk.rename('orders-0', doomed);
     this.#log.delete();
-    disk.remove('orders-0.doomed');
+    disk.remove(doomed);
     this.#open({ cleanShutdown: true, recoveryPoint: 0 });
     this.#isNew = true;
   }
@@ -131,6 +132,8 @@ export class LogLab {
     const { host } = await boot(this.world, 'a', { disk: instantDisk });
     this.#host = host;
     this.#isNew = false;
+    // A loss of power may bring it back: a broker too clears it away when it starts.
+    if (host.disk.exists(doomed)) host.disk.remove(doomed);
     this.#open({ cleanShutdown, recoveryPoint });
   }
 

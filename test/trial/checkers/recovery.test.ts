@@ -75,7 +75,7 @@ describe('a log that keeps its word', () => {
         // Nobody commits here what is deleted.
         expect(lab.broken().filter((name) => name !== 'retention-safe')).toEqual([]);
       }),
-      { numRuns: 300 },
+      { numRuns: 300, examples: [[['replace', 'power', 'replace'], 395490683]] },
     );
   });
 
