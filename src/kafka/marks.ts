@@ -223,6 +223,9 @@ const clients = {
   'delivery-expired': { means: 'a batch was not delivered within its time' },
   'gap-was-written': { means: 'a batch given up in doubt was written: what followed was accepted' },
   'overtaken-batch': { means: 'a producer gives up a batch that a later one has overtaken' },
+  'batch-stranded': {
+    means: 'a producer gives up a batch behind a gap, as it may not number it anew',
+  },
   'batch-split': {
     means: 'a producer halves a batch that was too large',
     excused: 'no stock scenario has a max.message.bytes that a batch exceeds',
@@ -271,6 +274,9 @@ const groups = {
   'assignment-not-stored': { means: 'an assignment could not be appended' },
   'stale-commit-refused': { means: 'a member commits as of another generation' },
   'member-epoch-fenced': { means: 'a member speaks in an epoch that is not its own (KIP-848)' },
+  'heartbeat-overtaken': {
+    means: 'a heartbeat comes by an older connection than a later one of its member (KIP-848)',
+  },
   'commit-fenced': { means: 'a commit is of another epoch than its member (KIP-848)' },
   'commit-of-former-epoch': {
     means: 'a commit of an earlier epoch is taken, of partitions held since',

@@ -229,6 +229,19 @@ const regressions: readonly Regression[] = [
     cause: 'an InitProducerId that was given up came in the calm, and its fencing was blamed',
     recurs: lateBeginning,
   },
+  {
+    plan: 'join-behind-a-later-join',
+    scenario: swarm,
+    cause:
+      'a join that was given up came behind the next, and what its member owned went to others',
+    recurs: 'heartbeat-overtaken',
+  },
+  {
+    plan: 'in-doubt-behind-a-refused-batch',
+    scenario: swarm,
+    cause: 'batches in doubt behind a refused one held up their partition until their deadline',
+    recurs: 'batch-stranded',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

@@ -75,7 +75,7 @@ export class ServerConnection implements ConnectionHandler, Reader {
     this.#arrivals = arrivals;
     this.#onGone = onGone;
     const { listener } = options;
-    this.session = new ConnectionSession(`${listener}-${number}`, listener, connection.peer);
+    this.session = new ConnectionSession(listener, number, connection.peer);
     this.lastArrival = host.clock.monotonicUs();
     this.#frames = new FrameSplitter(options.maxRequestBytes);
   }

@@ -7,6 +7,8 @@
 export interface Session {
   /** Names the connection among all that its node has had: `broker-17`. */
   readonly connectionId: string;
+  /** Rises with each connection that its listener accepts. */
+  readonly ordinal: number;
   /** The listener it came in by. */
   readonly listener: string;
   /** Name of the sender, `host:port`. */
@@ -22,14 +24,16 @@ export interface Session {
 
 export class ConnectionSession implements Session {
   readonly connectionId: string;
+  readonly ordinal: number;
   readonly listener: string;
   readonly peer: string;
   clientId: string | null = null;
   #softwareName = '';
   #softwareVersion = '';
 
-  constructor(connectionId: string, listener: string, peer: string) {
-    this.connectionId = connectionId;
+  constructor(listener: string, ordinal: number, peer: string) {
+    this.connectionId = `${listener}-${ordinal}`;
+    this.ordinal = ordinal;
     this.listener = listener;
     this.peer = peer;
   }

@@ -104,8 +104,12 @@ export function abortedByCoordinator(
   };
 }
 
+/**
+ * Also one that began so far in the future: by a clock that was ahead, which else would keep it
+ * open, and its partitions' readers waiting, for as long as that clock was wrong.
+ */
 export const isOverdue = ({ startMs, status, timeoutMs }: Transaction, nowMs: number): boolean =>
-  status === 'Ongoing' && startMs + timeoutMs < nowMs;
+  status === 'Ongoing' && Math.abs(nowMs - startMs) > timeoutMs;
 
 export const timeOut: Decide = (current, circumstances) => {
   if (current === null || !isOverdue(current, circumstances.nowMs)) return answer(errorCode.none);

@@ -64,7 +64,8 @@ function checkTransactions(history: History, calm: Calm, report: Report): void {
     const { beganUs, by, endedUs, endingUs, error: cause, outcome, values } = transaction;
     // The last request of a dead process may have fenced its successor, who hears of it only now.
     const isOldNews = !heardFrom.has(by) && fencings.has(cause ?? '');
-    if (endedUs >= calmUs) heardFrom.add(by);
+    // One that is aborted before anything of it was sent ends at once, and asks nobody.
+    if (endedUs >= calmUs && endedUs > endingUs) heardFrom.add(by);
     if (isOldNews) continue;
     // One that commits for its group comes to nothing where the group has gone on.
     if (beganUs < calmUs || endingUs < 0 || by.startsWith('m')) continue;

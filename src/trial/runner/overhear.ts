@@ -1,6 +1,7 @@
 /** Shows what nodes and clients say to each other to the judge, and to triggers. */
 
 import type { Micros } from '../../base/ids.ts';
+import type { InitProducerIdRequest } from '../../kafka/protocol/apis/22-init-producer-id.ts';
 import { readAll, type Said } from '../../kafka/rpc/tap.ts';
 import type { World } from '../../sim/world.ts';
 import { machineOfPeer } from '../arena/requests.ts';
@@ -50,8 +51,9 @@ export function overhear(trial: Overheard): () => void {
       show({ atUs: world.now, node: nodes.get(machine), request, answer, isClosed } as Statement),
     );
   }
-  read(answered, 'InitProducerId', ({ isClosed }) => {
-    if (isClosed === true) trial.lateFencingUs = world.now;
+  read(answered, 'InitProducerId', ({ isClosed, request }) => {
+    const { transactionalId } = request as InitProducerIdRequest;
+    if (isClosed === true && transactionalId !== null) trial.lateFencingUs = world.now;
   });
   for (const api of awaitedApis(trial)) {
     read(answered, api, ({ isClosed, machine, peer }) => {

@@ -79,7 +79,7 @@ export function ask<A extends Api>(
     version,
     correlationId: 7,
     body: decodeRequest(api, version, frame).body,
-    session: new ConnectionSession('broker-1', 'broker', 'test:1'),
+    session: new ConnectionSession('broker', 1, 'test:1'),
     respond: (answer: ResponseInput<A>) => {
       const bytes = encodeResponse(api, version, 7, answer).slice(4);
       settle({ kind: 'answer', body: decodeResponse(api, version, bytes).body });

@@ -128,7 +128,7 @@ export class FakeNode {
       version,
       correlationId: 1,
       body,
-      session: new ConnectionSession('controller-1', 'controller', 'b1:1'),
+      session: new ConnectionSession('controller', 1, 'b1:1'),
       respond: (response) => {
         answers += 1;
         if (answers > 1) throw new Error('a request is answered once');

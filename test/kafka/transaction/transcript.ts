@@ -59,6 +59,7 @@ class Teller {
     if (line === 'markers are written') this.#step(complete, null);
     else if (line === 'the coordinator moves') this.#move();
     else if (line === 'epochs run out') this.#useUp();
+    else if (line === 'the clock is set back an hour') this.#nowMs -= 3_600_000;
     else if (verb === 'is') this.#producers.set(name, { ...known, producerEpoch: 0 });
     else if (verb === 's') {
       this.#nowMs += Number(name) * 1000;

@@ -45,10 +45,16 @@ describe('serves-when-calm', () => {
   });
 
   it('a transaction fails, and nobody wanted that', () => {
-    const ended = (cause: string, lastsUs = 1_000, lastEndedUs = calmUs): number => {
+    const ended = (
+      cause: string,
+      lastsUs = 1_000,
+      lastEndedUs = calmUs,
+      lastTookUs = 1,
+    ): number => {
       const history = new History();
       const from = { transactionalId: 'p1', by: 'p1', beganUs: calmUs };
       const last = history.transactions.begin({ ...from, beganUs: 0 });
+      last.endingUs = lastEndedUs - lastTookUs;
       history.transactions.end(last, 'fail', lastEndedUs, 'aborted');
       const transaction = history.transactions.begin(from);
       const to = { producer: 1, incarnation: 0, topic: 'orders', key: null, acks: 'all' } as const;
@@ -62,6 +68,8 @@ describe('serves-when-calm', () => {
     expect(ended('INVALID_PRODUCER_EPOCH', 2e6)).toBe(0);
     // Silent since before, it may have been fenced then; nothing else is excused by that.
     expect(['PRODUCER_FENCED', 'timeout'].map((cause) => ended(cause, 1_000, 5))).toEqual([0, 1]);
+    // One that was aborted at once has not broken that silence.
+    expect(ended('PRODUCER_FENCED', 1_000, calmUs, 0)).toBe(0);
   });
 
   it('one may fail for its own content, or for want of its topic', () => {

@@ -23,6 +23,18 @@ describe('a high watermark', () => {
     expect(standsAtFive(afterStraggler())).toBeNull();
   });
 
+  it('may wait for a flush that began before flush.messages went, and for no later one', () => {
+    const progress = new Progress();
+    progress.use(1, { ...defaultTopicSettings, flushMessages: 1 });
+    progress.leads(1, [1, 2]);
+    progress.use(1, defaultTopicSettings);
+    progress.fetched(1, 2, 9, { atUs: 0 });
+    expect(standsAtFive(progress)).toBeNull();
+    progress.fetched(1, 2, 12, { atUs: 2e6 });
+    progress.heldBack(1, 9, 12, { atUs: 2e6, lagUs: 1e7 });
+    expect(progress.heldBack(1, 9, 12, { atUs: 3e6, lagUs: 1e7 })).toMatchObject({ held: 12 });
+  });
+
   it('must move once that follower has asked again', () => {
     const progress = afterStraggler();
     progress.asks(2, 0);

@@ -52,6 +52,7 @@ function heartbeatOf({
     regex: body.subscribedTopicRegex,
     serverAssignor: body.serverAssignor,
     owned: body.topicPartitions && partitionsFrom(body.topicPartitions),
+    connection: session.ordinal,
     clientId: session.clientId ?? '',
     clientHost: `/${hostOf(session)}`,
   };

@@ -6,7 +6,7 @@
  * batch waits for its retry only the first one under way is sent; and after a gap (a batch was
  * given up, or the broker lost state) the partition begins again with a new epoch, but only when no
  * batch under way may have been written under the old one. Until then such batches are retried as
- * they are, to their deadline.
+ * they are: to their deadline, or until a leader says that it lacks one that was given up.
  *
  * A leader takes any sequence from a producer it does not know, so that a later batch in flight may
  * be accepted though the one before it was refused (KAFKA-14359). Hence the first batch under a new
@@ -52,6 +52,8 @@ export class PartitionQueue {
   /** Order of the youngest batch that stands in the log, or may. */
   #writtenUpTo = 0;
   #hasGap = false;
+  /** What follows the last batch that was given up under the present identity; −1: none was. */
+  #givenUpTo = -1;
 
   constructor(
     topic: string,
@@ -141,7 +143,9 @@ export class PartitionQueue {
       mark('batch-given-up-in-doubt');
       this.#noteWritten(batch);
     }
-    if (batch.baseSequence >= 0 && this.#isOfPresent(batch)) this.#hasGap = true;
+    if (batch.baseSequence < 0 || !this.#isOfPresent(batch)) return;
+    this.#hasGap = true;
+    this.#givenUpTo = this.#rules.sequenceAfter(batch.baseSequence, batch.records.length);
   }
 
   /** The pieces of a batch that was too large take its place and its numbers. */
@@ -161,16 +165,21 @@ export class PartitionQueue {
   /**
    * The broker misses what should stand before this batch. For the first under way that is a gap in
    * its log; for a later one it says only that the first has not got there yet. `overtaken`: what
-   * came behind it was accepted, so that it can never be written in order.
+   * came behind it was accepted, so that it can never be written in order. `stranded`: nobody will
+   * send what is missing, and batches in doubt forbid new numbers; it would only hold up the rest.
    */
-  missingBefore(batch: ProducerBatch): 'wait' | 'overtaken' {
+  missingBefore(batch: ProducerBatch): 'wait' | 'overtaken' | 'stranded' {
     if (batch !== this.underWay[0] || !this.#isOfPresent(batch)) return 'wait';
     if (this.#isOvertaken(batch)) {
       mark('overtaken-batch');
       return 'overtaken';
     }
     this.#hasGap = true;
-    return 'wait';
+    const isStranded =
+      batch.baseSequence === this.#givenUpTo && this.underWay.some((each) => each.mayStand);
+    if (!isStranded) return 'wait';
+    mark('batch-stranded');
+    return 'stranded';
   }
 
   /** Begins again under a new epoch where there is a gap and it is safe to (KIP-360). */
@@ -232,6 +241,7 @@ export class PartitionQueue {
     this.#ackedUpTo = this.#nextSequence;
     this.#isKnown = false;
     this.#hasGap = false;
+    this.#givenUpTo = -1;
   }
 
   #assign(batch: ProducerBatch): void {

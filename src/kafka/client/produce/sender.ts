@@ -279,7 +279,7 @@ export class Sender {
     const sequenceError =
       settings.idempotent &&
       (code === errorCode.outOfOrderSequenceNumber || code === errorCode.unknownProducerId);
-    const isOvertaken = sequenceError && queue.missingBefore(batch) === 'overtaken';
+    const isHopeless = sequenceError && queue.missingBefore(batch) !== 'wait';
     if (isAboutLeadership(code)) {
       const { leaderId, leaderEpoch } = answer.currentLeader;
       const { topic, index } = queue;
@@ -295,7 +295,7 @@ export class Sender {
       this.#parts.accumulator.split(batch);
       return;
     }
-    if (!isOvertaken && (sequenceError || isRetriable(code)) && this.#retry(batch)) return;
+    if (!isHopeless && (sequenceError || isRetriable(code)) && this.#retry(batch)) return;
     const detail = answer.errorMessage === null ? '' : `: ${answer.errorMessage}`;
     const text = `${where(batch)} was rejected${detail}`;
     this.#fail(batch, new ClientError('broker', text, outcomeOf(batch), code));

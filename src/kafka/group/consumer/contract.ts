@@ -93,6 +93,8 @@ export interface HeartbeatRequest {
   readonly regex: string | null;
   readonly serverAssignor: string | null;
   readonly owned: Partitions | null;
+  /** Of the connection that it came by: later ones have higher numbers. */
+  readonly connection: number;
   readonly clientId: string;
   /** As Kafka prints an address: `/10.0.0.1`. */
   readonly clientHost: string;

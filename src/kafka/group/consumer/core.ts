@@ -59,6 +59,8 @@ export class ConsumerCore {
   readonly state: GroupState;
   /** Ids that were made for classic members, which have not come with them yet. */
   readonly pendingIds = new Set<string>();
+  /** By member, the newest connection on which this coordinator has heard it. */
+  readonly connections = new Map<string, number>();
   /** Members whose assignment changed since timers were last set. */
   readonly touched = new Set<string>();
   /** What stands for the classic group whose place it takes, until that is in the log. */
@@ -190,6 +192,7 @@ export class ConsumerCore {
       const isRevoking = this.state.currentOf(memberId).state === 'unrevoked';
       const session = timerOf.session(memberId);
       if (subscription === undefined) {
+        this.connections.delete(memberId);
         this.timer(session, null);
         this.timer(timerOf.join(memberId), null);
       } else if (!this.#timers.has(session)) this.renewSession(memberId);

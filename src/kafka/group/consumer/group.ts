@@ -191,12 +191,25 @@ function serveHeartbeat(
   const fail = (code: number): HeartbeatAnswer => refused({ code, message: errorName(code) });
   const work = core.begin(respond, fail);
   if (work === null) return;
-  const answer = heartbeat(work, request);
+  const answer = isOvertaken(core, request)
+    ? fail(errorCode.coordinatorNotAvailable)
+    : heartbeat(work, request);
   const isTaken = answer.errorCode === errorCode.none && answer.memberEpoch >= 0;
   core.finish(work, isTaken, { respond, answer, fail });
   const { memberId } = answer;
-  if (isTaken && memberId !== null)
-    core.renewSession(memberId, core.context.timeouts().sessionTimeoutMs);
+  if (!isTaken || memberId === null) return;
+  core.connections.set(memberId, request.connection);
+  core.renewSession(memberId, core.context.timeouts().sessionTimeoutMs);
+}
+
+/**
+ * Its member has given it up and gone on by a newer connection. It tells what the member owned
+ * then, and what it lacks would be given to another; no epoch shows that, least of all a join's.
+ */
+function isOvertaken({ connections }: ConsumerCore, request: HeartbeatRequest): boolean {
+  const isOlder = request.connection < (connections.get(request.memberId) ?? 0);
+  if (isOlder) mark('heartbeat-overtaken');
+  return isOlder;
 }
 
 /** Whoever has not done in time what was to be done is fenced. */

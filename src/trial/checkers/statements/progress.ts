@@ -19,6 +19,9 @@ type Isr = readonly NodeId[];
 /** A leader that was held up answers first, and looks at what is due within the same moment. */
 const graceUs: Micros = 100_000;
 
+const flushes = ({ flushMessages }: TopicSettings): boolean =>
+  flushMessages !== Number.MAX_SAFE_INTEGER;
+
 export class Progress {
   #leader: NodeId = -1;
   #committedIsr: Isr = [];
@@ -29,6 +32,11 @@ export class Progress {
   #behindSinceUs: Micros | null = null;
   /** When the leader answered anybody last. */
   #answeredUs: Micros = 0;
+  /**
+   * Below this the leader may wait for a flush that began before flush.messages was taken away;
+   * null: below the end that its log has when it answers next.
+   */
+  #flushingBelow: Offset | null = 0;
 
   leads(node: NodeId, isr: Isr): void {
     this.#leader = node;
@@ -45,7 +53,10 @@ export class Progress {
   }
 
   use(node: NodeId, settings: TopicSettings): void {
+    const before = this.#settings.get(node);
     this.#settings.set(node, settings);
+    if (node === this.#leader && before !== undefined && flushes(before))
+      this.#flushingBelow = null;
   }
 
   /** A replica has less than it had. */
@@ -99,8 +110,9 @@ export class Progress {
     if (node !== this.#leader) return null;
     if (atUs - this.#answeredUs > lagUs) this.#goesOn(atUs);
     this.#answeredUs = atUs;
+    this.#flushingBelow ??= end;
     if (end <= highWatermark) return null;
-    const held = this.#heldByAll(end, atUs - 2 * lagUs);
+    const held = highWatermark < this.#flushingBelow ? -1 : this.#heldByAll(end, atUs - 2 * lagUs);
     if (held <= highWatermark) {
       this.#behindSinceUs = null;
       return null;
@@ -120,7 +132,7 @@ export class Progress {
     const settings = this.#settings.get(this.#leader);
     const mayMove =
       settings !== undefined &&
-      settings.flushMessages === Number.MAX_SAFE_INTEGER &&
+      !flushes(settings) &&
       this.#committedIsr.length >= settings.minInsyncReplicas;
     if (!mayMove) return -1;
     let least = end;

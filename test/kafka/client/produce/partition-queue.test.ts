@@ -84,6 +84,20 @@ describe('batches of a partition under way', () => {
     expect([lab.due(), ...numbersOf(second)]).toEqual([true, 1, 0]);
   });
 
+  it('are given up behind a gap that nobody fills, while one of them is in doubt', () => {
+    const lab = QueueLab.known();
+    const [first, second, third] = [lab.send(), lab.send(), lab.send()];
+    for (const batch of [first, second, third]) lab.queue.returned(batch);
+    second.doubt();
+    expect(lab.queue.missingBefore(first)).toBe('wait');
+    lab.queue.givenUp(first);
+    expect(lab.queue.missingBefore(second)).toBe('stranded');
+    lab.queue.givenUp(second);
+    expect(lab.queue.missingBefore(third)).toBe('wait');
+    lab.queue.resolveGap();
+    expect(numbersOf(third)).toEqual([1, 0]);
+  });
+
   it('are sent again only from the first on, one at a time', () => {
     const lab = QueueLab.known();
     const [first, second] = [lab.send(), lab.send()];

@@ -162,5 +162,6 @@ const nothingNew: Omit<HeartbeatRequest, 'memberId' | 'memberEpoch' | 'clientId'
   regex: null,
   serverAssignor: null,
   owned: null,
+  connection: 1,
   clientHost: '/10.0.0.1',
 };

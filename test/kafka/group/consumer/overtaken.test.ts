@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { Lab } from './lab.ts';
+import { Process } from './process.ts';
+
+it('a join that comes behind a later one of its member gives nothing of that member away', () => {
+  const lab = new Lab();
+  const [a, b] = [new Process(lab, 'a'), new Process(lab, 'b')];
+  const givenUp = a.request();
+  a.heartbeat(undefined, false, { connection: 2 });
+  b.heartbeat();
+  const codes: number[] = [];
+  const respond = lab.asked((answer: { errorCode: number }) => codes.push(answer.errorCode));
+  lab.step({ kind: 'heartbeat', request: givenUp, respond });
+  b.heartbeat();
+  expect([a.ownedNames.length, b.ownedNames.length]).toEqual([4, 0]);
+  expect(codes).toEqual([errorCode.coordinatorNotAvailable]);
+
+  for (const process of [a, a, b]) process.heartbeat(undefined, false, { connection: 3 });
+  expect([a.ownedNames.length, b.ownedNames.length]).toEqual([2, 2]);
+});
