@@ -39,6 +39,11 @@ export interface TransactionRules {
    */
   addsAreStored(): boolean;
   /**
+   * KAFKA-9666: whether the epoch of an abort counts that the log has refused. Each further try
+   * would raise it again, until none is left.
+   */
+  keepsRefusedEpoch(): boolean;
+  /**
    * KIP-360: whether the producer that asks for a higher epoch is the one that has the present one,
    * or had it just before.
    */
@@ -61,6 +66,7 @@ export const kafkaTransactionRules: TransactionRules = {
   isExhausted: (epoch) => epoch >= lastEpoch,
   storedNextProducerId: (next) => next,
   addsAreStored: () => true,
+  keepsRefusedEpoch: () => false,
   codeOfEarlyEnd: () => errorCode.concurrentTransactions,
   settlesMarker: (code) => code === errorCode.none || code === errorCode.invalidProducerEpoch,
   mayRaiseEpoch: ({ producerId, producerEpoch }, transaction) =>

@@ -191,6 +191,8 @@ export class TransactionShard {
       if (!isAppended) {
         entry.isChanging = false;
         if (entry.transaction === null) this.#entries.delete(id);
+        else if (next?.status === 'PrepareAbort' && this.#environment.rules.keepsRefusedEpoch())
+          entry.transaction = { ...entry.transaction, producerEpoch: next.producerEpoch };
       }
       done(code);
     });

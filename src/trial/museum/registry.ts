@@ -103,6 +103,7 @@ import {
   kafka14884,
   kafka17507,
   kafka17754,
+  kafka9666,
   kafka18019,
   kafka18464,
   kafka19163,
@@ -221,6 +222,7 @@ export const exhibits: readonly Exhibit[] = [
   kafka19367,
   kafka20310Next,
   kip360,
+  kafka9666,
   kafka18019,
 ];
 

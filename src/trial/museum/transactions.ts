@@ -147,6 +147,18 @@ export const kafka20310Next: Exhibit = {
   unseen: { why: needsAllEpochs, test: transcripts },
 };
 
+export const kafka9666: Exhibit = {
+  id: 'KAFKA-9666',
+  until: '2.6',
+  sentence: 'Each abort that the log of transactions refuses uses up an epoch of its producer.',
+  promise: 'no transaction hangs',
+  rules: { transaction: { keepsRefusedEpoch: () => true } },
+  unseen: {
+    why: 'it takes 32,766 refusals for one id, and until then a higher epoch does no harm',
+    test: 'test/kafka/transaction/refused-aborts.test.ts',
+  },
+};
+
 export const kip360: Exhibit = {
   id: 'KIP-360-any',
   until: '2.5',
