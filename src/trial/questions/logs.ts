@@ -5,12 +5,8 @@ import { describeLogDirsApi } from '../../kafka/protocol/apis/35-describe-log-di
 import { describeProducersApi } from '../../kafka/protocol/apis/61-describe-producers.ts';
 import { sizeInBytes } from '../../kafka/records/batch.ts';
 import { wrongProducer } from '../checkers/stored/wrong-knowledge.ts';
-import type { CommittedPartition } from '../history/cluster-view.ts';
 import { topicOf } from '../history/incarnations.ts';
-import { type Difference, differences, type Question, type Truth } from './question.ts';
-
-const indexOf = ({ partition }: CommittedPartition): number =>
-  Number(partition.slice(partition.lastIndexOf('-') + 1));
+import { type Difference, differences, indexOf, type Question, type Truth } from './question.ts';
 
 /** The partitions that a broker leads, by topic. */
 function ledBy({ view }: Truth, broker: NodeId): ReadonlyMap<string, readonly number[]> {

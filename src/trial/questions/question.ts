@@ -67,6 +67,10 @@ export function differences(broker: NodeId, told: Said, is: Said): Difference[] 
 export const listed = (ids: readonly NodeId[]): string =>
   [...ids].sort((a, b) => a - b).join(' ') || 'none';
 
+/** Its number in its topic. */
+export const indexOf = ({ partition }: CommittedPartition): number =>
+  Number(partition.slice(partition.lastIndexOf('-') + 1));
+
 /** Of a topic that is not the cluster's own. */
 export const isOrdinary = ({ partition }: CommittedPartition): boolean =>
   !partition.startsWith('__');

@@ -2,6 +2,7 @@ import { whichChangesAreRefused } from './changes-refused.ts';
 import { howTheQuorumStands, whichBrokers } from './cluster.ts';
 import { whatGroupsCommitted, whoIsInGroups } from './groups.ts';
 import { howLargeLogsAre, whereLogsEnd, whoWrites } from './logs.ts';
+import { whatLeadersFind } from './look-ups.ts';
 import type { Question } from './question.ts';
 import {
   whichReadsAreRefused,
@@ -11,7 +12,7 @@ import {
 import { whatSessionsRead } from './sessions.ts';
 import { whichSettingsHold } from './settings.ts';
 import { whichTopicsAreUnknown, whoLeads, whoLeadsForOlderClients, whoMayLead } from './topics.ts';
-import { howTransactionsEnded } from './transactions.ts';
+import { howTransactionsEnded, whoMayNotActForProducers } from './transactions.ts';
 
 /** While members of groups live and read what there still is. */
 export const ofGroups: readonly Question[] = [whoIsInGroups, whoMayNotActForGroups];
@@ -21,6 +22,7 @@ export const ofAllElse: readonly Question[] = [
   whichChangesAreRefused,
   whichReadsAreRefused,
   whichWritesAreRefused,
+  whoMayNotActForProducers,
   whichBrokers,
   howTheQuorumStands,
   whoLeads,
@@ -31,6 +33,7 @@ export const ofAllElse: readonly Question[] = [
   whatGroupsCommitted,
   howTransactionsEnded,
   whereLogsEnd,
+  whatLeadersFind,
   whatSessionsRead,
   whoWrites,
   howLargeLogsAre,

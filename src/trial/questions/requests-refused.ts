@@ -17,6 +17,7 @@ import {
   type Asker,
   type Difference,
   differences,
+  indexOf,
   isOrdinary,
   type Question,
   type Truth,
@@ -41,7 +42,7 @@ async function refusedReads(
 ): Promise<Difference[]> {
   const { leader, leaderEpoch, partition: name, topicId } = state;
   const topic = topicOf(name);
-  const partition = Number(name.slice(topic.length + 1));
+  const partition = indexOf(state);
   const { end, start } = logs.partition(name, topicId).replica(leader);
   const fetched = async (fetchOffset: number, currentLeaderEpoch: number): Promise<Answer> => {
     const asked = { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes: 1 };
@@ -89,6 +90,24 @@ async function refusedReads(
 
 const value = new Uint8Array([110, 111]);
 
+function wrongWrites() {
+  const records = [{ timestamp: 0, key: value, value, headers: [] }];
+  const sound = buildBatch({ records });
+  const spoilt = sound.slice();
+  spoilt[spoilt.length - 1]! ^= 1;
+  const unnumbered = buildBatch({ records, producerId: 1 << 30, producerEpoch: 0 });
+  const { corruptMessage, invalidRecord, invalidRequiredAcks } = errorCode;
+  return [
+    ['with two acknowledgements', 2, sound, invalidRequiredAcks],
+    ['of spoilt records', -1, spoilt, corruptMessage],
+    ['of half a batch', -1, sound.subarray(0, sound.length >> 1), invalidRecord],
+    ['of two batches', -1, Uint8Array.of(...sound, ...sound), invalidRecord],
+    ['that names its offset', -1, buildBatch({ records, baseOffset: 7 }), invalidRecord],
+    ['of a control batch', -1, buildBatch({ records, control: true }), invalidRecord],
+    ['of a producer without a sequence', -1, unnumbered, invalidRecord],
+  ] as const;
+}
+
 /** Nothing of it may come into the log: where that ends is asked later. */
 export const whichWritesAreRefused: Question = async ({ ask, brokers }, { view }) => {
   const partitions = [...view.partitions.values()].filter(isOrdinary);
@@ -97,16 +116,10 @@ export const whichWritesAreRefused: Question = async ({ ask, brokers }, { view }
     if (state === undefined) return [];
     const { partition, topicId } = state;
     const name = topicOf(partition);
-    const index = Number(partition.slice(name.length + 1));
+    const index = indexOf(state);
     const told = new Map<string, string>();
     const is = new Map<string, string>();
-    const sound = buildBatch({ records: [{ timestamp: 0, key: value, value, headers: [] }] });
-    const spoilt = sound.slice();
-    spoilt[spoilt.length - 1]! ^= 1;
-    for (const [what, acks, records, due] of [
-      ['with two acknowledgements', 2, sound, errorCode.invalidRequiredAcks],
-      ['of spoilt records', -1, spoilt, errorCode.corruptMessage],
-    ] as const) {
+    for (const [what, acks, records, due] of wrongWrites()) {
       const partitionData = [{ index, records }];
       const body = { acks, timeoutMs: 1_000, topicData: [{ name, topicId, partitionData }] };
       const { responses } = await ask(broker, produceApi, body);

@@ -1,8 +1,14 @@
-/** Which transactional ids there are, and how the last transaction of each has ended (KIP-664). */
+/**
+ * Which transactional ids there are, how the last transaction of each has ended (KIP-664), and that
+ * nobody but its producer begins or ends one.
+ */
 import type { NodeId } from '../../base/ids.ts';
 import type { TransactionObservation } from '../../kafka/observation.ts';
+import { addOffsetsToTxnApi } from '../../kafka/protocol/apis/25-add-offsets-to-txn.ts';
+import { endTxnApi } from '../../kafka/protocol/apis/26-end-txn.ts';
 import { describeTransactionsApi } from '../../kafka/protocol/apis/65-describe-transactions.ts';
 import { listTransactionsApi } from '../../kafka/protocol/apis/66-list-transactions.ts';
+import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import { differences, type Question, type Truth } from './question.ts';
 
 const every = { stateFilters: [], producerIdFilters: [] };
@@ -24,6 +30,34 @@ export const howTransactionsEnded: Question = async ({ ask, brokers }, truth) =>
     for (const one of coordinatedBy(truth, broker)) {
       is.set(`${one.transactionalId} in the list`, `${one.status} of producer ${one.producerId}`);
       is.set(one.transactionalId, inWords(one.status, one));
+    }
+    return differences(broker, told, is);
+  });
+  return (await Promise.all(found)).flat();
+};
+
+/** Each coordinator is asked for one of its ids, by who has another epoch or another producer id. */
+export const whoMayNotActForProducers: Question = async ({ ask, brokers }, truth) => {
+  const found = brokers.map(async (broker) => {
+    const [one] = coordinatedBy(truth, broker);
+    if (one === undefined) return [];
+    const { producerEpoch, producerId, transactionalId } = one;
+    // Who has the epoch before may repeat its last end.
+    const otherEpoch = producerEpoch < 2 ? producerEpoch + 2 : producerEpoch - 2;
+    const told = new Map<string, string>();
+    const is = new Map<string, string>();
+    for (const [who, other, due] of [
+      ['in another epoch', { producerEpoch: otherEpoch }, errorCode.producerFenced],
+      ['with another id', { producerId: producerId + 1 }, errorCode.invalidProducerIdMapping],
+    ] as const) {
+      const claim = { transactionalId, producerId, producerEpoch, ...other };
+      for (const [does, answer] of [
+        ['adds offsets', await ask(broker, addOffsetsToTxnApi, { ...claim, groupId: 'any' })],
+        ['aborts', await ask(broker, endTxnApi, { ...claim, committed: false })],
+      ] as const) {
+        told.set(`who ${does} for ${transactionalId} ${who}`, errorName(answer.errorCode));
+        is.set(`who ${does} for ${transactionalId} ${who}`, errorName(due));
+      }
     }
     return differences(broker, told, is);
   });

@@ -2,7 +2,7 @@
  * A small cluster at rest, whose brokers answer as the test wants it: what is so passes, and each
  * thing that is told otherwise is noticed.
  */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { smallSegments, topicConfigs } from '../../../src/kafka/metadata/topic-configs.ts';
@@ -19,6 +19,7 @@ import { whichChangesAreRefused } from '../../../src/trial/questions/changes-ref
 import { howTheQuorumStands, whichBrokers } from '../../../src/trial/questions/cluster.ts';
 import { whatGroupsCommitted, whoIsInGroups } from '../../../src/trial/questions/groups.ts';
 import { howLargeLogsAre, whereLogsEnd, whoWrites } from '../../../src/trial/questions/logs.ts';
+import { whatLeadersFind } from '../../../src/trial/questions/look-ups.ts';
 import type { Asker, Question, Truth } from '../../../src/trial/questions/question.ts';
 import {
   whichReadsAreRefused,
@@ -33,7 +34,10 @@ import {
   whoLeadsForOlderClients,
   whoMayLead,
 } from '../../../src/trial/questions/topics.ts';
-import { howTransactionsEnded } from '../../../src/trial/questions/transactions.ts';
+import {
+  howTransactionsEnded,
+  whoMayNotActForProducers,
+} from '../../../src/trial/questions/transactions.ts';
 import { scenario } from '../../../src/trial/scenario/scenario.ts';
 import { topicId } from '../checkers/scenes.ts';
 
@@ -289,6 +293,34 @@ describe('of logs', () => {
     ]);
   });
 
+  it('which record is the newest, which the first from a time on, and where an epoch ends', async () => {
+    const records = [20, 10].map((timestamp) => ({
+      timestamp,
+      key: null,
+      value: null,
+      headers: [],
+    }));
+    const bytes = buildBatch({ records, leaderEpoch: 3 });
+    const stored = truth();
+    vi.spyOn(stored.logs.storage, 'eachBatch').mockImplementationOnce((_, __, visit) =>
+      visit(bytes, 0),
+    );
+    const first = { offset: 0, timestamp: 20, leaderEpoch: 3 };
+    const asker = askerWith({
+      ListOffsets: ({ topics }: { topics: [{ partitions: [{ timestamp: number }] }] }) => {
+        const { timestamp } = topics[0].partitions[0];
+        const found = timestamp === -3 ? { ...first, offset: 1 } : first;
+        return { topics: [{ partitions: [found] }] };
+      },
+      OffsetForLeaderEpoch: { topics: [{ partitions: [{ endOffset: 1 }] }] },
+    });
+    expect((await whatLeadersFind(asker, stored)).map(({ what, is }) => [what, is])).toEqual([
+      ['the newest record in orders-0', 'offset 0 of time 20 in epoch 3'],
+      ['the first record from time 21 on in orders-0', 'none'],
+      ['where epoch 3 of orders-0 ends', '2'],
+    ]);
+  });
+
   it('that no transaction is open', async () => {
     const answer = (currentTxnStartOffset: number) => ({
       DescribeProducers: {
@@ -391,12 +423,15 @@ describe('what is refused', () => {
       Produce: { responses: [done] },
       DeleteGroups: { results: [{ groupId: 'readers', errorCode: 0 }] },
       OffsetCommit: { topics: [done] },
+      AddOffsetsToTxn: done,
+      EndTxn: done,
     };
     expect(await wrong(whichChangesAreRefused, answers)).toContain("creating topic 'with spaces'");
     expect(await wrong(whichReadsAreRefused, answers)).toContain(
       'a read of orders-0, behind its end',
     );
-    expect(await wrong(whichWritesAreRefused, answers)).toHaveLength(2);
+    expect(await wrong(whichWritesAreRefused, answers)).toHaveLength(7);
+    expect(await wrong(whoMayNotActForProducers, answers)).toHaveLength(4);
     expect(await wrong(whoMayNotActForGroups, answers)).toHaveLength(2);
   });
 });
