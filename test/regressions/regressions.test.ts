@@ -8,7 +8,6 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import chaos from '../../scenarios/chaos.ts';
-import fullDisk from '../../scenarios/full-disk.ts';
 import groupChaos from '../../scenarios/group-chaos.ts';
 import jbodFailure from '../../scenarios/jbod-failure.ts';
 import swarm from '../../scenarios/swarm.ts';
@@ -18,7 +17,7 @@ import { Coverage } from '../../src/trial/coverage/coverage.ts';
 import { parsePlan } from '../../src/trial/plan/plan.ts';
 import { runTrial } from '../../src/trial/runner/trial.ts';
 import type { Scenario } from '../../src/trial/scenario/scenario.ts';
-import { alone, farNetwork, heavy, unevenNetwork } from './scenarios.ts';
+import { alone, farNetwork, fullDisk, heavy, unevenNetwork } from './scenarios.ts';
 
 interface Regression {
   readonly plan: string;

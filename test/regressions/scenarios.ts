@@ -1,3 +1,4 @@
+import diskFullAndBack from '../../scenarios/disk-full-and-back.ts';
 import { faultKindNames } from '../../src/trial/faults/registry.ts';
 import { scenario } from '../../src/trial/scenario/scenario.ts';
 
@@ -43,3 +44,6 @@ export const farNetwork = scenario({
   network: { latencyUs: 50_000, jitterUs: 200_000, tailPerMille: 100 },
   faults: { random: { everyMs: 5_000, kinds: [...faultKindNames] } },
 });
+
+/** Under the name that it had when its plan was found. */
+export const fullDisk = { ...diskFullAndBack, name: 'full-disk' };

@@ -1,5 +1,6 @@
 import type { Micros, Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
+import { readsFromStart } from '../guarantees/guarantees.ts';
 import type { Stay } from '../history/groups.ts';
 import type { History } from '../history/history.ts';
 import { processedAtLeastOnce, processedOnce } from '../properties/processing.ts';
@@ -47,7 +48,7 @@ function linesOf({ history, guarantees }: Case, report: Report): ReadonlyMap<str
     const key = `${group}/${partition}`;
     let line = lines.get(key);
     if (line === undefined) {
-      const fromStart = guarantees.groups.get(group)?.reset === 'earliest';
+      const fromStart = readsFromStart(guarantees, group, partition);
       const none = { processed: new Map(), highest: null, lowest: 0, starts: 0 };
       line = { group, partition, fromStart, ...none };
       lines.set(key, line);

@@ -153,6 +153,22 @@ function skipsNothing(group: GroupGuarantees, topic: TopicGuarantees | undefined
   return group.reset === 'earliest' || (!group.offsetsExpire && isKept);
 }
 
+/**
+ * Whether a group is held to a partition's records from the first on, or only from where it began.
+ * Who begins at the end is promised nothing of a partition that is added while it reads; a scenario
+ * beyond the promise may ask for that.
+ */
+export function readsFromStart(
+  { asked, groups, initial }: Guarantees,
+  group: string,
+  partition: string,
+): boolean {
+  if (groups.get(group)?.reset === 'earliest') return true;
+  const topic = initial.find(({ name }) => name === topicOf(partition));
+  if (asked !== 'processed-at-least-once' || topic === undefined) return false;
+  return Number(partition.slice(topic.name.length + 1)) >= topic.partitions;
+}
+
 /** What is committed before it is processed is there for whoever comes next. */
 const offsetsStay = (group: GroupGuarantees, guarantees: Guarantees): boolean =>
   group.commits === 'before' && isKept(group, guarantees);

@@ -65,6 +65,21 @@ class GroupScene extends Scene {
 }
 
 describe('processed-at-least-once', () => {
+  it('who begins at the end of an added partition is held to its beginning only where that is asked', () => {
+    const scene = new GroupScene();
+    const stay = scene.stay();
+    scene.processed(stay, 3, 4);
+    scene.committed(stay, 3);
+    scene.committed(stay, 5);
+    const broken = (partitions: number, asked: string | null): number =>
+      scene.judge(
+        { reset: 'latest' },
+        { asked, initial: [{ name: 'orders', partitions, configs: {} }] },
+      ).length;
+    const asked = 'processed-at-least-once';
+    expect([broken(0, asked), broken(0, null), broken(1, asked)]).toEqual([1, 0, 0]);
+  });
+
   it('a record below what is committed was processed by nobody', () => {
     const scene = new GroupScene();
     const stay = scene.stay();

@@ -1,7 +1,7 @@
 import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
-  name: 'full-disk',
+  name: 'disk-full-and-back',
   description: `A broker's disk fills up, and has room again later.
     A broker that cannot write its log halts rather than go on without it; its partitions move
     to others, and once there is room it recovers and catches up.`,

@@ -1,0 +1,20 @@
+import { scenario } from '../src/trial/scenario/scenario.ts';
+
+export default scenario({
+  name: 'latest-reset-skips-new-partitions',
+  description: `A topic gets more partitions while a group with auto.offset.reset=latest reads it.
+    Producers that start anew write to them before the group has heard of them. Nothing is committed
+    there, so the group begins at their end, and nobody ever processes what came first.`,
+  cluster: { settings: { groupInitialRebalanceDelayMs: 300, offsetsTopicNumPartitions: 2 } },
+  topics: [{ name: 'orders', partitions: 2, configs: { 'min.insync.replicas': '2' } }],
+  workload: {
+    consumers: 0,
+    groups: [{ name: 'billing', autoOffsetReset: 'latest', metadataMaxAgeMs: 10_000 }],
+  },
+  phases: { chaosMs: 12_000 },
+  activities: {
+    script: [{ kind: 'add-partitions', by: 'a1', atMs: 0, topic: 'orders', partitions: 4 }],
+  },
+  faults: { script: [{ kind: 'restart', atMs: 1_000, target: 'p1', durationMs: 100 }] },
+  breaks: 'processed-at-least-once',
+});
