@@ -4,12 +4,12 @@
  */
 import type { NodeId } from '../../base/ids.ts';
 import type { TransactionObservation } from '../../kafka/observation.ts';
-import { addOffsetsToTxnApi } from '../../kafka/protocol/apis/25-add-offsets-to-txn.ts';
+import { addPartitionsToTxnApi } from '../../kafka/protocol/apis/24-add-partitions-to-txn.ts';
 import { endTxnApi } from '../../kafka/protocol/apis/26-end-txn.ts';
 import { describeTransactionsApi } from '../../kafka/protocol/apis/65-describe-transactions.ts';
 import { listTransactionsApi } from '../../kafka/protocol/apis/66-list-transactions.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
-import { differences, type Question, type Truth } from './question.ts';
+import { differences, ordinaryTopic, type Question, type Truth } from './question.ts';
 
 const every = { stateFilters: [], producerIdFilters: [] };
 
@@ -36,8 +36,14 @@ export const howTransactionsEnded: Question = async ({ ask, brokers }, truth) =>
   return (await Promise.all(found)).flat();
 };
 
+/** Later versions of AddPartitionsToTxn are those of leaders. */
+const lastOfClients = 3;
+
 /** Each coordinator is asked for one of its ids, by who has another epoch or another producer id. */
 export const whoMayNotActForProducers: Question = async ({ ask, brokers }, truth) => {
+  const topic = ordinaryTopic(truth.view);
+  if (topic === null) return [];
+  const topics = [{ name: topic.name, partitions: [0] }];
   const found = brokers.map(async (broker) => {
     const [one] = coordinatedBy(truth, broker);
     if (one === undefined) return [];
@@ -51,11 +57,13 @@ export const whoMayNotActForProducers: Question = async ({ ask, brokers }, truth
       ['with another id', { producerId: producerId + 1 }, errorCode.invalidProducerIdMapping],
     ] as const) {
       const claim = { transactionalId, producerId, producerEpoch, ...other };
-      for (const [does, answer] of [
-        ['adds offsets', await ask(broker, addOffsetsToTxnApi, { ...claim, groupId: 'any' })],
-        ['aborts', await ask(broker, endTxnApi, { ...claim, committed: false })],
+      const added = await ask(broker, addPartitionsToTxnApi, { ...claim, topics }, lastOfClients);
+      const ended = await ask(broker, endTxnApi, { ...claim, committed: false });
+      for (const [does, code] of [
+        ['adds a partition', added.resultsByTopic[0]?.resultsByPartition[0]?.partitionErrorCode],
+        ['aborts', ended.errorCode],
       ] as const) {
-        told.set(`who ${does} for ${transactionalId} ${who}`, errorName(answer.errorCode));
+        told.set(`who ${does} for ${transactionalId} ${who}`, errorName(code ?? -1));
         is.set(`who ${does} for ${transactionalId} ${who}`, errorName(due));
       }
     }

@@ -423,7 +423,7 @@ describe('what is refused', () => {
       Produce: { responses: [done] },
       DeleteGroups: { results: [{ groupId: 'readers', errorCode: 0 }] },
       OffsetCommit: { topics: [done] },
-      AddOffsetsToTxn: done,
+      AddPartitionsToTxn: { resultsByTopic: [{ resultsByPartition: [{ partitionErrorCode: 0 }] }] },
       EndTxn: done,
     };
     expect(await wrong(whichChangesAreRefused, answers)).toContain("creating topic 'with spaces'");
