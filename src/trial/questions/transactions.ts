@@ -39,7 +39,7 @@ export const howTransactionsEnded: Question = async ({ ask, brokers }, truth) =>
 /** Later versions of AddPartitionsToTxn are those of leaders. */
 const lastOfClients = 3;
 
-/** Each coordinator is asked for one of its ids, by who has another epoch or another producer id. */
+/** Each coordinator is asked for one of its ids, by who has another epoch or producer id. */
 export const whoMayNotActForProducers: Question = async ({ ask, brokers }, truth) => {
   const topic = ordinaryTopic(truth.view);
   if (topic === null) return [];
