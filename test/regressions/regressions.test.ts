@@ -10,6 +10,7 @@ import { describe, expect, it } from 'vitest';
 import chaos from '../../scenarios/chaos.ts';
 import groupChaos from '../../scenarios/group-chaos.ts';
 import jbodFailure from '../../scenarios/jbod-failure.ts';
+import partitionLeader from '../../scenarios/partition-leader.ts';
 import swarm from '../../scenarios/swarm.ts';
 import transactionalChaos from '../../scenarios/transactional-chaos.ts';
 import type { Observation } from '../../src/kafka/observation.ts';
@@ -240,6 +241,13 @@ const regressions: readonly Regression[] = [
     scenario: swarm,
     cause: 'batches in doubt behind a refused one held up their partition until their deadline',
     recurs: 'batch-stranded',
+  },
+  {
+    plan: 'follower-that-waits-into-the-calm',
+    scenario: partitionLeader,
+    cause:
+      'a follower heard only in the calm that a fault had cost it its connection: sends waited',
+    recurs: 'answer-timed-out',
   },
 ];
 

@@ -17,7 +17,7 @@ import { decodeResponse, encodeRequest } from '../protocol/message.ts';
 import type { Api, RequestInput } from '../protocol/schema.ts';
 import type { Channel, ChannelOptions, OnResponse, RpcFailure } from './contract.ts';
 import { FrameSplitter } from './framing.ts';
-import { showSent, tell } from './tap.ts';
+import { showSent, showTimedOut, tell } from './tap.ts';
 
 /** Far beyond fetch.max.bytes; what claims to be longer is no answer. */
 const maxResponseBytes = 256 * 1024 * 1024;
@@ -236,6 +236,7 @@ class ConnectionChannel implements Channel {
   #failAll(lost: readonly Pending[], failure: RpcFailure): void {
     for (const pending of lost) {
       tell('failed', this, pending, null, failure);
+      if (failure === 'timeout') showTimedOut(this, pending.api);
       pending.onResponse?.(null, failure);
     }
   }

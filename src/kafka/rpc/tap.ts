@@ -105,19 +105,30 @@ type Readers = ReadonlyMap<string, (said: Said) => void>;
 
 let onSent: Readers | null = null;
 let onAnswered: Readers | null = null;
+let onTimedOut: Readers | null = null;
 
-/** Shows requests and answers of these APIs, by name, as they are written; returns what ends it. */
-export function readAll(readers: { sent: Readers; answered: Readers }): () => void {
+/**
+ * Shows requests and answers of these APIs, by name, as they are written, and when one that was
+ * sent is given up for its time-out; returns what ends it.
+ */
+export function readAll(readers: Record<'sent' | 'answered' | 'timedOut', Readers>): () => void {
   onSent = readers.sent;
   onAnswered = readers.answered;
+  onTimedOut = readers.timedOut;
   return () => {
     onSent = null;
     onAnswered = null;
+    onTimedOut = null;
   };
 }
 
 export function showSent(end: End, api: { readonly name: string }, request: unknown): void {
   onSent?.get(api.name)?.({ machine: end.machine, peer: end.peer, request, answer: null });
+}
+
+/** The request itself is not kept. */
+export function showTimedOut({ machine, peer }: End, api: { readonly name: string }): void {
+  onTimedOut?.get(api.name)?.({ machine, peer, request: null, answer: null });
 }
 
 export function showAnswered(

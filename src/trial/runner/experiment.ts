@@ -112,6 +112,8 @@ export class Experiment {
   calmUs: Micros = Number.POSITIVE_INFINITY;
   /** When the last InitProducerId came that was given up: it fences who has asked again since. */
   lateFencingUs: Micros = 0;
+  /** When the last follower asked again whose fetch a fault had left without an answer. */
+  lateFollowerUs: Micros = 0;
   /** From when on no fault is at work. */
   healingUs: Micros = Number.POSITIVE_INFINITY;
   #requests: Map<string, number> | null = null;
@@ -254,13 +256,13 @@ export class Experiment {
 
   #judging(): OwnJudging {
     const { judge, promises } = this.scenario;
-    const calmUs = () => this.calmUs;
+    const calmUs = () => Math.max(this.calmUs, this.lateFollowerUs);
     const inTime = promisesChecker(promises, calmUs);
     const prompt = promptnessChecker(promptWithinMs(this.scenario), calmUs);
     const served = calmSendsChecker({
       fromUs: () =>
         allowsForNetwork(this.scenario)
-          ? Math.max(this.calmUs, this.lateFencingUs)
+          ? Math.max(calmUs(), this.lateFencingUs)
           : Number.POSITIVE_INFINITY,
       isServed: (topic) => this.#isServed(topic),
       transactionTimeoutUs: msToMicros(leastTransactionTimeoutMs(this.scenario.workload)),

@@ -1,6 +1,7 @@
 /** Shows what nodes and clients say to each other to the judge, and to triggers. */
 
 import type { Micros } from '../../base/ids.ts';
+import { msToMicros } from '../../base/time.ts';
 import type { InitProducerIdRequest } from '../../kafka/protocol/apis/22-init-producer-id.ts';
 import { readAll, type Said } from '../../kafka/rpc/tap.ts';
 import type { World } from '../../sim/world.ts';
@@ -22,7 +23,9 @@ interface Overheard {
   readonly judge: Judge;
   readonly faults: FaultExecutor;
   readonly coverage: Coverage | null;
+  readonly healingUs: Micros;
   lateFencingUs: Micros;
+  lateFollowerUs: Micros;
 }
 
 type Readers = Map<string, (said: Said) => void>;
@@ -64,7 +67,22 @@ export function overhear(trial: Overheard): () => void {
       coverage?.see(moment);
     });
   }
-  return readAll({ sent, answered });
+  const timedOut: Readers = new Map([['Fetch', (said) => noteLateFollower(trial, said)]]);
+  return readAll({ sent, answered, timedOut });
+}
+
+/**
+ * A follower whose leader gave up their connection during a fault hears of that by its time-out
+ * alone. It may count as in sync until then, and acks=all waits for it.
+ */
+function noteLateFollower(trial: Overheard, { machine, peer }: Said): void {
+  const { cluster, healingUs, world } = trial;
+  const follower = cluster.nodes.find((node) => node.machine === machine);
+  const isOfLeader = cluster.bootstrap.some(({ host, port }) => peer === `${host}:${port}`);
+  if (follower === undefined || !isOfLeader) return;
+  const { replicaFetchBackoffMs, replicaSocketTimeoutMs } = follower.config.settings;
+  const askedUs = world.now - msToMicros(replicaSocketTimeoutMs);
+  if (askedUs < healingUs) trial.lateFollowerUs = world.now + msToMicros(replicaFetchBackoffMs);
 }
 
 function awaitedApis({ plan, scenario }: Overheard): ReadonlySet<string> {
