@@ -11,7 +11,7 @@ import { encodeRequest } from '../../src/kafka/protocol/message.ts';
 import type { Api, Field, Fields } from '../../src/kafka/protocol/schema.ts';
 import { buildBatch } from '../../src/kafka/records/builder.ts';
 import { defaultsOf } from '../kafka/protocol/arbitraries.ts';
-import { mutate } from './mutations.ts';
+import { mutate, mutateBatch } from './mutations.ts';
 
 export interface Frame {
   readonly api: Api;
@@ -23,15 +23,20 @@ export interface Frame {
 /** The topics that frames name, beside impossible ones. */
 export const fuzzTopics: readonly string[] = Array.from({ length: 12 }, (_, i) => `fuzz-${i}`);
 
+/** What a client that means well would say in a field of `parent`; undefined for an odd value. */
+export type Usual = (name: string, field: Field, parent: string) => unknown;
+
 const mutatedPerMille = 800;
 
 export class FrameSource {
   readonly #random: RandomStream;
+  readonly #usual: Usual;
   /** Topic ids that a run has seen. */
   topicIds: readonly string[] = [];
 
-  constructor(random: RandomStream) {
+  constructor(random: RandomStream, usual: Usual = () => undefined) {
     this.#random = random;
+    this.#usual = usual;
   }
 
   /** Nearly always of the APIs that a listener serves; which are those of `served`. */
@@ -40,17 +45,20 @@ export class FrameSource {
     const from = random.int(20) === 0 ? apis : served;
     const api = from[random.int(from.length)]!;
     const version = api.minVersion + random.int(api.maxVersion - api.minVersion + 1);
-    const body = this.#fields(api.request.fields, version, 0);
+    const body = this.body(api, version);
     const clientId = random.int(10) === 0 ? null : 'fuzz';
-    const bytes = encodeRequest(api, version, random.int(0x7fffffff), clientId, {
-      ...body,
-      ...this.#harmless(api.name),
-    }).slice();
+    const bytes = encodeRequest(api, version, random.int(0x7fffffff), clientId, body).slice();
     return {
       api,
       version,
       bytes: random.int(1000) < mutatedPerMille ? mutate(random, bytes) : bytes,
     };
+  }
+
+  /** Well-formed, and not mutated. */
+  body(api: Api, version: number): Record<string, unknown> {
+    const fields = this.#fields(api.name, api.request.fields, version, 0);
+    return { ...fields, ...this.#harmless(api.name) };
   }
 
   #harmless(api: string): Record<string, unknown> {
@@ -69,32 +77,36 @@ export class FrameSource {
       case 'UnregisterBroker':
       case 'AllocateProducerIds':
       case 'AlterPartition':
+      case 'AssignReplicasToDirs':
         return { brokerId, brokerEpoch };
       default:
         return {};
     }
   }
 
-  #fields(fields: Fields, version: number, depth: number): Record<string, unknown> {
+  #fields(parent: string, fields: Fields, version: number, depth: number): Record<string, unknown> {
     const body = defaultsOf(fields);
     for (const [name, field] of Object.entries(fields)) {
       if (version < field.since || version > field.until) continue;
       if (field.tag >= 0 && this.#random.int(3) > 0) continue;
-      body[name] = this.#value(name, field, version, depth);
+      body[name] = this.#value(parent, name, field, version, depth);
     }
     return body;
   }
 
-  #value(name: string, field: Field, version: number, depth: number): unknown {
+  #value(parent: string, name: string, field: Field, version: number, depth: number): unknown {
     const random = this.#random;
-    if (version >= field.nullableSince && random.int(6) === 0) return null;
+    const isNullable = version >= field.nullableSince;
+    const usual = this.#usual(name, field, parent);
+    if (usual !== undefined && (usual !== null || isNullable)) return usual;
+    if (isNullable && random.int(6) === 0) return null;
     switch (field.type) {
       case 'array':
         return Array.from({ length: this.#count(depth) }, () =>
-          this.#value(name, field.element!, version, depth + 1),
+          this.#value(parent, name, field.element!, version, depth + 1),
         );
       case 'struct':
-        return this.#fields(field.fields ?? {}, version, depth + 1);
+        return this.#fields(name, field.fields ?? {}, version, depth + 1);
       case 'string':
         return this.#text(name);
       case 'uuid':
@@ -172,9 +184,10 @@ export class FrameSource {
         producerId: random.int(5),
         producerEpoch: 0,
         baseSequence: random.int(9),
+        transactional: random.int(2) === 0,
       }),
     });
-    return random.int(3) === 0 ? mutate(random, batch, 0) : batch;
+    return random.int(3) === 0 ? mutateBatch(random, batch) : batch;
   }
 
   #pick<T>(from: readonly T[]): T {

@@ -1,5 +1,6 @@
 /** Ways to spoil bytes: each keeps the length prefix true, unless it is the prefix it spoils. */
 import type { RandomStream } from '../../src/host/random.ts';
+import { batchHeaderSize, setCrc } from '../../src/kafka/records/batch.ts';
 
 const prefixBytes = 4;
 
@@ -86,5 +87,14 @@ export function mutate(random: RandomStream, frame: Uint8Array, from = prefixByt
   const view = new DataView(bytes.buffer, bytes.byteOffset);
   view.setInt32(0, bytes.length - prefixBytes);
   if (random.int(100) === 0) view.setInt32(0, extremes[random.int(extremes.length)]!);
+  return bytes;
+}
+
+/** Mostly with a length and a checksum that fit, behind which a broker looks at all the rest. */
+export function mutateBatch(random: RandomStream, batch: Uint8Array): Uint8Array {
+  const bytes = mutate(random, batch, 0);
+  if (bytes.length < batchHeaderSize || random.int(4) === 0) return bytes;
+  new DataView(bytes.buffer, bytes.byteOffset).setInt32(8, bytes.length - 12);
+  setCrc(bytes);
   return bytes;
 }

@@ -1,9 +1,11 @@
 /**
  * What can be said against the records of a Produce request before any log is asked, from the
- * batch's header alone: whether they are one batch of today's format. The log itself verifies CRC,
- * size, records and sequences.
+ * batch's header alone: whether they are one batch of today's format, whose header all who come
+ * behind may read. The log itself verifies CRC, size, records and sequences.
  */
+import { problemError } from '../log/validate.ts';
 import { errorCode } from '../protocol/errors.ts';
+import { verifyHeader } from '../records/batch.ts';
 
 export interface Problem {
   readonly code: number;
@@ -50,6 +52,8 @@ export function producedBatch(records: Uint8Array | null, version: number): Uint
     if (next !== null && typeof next !== 'number') return next;
     if (next !== null && size + next <= records.length) return manyBatches;
   }
+  const problem = verifyHeader(records, 0, size);
+  if (problem !== null) return problemError(problem);
   // Less than a batch behind the first is no matter to Kafka, so neither to us.
   return size < records.length ? records.subarray(0, size) : records;
 }

@@ -5,6 +5,7 @@
 
 import type { LeaderEpoch, Offset, Uuid } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
+import { wallMsAfter } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import { toldOfCommit } from '../coordinator/append-errors.ts';
 import { pass } from '../points.ts';
@@ -53,7 +54,8 @@ export function commitOffsets(
     return;
   }
   const commitTimestamp = host.clock.wallMs();
-  const expireTimestamp = work.retentionMs < 0 ? -1 : commitTimestamp + work.retentionMs;
+  const expireTimestamp =
+    work.retentionMs < 0 ? -1 : wallMsAfter(commitTimestamp, work.retentionMs);
   const records = work.partitions.map((part): GroupRecord => {
     const { topic, topicId, partition, offset, leaderEpoch, metadata } = part;
     const value: CommittedOffset = {

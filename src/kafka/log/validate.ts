@@ -103,7 +103,8 @@ const problemCodes: Readonly<Record<batch.BatchProblem, number>> = {
   time: errorCode.invalidTimestamp,
 };
 
-function problemError(problem: batch.BatchProblem): KafkaError {
+/** What a producer or a leader is told of such a batch. */
+export function problemError(problem: batch.BatchProblem): KafkaError {
   return new KafkaError(problemCodes[problem], `record batch: ${problem}`);
 }
 

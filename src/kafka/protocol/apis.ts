@@ -26,6 +26,7 @@ import { endTxnApi } from './apis/26-end-txn.ts';
 import { writeTxnMarkersApi } from './apis/27-write-txn-markers.ts';
 import { txnOffsetCommitApi } from './apis/28-txn-offset-commit.ts';
 import { describeConfigsApi } from './apis/32-describe-configs.ts';
+import { alterConfigsApi } from './apis/33-alter-configs.ts';
 import { alterReplicaLogDirsApi } from './apis/34-alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from './apis/35-describe-log-dirs.ts';
 import { createPartitionsApi } from './apis/37-create-partitions.ts';
@@ -81,6 +82,7 @@ export const apis: readonly Api[] = [
   writeTxnMarkersApi,
   txnOffsetCommitApi,
   describeConfigsApi,
+  alterConfigsApi,
   alterReplicaLogDirsApi,
   describeLogDirsApi,
   createPartitionsApi,

@@ -1,25 +1,30 @@
 /**
- * Zigzag varints of the record format. Values are safe integers: a 64-bit value is taken apart into
- * 28-bit groups by arithmetic, because shifts hold 32 bits only.
+ * Zigzag varints of the record format, exact for all safe integers. The first byte holds the sign
+ * and six bits: doubling the value to make room for the sign would lose it beyond 2^52. Large
+ * values are taken apart by arithmetic, because shifts hold 32 bits only.
  */
 
 const twoTo28 = 268_435_456;
 
 /** Bytes that `value` takes. */
 export function varintSize(value: number): number {
-  let rest = value >= 0 ? value * 2 : -value * 2 - 1;
+  const magnitude = value >= 0 ? value : -value - 1;
   let size = 1;
-  while (rest >= 128) {
-    rest = Math.floor(rest / 128);
-    size += 1;
-  }
+  for (let bound = 64; magnitude >= bound; bound *= 128) size += 1;
   return size;
 }
 
 /** Writes `value` at `position` and returns the position behind it. */
 export function writeVarint(bytes: Uint8Array, position: number, value: number): number {
-  let rest = value >= 0 ? value * 2 : -value * 2 - 1;
+  const sign = value >= 0 ? 0 : 1;
+  const magnitude = value >= 0 ? value : -value - 1;
+  if (magnitude < 64) {
+    bytes[position] = (magnitude << 1) | sign;
+    return position + 1;
+  }
   let at = position;
+  bytes[at++] = ((magnitude % 64) << 1) | sign | 0x80;
+  let rest = Math.floor(magnitude / 64);
   while (rest >= twoTo28) {
     bytes[at++] = (rest % 128) | 0x80;
     rest = Math.floor(rest / 128);
@@ -74,12 +79,12 @@ export class RecordCursor {
   varlong(): number {
     const first = this.byte();
     if (first < 0x80) return (first >>> 1) ^ -(first & 1);
-    let value = first & 0x7f;
-    for (let bytes = 2, scale = 128; ; bytes++, scale *= 128) {
+    let magnitude = (first & 0x7f) >>> 1;
+    for (let bytes = 2, scale = 64; ; bytes++, scale *= 128) {
       if (bytes > 10) throw new RecordsError('a varint is too long');
       const byte = this.byte();
-      value += (byte & 0x7f) * scale;
-      if (byte < 0x80) return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+      magnitude += (byte & 0x7f) * scale;
+      if (byte < 0x80) return (first & 1) === 0 ? magnitude : -magnitude - 1;
     }
   }
 

@@ -167,6 +167,13 @@ export class TestCluster {
     return result as unknown as ResponseOf<A> | string;
   }
 
+  /** A connection of its own to a broker, for one who does not wait for answers. */
+  connect(to: NodeId): Channel {
+    assert(this.#client !== null, 'the client runs');
+    const options = { clientId: 'test', connectTimeoutUs: secondsToMicros(5) };
+    return openChannel(this.#client, { host: `m${to}`, port: brokerPort }, options);
+  }
+
   /** What `asker` tells of the cluster. */
   metadata(asker: NodeId, topics: string[] | null = null): Promise<ResponseOf<typeof metadataApi>> {
     const named = topics?.map((name) => ({ name })) ?? null;
@@ -342,15 +349,7 @@ export class TestCluster {
   #channel(to: NodeId): Channel {
     let channel = this.#channels.get(to);
     if (channel === undefined) {
-      assert(this.#client !== null, 'the client runs');
-      channel = openChannel(
-        this.#client,
-        { host: `m${to}`, port: brokerPort },
-        {
-          clientId: 'test',
-          connectTimeoutUs: secondsToMicros(5),
-        },
-      );
+      channel = this.connect(to);
       this.#channels.set(to, channel);
     }
     return channel;

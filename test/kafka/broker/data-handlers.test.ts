@@ -136,6 +136,7 @@ describe('Produce', () => {
     ['a batch of a negative magic', withByte(16, 255), errorCode.corruptMessage],
     ['a length below that of any batch', withByte(11, 10), errorCode.corruptMessage],
     ['a negative length', withByte(8, 255), errorCode.corruptMessage],
+    ['a length below that of a header', withByte(11, 20).subarray(0, 32), errorCode.corruptMessage],
     ['two batches', joined(batch(), batch()), errorCode.invalidRecord],
     ['half a batch', batch().subarray(0, 60), errorCode.invalidRecord],
     ['one batch with less than another behind it', joined(batch(), batch().subarray(0, 60)), 0],
@@ -182,6 +183,14 @@ describe('Produce', () => {
     expect(codesIn(12)).toEqual([errorCode.none, errorCode.none]);
     expect(asked.map(({ adds }) => adds)).toEqual([false, true, true]);
     expect(asked[0]?.partitions).toEqual([{ topic: 'orders', index: 0 }]);
+  });
+
+  it('asks nobody about a transactional batch whose producer id is beyond the safe integers', () => {
+    const bytes = batch({ producerId: 5, producerEpoch: 0, baseSequence: 0, transactional: true });
+    bytes[43] = 0x7f;
+    const body = { ...bodyOf(-1, bytes), transactionalId: 't' };
+    const [topic] = answerTo(answering(produced), produceApi, 5, body).responses;
+    expect(topic?.partitionResponses[0]?.errorCode).toBe(errorCode.invalidRecord);
   });
 
   it('says that there is no such partition before it says anything else', () => {

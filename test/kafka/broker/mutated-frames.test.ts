@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { metadataApi } from '../../../src/kafka/protocol/apis/03-metadata.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { FrameSource, fuzzTopics } from '../../fuzz/frames.ts';
+import { hostileRun } from '../../fuzz/hostile-run.ts';
 import { TestCluster } from './cluster.ts';
 
 const frames = 5000;
@@ -37,5 +38,14 @@ describe('a cluster under mutated frames', () => {
     expect(counts.closed).toBeGreaterThan(frames / 5);
     expect(cluster.exits).toEqual([]);
     expect(fuzzTopics.length).toBeGreaterThan(0);
+  });
+});
+
+describe('a cluster under hostile clients', () => {
+  it('lets them into groups, transactions and logs, and has no bug there', async () => {
+    const { successes, problems } = await hostileRun('in short', 12);
+    expect(problems).toEqual([]);
+    const deep = ['SyncGroup', 'ConsumerGroupHeartbeat', 'TxnOffsetCommit', 'EndTxn', 'Produce'];
+    expect(deep.filter((api) => !successes.has(api))).toEqual([]);
   });
 });

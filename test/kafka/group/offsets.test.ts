@@ -180,6 +180,15 @@ describe('a commit', () => {
 });
 
 describe('offsets', () => {
+  it('are kept for ever where their commit says so', async () => {
+    const cluster = await GroupCluster.started({});
+    await cluster.commit('g', 0, 1);
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 2 }] }];
+    const body = { groupId: 'g', retentionTimeMs: Number.MAX_SAFE_INTEGER, topics };
+    await cluster.call(await cluster.coordinatorOf('g'), offsetCommitApi, 2, body);
+    expect(await cluster.committed('g', 0)).toBe(2);
+  });
+
   it('expire when their time is up, after a failover too, and the group with them', async () => {
     const cluster = await GroupCluster.started({
       settings: { offsetsRetentionMinutes: 2, offsetsRetentionCheckIntervalMs: 10_000 },

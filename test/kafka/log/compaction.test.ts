@@ -60,6 +60,17 @@ describe('compaction', () => {
     expect(values(log)).toEqual(['3:c=1', '4:b=2', '5:a=3', '6:d=1', '7:e=1', '8:f=1']);
   });
 
+  it('keeps a mark of deletion, with its time, where delete.retention.ms says for ever', async () => {
+    const settings = { deleteRetentionMs: Number.MAX_SAFE_INTEGER };
+    const log = open(new MemoryDisk(), { settings });
+    filled(log, ['a=1', 'a=', 'b=1', 'c=1', 'd=1', 'e=1']);
+    expect(await compact(log)).toBe('done');
+    expect(log.offsetForTimestamp(startMs, log.logEndOffset)).toMatchObject({
+      offset: 1,
+      timestamp: startMs,
+    });
+  });
+
   it.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
     'takes single records out of a batch packed by %s',
     async (compression) => {

@@ -55,6 +55,7 @@ describe('the API tables', () => {
         "27 WriteTxnMarkers 1-2",
         "28 TxnOffsetCommit 0-5",
         "32 DescribeConfigs 1-4",
+        "33 AlterConfigs 0-2",
         "34 AlterReplicaLogDirs 1-2",
         "35 DescribeLogDirs 1-4",
         "37 CreatePartitions 0-3",

@@ -197,10 +197,9 @@ describe('transaction markers', () => {
 });
 
 describe('varints', () => {
-  it('hold any safe integer that zigzag leaves safe, in the bytes that were counted', () => {
-    const largest = Math.floor(Number.MAX_SAFE_INTEGER / 2);
+  it('hold any safe integer, in the bytes that were counted', () => {
     fc.assert(
-      fc.property(fc.integer({ min: -largest, max: largest }), (value) => {
+      fc.property(fc.oneof(fc.maxSafeInteger(), fc.integer()), (value) => {
         const buffer = new Uint8Array(10);
         const size = writeVarint(buffer, 0, value);
         expect(varintSize(value)).toBe(size);

@@ -8,6 +8,9 @@ import { errorCode } from '../../protocol/errors.ts';
 import { type ClassicCore, joinAnswer, rebalanceTimer, syncTimer } from './core.ts';
 import { noBytes } from './members.ts';
 
+/** Members may name a rebalance timeout of 0: a wait that is repeated must let time pass. */
+const shortestWaitMs = 100;
+
 /** Something about the members has changed: rebalance, or see whether the running one is done. */
 export function rebalance(core: ClassicCore): void {
   if (core.state === 'PreparingRebalance') completeIfAllJoined(core);
@@ -73,7 +76,7 @@ function completeJoin(core: ClassicCore): void {
   if (members.size > 0 && !electJoinedLeader(core)) {
     mark('group-waits-for-static');
     // Static members alone, and none is back: wait until one is, or their sessions end.
-    core.timer(rebalanceTimer, members.maxRebalanceTimeoutMs());
+    core.timer(rebalanceTimer, Math.max(members.maxRebalanceTimeoutMs(), shortestWaitMs));
     return;
   }
   core.generation++;

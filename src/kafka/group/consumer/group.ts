@@ -216,7 +216,11 @@ function isOvertaken({ connections }: ConsumerCore, request: HeartbeatRequest): 
 function timedOut(core: ConsumerCore, name: string): void {
   const [kind, memberId] = readTimer(name);
   if (kind === 'pending') core.pendingIds.delete(memberId);
-  if (!core.state.subscriptions.has(memberId)) return;
+  if (!core.state.subscriptions.has(memberId)) {
+    // Its join was never stored.
+    core.connections.delete(memberId);
+    return;
+  }
   const isRevoking = core.state.currentOf(memberId).state === 'unrevoked';
   if (kind === 'rebalance' && !isRevoking) return;
   const draft = core.draft();

@@ -101,7 +101,8 @@ function moved(bytes: Uint8Array, kept: readonly Kept[], base: WallMs): Uint8Arr
   const target = new Uint8Array(most);
   let at = 0;
   for (const { bodyStart, offsetAt, end, timestamp } of kept) {
-    const delta = timestamp - base;
+    // Under LogAppendTime nobody has looked at the times of records: they may be anything.
+    const delta = Number.isSafeInteger(timestamp - base) ? timestamp - base : 0;
     at = writeVarint(target, at, 1 + varintSize(delta) + end - offsetAt);
     target[at] = bytes[bodyStart] as number;
     at = writeVarint(target, at + 1, delta);

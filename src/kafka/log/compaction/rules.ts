@@ -1,5 +1,6 @@
 /** Decisions of compaction that Kafka's history got wrong at first; see `../rules.ts`. */
 import type { Offset, ProducerEpoch, WallMs } from '../../../base/ids.ts';
+import { wallMsAfter } from '../../../base/time.ts';
 
 /** The end of a batch, or of the last one of a producer. */
 export interface ProducedEnd {
@@ -30,7 +31,7 @@ export interface CompactionRules {
 
 export const kafkaCompactionRules: CompactionRules = {
   compactsUpTo: (highWatermark, lastStableOffset) => Math.min(highWatermark, lastStableOffset),
-  deleteHorizon: (known, nowMs, retentionMs) => known ?? nowMs + retentionMs,
+  deleteHorizon: (known, nowMs, retentionMs) => known ?? wallMsAfter(nowMs, retentionMs),
   dropsDeletion: (horizon, nowMs) => horizon !== null && nowMs >= horizon,
   endsProducer: (batch, last) => batch.lastOffset === last.lastOffset,
 };

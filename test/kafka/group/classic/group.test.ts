@@ -9,6 +9,7 @@ import type {
   JoinRequest,
   LeaveAnswer,
 } from '../../../../src/kafka/group/classic/contract.ts';
+import { rebalanceTimer } from '../../../../src/kafka/group/classic/core.ts';
 import { errorCode, errorName } from '../../../../src/kafka/protocol/errors.ts';
 import { Lab, type LabOptions } from './lab.ts';
 
@@ -325,4 +326,17 @@ describe('what others are told of a group', () => {
     expect(small.group.state).toBe('PreparingRebalance');
     expect(effects.filter(({ kind }) => kind === 'timer').length).toBe(3);
   });
+});
+
+it('a group of silent static members whose rebalance timeout is 0 waits for their sessions', () => {
+  let timers = 0;
+  const onEffect = () => expect(++timers).toBeLessThan(1000);
+  const group = new Group({ onEffect });
+  group.join({ instanceId: 'i', rebalanceTimeoutMs: 0 });
+  group.step({ kind: 'timer', name: rebalanceTimer });
+  group.sync('i-1', 1);
+  group.join({ rebalanceTimeoutMs: 0 });
+  group.leave('c-2');
+  group.elapse(20_000);
+  expect(group.group.state).toBe('Empty');
 });
