@@ -165,6 +165,8 @@ export interface TopicSettings {
   readonly segmentJitterMs: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
+  /** A segment's file has `segmentBytes` from its first batch until it is closed. */
+  readonly preallocate: boolean;
   readonly retentionMs: number;
   readonly retentionBytes: number;
   /** Flush after this many records; unlimited by default: durability is replication. */
@@ -197,6 +199,7 @@ export const defaultTopicSettings: TopicSettings = {
   segmentJitterMs: 0,
   segmentIndexBytes: 10_485_760,
   indexIntervalBytes: 4096,
+  preallocate: false,
   retentionMs: 604_800_000,
   retentionBytes: -1,
   flushMessages: Number.MAX_SAFE_INTEGER,

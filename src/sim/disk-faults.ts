@@ -273,9 +273,9 @@ export class DiskFaults {
   /** Where a write at `position` really lands. */
   misdirect(path: string, file: FileContent, position: number, length: number): number {
     if (this.#misdirectedWrites === 0 || !this.#isMisdirected(path)) return position;
-    const sectors = Math.floor(file.size / this.#sectorBytes);
+    const sectors = Math.floor(file.writtenTo / this.#sectorBytes);
     const target = this.#stream.int(sectors + 1) * this.#sectorBytes;
-    if (target === position || target + length > file.size) return position;
+    if (target === position || target + length > file.writtenTo) return position;
     this.#misdirectedWrites--;
     this.effects.writesMisdirected++;
     return target;
@@ -296,5 +296,5 @@ export class DiskFaults {
 
 /** Up to where no unsynced change reaches. */
 function syncedSize(file: FileContent): number {
-  return file.unsynced().reduce((size, { position }) => Math.min(size, position), file.size);
+  return file.unsynced().reduce((size, { position }) => Math.min(size, position), file.writtenTo);
 }

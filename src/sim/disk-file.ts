@@ -5,7 +5,7 @@ import type { Micros } from '../base/ids.ts';
  * The bytes of one file as the page cache has them, and how to get back to what is durable: a list
  * of the unsynced changes with what they replaced. Reads hand out views of the buffer. A view never
  * changes: before a change below the end of any view the buffer is copied; appends, the usual case,
- * copy nothing.
+ * copy nothing. The zeros by which a file was extended take no memory.
  */
 export interface Change {
   readonly sequence: number;
@@ -13,9 +13,10 @@ export interface Change {
   readonly kind: 'write' | 'truncate';
   readonly position: number;
   readonly length: number;
-  /** What stood at `position`, as far as it lay within the old size. */
+  /** What stood at `position`, as far as anything was written there. */
   readonly old: Uint8Array | null;
   readonly oldSize: number;
+  readonly oldWrittenTo: number;
 }
 
 /** Where the device has spoilt a file: explains later what a checker finds. Overwriting ends it. */
@@ -36,6 +37,7 @@ const empty = new Uint8Array(0);
 export class FileContent {
   #bytes: Uint8Array = empty;
   #size = 0;
+  #writtenTo = 0;
   /** The end of all views of the present buffer. */
   #viewedTo = 0;
   #sequence = 0;
@@ -49,6 +51,11 @@ export class FileContent {
 
   get size(): number {
     return this.#size;
+  }
+
+  /** The size, but for the zeros by which the file was extended and that nothing has touched. */
+  get writtenTo(): number {
+    return this.#writtenTo;
   }
 
   /** Number of the latest change: a sync covers those up to it. */
@@ -69,6 +76,7 @@ export class FileContent {
     const end = Math.min(position + length, this.#size);
     if (end <= position) return empty;
     if (this.#damage.length > 0 && this.#unreadable(position, end)) return null;
+    if (end > this.#writtenTo) return this.#copyOf(position, end);
     if (end > this.#viewedTo) this.#viewedTo = end;
     return this.#bytes.subarray(position, end);
   }
@@ -123,6 +131,7 @@ export class FileContent {
   flip(position: number, mask: number): void {
     assert(position < this.#size, 'flipped byte lies within the file');
     this.#own(position);
+    this.#reserve(position + 1);
     if (position < this.unchangedTo) this.unchangedTo = position;
     this.#bytes[position] = (this.#bytes[position] as number) ^ mask;
     this.spoil({ kind: 'rot', position, length: 1 });
@@ -130,6 +139,9 @@ export class FileContent {
 
   spoil(damage: Damage): void {
     this.#damage.push(damage);
+    const end = Math.min(damage.position + damage.length, this.#size);
+    this.#reserve(end);
+    if (end > this.#writtenTo) this.#writtenTo = end;
   }
 
   get #first(): Change | null {
@@ -139,15 +151,23 @@ export class FileContent {
   #write(sequence: number, position: number, bytes: Uint8Array, time: Micros): void {
     const length = bytes.length;
     const oldSize = this.#size;
-    const old =
-      position < oldSize ? this.#old(position, Math.min(position + length, oldSize)) : null;
-    this.#changes.push({ sequence, time, kind: 'write', position, length, old, oldSize });
+    const old = this.#old(position, position + length);
+    this.#changes.push({
+      sequence,
+      time,
+      kind: 'write',
+      position,
+      length,
+      old,
+      oldSize,
+      oldWrittenTo: this.#writtenTo,
+    });
     this.#put(position, bytes);
   }
 
   #truncate(sequence: number, size: number, time: Micros): void {
     const oldSize = this.#size;
-    const old = size < oldSize ? this.#old(size, oldSize) : null;
+    const old = this.#old(size, oldSize);
     this.#changes.push({
       sequence,
       time,
@@ -156,6 +176,7 @@ export class FileContent {
       length: 0,
       old,
       oldSize,
+      oldWrittenTo: this.#writtenTo,
     });
     this.#resize(size);
   }
@@ -182,6 +203,7 @@ export class FileContent {
       undone.push([change, this.#bytes.slice(change.position, end)]);
       this.#resize(change.oldSize);
       if (change.old !== null) this.#put(change.position, change.old);
+      this.#clearFrom(change.oldWrittenTo);
     }
     this.#changes = [];
     this.#firstChange = 0;
@@ -189,7 +211,9 @@ export class FileContent {
   }
 
   /** What stands there now, safe from later changes. */
-  #old(start: number, end: number): Uint8Array {
+  #old(start: number, upTo: number): Uint8Array | null {
+    if (start >= this.#writtenTo) return null;
+    const end = Math.min(upTo, this.#writtenTo);
     if (this.#viewedTo > start) {
       if (end > this.#viewedTo) this.#viewedTo = end;
       return this.#bytes.subarray(start, end);
@@ -200,22 +224,32 @@ export class FileContent {
   #put(position: number, bytes: Uint8Array): void {
     const end = position + bytes.length;
     if (position < this.unchangedTo) this.unchangedTo = position;
-    this.#own(Math.min(position, this.#size));
+    this.#own(Math.min(position, this.#writtenTo));
     this.#reserve(end);
     this.#bytes.set(bytes, position);
     if (end > this.#size) this.#size = end;
+    if (end > this.#writtenTo) this.#writtenTo = end;
   }
 
-  /** Bytes past the end are zeros always, so that extending needs no care; cutting clears them. */
   #resize(size: number): void {
-    if (size < this.#size) {
-      if (size < this.unchangedTo) this.unchangedTo = size;
-      this.#own(size);
-      this.#bytes.fill(0, size, this.#size);
-    } else {
-      this.#reserve(size);
-    }
+    if (size < this.unchangedTo) this.unchangedTo = size;
+    this.#clearFrom(size);
     this.#size = size;
+  }
+
+  /** What lies behind all that was written is zeros always, so that extending needs no care. */
+  #clearFrom(position: number): void {
+    if (position >= this.#writtenTo) return;
+    if (position < this.unchangedTo) this.unchangedTo = position;
+    this.#own(position);
+    this.#bytes.fill(0, position, this.#writtenTo);
+    this.#writtenTo = position;
+  }
+
+  #copyOf(start: number, end: number): Uint8Array {
+    const copy = new Uint8Array(end - start);
+    copy.set(this.#bytes.subarray(start, Math.max(start, this.#writtenTo)));
+    return copy;
   }
 
   /** Makes sure that no view sees a change at or after `position`. */

@@ -92,6 +92,18 @@ describe('files', () => {
     );
   });
 
+  it('take no memory for the zeros by which they were extended', () => {
+    const file = new FileContent();
+    file.truncate(2 ** 40, 0);
+    file.write(0, Uint8Array.of(7), 0);
+    expect([file.size, file.writtenTo]).toEqual([2 ** 40, 1]);
+    expect(file.read(0, 3)).toEqual(Uint8Array.of(7, 0, 0));
+    file.settle(file.sequence);
+    file.truncate(1, 0);
+    file.lose(() => 0);
+    expect(file.read(2 ** 39, 2)).toEqual(Uint8Array.of(0, 0));
+  });
+
   it('know up to where they are as they were when somebody looked', () => {
     const change = fc.oneof(
       fc.record({ at: fc.nat(300), length: fc.integer({ min: 1, max: 80 }) }),

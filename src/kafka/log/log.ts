@@ -494,7 +494,7 @@ export class Log {
       const chunk = isAll ? records : records.subarray(start, end);
       try {
         if (this.#segments.isDueToRoll(chunk, this.#settings, nowMs)) this.#roll(nowMs);
-        this.#segments.active.append(chunk, nowMs);
+        this.#segments.append(chunk, this.#settings, nowMs);
       } catch (error) {
         throw this.#flushing.failed(error);
       }
@@ -535,7 +535,7 @@ export class Log {
   async #close(): Promise<void> {
     try {
       if (!this.hasFailed) {
-        this.#segments.storeIndex();
+        this.#segments.seal();
         this.#store.takeSnapshot(this.#segments);
         await this.#flushing.flush();
       }

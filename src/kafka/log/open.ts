@@ -313,8 +313,11 @@ function copyTail(disk: Disk, from: DiskFile, start: number, path: string): void
   try {
     const size = from.size();
     for (let at = start; at < size; at += copyBytes) {
-      to.write(at - start, from.read(at, Math.min(copyBytes, size - at)));
+      const bytes = from.read(at, Math.min(copyBytes, size - at));
+      // Most of a preallocated file may be zeros, which stay a hole.
+      if (bytes.some((byte) => byte !== 0)) to.write(at - start, bytes);
     }
+    to.truncate(size - start);
   } finally {
     to.close();
   }

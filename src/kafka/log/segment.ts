@@ -1,6 +1,7 @@
 /**
  * One file of a log: whole batches one behind another, from `baseOffset` on. The file may be longer
- * than `size`, by what a failed write left behind; nothing behind `size` is ever read.
+ * than `size`, by what was preallocated or a failed write left behind; nothing behind `size` is
+ * ever read.
  *
  * Offsets rise through the file and stay below `endOffset`; between batches there may be gaps.
  */
@@ -42,6 +43,7 @@ export class Segment implements SegmentSummary {
   #syncedChanges = 0;
   #runningSyncs = 0;
   #isRetired = false;
+  #isPreallocated = false;
 
   private constructor(file: DiskFile, baseOffset: Offset, interval: number, createdMs: WallMs) {
     this.#file = file;
@@ -97,6 +99,20 @@ export class Segment implements SegmentSummary {
 
   get isRetired(): boolean {
     return this.#isRetired;
+  }
+
+  /** Extends the file with zeros, which appends overwrite. After a crash recovery cuts the rest. */
+  preallocate(bytes: number): void {
+    this.#file.truncate(bytes);
+    this.#isPreallocated = true;
+  }
+
+  /** Gives back what was preallocated and not used. */
+  trim(): void {
+    if (!this.#isPreallocated) return;
+    this.#file.truncate(this.size);
+    this.#isPreallocated = false;
+    this.#changes += 1;
   }
 
   /** Appends whole batches, already verified, with offsets at or above `endOffset`. */
@@ -197,7 +213,7 @@ export class Segment implements SegmentSummary {
     const start = recent >= 0 ? recent : this.positionOf(from);
     const length = Math.max(0, (limit >= 0 ? limit : this.size) - start);
     const piece = length === 0 ? empty : this.#file.read(start, Math.min(maxBytes, length));
-    const bytes = limit >= 0 && length <= maxBytes ? piece : this.#trim(piece, start, upTo);
+    const bytes = limit >= 0 && length <= maxBytes ? piece : this.#wholeBatches(piece, start, upTo);
     if (bytes.length === 0 && from < this.endOffset) this.#expectSound(from, start);
     return this.#asPlaced(from, start, bytes, epochs);
   }
@@ -248,7 +264,7 @@ export class Segment implements SegmentSummary {
   }
 
   /** Cuts `bytes`, read at `start`, behind the last whole batch that ends below `upTo`. */
-  #trim(bytes: Uint8Array, start: number, upTo: Offset): Uint8Array {
+  #wholeBatches(bytes: Uint8Array, start: number, upTo: Offset): Uint8Array {
     let position = 0;
     for (;;) {
       const problem = batch.verifyHeader(bytes, position, bytes.length);

@@ -132,15 +132,23 @@ export class Segments {
     return isFull(active, { bytes: records.length, timestamp, lastOffset }, settings, nowMs);
   }
 
+  /** Whole batches that fit, at the end of the growing segment. */
+  append(records: Uint8Array, settings: TopicSettings, nowMs: WallMs): void {
+    const active = this.#active;
+    if (settings.preallocate && active.size === 0) active.preallocate(settings.segmentBytes);
+    active.append(records, nowMs);
+  }
+
   /** Closes the growing segment and starts the next at the log's end. */
   roll(settings: TopicSettings, nowMs: WallMs): void {
-    this.storeIndex();
+    this.seal();
     this.#start(this.#active.endOffset, settings, nowMs);
   }
 
-  /** Has the next flush write the index file of the growing segment. */
-  storeIndex(): void {
+  /** The growing segment ends here: the next flush has its file at its size, and its index. */
+  seal(): void {
     const segment = this.#active;
+    segment.trim();
     this.#durability.put(segment.fileName('index'), segment.index.encode(segment));
   }
 
@@ -161,7 +169,7 @@ export class Segments {
     makePlain(this.#active, this.#durability);
     this.#active.truncateTo(offset);
     const { endOffset } = this.#active;
-    if (this.#active.size > 0) this.storeIndex();
+    if (this.#active.size > 0) this.seal();
     else this.#remove(this.#all.pop() as Segment);
     this.#start(endOffset, settings, nowMs);
   }

@@ -242,10 +242,9 @@ export const topicConfigs: readonly TopicConfig[] = [
     'preallocate',
     boolean,
     'false',
-    null,
+    'preallocate',
     'log.preallocate',
-    'Whether a new segment takes its full size on the disk at once.',
-    'segments grow as they are written',
+    'Whether the file of a segment has its full size from its first batch until it is closed.',
   ),
   def(
     'remote.log.copy.disable',

@@ -1,7 +1,7 @@
 /**
  * Draws limits for a swarm that Kafka's defaults put beyond the reach of a trial: full answers, full
- * queues, too few fetch sessions, idle connections. None of them takes
- * a promise away.
+ * queues, too few fetch sessions, idle connections, files that are longer than what they hold. None
+ * of them takes a promise away.
  */
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
@@ -29,6 +29,9 @@ const ofTopics = {
   'max.compaction.lag.ms': ['5000'],
 };
 
+/** For all topics alike. */
+const ofFiles = { preallocate: ['true'] };
+
 const ofConsumers = {
   minBytes: [500, 100_000],
   maxWaitMs: [50],
@@ -40,14 +43,18 @@ export function withLimits(scenario: Scenario, random: RandomStream): Scenario {
   const { cluster, network, topics, workload } = scenario;
   // Little at a time from far away never catches up with the load.
   if (!isFastNetwork(network)) return scenario;
+  const settings = { ...cluster.settings, ...someOf(ofBrokers, random) };
+  const limits = topics.map(() => someOf(ofTopics, random));
+  const fetch = someOf(ofConsumers, random);
+  const files = someOf(ofFiles, random);
   return {
     ...scenario,
-    cluster: { ...cluster, settings: { ...cluster.settings, ...someOf(ofBrokers, random) } },
-    topics: topics.map((topic) => ({
+    cluster: { ...cluster, settings },
+    topics: topics.map((topic, at) => ({
       ...topic,
-      configs: { ...topic.configs, ...someOf(ofTopics, random) },
+      configs: { ...topic.configs, ...limits[at], ...files },
     })),
-    workload: { ...workload, fetch: someOf(ofConsumers, random) },
+    workload: { ...workload, fetch },
   };
 }
 

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { TopicSettings } from '../../../src/kafka/config.ts';
 import type { Pace } from '../../../src/kafka/log/compaction/pass.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
 import { openLog } from './logs.ts';
@@ -54,9 +55,11 @@ class Pair {
   /** What no power loss may take. */
   #durable = new Set<string>();
   readonly #everWritten = new Set<string>();
+  readonly #settings: Partial<TopicSettings>;
 
-  constructor() {
-    this.#log = openLog(this.#disk, { settings });
+  constructor(preallocate: boolean) {
+    this.#settings = { ...settings, preallocate };
+    this.#log = openLog(this.#disk, { settings: this.#settings });
   }
 
   async take(next: Step): Promise<void> {
@@ -163,7 +166,7 @@ class Pair {
   #losePower(seed: number): void {
     const { model } = this;
     this.#disk = this.#disk.powerLoss(pickFrom(seed));
-    this.#log = openLog(this.#disk, { settings, recoveryPoint: this.#recoveryPoint });
+    this.#reopen(false, this.#recoveryPoint);
     const left = read(this.#log).records.map(told);
     for (const record of this.#durable) expect(left).toContain(record);
     for (const record of left) expect(this.#everWritten).toContain(record);
@@ -179,7 +182,7 @@ class Pair {
   }
 
   #reopen(cleanShutdown: boolean, recoveryPoint: number): void {
-    this.#log = openLog(this.#disk, { settings, cleanShutdown, recoveryPoint });
+    this.#log = openLog(this.#disk, { settings: this.#settings, cleanShutdown, recoveryPoint });
   }
 
   #keepDurable(isKept: (record: string) => boolean): void {
@@ -190,13 +193,17 @@ class Pair {
 describe('a log', () => {
   it('is what a list of its records says, after whatever happens to it', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
-        const pair = new Pair();
-        for (const next of steps) {
-          await pair.take(next);
-          pair.expectSame();
-        }
-      }),
+      fc.asyncProperty(
+        fc.array(step, { maxLength: 25 }),
+        fc.boolean(),
+        async (steps, preallocate) => {
+          const pair = new Pair(preallocate);
+          for (const next of steps) {
+            await pair.take(next);
+            pair.expectSame();
+          }
+        },
+      ),
       { numRuns: 1000 },
     );
   });

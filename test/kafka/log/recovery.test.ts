@@ -19,6 +19,35 @@ const epochOf = (index: number): number => 1 + Math.floor(index / 5);
 const upTo = (end: number): string[] =>
   Array.from({ length: end }, (_, index) => `${index}:${epochOf(index)}:v${index % 10}`);
 
+describe('a log that preallocates', () => {
+  const roomy = { ...settings, preallocate: true };
+  const fileSizes = (disk: MemoryDisk): number[] =>
+    disk
+      .list(directory)
+      .filter((name) => name.endsWith('.log'))
+      .map((name) => disk.open(`${directory}/${name}`).size());
+
+  function five() {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { settings: roomy });
+    for (let index = 0; index < 5; index++) log.append(batchOf([`v${index}`]), 1);
+    return { disk, log };
+  }
+
+  it('has the growing segment at its full size, and closed ones at what they hold', async () => {
+    const { disk, log } = five();
+    expect(fileSizes(disk)).toEqual([280, 300]);
+    await log.close();
+    expect(fileSizes(disk)).toEqual([280, 70]);
+  });
+
+  it('has all its records after a crash, and none of the zeros', () => {
+    const disk = five().disk.crash();
+    expect(contents(openLog(disk, { settings: roomy }))).toEqual(upTo(5));
+    expect(fileSizes(disk)).toEqual([280, 70, 0]);
+  });
+});
+
 describe('after a clean stop', () => {
   it('a log comes back whole, without reading all of it', async () => {
     const { disk, log } = twelve();

@@ -119,7 +119,7 @@ export class SimStorage implements Storage {
     const directory = this.#find(node, partition);
     if (directory === null) return;
     for (const [, file] of segmentsOf(directory, range)) {
-      const bytes = file.read(0, file.size);
+      const bytes = file.read(0, file.writtenTo);
       if (bytes !== null) walk(bytes, 0, visit);
     }
   }
@@ -150,7 +150,7 @@ export class SimStorage implements Storage {
     const found: StoredBatch[] = [];
     let brokenAt: string | null = null;
     for (const [base, file] of segmentsOf(directory, range)) {
-      const bytes = file.read(0, file.size);
+      const bytes = file.read(0, file.writtenTo);
       if (bytes === null) return null;
       const { batches, ends } = this.#readSegment(file, bytes);
       for (const batch of batches) found.push(batch);
