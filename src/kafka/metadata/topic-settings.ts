@@ -2,7 +2,7 @@
  * How values that are set become the settings that logs and partitions work by. Kafka's 64-bit
  * maximum stands for "unlimited" and is kept there as the largest safe integer.
  */
-import type { TopicSettings } from '../config.ts';
+import { defaultTopicSettings, type TopicSettings } from '../config.ts';
 import {
   smallSegments,
   type TopicConfig,
@@ -42,7 +42,7 @@ function settingValue(
 ): string | number | boolean | null {
   if (setting === 'cleanupPolicy') return cleanupPolicy(text);
   if (setting === 'messageTimestampType' || setting === 'compressionType') return text;
-  if (setting === 'uncleanLeaderElectionEnable') return text.toLowerCase() === 'true';
+  if (typeof defaultTopicSettings[setting] === 'boolean') return text.toLowerCase() === 'true';
   // From 0 on, and so without a sign: −0 is 0.
   if (setting === 'minCleanableDirtyRatio') return Math.abs(Number.parseFloat(text));
   if (!/^[+-]?[0-9]{1,19}$/.test(text)) return null;

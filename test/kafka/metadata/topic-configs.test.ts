@@ -380,3 +380,12 @@ function set(
   const body = { resourceType, resourceName, name, value };
   image.apply({ type: 'config', body }, image.appliedOffset + 1);
 }
+
+it('every setting that the log works by takes the value that is set', () => {
+  const unset = Object.fromEntries(Object.keys(defaultTopicSettings).map((name) => [name, null]));
+  for (const { name, setting, fallback } of topicConfigs) {
+    if (setting === null || fallback === null) continue;
+    const settings = settingsOf(new Map([[name, fallback]]), unset as never);
+    expect(settings[setting], name).toBe(defaultTopicSettings[setting]);
+  }
+});
