@@ -50,7 +50,7 @@ export async function hostileRun(seed: string, rounds: number): Promise<HostileR
         const { api, version, body } = call;
         channels[random.int(channels.length)]!.send(api, version, body, patienceUs, (answer) => {
           if (answer === null) return;
-          client.hear(call, answer);
+          client.hear(call, answer as Record<string, unknown>);
           if (!hasError(answer)) successes.set(api.name, (successes.get(api.name) ?? 0) + 1);
         });
       }

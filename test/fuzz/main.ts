@@ -1,8 +1,8 @@
 /**
  * `npm run fuzz -- --frames N --seed S`: starts a cluster of three nodes on this computer, sends N
  * frames of all APIs and versions to brokers and controllers, most of them mutated, and asks after
- * each batch whether the cluster still serves. A seed decides the frames, but real time their order. Ends with a
- * summary, and with 1 where something went wrong.
+ * each batch whether the cluster still serves. A seed decides the frames, but real time their
+ * order. Ends with a summary, and with 1 where something went wrong.
  *
  *   --frames N   how many, 100000 by default
  *   --seed S     which, 1 by default

@@ -251,6 +251,7 @@ describe('topic settings', () => {
     );
     expect(settings).toEqual({
       ...node.topicDefaults,
+      preallocate: true,
       cleanupPolicy: 'compact,delete',
       retentionMs: -1,
       uncleanLeaderElectionEnable: true,
