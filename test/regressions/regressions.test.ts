@@ -249,6 +249,12 @@ const regressions: readonly Regression[] = [
       'a follower heard only in the calm that a fault had cost it its connection: sends waited',
     recurs: 'answer-timed-out',
   },
+  {
+    plan: 'group-that-is-empty-at-the-last-look',
+    scenario: groupChaos,
+    cause: 'the last look deleted a group whose only member had left, stalled beyond the calm',
+    recurs: 'poll-overdue',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

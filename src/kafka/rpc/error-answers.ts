@@ -21,6 +21,7 @@ import { addPartitionsToTxnApi } from '../protocol/apis/24-add-partitions-to-txn
 import { writeTxnMarkersApi } from '../protocol/apis/27-write-txn-markers.ts';
 import { txnOffsetCommitApi } from '../protocol/apis/28-txn-offset-commit.ts';
 import { describeConfigsApi } from '../protocol/apis/32-describe-configs.ts';
+import { alterConfigsApi } from '../protocol/apis/33-alter-configs.ts';
 import { alterReplicaLogDirsApi } from '../protocol/apis/34-alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from '../protocol/apis/35-describe-log-dirs.ts';
 import { createPartitionsApi } from '../protocol/apis/37-create-partitions.ts';
@@ -175,15 +176,17 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
   })),
   row(electLeadersApi, refusedElections),
   row(alterPartitionReassignmentsApi, refusedReassignments),
-  row(incrementalAlterConfigsApi, ({ resources }, errorCode) => ({
-    throttleTimeMs: 0,
-    responses: resources.map(({ resourceType, resourceName }) => ({
-      errorCode,
-      errorMessage: null,
-      resourceType,
-      resourceName,
+  ...[alterConfigsApi, incrementalAlterConfigsApi].map((api) =>
+    row(api, ({ resources }, errorCode) => ({
+      throttleTimeMs: 0,
+      responses: resources.map(({ resourceType, resourceName }) => ({
+        errorCode,
+        errorMessage: null,
+        resourceType,
+        resourceName,
+      })),
     })),
-  })),
+  ),
   // Since version 4 the whole has a code of its own.
   row(addPartitionsToTxnApi, ({ topics }, errorCode, version) => ({
     errorCode,

@@ -2,7 +2,7 @@
  * The contract of a question: what an operator asks brokers when all is at rest, by the requests of
  * his tools, and what the trial knows to be so without them.
  */
-import type { NodeId } from '../../base/ids.ts';
+import type { Micros, NodeId } from '../../base/ids.ts';
 import type { GroupAdmin } from '../../kafka/client/admin/group-admin.ts';
 import type { Api, RequestInput, ResponseOf } from '../../kafka/protocol/schema.ts';
 import type { GroupLogs } from '../checkers/groups/group-logs.ts';
@@ -21,6 +21,7 @@ export interface Truth {
   readonly copies: MetadataCopies;
   readonly groups: GroupLogs;
   readonly history: History;
+  readonly nowUs: () => Micros;
 }
 
 export interface Asker {

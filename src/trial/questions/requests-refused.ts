@@ -3,6 +3,7 @@
  * code: by who leads the partition or speaks for the group, and by who does not.
  */
 import type { NodeId } from '../../base/ids.ts';
+import { msToMicros } from '../../base/time.ts';
 import { produceApi } from '../../kafka/protocol/apis/00-produce.ts';
 import { fetchApi } from '../../kafka/protocol/apis/01-fetch.ts';
 import { listOffsetsApi } from '../../kafka/protocol/apis/02-list-offsets.ts';
@@ -132,10 +133,26 @@ export const whichWritesAreRefused: Question = async ({ ask, brokers }, { view }
   return (await Promise.all(found)).flat();
 };
 
+/**
+ * An application may be stalled beyond the calm, and its member leave for that: a group of such
+ * members alone may be empty when it is asked for, and would lose its offsets.
+ */
+function groupsThatKeepMembers({ groups, history, nowUs }: Truth): string[] {
+  const stalls = history.operations.all.filter(
+    ({ about, invokedUs, kind }) =>
+      kind === 'stall-processing' && invokedUs + msToMicros(Number(about.durationMs)) > nowUs(),
+  );
+  const stalled = new Set(stalls.map(({ by }) => by));
+  return [...liveStays(history.groups)].flatMap(([group, stays]) => {
+    const hasMembers = (groups.find(group)?.members().length ?? 0) > 0;
+    return hasMembers && stays.some(({ by }) => !stalled.has(by)) ? [group] : [];
+  });
+}
+
 /** A stranger commits nothing, and a group with members is not deleted. */
 export const whoMayNotActForGroups: Question = async ({ ask, brokers }, truth) => {
   const topic = [...truth.view.partitions.values()].find(isOrdinary);
-  const names = [...liveStays(truth.history.groups).keys(), 'nobody-is-here'];
+  const names = [...groupsThatKeepMembers(truth), 'nobody-is-here'];
   if (topic === undefined) return [];
   const found = brokers.map(async (broker) => {
     const { results } = await ask(broker, deleteGroupsApi, { groupsNames: names });

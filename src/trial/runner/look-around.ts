@@ -26,7 +26,7 @@ export async function lookAround(
   const program = operatorsLook({
     questions,
     brokers: brokersOf(experiment),
-    truth: { cluster, copies, groups, history, logs, view },
+    truth: { cluster, copies, groups, history, logs, view, nowUs: () => world.now },
     onWrong: (difference) => report(experiment, difference),
     onDone: (problem) => {
       done = problem;

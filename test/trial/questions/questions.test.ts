@@ -153,7 +153,7 @@ function truth(): Truth {
   const signature = { memberId: 'm', epoch: 1 };
   const partitions = ['orders-0'];
   history.groups.owns({ stay: stay.id, does: 'assigned', atUs: 1, signature, partitions });
-  return { cluster, copies, view, groups, history, logs };
+  return { cluster, copies, view, groups, history, logs, nowUs: () => 5000 };
 }
 
 /** What the broker answers, by API and by what the group admin is asked. */
@@ -434,4 +434,25 @@ describe('what is refused', () => {
     expect(await wrong(whoMayNotActForProducers, answers)).toHaveLength(4);
     expect(await wrong(whoMayNotActForGroups, answers)).toHaveLength(2);
   });
+});
+
+it('nobody tries to delete a group that may be empty: its members are stalled, or it has none', async () => {
+  const deleted = async (known: Truth): Promise<string[]> => {
+    const names: string[] = [];
+    const DeleteGroups = ({ groupsNames }: { groupsNames: string[] }) => {
+      names.push(...groupsNames);
+      return { results: [] };
+    };
+    await whoMayNotActForGroups(askerWith({ DeleteGroups, OffsetCommit: { topics: [] } }), known);
+    return names;
+  };
+  const stalledFor = (durationMs: number): Truth => {
+    const known = truth();
+    const stall = { kind: 'stall-processing', by: 'm1', about: { durationMs } };
+    known.history.operations.invoke({ ...stall, change: null, invokedUs: 0 });
+    return known;
+  };
+  expect(await deleted(stalledFor(4))).toContain('readers');
+  expect(await deleted(stalledFor(6))).not.toContain('readers');
+  expect(await deleted({ ...truth(), groups: new GroupLogs() })).not.toContain('readers');
 });
