@@ -255,6 +255,12 @@ const regressions: readonly Regression[] = [
     cause: 'the last look deleted a group whose only member had left, stalled beyond the calm',
     recurs: 'poll-overdue',
   },
+  {
+    plan: 'static-member-that-stalls-and-then-commits',
+    scenario: groupChaos,
+    cause: 'a static member missed a rebalance, busy with records and then with their commit',
+    recurs: 'poll-overdue',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

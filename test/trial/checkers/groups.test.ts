@@ -279,6 +279,27 @@ describe('who owns a partition', () => {
     expect(busyFor(5_000, 'billing-1')).toEqual(['exclusive-ownership']);
   });
 
+  it('counts the commit that follows on its work as busy too, but not one after a pause', () => {
+    const withPause = (pauseMs: number): string[] => {
+      const scene = pair();
+      const { groups } = scene.history;
+      scene.records(1);
+      const busy = scene.stay('m1', 'billing-1');
+      scene.owns(busy, 'a');
+      scene.reads(busy, 0);
+      scene.pass(6_000);
+      groups.process({ stay: busy.id, atUs: scene.nowUs, partition: 'orders-0', offsets: [0] });
+      scene.pass(pauseMs);
+      const signature = { memberId: 'a', epoch: 1 };
+      groups.invokeCommit({ stay: busy.id, invokedUs: scene.nowUs, signature, offsets: [] });
+      scene.pass(4_000);
+      scene.owns(scene.stay('m2'), 'b');
+      return scene.broken();
+    };
+    expect(withPause(0)).toEqual([]);
+    expect(withPause(1)).toEqual(['exclusive-ownership']);
+  });
+
   it('excuses whose process has died', () => {
     const scene = pair();
     scene.owns(scene.stay('m1'), 'a');

@@ -74,14 +74,18 @@ function isOverdue({ groups, polls }: History, stay: Stay, atUs: Micros): boolea
   const poll = polls.findLast((one) => isOwn(one) && one.atUs <= atUs);
   const polledUs = poll?.atUs ?? atUs;
   // What it was handed before may be done in the very moment of that poll.
-  const isDone = groups.processed
+  const done = groups.processed
     .filter((one) => isOwn(one) && one.atUs >= polledUs && one.atUs <= atUs)
-    .some((one) => one.partition === poll?.partition && one.offsets[0] === poll.offsets[0]);
-  let busySinceUs = isDone ? atUs : polledUs;
-  // It gives nothing up while commits are under way, of which one may follow the other.
-  for (const { invokedUs, completedUs, outcome } of groups.commits.filter(isOwn).reverse()) {
-    if (outcome === 'pending' || completedUs >= busySinceUs)
-      busySinceUs = Math.min(busySinceUs, invokedUs);
+    .find((one) => one.partition === poll?.partition && one.offsets[0] === poll.offsets[0]);
+  // It gives nothing up while it processes or commits, of which one may follow the other.
+  const spans = groups.commits.filter(isOwn).map(({ invokedUs, completedUs, outcome }) => ({
+    fromUs: invokedUs,
+    untilUs: outcome === 'pending' ? atUs : completedUs,
+  }));
+  spans.push({ fromUs: polledUs, untilUs: done?.atUs ?? atUs });
+  let busySinceUs = atUs;
+  for (const { fromUs, untilUs } of spans.sort((a, b) => b.fromUs - a.fromUs)) {
+    if (untilUs >= busySinceUs) busySinceUs = Math.min(busySinceUs, fromUs);
   }
   // The group waits from when its rebalance begins; a member hears of that a heartbeat later, and
   // may have taken more records meanwhile.
