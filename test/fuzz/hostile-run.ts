@@ -16,7 +16,7 @@ import { fuzzTopics } from './frames.ts';
 import { HostileClient, type Surroundings } from './hostile-client.ts';
 
 export interface HostileResult {
-  /** By API: how many answers had no error code anywhere in them. */
+  /** By API: how many answers had error codes, and all of them 0. */
   readonly successes: ReadonlyMap<string, number>;
   /** Nodes that ended, and what they called an error or a bug. */
   readonly problems: readonly string[];
@@ -51,7 +51,7 @@ export async function hostileRun(seed: string, rounds: number): Promise<HostileR
         channels[random.int(channels.length)]!.send(api, version, body, patienceUs, (answer) => {
           if (answer === null) return;
           client.hear(call, answer as Record<string, unknown>);
-          if (!hasError(answer)) successes.set(api.name, (successes.get(api.name) ?? 0) + 1);
+          if (isSuccess(answer)) successes.set(api.name, (successes.get(api.name) ?? 0) + 1);
         });
       }
       await passTurn(cluster);
@@ -105,10 +105,15 @@ async function topicsMadeAgain(cluster: TestCluster): Promise<Surroundings['topi
   return topics.map(({ name, topicId }) => ({ name: name ?? '', topicId }));
 }
 
-const hasError = (value: unknown): boolean =>
-  typeof value === 'object' &&
-  value !== null &&
-  !(value instanceof Uint8Array) &&
-  Object.entries(value).some(([name, one]) =>
-    /errorCode$/i.test(name) ? one !== 0 : hasError(one),
+/** An answer about nothing has no error either: it does not count. */
+function isSuccess(answer: unknown): boolean {
+  const codes = codesIn(answer);
+  return codes.length > 0 && codes.every((code) => code === 0);
+}
+
+function codesIn(value: unknown): unknown[] {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
+  return Object.entries(value).flatMap(([name, one]) =>
+    /errorCode$/i.test(name) ? [one] : codesIn(one),
   );
+}

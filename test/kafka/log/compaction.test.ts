@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TopicSettings } from '../../../src/kafka/config.ts';
+import { filterBatch } from '../../../src/kafka/log/compaction/filter.ts';
 import type { Pace } from '../../../src/kafka/log/compaction/pass.ts';
 import { Transactions } from '../../../src/kafka/log/compaction/transactions.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
@@ -7,6 +8,7 @@ import { kafkaLogRules, type LogRules } from '../../../src/kafka/log/rules.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
 import { type BatchOptions, buildBatch } from '../../../src/kafka/records/builder.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
+import { readRecords } from '../../../src/kafka/records/reader.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
 import { contents, openLog, startMs, type TestOptions } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
@@ -69,6 +71,18 @@ describe('compaction', () => {
       offset: 1,
       timestamp: startMs,
     });
+  });
+
+  it('leaves in the past a time that is too far from the horizon to be counted from it', () => {
+    const record = { key: utf8.encode('a'), value: null, headers: [] };
+    const bytes = buildBatch({ records: [{ ...record, timestamp: -9e15 }] });
+    const kept = filterBatch(
+      bytes,
+      0,
+      () => true,
+      () => 2 ** 48,
+    );
+    expect(readRecords(kept!, 0)[0]?.timestamp).toBeLessThan(-8e15);
   });
 
   it.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(

@@ -93,6 +93,8 @@ function copied(bytes: Uint8Array, kept: readonly Kept[]): Uint8Array {
   return target;
 }
 
+const furthestMs = Number.MAX_SAFE_INTEGER;
+
 /** The same records with times that count from another base. */
 function moved(bytes: Uint8Array, kept: readonly Kept[], base: WallMs): Uint8Array {
   let most = 0;
@@ -101,8 +103,8 @@ function moved(bytes: Uint8Array, kept: readonly Kept[], base: WallMs): Uint8Arr
   const target = new Uint8Array(most);
   let at = 0;
   for (const { bodyStart, offsetAt, end, timestamp } of kept) {
-    // Under LogAppendTime nobody has looked at the times of records: they may be anything.
-    const delta = Number.isSafeInteger(timestamp - base) ? timestamp - base : 0;
+    // A time that is further from the base than numbers are exact stays as far as they are.
+    const delta = Math.max(-furthestMs, Math.min(timestamp - base, furthestMs));
     at = writeVarint(target, at, 1 + varintSize(delta) + end - offsetAt);
     target[at] = bytes[bodyStart] as number;
     at = writeVarint(target, at + 1, delta);

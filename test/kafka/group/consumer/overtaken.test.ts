@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { Lab } from './lab.ts';
+import { Lab, sessionTimeoutMs } from './lab.ts';
 import { Process } from './process.ts';
 
 it('a join that comes behind a later one of its member gives nothing of that member away', () => {
@@ -18,4 +18,15 @@ it('a join that comes behind a later one of its member gives nothing of that mem
 
   for (const process of [a, a, b]) process.heartbeat(undefined, false, { connection: 3 });
   expect([a.ownedNames.length, b.ownedNames.length]).toEqual([2, 2]);
+});
+
+it('the connection of a join that was never stored is forgotten with its session', () => {
+  const lab = new Lab();
+  const a = new Process(lab, 'a');
+  lab.refusesAppends = errorCode.coordinatorNotAvailable;
+  a.heartbeat(undefined, false, { connection: 2 });
+  lab.refusesAppends = null;
+  lab.elapse(sessionTimeoutMs);
+  a.heartbeat(undefined, false, { connection: 1 });
+  expect(a.ownedNames).toHaveLength(4);
 });
