@@ -75,6 +75,16 @@ export interface LogKnowledge {
     readonly producerEpoch: ProducerEpoch;
     /** Of the last record of `producerEpoch`; −1 where it has none. */
     readonly lastSequence: number;
+    /** Of so many of its last batches it would recognise a retry. */
+    readonly remembered: number;
+  }[];
+  /** Where the oldest open transaction begins; −1 where none is open. */
+  readonly firstOpen: Offset;
+  /** Of which readers of committed records are told: from the first record up to the marker. */
+  readonly aborted: readonly {
+    readonly producerId: ProducerId;
+    readonly firstOffset: Offset;
+    readonly lastOffset: Offset;
   }[];
   /** Producers whose newest batch is of this time or older may be forgotten. */
   readonly forgetsUntilMs: WallMs;
@@ -149,8 +159,8 @@ export type LogObservation =
       readonly to: Offset;
       readonly nowMs: WallMs;
     })
-  /** Everything below `start` was deleted. */
-  | (Replica & { readonly kind: 'log-start-moved'; readonly start: Offset })
+  /** Everything below `start` was deleted, at `nowMs` by the node's clock. */
+  | (Replica & { readonly kind: 'log-start-moved'; readonly start: Offset; readonly nowMs: WallMs })
   | (Replica & { readonly kind: 'log-deleted' })
   /** Idle producers, last active by then, were forgotten. */
   | (Replica & { readonly kind: 'producers-expired'; readonly untilMs: WallMs })

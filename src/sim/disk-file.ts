@@ -67,6 +67,15 @@ export class FileContent {
     return this.#damage;
   }
 
+  /** Where the oldest write begins that is not durable; null where all are. */
+  get unsyncedFrom(): number | null {
+    for (let at = this.#firstChange; at < this.#changes.length; at++) {
+      const { kind, position } = this.#changes[at] as Change;
+      if (kind === 'write') return position;
+    }
+    return null;
+  }
+
   unsynced(): Change[] {
     return this.#changes.slice(this.#firstChange);
   }

@@ -6,6 +6,7 @@ import * as batch from '../records/batch.ts';
 import type { ReplicaName } from './contract.ts';
 import type { EpochCache } from './epoch-cache.ts';
 import type { Producers } from './producers.ts';
+import type { Segments } from './segments.ts';
 
 export class LogObserver {
   readonly #observe: Observe;
@@ -77,8 +78,8 @@ export class LogObserver {
     this.#observe({ kind: 'log-compacted', ...this.#replica, from, to, nowMs });
   }
 
-  startMoved(start: Offset): void {
-    this.#observe({ kind: 'log-start-moved', ...this.#replica, start });
+  startMoved(start: Offset, nowMs: WallMs): void {
+    this.#observe({ kind: 'log-start-moved', ...this.#replica, start, nowMs });
   }
 
   producersExpired(untilMs: WallMs): void {
@@ -93,14 +94,17 @@ export class LogObserver {
 export function knowledgeOf(
   epochs: EpochCache,
   producers: Producers,
+  segments: Segments,
   forgetsUntilMs: WallMs,
 ): LogKnowledge {
   return {
     epochs: [...epochs.entries],
     producers: Array.from(producers.entries, (entry) => {
-      const { producerId, producerEpoch, lastSequence } = entry;
-      return { producerId, producerEpoch, lastSequence };
+      const { producerId, producerEpoch, lastSequence, batches } = entry;
+      return { producerId, producerEpoch, lastSequence, remembered: batches.length };
     }),
+    firstOpen: producers.firstOpen,
+    aborted: segments.abortedIn(0, Number.POSITIVE_INFINITY),
     forgetsUntilMs,
   };
 }

@@ -284,7 +284,7 @@ export class Log {
       const cutFrom = Math.min(offset, this.#logStart);
       this.#moveStart(offset);
       this.#afterCut(highWatermark, cutFrom);
-      this.#observer.startMoved(offset);
+      this.#observer.startMoved(offset, this.#wallMs());
     });
   }
 
@@ -296,7 +296,7 @@ export class Log {
     }
     this.#flushing.guard(() => this.#moveStart(offset));
     this.#epochs.truncateStart(offset);
-    this.#observer.startMoved(offset);
+    this.#observer.startMoved(offset, this.#wallMs());
   }
 
   /**
@@ -571,7 +571,7 @@ export class Log {
 
   #knowledge(): LogKnowledge {
     const forgetsUntilMs = this.#wallMs() - this.#expirationMs;
-    return knowledgeOf(this.#epochs, this.#producers, forgetsUntilMs);
+    return knowledgeOf(this.#epochs, this.#producers, this.#segments, forgetsUntilMs);
   }
 
   /**

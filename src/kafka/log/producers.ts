@@ -52,6 +52,12 @@ export class Producers {
     return this.#byId.size === 0 && this.#ended.length === 0;
   }
 
+  /** Where the oldest open transaction begins; −1 where none is open. */
+  get firstOpen(): Offset {
+    const [first = -1] = this.#open.values();
+    return first;
+  }
+
   /** How many markers of this producer this process has met. */
   markersOf(id: ProducerId): number {
     return this.#byId.get(id)?.markers ?? 0;

@@ -95,7 +95,7 @@ function collect(value: unknown, found: Set<number>): void {
 /** What is said over a connection, whole: a request as it is sent, or answered. */
 export interface Said extends End {
   readonly request: unknown;
-  /** Null of a request that is sent. */
+  /** Null of a request that is sent, or taken up. */
   readonly answer: unknown;
   /** The request has had its effect, but its connection is closed: the answer goes nowhere. */
   readonly isClosed?: boolean;
@@ -104,19 +104,24 @@ export interface Said extends End {
 type Readers = ReadonlyMap<string, (said: Said) => void>;
 
 let onSent: Readers | null = null;
+let onTakenUp: Readers | null = null;
 let onAnswered: Readers | null = null;
 let onTimedOut: Readers | null = null;
 
 /**
- * Shows requests and answers of these APIs, by name, as they are written, and when one that was
- * sent is given up for its time-out; returns what ends it.
+ * Shows requests and answers of these APIs, by name, as they are written, when a server takes a
+ * request up, and when one that was sent is given up for its time-out; returns what ends it.
  */
-export function readAll(readers: Record<'sent' | 'answered' | 'timedOut', Readers>): () => void {
+export function readAll(
+  readers: Record<'sent' | 'takenUp' | 'answered' | 'timedOut', Readers>,
+): () => void {
   onSent = readers.sent;
+  onTakenUp = readers.takenUp;
   onAnswered = readers.answered;
   onTimedOut = readers.timedOut;
   return () => {
     onSent = null;
+    onTakenUp = null;
     onAnswered = null;
     onTimedOut = null;
   };
@@ -124,6 +129,14 @@ export function readAll(readers: Record<'sent' | 'answered' | 'timedOut', Reader
 
 export function showSent(end: End, api: { readonly name: string }, request: unknown): void {
   onSent?.get(api.name)?.({ machine: end.machine, peer: end.peer, request, answer: null });
+}
+
+/** Its answer is shown with this very request. */
+export function showTakenUp(
+  { machine, peer }: End,
+  { api, body }: { readonly api: { readonly name: string }; readonly body: unknown },
+): void {
+  onTakenUp?.get(api.name)?.({ machine, peer, request: body, answer: null });
 }
 
 /** The request itself is not kept. */

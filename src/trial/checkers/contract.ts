@@ -12,7 +12,7 @@ import type { PropertyName } from '../properties/registry.ts';
 import type { DeposedLeaders } from './deposed.ts';
 import type { Evidence } from './evidence.ts';
 import type { GroupLogs } from './groups/group-logs.ts';
-import type { DemandHandlers, StatementHandlers } from './statements/contract.ts';
+import type { DemandHandlers, ReceiptHandlers, StatementHandlers } from './statements/contract.ts';
 import type { VersionOrder } from './version-order.ts';
 
 /** A broken property: the facts of this case, and the few events that prove it. */
@@ -50,6 +50,7 @@ export interface Invariant {
   /** The same for answers of nodes, and for requests. */
   readonly statements?: StatementHandlers;
   readonly demands?: DemandHandlers;
+  readonly receipts?: ReceiptHandlers;
   /** One function for each kind of observation that it looks at: few concern an invariant. */
   readonly on?: Handlers;
   /** Is shown all kinds that `on` does not name. */

@@ -35,6 +35,7 @@ import { isrInvariant } from './invariants/isr.ts';
 import { leadersInvariant } from './invariants/leaders.ts';
 import { logsInvariant } from './invariants/logs.ts';
 import { recoveryInvariant } from './invariants/recovery.ts';
+import { retentionInvariant } from './invariants/retention.ts';
 import { syncedInvariant } from './invariants/synced.ts';
 import { Lives } from './lives.ts';
 import { checkLookUps } from './look-ups.ts';
@@ -48,11 +49,12 @@ import { type AtRest, checkAtRest, type LiveNode } from './rest/at-rest.ts';
 import { MetadataCopies } from './rest/metadata-copies.ts';
 import { checkResults } from './results.ts';
 import { Standing } from './standing.ts';
-import type { Demand, Statement } from './statements/contract.ts';
+import type { Demand, Receipt, Statement } from './statements/contract.ts';
 import { groupStatements } from './statements/of-groups.ts';
 import { livesStatements } from './statements/of-lives.ts';
 import { partitionStatements } from './statements/of-partitions.ts';
-import { producerDemands } from './statements/of-producers.ts';
+import { producerDemands, producerIdStatements } from './statements/of-producers.ts';
+import { controllerStatements } from './statements/of-the-controller.ts';
 import { quorumStatements } from './statements/of-the-quorum.ts';
 import { transactionStatements } from './statements/of-transactions.ts';
 import { voteStatements } from './statements/of-votes.ts';
@@ -104,11 +106,17 @@ interface Timeouts {
   readonly quorumFetchMs: number;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMs: number;
+  /** `broker.session.timeout.ms`. */
+  readonly brokerSessionMs: number;
   /** So long the plan may hold a request in a node's queue; not at all where it is not given. */
   readonly queuedMs?: number;
 }
 
-const kafkaTimeouts: Timeouts = { quorumFetchMs: 2_000, replicaLagMs: 30_000 };
+const kafkaTimeouts: Timeouts = {
+  quorumFetchMs: 2_000,
+  replicaLagMs: 30_000,
+  brokerSessionMs: 9_000,
+};
 
 const nothingOwn: OwnJudging = { properties: [], checkers: [], invariants: [] };
 
@@ -146,7 +154,8 @@ export class Judge {
     this.groups = new GroupLogs([offsetsWatch(this.report), assignmentsWatch(this.report)]);
     this.#invariants = [
       leadersInvariant(this.report),
-      logsInvariant(this.logs, voters, { guarantees, deletableBelow }, this.report),
+      logsInvariant(this.logs, voters, guarantees, this.report),
+      retentionInvariant(this.logs, { guarantees, deletableBelow }, this.report),
       copyingInvariant(this.logs, this.report),
       eligibleInvariant(this.logs, this.#lives, this.report),
       isrInvariant(this.logs, this.#lives, this.report),
@@ -155,7 +164,9 @@ export class Judge {
       syncedInvariant(this.logs, voters, guarantees, this.report),
       partitionStatements(this.logs, timeouts, this.report),
       livesStatements(this.logs, this.#lives, this.report),
+      controllerStatements(this.logs, this.#lives, timeouts.brokerSessionMs, this.report),
       producerDemands(this.report),
+      producerIdStatements(this.report),
       ...groupStatements(this.report),
       ...transactionStatements(this.report),
       quorumStatements({ voters, fetchTimeoutMs: timeouts.quorumFetchMs }, this.report),
@@ -206,6 +217,11 @@ export class Judge {
   /** The same of its requests. */
   get demands(): ReadonlyMap<string, (demand: Demand) => void> {
     return handlersByName(this.#invariants.map(({ demands }) => demands));
+  }
+
+  /** And of its requests as they are taken up. */
+  get receipts(): ReadonlyMap<string, (receipt: Receipt) => void> {
+    return handlersByName(this.#invariants.map(({ receipts }) => receipts));
   }
 
   /** How the cluster stands, in this partition or as a whole. */

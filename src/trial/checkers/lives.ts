@@ -20,6 +20,7 @@ export class Lives {
   readonly #newest = new Map<NodeId, Uuid>();
   readonly #afterUncleanStop = new Set<Uuid>();
   readonly #registered = new Map<NodeId, Registered>();
+  readonly #unfenced = new Set<NodeId>();
   #offset: Offset = -1;
 
   readonly on: Handlers = {
@@ -31,10 +32,12 @@ export class Lives {
       if (this.#of(node).uncleanly) this.#afterUncleanStop.add(incarnationId);
     },
     'broker-committed': (seen) => {
-      const { broker, offset } = seen.observation;
+      const { broker, fenced, offset } = seen.observation;
       if (offset <= this.#offset) return;
       this.#offset = offset;
       this.#registered.set(broker, seen);
+      if (fenced) this.#unfenced.delete(broker);
+      else this.#unfenced.add(broker);
     },
   };
 
@@ -50,6 +53,16 @@ export class Lives {
   /** As the metadata log has it, whichever node has told of it first. */
   registered(broker: NodeId): Registered | undefined {
     return this.#registered.get(broker);
+  }
+
+  /** Brokers that are registered for certain, and not fenced. */
+  get unfenced(): ReadonlySet<NodeId> {
+    return this.#unfenced;
+  }
+
+  /** Somebody has asked for that; no observation tells what comes of it. */
+  mayBeUnregistered(broker: NodeId): void {
+    this.#unfenced.delete(broker);
   }
 
   /** Who is registered is the process that runs there, or that ran last. */

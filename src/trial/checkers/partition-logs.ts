@@ -212,6 +212,9 @@ export class ClusterLogs {
       logs.deletedBelow = Math.max(logs.deletedBelow, start);
       if (start > 0) this.shortened.add(topicOf(partition));
     },
+    'settings-used': ({ observation }) => {
+      if (observation.by === 'log') this.#replica(observation).settings = observation.settings;
+    },
     'topic-committed': ({ observation }) => {
       if (observation.deleted) this.incarnations.deleted(observation.topicId);
     },

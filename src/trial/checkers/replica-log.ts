@@ -4,6 +4,7 @@
  * unless it was cut off.
  */
 import type { LeaderEpoch, NodeId, Offset, WallMs } from '../../base/ids.ts';
+import type { TopicSettings } from '../../kafka/config.ts';
 import type { Seen } from '../history/seen.ts';
 import type { DiskPast, OffsetRange, StoredLog } from './stored/storage.ts';
 
@@ -60,6 +61,8 @@ export class ReplicaLog {
   openedClean = true;
   /** The disk may hold anything: it was spoilt since it was new. */
   isDamaged = false;
+  /** By which its log works; null until it has said. */
+  settings: TopicSettings | null = null;
   /** Which process of its node opened it last. */
   boot = 0;
   /** Producers that were last active by then may have been forgotten. */

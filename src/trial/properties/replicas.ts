@@ -102,11 +102,8 @@ export const retentionSafe = property({
   risk: 'the beginning of a log is deleted',
   pledge: 'committed-stays',
   follows: fromLoss,
-  say: (c: { partition: string; node: number; start: number; committed: number; kept: boolean }) =>
-    `node ${c.node} deleted ${c.partition} below ${c.start}, ` +
-    (c.kept
-      ? 'though its topic keeps all'
-      : `though only what is below ${c.committed} is committed`),
+  say: (c: { partition: string; node: number; start: number; though: string }) =>
+    `node ${c.node} deleted ${c.partition} below ${c.start}, though ${c.though}`,
 });
 
 type Lacking = { partition: string; node: number; end: number; committed: number };
@@ -171,4 +168,14 @@ export const ackedNotLost = property({
   pledge: 'acknowledged-stays',
   say: (c: { partition: string; offset: number; acks: string }) =>
     `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) but is on no live replica`,
+});
+
+export const moveKeepsCopies = property({
+  name: 'move-keeps-copies',
+  headline: 'A reassignment gives copies up too early',
+  sentence: 'a reassignment took replicas away that were in sync, while one that stays was not',
+  risk: 'a reassignment takes a replica away that is in sync',
+  say: (c: { partition: string; gone: readonly number[]; behind: readonly number[] }) =>
+    `${c.partition} lost its replicas on node ${c.gone.join(', ')}, while node ` +
+    `${c.behind.join(', ')} is not in sync`,
 });

@@ -29,6 +29,19 @@ export const showsCommitted = property({
     `${c.committed} is committed`,
 });
 
+export const listsWhatIsCommitted = property({
+  name: 'lists-what-is-committed',
+  sentence:
+    'a leader listed an offset beyond what is committed, or an end of its log below what its ' +
+    'predecessors had committed',
+  risk: 'a leader is asked where its log ends, and one before it has committed records',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; node: number; offset: number; committed: number }) =>
+    `node ${c.node} listed offset ${c.offset} of ${c.partition}, but what is below ` +
+    `${c.committed} is committed`,
+});
+
 export const ackedWhenCommitted = property({
   name: 'acked-when-committed',
   sentence: 'a produce with acks=all was answered with success before its records were committed',

@@ -17,6 +17,16 @@ export const flushedSurvives = property({
     (c.power ? 'synced before' : 'appended before, and only the process died'),
 });
 
+export const flushedIsDurable = property({
+  name: 'flushed-is-durable',
+  headline: 'A flush leaves records unsynced',
+  sentence: 'a replica counted records as synced that a power loss at that moment could have taken',
+  risk: 'a log that is not empty is flushed or compacted',
+  say: (c: At & { flushed: number; file: string; what: string }) =>
+    `node ${c.node} counts ${c.partition} as synced below ${c.flushed}, but its disk has yet to ` +
+    `sync the ${c.what} of ${c.file}, from offset ${c.offset} on`,
+});
+
 export const recoveredAsWritten = property({
   name: 'recovered-as-written',
   headline: 'A log on disk is not what was written',
@@ -59,6 +69,19 @@ export const producersAsWritten = property({
   say: (c: { partition: string; node: number; producer: number; known: string; written: string }) =>
     `${c.partition} on node ${c.node} has ${c.known} for producer ${c.producer}, its batches ` +
     `${c.written}`,
+});
+
+export const transactionsAsWritten = property({
+  name: 'transactions-as-written',
+  headline: 'A log is wrong about its transactions',
+  sentence:
+    'which transactions a log takes for open or aborted after a start or a cut is not what its ' +
+    'batches say',
+  risk: 'a log with transactions is opened or cut',
+  follows: ['recovered-as-written'],
+  say: (c: At & { known: string; written: string }) =>
+    `${c.partition} on node ${c.node} takes offset ${c.offset} for ${c.known}; by its batches it ` +
+    `is ${c.written}`,
 });
 
 export const readAsWritten = property({

@@ -103,8 +103,7 @@ export const whoWrites: Question = async ({ ask, brokers }, truth) => {
       const { partition, topicId } = state;
       const replica = truth.logs.partition(partition, topicId).replica(broker);
       const stored = truth.logs.storage.logOf(broker, partition);
-      const knowledge = { epochs: [], producers, forgetsUntilMs: replica.forgetsUntilMs };
-      const wrong = stored === null ? null : wrongProducer(knowledge, stored.batches, replica);
+      const wrong = stored === null ? null : wrongProducer(producers, stored.batches, replica);
       if (wrong === null) return [];
       return [{ broker, what: `${what}, ${wrong.producer}`, told: wrong.known, is: wrong.written }];
     });

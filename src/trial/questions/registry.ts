@@ -1,3 +1,4 @@
+import { whatIsAborted } from './aborts.ts';
 import { whichChangesAreRefused } from './changes-refused.ts';
 import { howTheQuorumStands, whichBrokers } from './cluster.ts';
 import { whatGroupsCommitted, whoIsInGroups } from './groups.ts';
@@ -12,7 +13,11 @@ import {
 import { whatSessionsRead } from './sessions.ts';
 import { whichSettingsHold } from './settings.ts';
 import { whichTopicsAreUnknown, whoLeads, whoLeadsForOlderClients, whoMayLead } from './topics.ts';
-import { howTransactionsEnded, whoMayNotActForProducers } from './transactions.ts';
+import {
+  howTransactionsEnded,
+  whoGivesProducerIds,
+  whoMayNotActForProducers,
+} from './transactions.ts';
 
 /** While members of groups live and read what there still is. */
 export const ofGroups: readonly Question[] = [whoIsInGroups, whoMayNotActForGroups];
@@ -23,6 +28,7 @@ export const ofAllElse: readonly Question[] = [
   whichReadsAreRefused,
   whichWritesAreRefused,
   whoMayNotActForProducers,
+  whoGivesProducerIds,
   whichBrokers,
   howTheQuorumStands,
   whoLeads,
@@ -34,6 +40,7 @@ export const ofAllElse: readonly Question[] = [
   howTransactionsEnded,
   whereLogsEnd,
   whatLeadersFind,
+  whatIsAborted,
   whatSessionsRead,
   whoWrites,
   howLargeLogsAre,

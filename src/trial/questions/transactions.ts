@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../../base/ids.ts';
 import type { TransactionObservation } from '../../kafka/observation.ts';
+import { initProducerIdApi } from '../../kafka/protocol/apis/22-init-producer-id.ts';
 import { addPartitionsToTxnApi } from '../../kafka/protocol/apis/24-add-partitions-to-txn.ts';
 import { endTxnApi } from '../../kafka/protocol/apis/26-end-txn.ts';
 import { describeTransactionsApi } from '../../kafka/protocol/apis/65-describe-transactions.ts';
@@ -32,6 +33,17 @@ export const howTransactionsEnded: Question = async ({ ask, brokers }, truth) =>
       is.set(one.transactionalId, inWords(one.status, one));
     }
     return differences(broker, told, is);
+  });
+  return (await Promise.all(found)).flat();
+};
+
+/** Each broker does, whatever kept it from a block of them before. */
+export const whoGivesProducerIds: Question = async ({ ask, brokers }) => {
+  const found = brokers.map(async (broker) => {
+    const body = { transactionalId: null, transactionTimeoutMs: 0 };
+    const { errorCode: code } = await ask(broker, initProducerIdApi, body);
+    const said = (answer: number) => new Map([['a new producer id', errorName(answer)]]);
+    return differences(broker, said(code), said(errorCode.none));
   });
   return (await Promise.all(found)).flat();
 };

@@ -154,6 +154,7 @@ export class Experiment {
       timeouts: {
         quorumFetchMs: settings.controllerQuorumFetchTimeoutMs,
         replicaLagMs: settings.replicaLagTimeMaxMs,
+        brokerSessionMs: settings.brokerSessionTimeoutMs,
         queuedMs: longestHoldAt('request-queued', this.plan.points),
       },
       own: this.#judging(),

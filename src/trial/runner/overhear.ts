@@ -7,7 +7,7 @@ import { readAll, type Said } from '../../kafka/rpc/tap.ts';
 import type { World } from '../../sim/world.ts';
 import { machineOfPeer } from '../arena/requests.ts';
 import type { Judge } from '../checkers/judge.ts';
-import type { Demand, Statement } from '../checkers/statements/contract.ts';
+import type { Demand, Receipt, Statement } from '../checkers/statements/contract.ts';
 import type { Coverage } from '../coverage/coverage.ts';
 import type { FaultExecutor } from '../faults/executor.ts';
 import { type Answered, sightOf } from '../faults/sights.ts';
@@ -35,6 +35,7 @@ export function overhear(trial: Overheard): () => void {
   const { cluster, coverage, faults, judge, world } = trial;
   const nodes = new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId]));
   const sent: Readers = new Map();
+  const takenUp: Readers = new Map();
   const answered: Readers = new Map();
   const read = (readers: Readers, api: string, show: (said: Said) => void): void => {
     const others = readers.get(api);
@@ -47,6 +48,11 @@ export function overhear(trial: Overheard): () => void {
   for (const [api, show] of judge.demands) {
     read(sent, api, ({ machine, request }) =>
       show({ atUs: world.now, machine, request } as Demand),
+    );
+  }
+  for (const [api, show] of judge.receipts) {
+    read(takenUp, api, ({ machine, request }) =>
+      show({ atUs: world.now, node: nodes.get(machine), request } as Receipt),
     );
   }
   for (const [api, show] of judge.statements) {
@@ -68,7 +74,7 @@ export function overhear(trial: Overheard): () => void {
     });
   }
   const timedOut: Readers = new Map([['Fetch', (said) => noteLateFollower(trial, said)]]);
-  return readAll({ sent, answered, timedOut });
+  return readAll({ sent, takenUp, answered, timedOut });
 }
 
 /**

@@ -124,7 +124,7 @@ describe('what clients saw', () => {
       const judge = new Judge([1], guarantees());
       for (let offset = 0; offset < 4; offset++) judge.observe(appended(1, offset, 0), 0);
       judge.observe(leaderMark(1, 0, 4, [1]), 0);
-      judge.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start }, 0);
+      judge.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start, nowMs: 0 }, 0);
       return propertiesOf(judge.conclude(scene.history, () => true, 1_000_000));
     };
     expect(judged(2, 1, 3)).toEqual([]);

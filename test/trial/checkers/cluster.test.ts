@@ -269,7 +269,7 @@ describe('what the cluster shows', () => {
         ]),
       });
     const moved = (start: number): Observation => {
-      return { kind: 'log-start-moved', node: 1, topicId, partition, start };
+      return { kind: 'log-start-moved', node: 1, topicId, partition, start, nowMs: 0 };
     };
     const scene = [
       leads(1, 1, 0),

@@ -186,7 +186,7 @@ it('a member left behind by a deletion skips nothing where its group begins at t
     const judge = new Judge([1], guarantees({ groups }));
     const { topicId } = appended(1, 0, 0) as { topicId: string };
     for (let offset = 0; offset < 5; offset++) judge.observe(appended(1, offset, 0), 0);
-    judge.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start: 2 }, 0);
+    judge.observe({ kind: 'log-start-moved', node: 1, partition, topicId, start: 2, nowMs: 0 }, 0);
     const violations = judge.conclude(scene.history, () => true, 1_000_000);
     return propertiesOf(violations).filter((property) => property === 'poll-skip');
   };

@@ -14,7 +14,7 @@ import { scenario } from '../../../src/trial/scenario/scenario.ts';
 import { appended, guarantees, leaderMark, ordersLog, propertiesOf, topicId } from './scenes.ts';
 
 const nextId = 'bmV4dC10b3BpYy0tLS0wMg';
-const nothing = { epochs: [], producers: [], forgetsUntilMs: -1 };
+const nothing = { epochs: [], producers: [], firstOpen: -1, aborted: [], forgetsUntilMs: -1 };
 
 /** The same of the second topic called so. */
 const next = (observation: Observation): Observation =>
@@ -47,6 +47,7 @@ type Step = Observation | { readonly holds: readonly number[] };
 const holds = (...crcs: readonly number[]): Step => ({ holds: crcs });
 
 class Directory implements Storage {
+  readonly unsyncedOf = () => null;
   readonly eachBatch = noStorage.eachBatch;
   readonly pastOf = noStorage.pastOf;
   readonly electionOf = noStorage.electionOf;
@@ -57,7 +58,7 @@ class Directory implements Storage {
     const nobody = { producerId: -1, producerEpoch: -1, lastSequence: -1, maxTimestamp: 0 };
     const batches = this.crcs.map((crc, offset) => {
       const fact: BatchFact = { baseOffset: offset, lastOffset: offset, leaderEpoch: 0, crc };
-      return { ...fact, ...nobody, isSound: true };
+      return { ...fact, ...nobody, size: 100, inTransaction: null, isSound: true };
     });
     return { batches, brokenAt: null };
   }

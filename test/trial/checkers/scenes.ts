@@ -13,7 +13,13 @@ export const partition = 'orders-0';
 export const topicId = 'dG9waWMtb3JkZXJzLS0wMQ';
 
 /** Of a log that has nothing, or whose tests do not look at it. */
-export const nothingKnown: LogKnowledge = { epochs: [], producers: [], forgetsUntilMs: -1 };
+export const nothingKnown: LogKnowledge = {
+  epochs: [],
+  producers: [],
+  firstOpen: -1,
+  aborted: [],
+  forgetsUntilMs: -1,
+};
 
 /** A history written line by line; times count up by themselves. */
 export class Scene {

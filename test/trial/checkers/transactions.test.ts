@@ -92,7 +92,7 @@ describe('readers of committed records', () => {
       judge.observe(appended(1, 0, 0), 0);
       const ofIt = { partition: 'deleted-0', topicId: 'another' };
       judge.observe({ ...appended(1, 0, 0), ...ofIt } as Observation, 0);
-      judge.observe({ kind: 'log-start-moved', node: 1, ...ofIt, start }, 0);
+      judge.observe({ kind: 'log-start-moved', node: 1, ...ofIt, start, nowMs: 0 }, 0);
       const topic = { node: 1, offset: 9, topicId: 'another', topic: 'deleted', deleted };
       judge.observe({ kind: 'topic-committed', ...topic }, 0);
       return propertiesOf(judge.conclude(ledger.history, () => true, 1_000_000));

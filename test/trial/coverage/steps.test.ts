@@ -22,7 +22,7 @@ const opened = (node: number, name: string) =>
     start: 0,
     end: 0,
     clean: true,
-    knowledge: { epochs: [], producers: [], forgetsUntilMs: 0 },
+    knowledge: { epochs: [], producers: [], firstOpen: -1, aborted: [], forgetsUntilMs: 0 },
   }) as const;
 
 const committed = (

@@ -20,11 +20,13 @@ interface Pass {
   readonly lastOf: ReadonlyMap<ProducerId, Offset>;
   /** Until when marks of deletion stay, where an earlier compaction has said so; by offset. */
   readonly horizons: ReadonlyMap<Offset, WallMs>;
+  /** So long records stay that no compaction of this replica has come to before. */
+  readonly lag: { readonly from: Offset; readonly ms: number };
 }
 
 /**
- * `compaction-safe`: what a compaction takes away is committed, and replaced by a later record of
- * its key or a mark of deletion that is past its horizon; what it leaves is as it was.
+ * `compaction-safe`: what a compaction takes away is committed, old enough, and replaced by a later
+ * record of its key or a mark of deletion that is past its horizon; what it leaves is as it was.
  * `compaction-complete`: it leaves nothing that has no reason to stay. Both are read from the files,
  * before and after.
  */
@@ -122,7 +124,9 @@ function begin(logs: ClusterLogs, known: PartitionLogs, node: number, to: Offset
   // looked at what was deleted early.
   for (const { key, offset } of keys.between(0, to))
     if (present.has(offset)) newest.set(key, offset);
-  return { present, newest, lastOf, horizons };
+  const { compactedTo, settings } = known.replica(node);
+  const lag = { from: compactedTo, ms: settings?.minCompactionLagMs ?? 0 };
+  return { present, newest, lastOf, horizons, lag };
 }
 
 /** What a damaged replica does is not judged; whoever reads it misses what it has left out. */
@@ -207,8 +211,11 @@ class Look {
     if (keys.isGone(offset) || !this.#pass.present.has(offset)) return;
     keys.goes(offset);
     atRisk(compactionSafe);
-    if (keys.isReplaced(record)) return;
     const { nowMs } = this.#seen.observation;
+    const { from, ms } = this.#pass.lag;
+    if (ms > 0 && offset >= from && nowMs - record.timestamp < ms)
+      this.#unsafe(offset, 'is younger than min.compaction.lag.ms');
+    if (keys.isReplaced(record)) return;
     if (value !== null) this.#unsafe(offset, 'was the last value of its key');
     else if (!(nowMs >= (this.#pass.horizons.get(offset) ?? Number.POSITIVE_INFINITY)))
       this.#unsafe(offset, 'deletes its key, and was to stay until its horizon');

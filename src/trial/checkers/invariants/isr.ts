@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../base/ids.ts';
 import { atRisk, isCounted } from '../../../base/mark.ts';
 import type { SeenOf } from '../../history/seen.ts';
-import { candidateCompleteness, isrSuperset } from '../../properties/replicas.ts';
+import { candidateCompleteness, isrSuperset, moveKeepsCopies } from '../../properties/replicas.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
 import type { Lives } from '../lives.ts';
@@ -13,7 +13,7 @@ type LeaderIsr = SeenOf<'isr-changed'>;
 /**
  * `isr-superset`: the ISR by which a leader counts contains the controller's ISR of the same leader
  * epoch. `candidate-completeness`: whoever may be elected cleanly (ISR and ELR) holds all that was
- * committed.
+ * committed. `move-keeps-copies`: a reassignment gives copies up when those that stay are whole.
  */
 export function isrInvariant(logs: ClusterLogs, lives: Lives, report: Report): Invariant {
   const committed = new Map<string, Committed>();
@@ -38,6 +38,7 @@ export function isrInvariant(logs: ClusterLogs, lives: Lives, report: Report): I
         committed.set(name, seen);
         checkSuperset(name, leaders.get(name), seen, seen.atUs, report);
         checkCandidates(logs, lives, seen, report);
+        if (known !== undefined) checkMove(name, known, seen, report);
       },
     },
   };
@@ -92,4 +93,21 @@ function checkCandidates(logs: ClusterLogs, lives: Lives, seen: Committed, repor
       evidence: [seenEvidence(seen)],
     });
   }
+}
+
+/** Who was on its way in goes at once when the move is taken back. */
+function checkMove(partition: string, before: Committed, seen: Committed, report: Report): void {
+  const { isr, replicas } = seen.observation;
+  const { adding, isr: former } = before.observation;
+  const gone = former.filter((node) => !replicas.includes(node) && !adding.includes(node));
+  if (gone.length === 0) return;
+  atRisk(moveKeepsCopies);
+  const behind = replicas.filter((node) => !isr.includes(node));
+  if (behind.length === 0 || isr.length >= former.length) return;
+  report(moveKeepsCopies, {
+    about: { partition, gone, behind },
+    atUs: seen.atUs,
+    partition,
+    evidence: [seenEvidence(before), seenEvidence(seen)],
+  });
 }

@@ -10,29 +10,22 @@ import {
   metadataLogMatching,
   monotonicHighWatermark,
   noTruncationBelowHighWatermark,
-  retentionSafe,
 } from '../../properties/replicas.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
 import { type ClusterLogs, metadataPartition, type PartitionLogs } from '../partition-logs.ts';
 import type { ReplicaLog } from '../replica-log.ts';
 
-interface Owed {
-  readonly guarantees: Guarantees;
-  /** How much of `orders-0` clients have asked to be deleted so far. */
-  readonly deletableBelow: (partition: string) => Offset;
-}
-
 /**
  * What must hold between the replicas of a partition whenever a high watermark moves or a leader
  * starts: `log-matching` and `metadata-log-matching`, `high-watermark-replicated`,
- * `acked-by-min-isr`, `monotonic-high-watermark`, `leader-completeness`, `no-truncation-below-hw`,
- * `retention-safe`. Each batch of each replica is looked at once.
+ * `acked-by-min-isr`, `monotonic-high-watermark`, `leader-completeness`, `no-truncation-below-hw`.
+ * Each batch of each replica is looked at once.
  */
 export function logsInvariant(
   logs: ClusterLogs,
   voters: readonly NodeId[],
-  { guarantees, deletableBelow }: Owed,
+  guarantees: Guarantees,
   report: Report,
 ): Invariant {
   const quorumLeaders = new Map<NodeId, boolean>();
@@ -61,8 +54,6 @@ export function logsInvariant(
         atRisk(seen.observation.topicId === zeroUuid ? metadataLogMatching : logMatching);
         checkTruncation(logs, seen, report);
       },
-      'log-start-moved': (seen) =>
-        checkDeletion(logs, seen, { guarantees, deletableBelow }, report),
     },
   };
 }
@@ -207,31 +198,6 @@ function checkMinimum(
 /** One that has just lost its power had it when it was counted. */
 const held = ({ end, endBeforeLoss }: ReplicaLog, highWatermark: Offset): boolean =>
   Math.max(end, endBeforeLoss) >= highWatermark;
-
-/** Retention, deletions that somebody asks for, and a follower that begins anew where its leader's log begins. */
-function checkDeletion(
-  logs: ClusterLogs,
-  seen: SeenOf<'log-start-moved'>,
-  { guarantees, deletableBelow }: Owed,
-  report: Report,
-): void {
-  const { node, topicId, start } = seen.observation;
-  const known = logs.partition(seen.observation.partition, topicId);
-  // What is committed of a topic that goes is followed no longer.
-  if (known.isDeleted) return;
-  if (start > 0) atRisk(retentionSafe);
-  const { partition } = known;
-  const isAsked = start <= deletableBelow(seen.observation.partition);
-  const kept = !isAsked && topicGuarantees(guarantees, partition)?.keepsAll === true;
-  const committed = known.committed.end;
-  if (start <= committed && !kept) return;
-  report(retentionSafe, {
-    about: { partition, node, start, committed, kept },
-    atUs: seen.atUs,
-    partition,
-    evidence: [seenEvidence(seen)],
-  });
-}
 
 function checkMatching(
   partition: PartitionLogs,

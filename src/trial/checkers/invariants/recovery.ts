@@ -8,6 +8,7 @@ import {
   producersAsWritten,
   readAsWritten,
   recoveredAsWritten,
+  transactionsAsWritten,
 } from '../../properties/storage.ts';
 import type { Invariant, Proof, Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
@@ -15,7 +16,8 @@ import type { ClusterLogs } from '../partition-logs.ts';
 import { type BatchFact, type FormerLog, type ReplicaLog, sameBatch } from '../replica-log.ts';
 import type { StoredLog } from '../stored/storage.ts';
 import { type WrongBytes, wrongBytes } from '../stored/wrong-bytes.ts';
-import { wrongEpochs, wrongProducer } from '../stored/wrong-knowledge.ts';
+import { forgottenBatches, wrongEpochs, wrongProducer } from '../stored/wrong-knowledge.ts';
+import { wrongTransaction } from '../stored/wrong-transactions.ts';
 
 type OfReplica = SeenOf<
   | 'log-read'
@@ -27,11 +29,11 @@ type OfReplica = SeenOf<
 >;
 
 /**
- * What a replica has after its process or its machine went down: `flushed-survives`,
- * `recovered-as-written`, `epochs-as-written`, `producers-as-written`, `high-watermark-restarts`;
- * the middle three after a cut as well; and `read-as-written` for what it reads all the time. The
- * files are read from the disks themselves. A disk that has spoilt what it holds excuses all, and
- * so does the deletion of the topic.
+ * What a replica has after its process or its machine went down: `flushed-survives` and
+ * `high-watermark-restarts`; after a cut as well: `recovered-as-written`, `epochs-as-written`,
+ * `producers-as-written`, `transactions-as-written`; and `read-as-written` for what it reads all the
+ * time. The files are read from the disks themselves. A disk that has spoilt what it holds excuses
+ * all, and so does the deletion of the topic.
  */
 export function recoveryInvariant(logs: ClusterLogs, report: Report): Invariant {
   const ofReplica =
@@ -45,7 +47,7 @@ export function recoveryInvariant(logs: ClusterLogs, report: Report): Invariant 
   return {
     on: {
       'log-read': ofReplica((replica, seen) => checkRead(logs, replica, seen, report)),
-      'log-opened': ofReplica((replica, seen) => checkOpening(replica, seen, report)),
+      'log-opened': ofReplica((replica, seen) => checkOpening(logs, replica, seen, report)),
       'log-truncated': ofReplica((replica, seen) => checkCut(logs, replica, seen, report)),
       'high-watermark-restored': ofReplica((replica, seen) => checkMark(replica, seen, report)),
       'high-watermark-stored': ofReplica((replica, seen) => {
@@ -60,7 +62,12 @@ export function recoveryInvariant(logs: ClusterLogs, report: Report): Invariant 
   };
 }
 
-function checkOpening(replica: ReplicaLog, seen: SeenOf<'log-opened'>, report: Report): void {
+function checkOpening(
+  logs: ClusterLogs,
+  replica: ReplicaLog,
+  seen: SeenOf<'log-opened'>,
+  report: Report,
+): void {
   replica.checkpoint = seen;
   const { former, stored } = replica;
   if (former === null || replica.isDamaged) return;
@@ -72,16 +79,17 @@ function checkOpening(replica: ReplicaLog, seen: SeenOf<'log-opened'>, report: R
   const mayBe = former.hasLost ? (batch: BatchFact) => replica.wasCut(batch) : undefined;
   const wrong = wrongBytes(stored, former.batches, seen.observation, mayBe);
   if (wrong !== null) reportBytes(replica, seen, wrong, report);
-  checkKnowledge(replica, stored, seen, report);
+  checkKnowledge(logs, replica, stored, seen, report);
 }
 
 /** The files after a cut, and what the log then says of them. */
 function checkCut(
-  { storage }: ClusterLogs,
+  logs: ClusterLogs,
   replica: ReplicaLog,
   seen: SeenOf<'log-truncated'>,
   report: Report,
 ): void {
+  const { storage } = logs;
   const { node, partition: directory } = seen.observation;
   replica.noteDamage(storage.pastOf(node));
   if (replica.isDamaged) return;
@@ -89,7 +97,7 @@ function checkCut(
   if (stored === null) return;
   const wrong = wrongBytes(stored, replica.batches, replica);
   if (wrong !== null) reportBytes(replica, seen, wrong, report);
-  checkKnowledge(replica, stored, seen, report);
+  checkKnowledge(logs, replica, stored, seen, report);
 }
 
 function checkSurvival(
@@ -135,13 +143,14 @@ function firstLost(replica: ReplicaLog, former: FormerLog, owed: Offset): Offset
 }
 
 function checkKnowledge(
+  logs: ClusterLogs,
   replica: ReplicaLog,
   { batches }: StoredLog,
   seen: SeenOf<'log-opened'> | SeenOf<'log-truncated'>,
   report: Report,
 ): void {
   const { node, partition } = replica;
-  const { knowledge } = seen.observation;
+  const { knowledge, topicId } = seen.observation;
   replica.forgetsUntilMs = Math.max(replica.forgetsUntilMs, knowledge.forgetsUntilMs);
   const evidence: Proof = [seenEvidence(seen)];
   const common = { atUs: seen.atUs, partition, evidence };
@@ -152,9 +161,20 @@ function checkKnowledge(
   const epochs = wrongEpochs(knowledge, batches, replica.start);
   if (epochs !== null)
     report(epochsAsWritten, { about: { partition, node, ...epochs }, ...common });
-  const producer = wrongProducer(knowledge, batches, replica);
-  if (producer === null) return;
-  report(producersAsWritten, { about: { partition, node, ...producer }, ...common });
+  const { forgetsUntilMs, start } = replica;
+  const compactedBelow = Math.max(
+    start,
+    logs.partition(seen.observation.partition, topicId).compactedBelow,
+  );
+  const producer =
+    wrongProducer(knowledge.producers, batches, replica) ??
+    forgottenBatches(knowledge, batches, { compactedBelow, forgetsUntilMs });
+  if (producer !== null)
+    report(producersAsWritten, { about: { partition, node, ...producer }, ...common });
+  if (batches.some(({ inTransaction }) => inTransaction !== null)) atRisk(transactionsAsWritten);
+  const transaction = wrongTransaction(knowledge, batches, start);
+  if (transaction !== null)
+    report(transactionsAsWritten, { about: { partition, node, ...transaction }, ...common });
 }
 
 function checkMark(

@@ -2,15 +2,18 @@ import type { LeaderEpoch, NodeId, Offset } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { type Guarantees, isPromised } from '../../guarantees/guarantees.ts';
-import type { Seen } from '../../history/seen.ts';
-import { syncedWhenAcknowledged } from '../../properties/storage.ts';
+import type { Seen, SeenOf } from '../../history/seen.ts';
+import { flushedIsDurable, syncedWhenAcknowledged } from '../../properties/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
 import { type ClusterLogs, metadataPartition, type PartitionLogs } from '../partition-logs.ts';
+import type { OffsetRange } from '../stored/storage.ts';
 
 /**
  * `synced-when-acknowledged`: what a leader's high watermark passes is synced by all replicas that
  * it counted on, where the topic promises that, and by a majority of voters in the quorum's log.
+ * `flushed-is-durable`: what a replica says to have synced is durable on its disk, and so is what a
+ * compaction puts in the place of that. No power has to fail for it to be seen.
  */
 export function syncedInvariant(
   logs: ClusterLogs,
@@ -21,6 +24,9 @@ export function syncedInvariant(
   const majority = Math.floor(voters.length / 2) + 1;
   return {
     on: {
+      'log-flushed': (seen) =>
+        checkDurable(logs, seen, { from: 0, to: seen.observation.end }, report),
+      'log-compacted': (seen) => checkDurable(logs, seen, seen.observation, report),
       'high-watermark': (seen) => {
         const { role, partition, topicId, highWatermark, leaderEpoch, maximalIsr } =
           seen.observation;
@@ -40,6 +46,31 @@ export function syncedInvariant(
       },
     },
   };
+}
+
+function checkDurable(
+  logs: ClusterLogs,
+  seen: SeenOf<'log-flushed' | 'log-compacted'>,
+  { from, to }: OffsetRange,
+  report: Report,
+): void {
+  const { node, partition: directory, topicId } = seen.observation;
+  const known = logs.partition(directory, topicId);
+  const replica = known.replica(node);
+  const range = { from: Math.max(from, replica.start), to: Math.min(to, replica.flushedEnd) };
+  if (known.isDeleted || range.from >= range.to) return;
+  atRisk(flushedIsDurable);
+  const unsynced = logs.storage.unsyncedOf(node, directory, range);
+  if (unsynced === null) return;
+  replica.noteDamage(logs.storage.pastOf(node));
+  if (replica.isDamaged) return;
+  const { partition } = known;
+  report(flushedIsDurable, {
+    about: { partition, node, flushed: replica.flushedEnd, ...unsynced },
+    atUs: seen.atUs,
+    partition,
+    evidence: [seenEvidence(seen)],
+  });
 }
 
 /** What a leader of that epoch counts as committed. */

@@ -6,13 +6,16 @@
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
+import type { listOffsetsApi } from '../../../kafka/protocol/apis/02-list-offsets.ts';
 import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
 import type { joinGroupApi } from '../../../kafka/protocol/apis/11-join-group.ts';
 import type { syncGroupApi } from '../../../kafka/protocol/apis/14-sync-group.ts';
+import type { initProducerIdApi } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
 import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import type { voteApi } from '../../../kafka/protocol/apis/52-vote.ts';
 import type { alterPartitionApi } from '../../../kafka/protocol/apis/56-alter-partition.ts';
 import type { brokerHeartbeatApi } from '../../../kafka/protocol/apis/63-broker-heartbeat.ts';
+import type { unregisterBrokerApi } from '../../../kafka/protocol/apis/64-unregister-broker.ts';
 import type { consumerGroupHeartbeatApi } from '../../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import type { Api, RequestOf, ResponseInput } from '../../../kafka/protocol/schema.ts';
 import type { Facts } from '../../history/operations.ts';
@@ -35,6 +38,15 @@ export interface Demand<A extends Api = Api> {
   readonly request: RequestOf<A>;
 }
 
+/** A request as a node takes it up. Its statement has this very request. */
+export type Receipt<A extends Api = Api> = Pick<Statement<A>, 'atUs' | 'node' | 'request'>;
+
+/** What somebody does with the requests of each API that concerns it, as they are taken up. */
+export interface ReceiptHandlers {
+  readonly UnregisterBroker?: (receipt: Receipt<typeof unregisterBrokerApi>) => void;
+  readonly BrokerHeartbeat?: (receipt: Receipt<typeof brokerHeartbeatApi>) => void;
+}
+
 /** What somebody does with the requests of each API that concerns it, as they are sent. */
 export interface DemandHandlers {
   readonly Fetch?: (demand: Demand<typeof fetchApi>) => void;
@@ -46,6 +58,8 @@ export interface DemandHandlers {
 export interface StatementHandlers {
   readonly Produce?: (statement: Statement<typeof produceApi>) => void;
   readonly Fetch?: (statement: Statement<typeof fetchApi>) => void;
+  readonly ListOffsets?: (statement: Statement<typeof listOffsetsApi>) => void;
+  readonly InitProducerId?: (statement: Statement<typeof initProducerIdApi>) => void;
   readonly OffsetFetch?: (statement: Statement<typeof offsetFetchApi>) => void;
   readonly JoinGroup?: (statement: Statement<typeof joinGroupApi>) => void;
   readonly SyncGroup?: (statement: Statement<typeof syncGroupApi>) => void;

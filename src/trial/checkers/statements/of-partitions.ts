@@ -10,12 +10,14 @@ import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
+import type { listOffsetsApi } from '../../../kafka/protocol/apis/02-list-offsets.ts';
 import * as batch from '../../../kafka/records/batch.ts';
 import type { SeenOf } from '../../history/seen.ts';
 import {
   ackedWhenCommitted,
   answersInEpoch,
   highWatermarkMoves,
+  listsWhatIsCommitted,
   showsCommitted,
 } from '../../properties/statements.ts';
 import type { Invariant, Report } from '../contract.ts';
@@ -45,7 +47,8 @@ interface Fetched {
  * record that a consumer is given, is beyond what is committed. `acked-when-committed`: a produce
  * with acks=all is answered with success once its records are. `high-watermark-moves`: what every
  * member of the ISR has told its leader to have is committed at once, not when something else
- * happens (KAFKA-13091).
+ * happens (KAFKA-13091). `lists-what-is-committed`: no offset that a consumer looks up is beyond what
+ * is committed, and the end of a log is not below what former leaders committed (KIP-207).
  */
 export function partitionStatements(
   logs: ClusterLogs,
@@ -100,6 +103,16 @@ export function partitionStatements(
           checkFetched(partition, statement, fetched, report);
           checkProgress(partition, statement, fetched, lagUs, report);
         });
+      },
+      ListOffsets: (statement) => {
+        for (const { name, partitions } of statement.answer.topics) {
+          const ofTopic = served.ofTopic(statement.node, undefined, name);
+          for (const { errorCode, offset = -1, partitionIndex } of partitions) {
+            const partition = ofTopic?.[partitionIndex];
+            if (partition !== undefined && errorCode === 0)
+              checkListed(partition, statement, { name, partitionIndex, offset }, report);
+          }
+        }
       },
       Produce: (statement) => {
         if (statement.request.acks !== -1) return;
@@ -182,6 +195,32 @@ function replicaOf({ replicaId, replicaState }: Statement<typeof fetchApi>['requ
 /** −1 where there are none. */
 function firstOffset(records: Told['records']): Offset {
   return records == null || records.length === 0 ? -1 : batch.baseOffset(records, 0);
+}
+
+const latest = -1;
+
+function checkListed(
+  { epochs, logs }: Served,
+  statement: Statement<typeof listOffsetsApi>,
+  { name, offset, partitionIndex }: { name: string; partitionIndex: number; offset: Offset },
+  report: Report,
+): void {
+  const { atUs, node, request } = statement;
+  if (request.replicaId !== -1 || logs.isDeleted) return;
+  const asked = request.topics
+    .find((topic) => topic.name === name)
+    ?.partitions.find((one) => one.partitionIndex === partitionIndex);
+  const isEnd = asked?.timestamp === latest && request.isolationLevel === 0;
+  const least = isEnd ? logs.committedBefore(epochs.get(node) ?? -1) : -1;
+  if (least > 0) atRisk(listsWhatIsCommitted);
+  const { committed, partition } = logs;
+  if (offset >= least && offset <= committed.end) return;
+  report(listsWhatIsCommitted, {
+    about: { partition, node, offset, committed: offset < least ? least : committed.end },
+    atUs,
+    partition,
+    evidence: [statementEvidence('ListOffsets', statement, { partition, offset })],
+  });
 }
 
 function checkProduced(

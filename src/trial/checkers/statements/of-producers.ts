@@ -1,11 +1,12 @@
 import type { ProducerEpoch, ProducerId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
+import type { initProducerIdApi } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
 import * as batch from '../../../kafka/records/batch.ts';
+import { producerIdsDiffer } from '../../properties/controller.ts';
 import { numbersInOrder } from '../../properties/statements.ts';
 import type { Invariant, Report } from '../contract.ts';
-import type { Demand } from './contract.ts';
-import { demandEvidence } from './contract.ts';
+import { type Demand, demandEvidence, type Statement, statementEvidence } from './contract.ts';
 
 /** How far a producer has numbered its records of a partition. */
 interface Numbered {
@@ -63,4 +64,40 @@ function checkNumbers(
     partition: null,
     evidence: [demandEvidence('Produce', demand, { partition, epoch, sequence })],
   });
+}
+
+type Given = Statement<typeof initProducerIdApi>;
+
+/**
+ * `producer-ids-differ`: only a transactional id gets a producer id a second time. Two producers
+ * with one id would take each other's batches for their own retries.
+ */
+export function producerIdStatements(report: Report): Invariant {
+  const given = new Map<ProducerId, Given>();
+  const evidenceOf = (said: Given) =>
+    statementEvidence('InitProducerId', said, { producerId: said.answer.producerId ?? -1 });
+  return {
+    statements: {
+      InitProducerId: (said) => {
+        const { answer, atUs, node, request } = said;
+        const { errorCode, producerId = -1 } = answer;
+        if (errorCode !== 0) return;
+        const first = given.get(producerId);
+        if (given.size > 0) atRisk(producerIdsDiffer);
+        if (first === undefined) given.set(producerId, said);
+        const { transactionalId } = request;
+        if (
+          first === undefined ||
+          (transactionalId !== null && transactionalId === first.request.transactionalId)
+        )
+          return;
+        report(producerIdsDiffer, {
+          about: { node, producerId, first: first.node },
+          atUs,
+          partition: null,
+          evidence: [evidenceOf(first), evidenceOf(said)],
+        });
+      },
+    },
+  };
 }

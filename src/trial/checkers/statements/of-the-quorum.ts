@@ -97,7 +97,8 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         known.lastUs = atUs;
         supports.set(asked.replicaId, known);
       },
-      Fetch: ({ node, request, answer, atUs }) => {
+      Fetch: (statement) => {
+        const { node, request, answer, atUs } = statement;
         const { topicId, partitions } = answer.responses[0] ?? {};
         if (topicId !== metadataTopicId || partitions?.[0]?.errorCode !== 0) return;
         const { replicaId } = request.replicaState;
@@ -105,6 +106,10 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         const before = heard?.get(replicaId);
         if (before !== undefined) before.lastUs = atUs;
         else heard?.set(replicaId, { sinceUs: atUs, lastUs: atUs });
+        // Observers stay with whoever answers them as the leader.
+        checkTenure(tenures.get(node), atUs, timing, report, ({ epoch }) =>
+          statementEvidence('Fetch', statement, { epoch }),
+        );
       },
       BrokerHeartbeat: (statement) => {
         if (statement.answer.errorCode !== 0) return;

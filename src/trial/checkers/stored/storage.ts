@@ -5,6 +5,7 @@
 import type { NodeId, Offset, ProducerEpoch, ProducerId, Uuid, WallMs } from '../../../base/ids.ts';
 import { segmentFileName, sortSegments } from '../../../kafka/log/names.ts';
 import * as batch from '../../../kafka/records/batch.ts';
+import { readEndMarker } from '../../../kafka/records/control.ts';
 import {
   parseMetadata,
   partitionMetadataName,
@@ -14,6 +15,7 @@ import { FileContent } from '../../../sim/disk-file.ts';
 import { Directory } from '../../../sim/disk-journal.ts';
 import type { BatchFact } from '../replica-log.ts';
 import { type KeptElection, readElection } from './election.ts';
+import { firstUnsynced, type Unsynced } from './unsynced.ts';
 
 /** A batch as it stands in a file, with what it says of its producer. */
 export interface StoredBatch extends BatchFact {
@@ -22,6 +24,10 @@ export interface StoredBatch extends BatchFact {
   /** −1 for markers, and for batches without one. */
   readonly lastSequence: number;
   readonly maxTimestamp: WallMs;
+  /** Bytes, with its header. */
+  readonly size: number;
+  /** What it is to a transaction of its producer; null: nothing, or it has no record left. */
+  readonly inTransaction: 'records' | 'commit' | 'abort' | null;
   /** Its checksum is that of its bytes. */
   readonly isSound: boolean;
 }
@@ -66,6 +72,8 @@ export interface Storage {
     visit: (bytes: Uint8Array, position: number) => void,
     range?: OffsetRange,
   ): void;
+  /** The first of this range of a log that a power loss could take now; null where there is none. */
+  unsyncedOf(node: NodeId, partition: string, range: OffsetRange): Unsynced | null;
   pastOf(node: NodeId): DiskPast;
   /**
    * The vote that a power loss would leave a voter, whatever else it spared. Null: none; undefined:
@@ -78,6 +86,7 @@ export interface Storage {
 export const noStorage: Storage = {
   logOf: () => null,
   eachBatch: () => {},
+  unsyncedOf: () => null,
   pastOf: () => ({ losses: 0, damages: 0, replacements: 0 }),
   electionOf: () => undefined,
 };
@@ -96,6 +105,8 @@ export class SimStorage implements Storage {
   readonly #diskOf: (node: NodeId) => SimDisk;
   readonly #segments = new WeakMap<FileContent, ReadSegment>();
   readonly #topicIds = new Map<string, Uuid>();
+  /** Where each log was opened last: a flush is too frequent to look for it. */
+  readonly #openedIn = new Map<string, Directory | null>();
 
   constructor(diskOf: (node: NodeId) => SimDisk) {
     this.#diskOf = diskOf;
@@ -103,6 +114,12 @@ export class SimStorage implements Storage {
 
   opened(node: NodeId, partition: string, topicId: Uuid): void {
     this.#topicIds.set(`${node} ${partition}`, topicId);
+    this.#openedIn.set(`${node} ${partition}`, this.#find(node, partition));
+  }
+
+  unsyncedOf(node: NodeId, partition: string, range: OffsetRange): Unsynced | null {
+    const directory = this.#openedIn.get(`${node} ${partition}`) ?? null;
+    return directory === null ? null : firstUnsynced(directory, range);
   }
 
   logOf(node: NodeId, partition: string, range = all): StoredLog | null {
@@ -228,6 +245,7 @@ function walk(
 }
 
 function batchAt(bytes: Uint8Array, position: number): StoredBatch {
+  const isSound = batch.hasValidCrc(bytes, position);
   return {
     baseOffset: batch.baseOffset(bytes, position),
     lastOffset: batch.lastOffset(bytes, position),
@@ -237,6 +255,16 @@ function batchAt(bytes: Uint8Array, position: number): StoredBatch {
     producerEpoch: batch.producerEpoch(bytes, position),
     lastSequence: batch.isControl(bytes, position) ? -1 : batch.lastSequence(bytes, position),
     maxTimestamp: batch.maxTimestamp(bytes, position),
-    isSound: batch.hasValidCrc(bytes, position),
+    size: batch.sizeInBytes(bytes, position),
+    inTransaction: isSound ? partInTransaction(bytes, position) : null,
+    isSound,
   };
+}
+
+function partInTransaction(bytes: Uint8Array, position: number): StoredBatch['inTransaction'] {
+  if (!batch.isTransactional(bytes, position) || batch.recordCount(bytes, position) === 0)
+    return null;
+  return batch.isControl(bytes, position)
+    ? (readEndMarker(bytes, position)?.type ?? null)
+    : 'records';
 }

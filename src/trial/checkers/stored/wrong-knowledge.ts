@@ -9,7 +9,7 @@ import type { ReplicaLog } from '../replica-log.ts';
 import type { StoredBatch } from './storage.ts';
 
 type EpochStart = LogKnowledge['epochs'][number];
-type KnownProducer = LogKnowledge['producers'][number];
+type KnownProducer = Omit<LogKnowledge['producers'][number], 'remembered'>;
 
 /** Null where the log knows what it must. Epochs are told as `3@118`, of their first offset. */
 export function wrongEpochs(
@@ -48,7 +48,7 @@ interface Written extends KnownProducer {
  * the log still knows how far the producer had come.
  */
 export function wrongProducer(
-  { producers }: LogKnowledge,
+  producers: readonly KnownProducer[],
   batches: readonly StoredBatch[],
   replica: Pick<ReplicaLog, 'start' | 'compactedTo' | 'forgetsUntilMs'>,
 ): { producer: ProducerId; known: string; written: string } | null {
@@ -93,3 +93,40 @@ const isFurther = (known: KnownProducer, own: KnownProducer): boolean =>
   known.producerEpoch === own.producerEpoch
     ? known.lastSequence > own.lastSequence
     : known.producerEpoch > own.producerEpoch;
+
+/** KIP-98: as many as a producer may have in flight. */
+const retriedBatches = 5;
+
+/**
+ * The first producer of whose last batches the log would not recognise a retry, and so refuse or
+ * repeat them; null where there is none. It need not know those that it may have forgotten, nor
+ * those that are deleted or compacted.
+ */
+export function forgottenBatches(
+  { producers }: LogKnowledge,
+  batches: readonly StoredBatch[],
+  { compactedBelow, forgetsUntilMs }: { compactedBelow: Offset; forgetsUntilMs: number },
+): { producer: ProducerId; known: string; written: string } | null {
+  const owed = new Map<ProducerId, { producerEpoch: number; count: number }>();
+  for (const { baseOffset, lastSequence, maxTimestamp, producerEpoch, producerId } of batches) {
+    if (producerId < 0) continue;
+    const before = owed.get(producerId);
+    const mayBeGone = baseOffset < compactedBelow || maxTimestamp <= forgetsUntilMs;
+    const count = before?.producerEpoch === producerEpoch ? before.count : 0;
+    owed.set(producerId, {
+      producerEpoch,
+      count: mayBeGone ? 0 : count + Number(lastSequence >= 0),
+    });
+  }
+  for (const { producerEpoch, producerId, remembered } of producers) {
+    const own = owed.get(producerId);
+    const count = own?.producerEpoch === producerEpoch ? Math.min(own.count, retriedBatches) : 0;
+    if (remembered >= count) continue;
+    return {
+      producer: producerId,
+      known: `the last ${remembered} batches`,
+      written: `the last ${count}`,
+    };
+  }
+  return null;
+}

@@ -11,18 +11,16 @@ const marker: StoredBatch = {
   producerEpoch: 2,
   lastSequence: -1,
   maxTimestamp: 0,
+  size: 78,
+  inTransaction: 'commit',
   isSound: true,
 };
 const known = (producerEpoch: number, start: number, compactedTo = 0) =>
-  wrongProducer(
-    {
-      epochs: [],
-      producers: [{ producerId: 7, producerEpoch, lastSequence: 3 }],
-      forgetsUntilMs: -1,
-    },
-    [marker],
-    { start, compactedTo, forgetsUntilMs: -1 },
-  );
+  wrongProducer([{ producerId: 7, producerEpoch, lastSequence: 3 }], [marker], {
+    start,
+    compactedTo,
+    forgetsUntilMs: -1,
+  });
 
 it('a log knows how far a producer came of whom only the marker is left', () => {
   expect(known(2, 33)).toBeNull();
