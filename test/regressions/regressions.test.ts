@@ -102,6 +102,13 @@ const takenAtOnce: Sight = () => {
 
 const regressions: readonly Regression[] = [
   {
+    plan: 'former-copy-of-a-moved-replica',
+    scenario: swarm,
+    cause:
+      'a power loss brought back the copy of before a move, and it served while the new one was offline',
+    recurs: 'replica-moved',
+  },
+  {
     plan: 'offsets-while-transactions-are-upgraded',
     scenario: swarm,
     cause: 'a producer kept its epoch for the newer protocol: one end counted for two transactions',

@@ -152,12 +152,15 @@ export class DirectoryMoves {
   }
 
   async #leave(partition: Partition, former: ReplicaStore): Promise<void> {
-    const { directories, hosted } = this.#options;
+    const { directories, host, hosted } = this.#options;
     await partition.log.flush();
     await directories.writeHighWatermarks(hosted.all);
     await directories.writeRecoveryPoints(hosted.all);
     // A topic made anew may have its replica there by now.
     const isTaken = hosted.ofName(partition.topic, partition.index)?.store === former;
-    if (!former.hasFailed && !isTaken) former.removeCopy(partition);
+    if (former.hasFailed || isTaken) return;
+    former.removeCopy(partition);
+    // Else a power loss, however much later, brings a replica back that has what it had then.
+    await host.disk.syncDirectory(former.path);
   }
 }

@@ -6,7 +6,12 @@ import type { NodeId } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import { DiskError } from '../../host/disk.ts';
 import type { TopicSettings } from '../config.ts';
-import { canSpare, directoryOf, lostDirectory } from '../metadata/directories.ts';
+import {
+  canSpare,
+  directoryOf,
+  isReservedDirectory,
+  lostDirectory,
+} from '../metadata/directories.ts';
 import type { MetadataDelta, MetadataImage } from '../metadata/image.ts';
 import { topicSettings } from '../metadata/image.ts';
 import { quorumTopic } from '../metadata/internal-topics.ts';
@@ -147,6 +152,7 @@ export class ReplicaRoles {
     for (const partition of [...hosted.all]) {
       const reason = whyStray(partition, image, this.#node);
       if (reason !== null) this.#attempt(() => this.#remove(partition, reason));
+      else if (this.#mayHaveMoved(partition, image)) this.#leaveAlone(partition);
       else partition.updateSettings(this.#settingsOf(partition.topic));
     }
     // A stray with the topic id of another directory may have taken that one's place.
@@ -155,6 +161,22 @@ export class ReplicaRoles {
       for (const state of topic.partitions) this.#attempt(() => this.#assign(state, false));
     }
     this.#attempt(() => this.moves.resume(this.#leftMoves.unfinished, this.#leftMoves.former));
+  }
+
+  /** The controller has it in an offline directory: this may be the copy of before a move. */
+  #mayHaveMoved({ index, topicId }: Partition, image: MetadataImage): boolean {
+    const { directories } = this.#options;
+    const state = image.partition(topicId, index);
+    if (state === undefined || !directories.hasOffline) return false;
+    const assigned = directoryOf(state, this.#node);
+    return !isReservedDirectory(assigned) && directories.ofId(assigned) === null;
+  }
+
+  /** A process that has both directories knows which copy counts. */
+  #leaveAlone(partition: Partition): void {
+    this.letGo(partition);
+    partition.log.close().catch(this.#onError);
+    this.#options.hosted.setOffline(partition.topicId, partition.index);
   }
 
   #apply(delta: MetadataDelta): void {

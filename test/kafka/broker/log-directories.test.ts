@@ -4,6 +4,7 @@ import { alterReplicaLogDirsApi } from '../../../src/kafka/protocol/apis/34-alte
 import { describeLogDirsApi } from '../../../src/kafka/protocol/apis/35-describe-log-dirs.ts';
 import { alterPartitionReassignmentsApi } from '../../../src/kafka/protocol/apis/45-alter-partition-reassignments.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import type { Directory } from '../../../src/sim/disk-journal.ts';
 import { TestCluster } from './cluster.ts';
 
 const settings = {
@@ -202,6 +203,37 @@ describe('a replica that is to move to another log directory', () => {
       expect((await cluster.fetch(leader, 'orders', 0, 0)).errorCode).toBeLessThan(7);
       expect(cluster.warnings.filter((text) => text.includes('missing'))).toEqual([]);
     }
+  });
+
+  it('leaves nothing behind that a power loss could bring back', async () => {
+    const cluster = await aCluster('behind', 1);
+    await cluster.run(40);
+    const { tree } = cluster.machine(1).disk;
+    const { durable } = tree.get('data') as Directory;
+    expect(durable.has('orders-0')).toBe(true);
+    await move(cluster, 1, 0, '/disk2');
+    await cluster.until('its removal', () => tree.get('data/orders-0') === null);
+    await cluster.run(0.05);
+    expect(durable.has('orders-0')).toBe(false);
+  });
+
+  it('is not served from its former copy while its new directory is offline', async () => {
+    const cluster = await aCluster('former', 1);
+    const { disk } = cluster.machine(1);
+    await move(cluster, 1, 0, '/disk2');
+    await cluster.world.runWhile(
+      () => disk.tree.get('disk2/orders-0/partition.metadata') === null,
+      Infinity,
+    );
+    cluster.machine(1).crash();
+    disk.faults.breakDirectory('disk2');
+    await comeBack(cluster, 1);
+    expect(disk.tree.get('data/orders-0')).not.toBeNull();
+    expect(await directoriesOf(cluster, 1)).toEqual({ '/data': [], '/disk2': 56, '/disk3': [] });
+    disk.faults.mendDirectory('disk2');
+    await stopAndReturn(cluster, 1);
+    await allInSync(cluster);
+    expect(await directoriesOf(cluster, 1)).toEqual({ '/data': [], '/disk2': ['0'], '/disk3': [] });
   });
 
   it('is told where there is no such directory, or one that has failed', async () => {

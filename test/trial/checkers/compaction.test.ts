@@ -70,6 +70,15 @@ class Lab {
       if (offset < start) this.#files.get(node)!.delete(offset);
   }
 
+  /** No compaction has come to what lies at `from` and behind it. */
+  lags(node: number, minCompactionLagMs: number, from = 0): this {
+    Object.assign(this.#replicas.get(node)!, {
+      settings: { minCompactionLagMs },
+      compactedTo: from,
+    });
+    return this;
+  }
+
   damaged(node: number): void {
     this.#replicas.get(node)!.isDamaged = true;
   }
@@ -98,6 +107,12 @@ describe('compaction-safe', () => {
   it('keeps the last value of a key', () => {
     const lab = new Lab(['a=1', 'b=1', 'a=2'], [1]);
     expect(lab.compacts(1, 0, 1).said).toEqual(['1 was the last value of its key']);
+  });
+
+  it('keeps what is younger than min.compaction.lag.ms, unless it was compacted before', () => {
+    const young = (from: number) => new Lab(['a=1', 'a=2'], [1]).lags(1, 500, from).compacts(1, 0);
+    expect(young(0).said).toEqual(['0 is younger than min.compaction.lag.ms']);
+    expect(young(1).said).toEqual([]);
   });
 
   it('keeps a mark of deletion until its horizon', () => {

@@ -10,6 +10,7 @@ import { Log } from '../../../src/kafka/log/log.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { instantDisk } from '../../../src/sim/disk.ts';
 import type { FileContent } from '../../../src/sim/disk-file.ts';
+import type { Directory } from '../../../src/sim/disk-journal.ts';
 import type { Machine } from '../../../src/sim/machine.ts';
 import type { World } from '../../../src/sim/world.ts';
 import { Judge } from '../../../src/trial/checkers/judge.ts';
@@ -23,11 +24,6 @@ export type Distort = (observation: Observation, machine: Machine) => Observatio
 
 const settings = { ...defaultTopicSettings, segmentBytes: 400, indexIntervalBytes: 150 };
 const doomed = 'orders-0.doomed';
-const newest = (names: readonly string[]): string =>
-  names
-    .filter((name) => name.endsWith('.log'))
-    .sort()
-    .at(-1)!;
 
 export class LogLab {
   readonly world: World;
@@ -153,8 +149,11 @@ export class LogLab {
   }
 }
 
-/** The bytes of the newest segment, for those who change them behind the log's back. */
-export function newestSegment({ disk }: Machine): FileContent {
-  const directory = disk.tree.get('orders-0') as unknown as { entries: Map<string, unknown> };
-  return directory.entries.get(newest([...directory.entries.keys()])) as FileContent;
+/** The bytes of the segments, oldest first, for those who change them behind the log's back. */
+export function segmentFiles({ disk }: Machine): FileContent[] {
+  const { entries } = disk.tree.get('orders-0') as Directory;
+  const names = [...entries.keys()].filter((name) => name.endsWith('.log')).sort();
+  return names.map((name) => entries.get(name) as FileContent);
 }
+
+export const newestSegment = (machine: Machine): FileContent => segmentFiles(machine).at(-1)!;

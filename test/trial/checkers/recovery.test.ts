@@ -1,9 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { defaultTopicSettings, type TopicSettings } from '../../../src/kafka/config.ts';
 import type { LogKnowledge, Observation } from '../../../src/kafka/observation.ts';
+import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import type { Machine } from '../../../src/sim/machine.ts';
-import { type Distort, LogLab, newestSegment } from './log-lab.ts';
-import { ordersLog } from './scenes.ts';
+import { batchOf, startMs } from '../../kafka/log/logs.ts';
+import { type Distort, LogLab, newestSegment, segmentFiles } from './log-lab.ts';
+import { leaderMark, ordersLog } from './scenes.ts';
 
 type Step =
   | 'delete'
@@ -113,6 +116,82 @@ describe('flushed-survives', () => {
     await lab.crash();
     expect(lab.broken()).toEqual(['flushed-survives']);
     expect(lab.atRisk).toContain('flushed-survives');
+  });
+});
+
+describe('flushed-is-durable', () => {
+  const claims = { kind: 'log-flushed', node: 1, ...ordersLog, coversCuts: true } as const;
+  const flushedOnce = async (): Promise<LogLab> => {
+    const lab = await LogLab.start();
+    lab.append();
+    await lab.flush();
+    return lab;
+  };
+
+  it('a flush ends, and what it claims is still in the page cache', async () => {
+    const lab = await flushedOnce();
+    lab.append();
+    lab.observe({ ...claims, end: 1 });
+    expect(lab.broken()).toEqual([]);
+    lab.observe({ ...claims, end: 2 });
+    expect(lab.broken()).toEqual(['flushed-is-durable']);
+  });
+
+  it('the bytes of a new segment are synced, and its directory is not', async () => {
+    const lab = await flushedOnce();
+    while (lab.log.segments.length < 2) lab.append();
+    for (const file of segmentFiles(lab.machine)) file.settle(file.sequence);
+    lab.observe({ ...claims, end: lab.log.logEndOffset });
+    expect(lab.broken()).toEqual(['flushed-is-durable']);
+  });
+
+  it('a compaction puts a file that is not synced in the place of records that were', async () => {
+    const lab = await flushedOnce();
+    const file = newestSegment(lab.machine);
+    file.write(0, file.read(0, file.size)!.slice(), 0);
+    lab.observe({ kind: 'log-compacted', node: 1, ...ordersLog, from: 0, to: 1, nowMs: 0 });
+    expect(lab.broken()).toEqual(['flushed-is-durable']);
+  });
+
+  it('is excused where the disk only says that it syncs', async () => {
+    const lab = await flushedOnce();
+    lab.machine.disk.faults.ignoresSyncs = true;
+    lab.append();
+    await lab.flush();
+    expect(lab.broken()).toEqual([]);
+  });
+});
+
+describe('retention-safe', () => {
+  /** Of six committed batches of 70 bytes, all of one time, two go so much later. */
+  const deleted = async (settings: Partial<TopicSettings>, laterMs: number): Promise<string[]> => {
+    const lab = await LogLab.start();
+    for (let i = 0; i < 6; i++) lab.append();
+    lab.observe(leaderMark(1, 1, 6, [1]));
+    lab.log.updateSettings({ ...defaultTopicSettings, retentionMs: -1, ...settings });
+    lab.observe({
+      kind: 'log-start-moved',
+      node: 1,
+      ...ordersLog,
+      start: 2,
+      nowMs: startMs + laterMs,
+    });
+    return lab.broken();
+  };
+
+  it('records go that are younger than retention.ms', async () => {
+    expect(await deleted({ retentionMs: 500 }, 501)).toEqual([]);
+    expect(await deleted({ retentionMs: 500 }, 500)).toEqual(['retention-safe']);
+  });
+
+  it('less is left than retention.bytes', async () => {
+    expect(await deleted({ retentionBytes: 280 }, 0)).toEqual([]);
+    expect(await deleted({ retentionBytes: 281 }, 0)).toEqual(['retention-safe']);
+  });
+
+  it('old records go from a topic that is only compacted', async () => {
+    const compacted = { retentionMs: 500, cleanupPolicy: ['compact'] } as const;
+    expect(await deleted(compacted, 501)).toEqual(['retention-safe']);
   });
 });
 
@@ -250,6 +329,13 @@ describe('producers-as-written', () => {
     expect(await afterCrash((observation) => observation)).toEqual([]);
   });
 
+  it('a snapshot has the last batch alone, and a retry of an earlier one would not be known', async () => {
+    const last = ({ producers }: LogKnowledge): Partial<LogKnowledge> => ({
+      producers: producers.map((one) => ({ ...one, remembered: 1 })),
+    });
+    expect(await afterCrash(knowing('log-opened', last))).toEqual(['producers-as-written']);
+  });
+
   it('producers that were idle for too long may be forgotten', async () => {
     const forgotten = () => ({ producers: [], forgetsUntilMs: Number.MAX_SAFE_INTEGER });
     expect(await afterCrash(knowing('log-opened', forgotten))).toEqual([]);
@@ -263,6 +349,52 @@ describe('producers-as-written', () => {
     for (let i = 0; i < 3; i++) lab.append();
     lab.truncateTo(1);
     expect(lab.broken()).toEqual(['producers-as-written']);
+  });
+});
+
+describe('transactions-as-written', () => {
+  /** Producer 8 commits 0 and aborts 2, and has 4 open; producer 9 has 5 open. */
+  const afterCrash = async (change: (right: LogKnowledge) => Partial<LogKnowledge>) => {
+    const lab = await LogLab.start(knowing('log-opened', change));
+    const writes = (producerId: number, baseSequence: number): void => {
+      const records = batchOf(['a'], {
+        producerId,
+        producerEpoch: 0,
+        baseSequence,
+        transactional: true,
+      });
+      lab.log.append(records, 1, { origin: 'client', verifiedAfter: 'any' });
+    };
+    for (const [sequence, type] of (['commit', 'abort'] as const).entries()) {
+      writes(8, sequence);
+      const marker = buildEndMarker(8, 0, { type, coordinatorEpoch: 0, timestamp: startMs });
+      lab.log.append(marker, 1, { origin: 'coordinator' });
+    }
+    writes(8, 2);
+    writes(9, 0);
+    await lab.crash();
+    return lab.broken();
+  };
+  const abort = (firstOffset: number, lastOffset: number) => ({
+    producerId: 8,
+    firstOffset,
+    lastOffset,
+  });
+
+  it('holds of a log that knows them', async () => {
+    expect(await afterCrash(() => ({ firstOpen: 4, aborted: [abort(2, 3)] }))).toEqual([]);
+  });
+
+  it.each([
+    ['an abort is forgotten', { aborted: [] }],
+    ['an abort begins behind its records', { aborted: [abort(3, 3)] }],
+    ['an abort takes the commit before it along', { aborted: [abort(0, 3)] }],
+    ['an abort is left whose marker was cut off', { aborted: [abort(2, 3), abort(4, 6)] }],
+    ['no transaction is open', { firstOpen: -1 }],
+    ['a later one is taken for the oldest that is open', { firstOpen: 5 }],
+    ['one that has ended is still open', { firstOpen: 2 }],
+  ])('%s', async (_, wrong) => {
+    expect(await afterCrash(() => wrong)).toEqual(['transactions-as-written']);
   });
 });
 

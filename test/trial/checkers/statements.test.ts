@@ -95,6 +95,25 @@ describe('what brokers answer about partitions', () => {
     expect(judged([...led, fetch(4, 2)])).toEqual(['shows-what-is-committed']);
   });
 
+  it('lists-what-is-committed: an offset beyond it, or an end before that of the last leader', () => {
+    const lists = (offset: number, timestamp = -1, isolationLevel = 0): Told => ({
+      api: 'ListOffsets',
+      node: 1,
+      request: {
+        replicaId: -1,
+        isolationLevel,
+        topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }],
+      },
+      answer: {
+        topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }],
+      },
+    });
+    const again = [...led, leads(1, 5, 2)];
+    expect(judged([...again, lists(1), lists(0, -2), lists(0, -1, 1)])).toEqual([]);
+    expect(judged([...again, lists(2)])).toEqual(['lists-what-is-committed']);
+    expect(judged([...again, lists(0)])).toEqual(['lists-what-is-committed']);
+  });
+
   it('high-watermark-moves: it stands still though every member of the ISR has the records', () => {
     const settings: Observation = {
       kind: 'settings-used',
@@ -308,7 +327,22 @@ describe('what controllers answer about elections', () => {
     expect(judged([lead, heartbeat(2_500), heartbeat(5_000)])).toEqual([]);
     const appends = goesOn.map(({ atMs }, offset) => ({ ...appended(2, offset, 4), atMs: atMs! }));
     expect(judged([lead, ...appends])).toEqual(['leads-with-majority']);
+    const observer = { replicaState: { replicaId: 7 }, topics: [] };
+    const serves = goesOn.map(({ atMs }) => ({ ...fetched(atMs!), request: observer }));
+    expect(judged([lead, ...serves])).toEqual(['leads-with-majority']);
   });
+});
+
+it('producer-ids-differ: only a transactional id is given its producer id again', () => {
+  const gives = (producerId: number, transactionalId: string | null = null): Told => ({
+    api: 'InitProducerId',
+    node: 1,
+    request: { transactionalId },
+    answer: { errorCode: 0, producerId },
+  });
+  expect(judged([gives(1), gives(2, 'a'), gives(2, 'a')])).toEqual([]);
+  expect(judged([gives(1), gives(1)])).toEqual(['producer-ids-differ']);
+  expect(judged([gives(1, 'a'), gives(1, 'b')])).toEqual(['producer-ids-differ']);
 });
 
 describe('what producers ask of brokers', () => {

@@ -15,6 +15,7 @@ import { ClusterView } from '../../../src/trial/history/cluster-view.ts';
 import { History } from '../../../src/trial/history/history.ts';
 import { Incarnations } from '../../../src/trial/history/incarnations.ts';
 import { planCluster } from '../../../src/trial/plan/cluster.ts';
+import { whatIsAborted } from '../../../src/trial/questions/aborts.ts';
 import { whichChangesAreRefused } from '../../../src/trial/questions/changes-refused.ts';
 import { howTheQuorumStands, whichBrokers } from '../../../src/trial/questions/cluster.ts';
 import { whatGroupsCommitted, whoIsInGroups } from '../../../src/trial/questions/groups.ts';
@@ -36,6 +37,7 @@ import {
 } from '../../../src/trial/questions/topics.ts';
 import {
   howTransactionsEnded,
+  whoGivesProducerIds,
   whoMayNotActForProducers,
 } from '../../../src/trial/questions/transactions.ts';
 import { scenario } from '../../../src/trial/scenario/scenario.ts';
@@ -334,6 +336,30 @@ describe('of logs', () => {
     expect(await wrong(whoWrites, answer(1))).toEqual(['the producers of orders-0']);
   });
 
+  it('which records a reader of committed ones is to leave out', async () => {
+    const stored = truth();
+    const batches = (['records', 'abort'] as const).map((inTransaction, offset) => ({
+      baseOffset: offset,
+      lastOffset: offset,
+      producerId: 8,
+      inTransaction,
+    }));
+    const { storage } = stored.logs;
+    const told = async (...abortedTransactions: object[]) => {
+      vi.spyOn(storage, 'logOf').mockReturnValueOnce({ batches, brokenAt: null } as never);
+      const partitions = [{ errorCode: 0, records: new Uint8Array(1), abortedTransactions }];
+      const found = await whatIsAborted(
+        askerWith({ Fetch: { responses: [{ partitions }] } }),
+        stored,
+      );
+      return found.map(({ told, what }) => `${what}: ${told}`);
+    };
+    expect(await told({ producerId: 8, firstOffset: 0 })).toEqual([]);
+    expect(await told({ producerId: 9, firstOffset: 0 })).toEqual([
+      'the batch at offset 0 of orders-0: committed',
+    ]);
+  });
+
   it('how large they are', async () => {
     const answer = (partitionSize: number) => ({
       DescribeLogDirs: { results: [{ topics: topics({ partitionSize }, { ...state, ...none }) }] },
@@ -387,6 +413,13 @@ describe('of groups and transactions', () => {
     expect(await wrong(whatGroupsCommitted, offsets(2))).toEqual([]);
     expect(await wrong(whatGroupsCommitted, offsets(1))).toHaveLength(1);
     expect(await wrong(whatGroupsCommitted, offsets(-1))).toHaveLength(1);
+  });
+
+  it('that each broker has producer ids to give', async () => {
+    expect(await wrong(whoGivesProducerIds, { InitProducerId: { errorCode: 0 } })).toEqual([]);
+    expect(await wrong(whoGivesProducerIds, { InitProducerId: { errorCode: 14 } })).toEqual([
+      'a new producer id',
+    ]);
   });
 
   it('how transactions ended', async () => {

@@ -10,7 +10,7 @@ import {
 } from '../../properties/statements.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
-import { statementEvidence } from './contract.ts';
+import { type StatedApi, type Statement, statementEvidence } from './contract.ts';
 
 export interface QuorumTiming {
   readonly voters: readonly NodeId[];
@@ -54,6 +54,10 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
   const supports = new Map<NodeId, Support>();
   const roles = new Map<NodeId, string>();
   const tenures = new Map<NodeId, Tenure>();
+  const actsAsLeader = (api: StatedApi, statement: Pick<Statement, 'atUs' | 'node'>): void =>
+    checkTenure(tenures.get(statement.node), statement.atUs, timing, report, ({ epoch }) =>
+      statementEvidence(api, statement, { epoch }),
+    );
   return {
     on: {
       'quorum-state': (seen) => {
@@ -107,16 +111,10 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         if (before !== undefined) before.lastUs = atUs;
         else heard?.set(replicaId, { sinceUs: atUs, lastUs: atUs });
         // Observers stay with whoever answers them as the leader.
-        checkTenure(tenures.get(node), atUs, timing, report, ({ epoch }) =>
-          statementEvidence('Fetch', statement, { epoch }),
-        );
+        actsAsLeader('Fetch', statement);
       },
       BrokerHeartbeat: (statement) => {
-        if (statement.answer.errorCode !== 0) return;
-        const { atUs, node } = statement;
-        checkTenure(tenures.get(node), atUs, timing, report, ({ epoch }) =>
-          statementEvidence('BrokerHeartbeat', statement, { epoch }),
-        );
+        if (statement.answer.errorCode === 0) actsAsLeader('BrokerHeartbeat', statement);
       },
     },
   };

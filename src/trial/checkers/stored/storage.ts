@@ -15,7 +15,7 @@ import { FileContent } from '../../../sim/disk-file.ts';
 import { Directory } from '../../../sim/disk-journal.ts';
 import type { BatchFact } from '../replica-log.ts';
 import { type KeptElection, readElection } from './election.ts';
-import { firstUnsynced, type Unsynced } from './unsynced.ts';
+import { findUnsynced, type Unsynced } from './unsynced.ts';
 
 /** A batch as it stands in a file, with what it says of its producer. */
 export interface StoredBatch extends BatchFact {
@@ -72,7 +72,7 @@ export interface Storage {
     visit: (bytes: Uint8Array, position: number) => void,
     range?: OffsetRange,
   ): void;
-  /** The first of this range of a log that a power loss could take now; null where there is none. */
+  /** A batch in this range of a log that a power loss could take now; null where there is none. */
   unsyncedOf(node: NodeId, partition: string, range: OffsetRange): Unsynced | null;
   pastOf(node: NodeId): DiskPast;
   /**
@@ -119,7 +119,7 @@ export class SimStorage implements Storage {
 
   unsyncedOf(node: NodeId, partition: string, range: OffsetRange): Unsynced | null {
     const directory = this.#openedIn.get(`${node} ${partition}`) ?? null;
-    return directory === null ? null : firstUnsynced(directory, range);
+    return directory === null ? null : findUnsynced(directory, range);
   }
 
   logOf(node: NodeId, partition: string, range = all): StoredLog | null {

@@ -14,7 +14,7 @@ export interface Unsynced {
 }
 
 /** Null where all batches that begin in the range would survive. */
-export function firstUnsynced(directory: Directory, { from, to }: OffsetRange): Unsynced | null {
+export function findUnsynced(directory: Directory, { from, to }: OffsetRange): Unsynced | null {
   for (const [name, file] of directory.entries) {
     if (!(file instanceof FileContent)) continue;
     const isNamed = directory.durable.get(name) === file;
