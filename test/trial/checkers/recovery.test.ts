@@ -1,10 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defaultTopicSettings, type TopicSettings } from '../../../src/kafka/config.ts';
+import { emptied } from '../../../src/kafka/log/compaction/filter.ts';
 import type { LogKnowledge, Observation } from '../../../src/kafka/observation.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import type { Machine } from '../../../src/sim/machine.ts';
-import { batchOf, startMs } from '../../kafka/log/logs.ts';
+import { batchOf, replicated, startMs } from '../../kafka/log/logs.ts';
 import { type Distort, LogLab, newestSegment, segmentFiles } from './log-lab.ts';
 import { leaderMark, ordersLog } from './scenes.ts';
 
@@ -187,6 +188,15 @@ describe('retention-safe', () => {
   it('less is left than retention.bytes', async () => {
     expect(await deleted({ retentionBytes: 280 }, 0)).toEqual([]);
     expect(await deleted({ retentionBytes: 281 }, 0)).toEqual(['retention-safe']);
+  });
+
+  it('a batch that a compaction has emptied may go, whatever time its header has', async () => {
+    const lab = await LogLab.start();
+    const empty = emptied(replicated(0, 1, ['a']), 0);
+    lab.log.appendAsFollower(empty);
+    lab.observe(leaderMark(1, 1, 1, [1]));
+    lab.log.advanceLogStart(1);
+    expect(lab.broken()).toEqual([]);
   });
 
   it('old records go from a topic that is only compacted', async () => {

@@ -58,7 +58,7 @@ class Directory implements Storage {
     const nobody = { producerId: -1, producerEpoch: -1, lastSequence: -1, maxTimestamp: 0 };
     const batches = this.crcs.map((crc, offset) => {
       const fact: BatchFact = { baseOffset: offset, lastOffset: offset, leaderEpoch: 0, crc };
-      return { ...fact, ...nobody, size: 100, inTransaction: null, isSound: true };
+      return { ...fact, ...nobody, isEmpty: false, size: 100, inTransaction: null, isSound: true };
     });
     return { batches, brokenAt: null };
   }

@@ -84,12 +84,12 @@ function notDue(
 ): string | null {
   const deletes = cleanupPolicy.includes('delete');
   let bytesBehind = 0;
-  for (const { lastOffset, maxTimestamp, size } of batches.toReversed()) {
+  for (const { isEmpty, lastOffset, maxTimestamp, size } of batches.toReversed()) {
     const isExcess = retentionBytes >= 0 && bytesBehind >= retentionBytes;
     if (lastOffset < from || (deletes && isExcess)) return null;
     const ageMs = nowMs - maxTimestamp;
     const isOld = retentionMs >= 0 && ageMs > retentionMs;
-    if (lastOffset < to && !(deletes && isOld))
+    if (lastOffset < to && !isEmpty && !(deletes && isOld))
       return `offset ${lastOffset} is ${ageMs} ms old, and has ${bytesBehind} bytes behind it`;
     bytesBehind += size;
   }

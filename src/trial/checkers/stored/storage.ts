@@ -24,6 +24,8 @@ export interface StoredBatch extends BatchFact {
   /** −1 for markers, and for batches without one. */
   readonly lastSequence: number;
   readonly maxTimestamp: WallMs;
+  /** A compaction has left its header alone. */
+  readonly isEmpty: boolean;
   /** Bytes, with its header. */
   readonly size: number;
   /** What it is to a transaction of its producer; null: nothing, or it has no record left. */
@@ -246,6 +248,7 @@ function walk(
 
 function batchAt(bytes: Uint8Array, position: number): StoredBatch {
   const isSound = batch.hasValidCrc(bytes, position);
+  const isEmpty = batch.recordCount(bytes, position) === 0;
   return {
     baseOffset: batch.baseOffset(bytes, position),
     lastOffset: batch.lastOffset(bytes, position),
@@ -255,15 +258,15 @@ function batchAt(bytes: Uint8Array, position: number): StoredBatch {
     producerEpoch: batch.producerEpoch(bytes, position),
     lastSequence: batch.isControl(bytes, position) ? -1 : batch.lastSequence(bytes, position),
     maxTimestamp: batch.maxTimestamp(bytes, position),
+    isEmpty,
     size: batch.sizeInBytes(bytes, position),
-    inTransaction: isSound ? partInTransaction(bytes, position) : null,
+    inTransaction: isSound && !isEmpty ? partInTransaction(bytes, position) : null,
     isSound,
   };
 }
 
 function partInTransaction(bytes: Uint8Array, position: number): StoredBatch['inTransaction'] {
-  if (!batch.isTransactional(bytes, position) || batch.recordCount(bytes, position) === 0)
-    return null;
+  if (!batch.isTransactional(bytes, position)) return null;
   return batch.isControl(bytes, position)
     ? (readEndMarker(bytes, position)?.type ?? null)
     : 'records';

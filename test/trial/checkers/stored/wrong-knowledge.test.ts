@@ -11,6 +11,7 @@ const marker: StoredBatch = {
   producerEpoch: 2,
   lastSequence: -1,
   maxTimestamp: 0,
+  isEmpty: false,
   size: 78,
   inTransaction: 'commit',
   isSound: true,
