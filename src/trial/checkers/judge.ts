@@ -28,6 +28,7 @@ import { GroupLogs } from './groups/group-logs.ts';
 import { checkLoneCommits } from './groups/lone-commits.ts';
 import { offsetsWatch } from './groups/offsets-watch.ts';
 import { checkOwnership } from './groups/ownership.ts';
+import { recordsWatch } from './groups/records-watch.ts';
 import { compactionInvariant } from './invariants/compaction.ts';
 import { copyingInvariant } from './invariants/copying.ts';
 import { eligibleInvariant } from './invariants/eligible.ts';
@@ -37,6 +38,7 @@ import { logsInvariant } from './invariants/logs.ts';
 import { recoveryInvariant } from './invariants/recovery.ts';
 import { retentionInvariant } from './invariants/retention.ts';
 import { syncedInvariant } from './invariants/synced.ts';
+import { transactionSteps } from './invariants/transaction-steps.ts';
 import { Lives } from './lives.ts';
 import { checkLookUps } from './look-ups.ts';
 import { checkLosses } from './losses.ts';
@@ -151,7 +153,11 @@ export class Judge {
     this.logs = new ClusterLogs(incarnations, storage);
     this.#standing = new Standing(incarnations);
     this.#deposed = new DeposedLeaders(incarnations);
-    this.groups = new GroupLogs([offsetsWatch(this.report), assignmentsWatch(this.report)]);
+    this.groups = new GroupLogs([
+      recordsWatch(this.logs, this.report),
+      offsetsWatch(this.report),
+      assignmentsWatch(this.report),
+    ]);
     this.#invariants = [
       leadersInvariant(this.report),
       logsInvariant(this.logs, voters, guarantees, this.report),
@@ -162,6 +168,7 @@ export class Judge {
       recoveryInvariant(this.logs, this.report),
       compactionInvariant(this.logs, this.report),
       syncedInvariant(this.logs, voters, guarantees, this.report),
+      transactionSteps(this.report),
       partitionStatements(this.logs, timeouts, this.report),
       livesStatements(this.logs, this.#lives, this.report),
       controllerStatements(this.logs, this.#lives, timeouts.brokerSessionMs, this.report),

@@ -5,7 +5,8 @@ import { property } from './property.ts';
 export const answersWhatIsKept = property({
   name: 'answers-what-is-kept',
   sentence:
-    'a member was told its assignment, or a marker was acknowledged, before that was replicated',
+    'a member was told its assignment, a marker was acknowledged, or a coordinator went by a ' +
+    'record, before that was replicated',
   risk: 'a member is told its assignment, or a marker is acknowledged',
   pledge: 'groups-stay',
   follows: fromLostLog,
@@ -45,4 +46,41 @@ export const stableOffsets = property({
   say: (c: { group: string; partition: string; told: number; offset: number }) =>
     `group ${c.group} was told offset ${c.told} of ${c.partition} as stable while a transaction ` +
     `was committing ${c.offset}`,
+});
+
+export const loadedAsWritten = property({
+  name: 'loaded-as-written',
+  headline: 'A coordinator loads something else than was written',
+  sentence:
+    'a coordinator read something else in a record of a group than its predecessor had written',
+  risk: 'a coordinator loads a record that another has told of',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: { partition: string; node: number; offset: number; written: string; loaded: string }) =>
+    `node ${c.node} loads ${c.loaded} from offset ${c.offset} of ${c.partition}, where ` +
+    `${c.written} was written`,
+});
+
+export const transactionGoesOn = property({
+  name: 'transaction-goes-on',
+  headline: 'A transaction skips a step, or goes back',
+  sentence:
+    'a transactional id came into a state that does not follow from the one before, lost a ' +
+    'partition before its markers, or its epoch fell',
+  risk: 'a coordinator loads a transactional id',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: { transactionalId: string; before: string; now: string }) =>
+    `${c.transactionalId} went from ${c.before} to ${c.now}`,
+});
+
+export const completeWhenMarked = property({
+  name: 'complete-when-marked',
+  headline: 'A transaction ends without its marker',
+  sentence: 'a coordinator completed a transaction of which a partition had no replicated marker',
+  risk: 'a transaction with partitions is completed',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: { transactionalId: string; partition: string; producer: string }) =>
+    `${c.transactionalId} is complete, and ${c.partition} has no marker of producer ${c.producer}`,
 });

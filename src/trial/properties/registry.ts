@@ -38,8 +38,11 @@ import {
   answersWhatIsKept,
   assignedAsJoined,
   claimsWhatItGot,
+  completeWhenMarked,
   fencesTheStale,
+  loadedAsWritten,
   stableOffsets,
+  transactionGoesOn,
 } from './coordinators.ts';
 import {
   balanced,
@@ -217,6 +220,9 @@ const all = [
   claimsWhatItGot,
   fencesTheStale,
   stableOffsets,
+  loadedAsWritten,
+  transactionGoesOn,
+  completeWhenMarked,
   neverSpins,
   latencyPromised,
   availabilityPromised,

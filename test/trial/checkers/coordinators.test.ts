@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { encodeSubscription } from '../../../src/kafka/client/group/consumer-protocol.ts';
+import type { Observation } from '../../../src/kafka/observation.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { Demand, Statement } from '../../../src/trial/checkers/statements/contract.ts';
 import { transactionStatements } from '../../../src/trial/checkers/statements/of-transactions.ts';
 import { GroupScene, parts, share } from './group-scenes.ts';
+import { appended, judgeCluster, leaderMark, ordersLog, propertiesOf, topicId } from './scenes.ts';
 
 function brokenBy(play: (scene: GroupScene) => void): readonly string[] {
   const scene = new GroupScene();
@@ -142,5 +144,94 @@ describe('an offset of a transaction', () => {
 
   it('committed-offset-durable: does not replace one that was committed after it', () => {
     expect(meanwhile((scene) => scene.offset(9))).toEqual(['committed-offset-durable']);
+  });
+});
+
+describe('the steps of a transactional id', () => {
+  const state = (status: string, others: object = {}): Observation => ({
+    kind: 'transaction',
+    node: 1,
+    coordinator: '__transaction_state-0',
+    leaderEpoch: 1,
+    transactionalId: 'p1',
+    status,
+    producerId: 8,
+    producerEpoch: 2,
+    partitions: status.startsWith('Complete') ? [] : ['orders-0'],
+    ...others,
+  });
+  const marker = { node: 1, ...ordersLog, offset: 0, producerId: 8, producerEpoch: 2 };
+  const marked: Observation[] = [
+    appended(1, 0, 0),
+    { kind: 'marker-appended', ...marker },
+    leaderMark(1, 0, 1, [1]),
+  ];
+  const broken = (...all: Observation[]) => propertiesOf(judgeCluster(all));
+  const [open, prepared] = [state('Ongoing'), state('PrepareCommit')];
+
+  it('follow each other, and the last one the markers', () => {
+    expect(broken(open, prepared, ...marked, state('CompleteCommit'), open)).toEqual([]);
+  });
+
+  it.each([
+    ['a commit becomes an abort', state('PrepareAbort')],
+    ['the next coordinator finds it open', state('Ongoing', { leaderEpoch: 2 })],
+    ['a partition is lost', state('PrepareCommit', { partitions: [] })],
+    ['the epoch falls', state('PrepareCommit', { producerEpoch: 1 })],
+  ])('transaction-goes-on: %s', (_, next) => {
+    expect(broken(open, prepared, next)).toEqual(['transaction-goes-on']);
+  });
+
+  it('what a deposed coordinator tells late is over', () => {
+    expect(broken(prepared, state('Ongoing', { leaderEpoch: 0 }))).toEqual([]);
+  });
+
+  it('complete-when-marked: the marker is missing, or not replicated, and the topic is there', () => {
+    const complete = state('CompleteCommit');
+    expect(broken(prepared, complete)).toEqual(['complete-when-marked']);
+    expect(broken(prepared, ...marked.slice(0, 2), complete)).toEqual(['complete-when-marked']);
+    const gone = { node: 1, offset: 9, topic: 'orders', topicId, deleted: true };
+    expect(broken(prepared, { kind: 'topic-committed', ...gone }, complete)).toEqual([]);
+  });
+});
+
+describe('the records of a group', () => {
+  const log = { topicId, partition: '__consumer_offsets-0' };
+  const where = { node: 1, coordinator: log.partition, leaderEpoch: 0 };
+  const assigned = (others: object = {}): Observation => ({
+    kind: 'member-assigned',
+    ...where,
+    at: 0,
+    group: 'billing',
+    found: false,
+    memberId: 'a',
+    epoch: 3,
+    assigned: [],
+    revoking: ['orders-0'],
+    ...others,
+  });
+  /** Of two records the first is replicated. */
+  const broken = (...told: Observation[]): string[] => {
+    const written = [appended(1, 0, 0), appended(1, 1, 0), leaderMark(1, 0, 1, [1])];
+    return propertiesOf(judgeCluster([...written.map((one) => ({ ...one, ...log })), ...told]));
+  };
+
+  it('answers-what-is-kept: a coordinator goes by one that is not replicated, or has loaded it', () => {
+    const loaded = (end: number): Observation => ({
+      kind: 'groups-loaded',
+      ...where,
+      end,
+      groups: 0,
+    });
+    expect(broken(assigned(), loaded(1))).toEqual([]);
+    expect(broken(assigned({ at: 1 }))).toEqual(['answers-what-is-kept']);
+    expect(broken(loaded(2))).toEqual(['answers-what-is-kept']);
+  });
+
+  it('loaded-as-written: what a member has yet to give up was not stored', () => {
+    expect(broken(assigned(), assigned({ found: true }))).toEqual([]);
+    expect(broken(assigned(), assigned({ found: true, revoking: [] }))).toEqual([
+      'loaded-as-written',
+    ]);
   });
 });

@@ -200,7 +200,7 @@ describe('retention-safe', () => {
   });
 
   it('old records go from a topic that is only compacted', async () => {
-    const compacted = { retentionMs: 500, cleanupPolicy: ['compact'] } as const;
+    const compacted = { retentionMs: 500, cleanupPolicy: 'compact' } as const;
     expect(await deleted(compacted, 501)).toEqual(['retention-safe']);
   });
 });

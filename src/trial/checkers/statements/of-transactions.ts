@@ -4,8 +4,13 @@ import { atRisk } from '../../../base/mark.ts';
 import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
 import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
+import { topicOf } from '../../history/incarnations.ts';
 import type { SeenOf } from '../../history/seen.ts';
-import { answersWhatIsKept, stableOffsets } from '../../properties/coordinators.ts';
+import {
+  answersWhatIsKept,
+  completeWhenMarked,
+  stableOffsets,
+} from '../../properties/coordinators.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
 import { type Statement, statementEvidence } from './contract.ts';
@@ -21,9 +26,18 @@ interface Marked {
   highWatermark: Offset;
 }
 
-/** `answers-what-is-kept`: nobody writes a marker again that was acknowledged. */
+/**
+ * Nobody writes a marker again that was acknowledged (`answers-what-is-kept`), or whose transaction
+ * is complete (`complete-when-marked`).
+ */
 function markers(report: Report): Invariant {
   const partitions = new Map<string, Marked>();
+  const prepared = new Map<string, SeenOf<'transaction'>>();
+  const deleted = new Set<string>();
+  const isMarked = (partition: string, producer: string): boolean => {
+    const marked = partitions.get(partition);
+    return (marked?.markers.get(producer) ?? Infinity) < (marked?.highWatermark ?? 0);
+  };
   return {
     on: {
       'marker-appended'({ observation: { offset, partition, producerEpoch, producerId } }) {
@@ -37,13 +51,28 @@ function markers(report: Report): Invariant {
         if (marked !== undefined)
           marked.highWatermark = Math.max(highWatermark, marked.highWatermark);
       },
+      'topic-committed'({ observation }) {
+        if (observation.deleted) deleted.add(observation.topic);
+      },
+      transaction(seen) {
+        const { status, transactionalId } = seen.observation;
+        const before = prepared.get(transactionalId);
+        if (status.startsWith('Prepare')) prepared.set(transactionalId, seen);
+        else prepared.delete(transactionalId);
+        if (before === undefined || !status.startsWith('Complete')) return;
+        checkComplete(
+          before,
+          seen,
+          (one, producer) => deleted.has(topicOf(one)) || isMarked(one, producer),
+          report,
+        );
+      },
     },
     statements: {
       WriteTxnMarkers(said) {
         for (const { partition, producer } of acknowledged(said)) {
           atRisk(answersWhatIsKept);
-          const marked = partitions.get(partition);
-          if ((marked?.markers.get(producer) ?? Infinity) < (marked?.highWatermark ?? 0)) continue;
+          if (isMarked(partition, producer)) continue;
           const what = `the marker of producer ${producer} in ${partition}`;
           report(answersWhatIsKept, {
             about: { node: said.node, api: 'WriteTxnMarkers', what },
@@ -55,6 +84,29 @@ function markers(report: Report): Invariant {
       },
     },
   };
+}
+
+function checkComplete(
+  prepared: SeenOf<'transaction'>,
+  seen: SeenOf<'transaction'>,
+  isSettled: (partition: string, producer: string) => boolean,
+  report: Report,
+): void {
+  const { coordinator, leaderEpoch, partitions, producerEpoch, producerId, transactionalId } =
+    prepared.observation;
+  // What one tells that was deposed may be of the transaction before.
+  if (seen.observation.leaderEpoch < leaderEpoch) return;
+  const producer = `${producerId}/${producerEpoch}`;
+  for (const partition of partitions) {
+    atRisk(completeWhenMarked);
+    if (isSettled(partition, producer)) continue;
+    report(completeWhenMarked, {
+      about: { transactionalId, partition, producer },
+      atUs: seen.atUs,
+      partition: coordinator,
+      evidence: [seenEvidence(prepared), seenEvidence(seen)],
+    });
+  }
 }
 
 function* acknowledged({ answer, request }: Statement<typeof writeTxnMarkersApi>) {
