@@ -6,8 +6,8 @@ type At = { partition: string; node: number; offset: number; problem: string };
 export const compactionSafe = property({
   name: 'compaction-safe',
   sentence:
-    'a compaction took away what was not committed, the last value of a key, or the mark of its ' +
-    'deletion before the time was up; or it changed a record',
+    'a compaction took away what was not committed or too young, the last value of a key, or the ' +
+    'mark of its deletion before the time was up; or it changed a record',
   risk: 'a compaction takes a committed record away',
   pledge: 'committed-stays',
   follows: fromLoss,

@@ -98,7 +98,8 @@ export const retentionSafe = property({
   name: 'retention-safe',
   headline: 'Records are deleted too early',
   sentence:
-    'records were deleted that are not committed, or that the configuration keeps and nobody wanted deleted',
+    'records were deleted that are not committed, or that nobody wanted deleted and that were ' +
+    'neither too old nor too much for their topic',
   risk: 'the beginning of a log is deleted',
   pledge: 'committed-stays',
   follows: fromLoss,
