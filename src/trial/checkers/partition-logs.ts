@@ -213,7 +213,10 @@ export class ClusterLogs {
       if (start > 0) this.shortened.add(topicOf(partition));
     },
     'settings-used': ({ observation }) => {
-      if (observation.by === 'log') this.#replica(observation).settings = observation.settings;
+      if (observation.by !== 'log') return;
+      const replica = this.#replica(observation);
+      replica.settings = observation.settings;
+      replica.settingsFrom = replica.end;
     },
     'topic-committed': ({ observation }) => {
       if (observation.deleted) this.incarnations.deleted(observation.topicId);

@@ -63,6 +63,8 @@ export class ReplicaLog {
   isDamaged = false;
   /** By which its log works; null until it has said. */
   settings: TopicSettings | null = null;
+  /** What is appended from here on has come under them. */
+  settingsFrom: Offset = 0;
   /** Which process of its node opened it last. */
   boot = 0;
   /** Producers that were last active by then may have been forgotten. */

@@ -27,6 +27,18 @@ export const flushedIsDurable = property({
     `sync the ${c.what} of ${c.file}, from offset ${c.offset} on`,
 });
 
+export const flushesAsSet = property({
+  name: 'flushes-as-set',
+  headline: 'A leader flushes less often than it is set to',
+  sentence: 'a leader committed as many records as flush.messages, or more, that it had not synced',
+  risk: 'a high watermark moves while flush.messages is set',
+  pledge: 'committed-stays',
+  follows: ['synced-when-acknowledged'],
+  say: (c: { partition: string; node: number; unsynced: number; flushMessages: number }) =>
+    `leader ${c.node} of ${c.partition} has committed ${c.unsynced} records that it has not ` +
+    `synced, with flush.messages=${c.flushMessages}`,
+});
+
 export const recoveredAsWritten = property({
   name: 'recovered-as-written',
   headline: 'A log on disk is not what was written',

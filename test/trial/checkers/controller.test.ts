@@ -9,6 +9,7 @@ import {
   flushed,
   guarantees,
   judgeCluster,
+  leaderMark,
   metadataLog,
   propertiesOf,
 } from './scenes.ts';
@@ -164,4 +165,12 @@ describe('move-keeps-copies', () => {
   it('a move that is taken back drops what it has added', () => {
     expect(moved(state(1, [1, 2, 3], [1, 3], [3]), state(2, [1, 2], [1]))).toEqual([]);
   });
+});
+
+it('candidate-completeness: a high watermark passes a replica that is eligible', () => {
+  const state = (elr: number[]) =>
+    committed(1, { leader: 1, leaderEpoch: 0, partitionEpoch: 1, isr: [1], elr });
+  const commits = [appended(1, 0, 0), leaderMark(1, 0, 1, [1])];
+  expect(judgeCluster([state([]), ...commits])).toEqual([]);
+  expect(propertiesOf(judgeCluster([state([2]), ...commits]))).toEqual(['candidate-completeness']);
 });

@@ -163,6 +163,17 @@ describe('flushed-is-durable', () => {
   });
 });
 
+it('flushes-as-set: a leader commits so many unsynced records that came under the setting', async () => {
+  const lab = await LogLab.start();
+  lab.append();
+  lab.log.updateSettings({ ...defaultTopicSettings, flushMessages: 2 });
+  for (let i = 0; i < 2; i++) lab.append();
+  lab.observe(leaderMark(1, 1, 2, [1]));
+  expect(lab.broken()).toEqual([]);
+  lab.observe(leaderMark(1, 1, 3, [1]));
+  expect(lab.broken()).toEqual(['flushes-as-set']);
+});
+
 describe('retention-safe', () => {
   /** Of six committed batches of 70 bytes, all of one time, two go so much later. */
   const deleted = async (settings: Partial<TopicSettings>, laterMs: number): Promise<string[]> => {

@@ -8,6 +8,7 @@ import type { Lives } from '../lives.ts';
 import type { ClusterLogs } from '../partition-logs.ts';
 
 type Committed = SeenOf<'partition-committed'>;
+type Moved = SeenOf<'high-watermark'>;
 type LeaderIsr = SeenOf<'isr-changed'>;
 
 /**
@@ -18,7 +19,7 @@ type LeaderIsr = SeenOf<'isr-changed'>;
 export function isrInvariant(logs: ClusterLogs, lives: Lives, report: Report): Invariant {
   const committed = new Map<string, Committed>();
   const leaders = new Map<string, LeaderIsr>();
-  const nameOf = ({ observation: { partition, topicId } }: Committed | LeaderIsr): string =>
+  const nameOf = ({ observation: { partition, topicId } }: Committed | LeaderIsr | Moved): string =>
     logs.incarnations.nameOfPartition(partition, topicId);
   return {
     on: {
@@ -30,6 +31,12 @@ export function isrInvariant(logs: ClusterLogs, lives: Lives, report: Report): I
         leaders.set(name, seen);
         checkSuperset(name, seen, committed.get(name), seen.atUs, report);
       },
+      // Who is eligible copies nothing that counts: no high watermark may pass it (KIP-966).
+      'high-watermark': (seen) => {
+        const state = seen.observation.role === 'leader' ? committed.get(nameOf(seen)) : undefined;
+        if (state !== undefined && state.observation.elr.length > 0)
+          checkCandidates(logs, lives, state, seen, report);
+      },
       'partition-committed': (seen) => {
         const { offset } = seen.observation;
         const name = nameOf(seen);
@@ -37,7 +44,7 @@ export function isrInvariant(logs: ClusterLogs, lives: Lives, report: Report): I
         if (known !== undefined && known.observation.offset >= offset) return;
         committed.set(name, seen);
         checkSuperset(name, leaders.get(name), seen, seen.atUs, report);
-        checkCandidates(logs, lives, seen, report);
+        checkCandidates(logs, lives, seen, seen, report);
         if (known !== undefined) checkMove(name, known, seen, report);
       },
     },
@@ -67,9 +74,15 @@ function checkSuperset(
   });
 }
 
-function checkCandidates(logs: ClusterLogs, lives: Lives, seen: Committed, report: Report): void {
-  const { topicId, isr, elr, replicas } = seen.observation;
-  const partition = logs.partition(seen.observation.partition, topicId);
+function checkCandidates(
+  logs: ClusterLogs,
+  lives: Lives,
+  state: Committed,
+  seen: Committed | Moved,
+  report: Report,
+): void {
+  const { topicId, isr, elr, replicas } = state.observation;
+  const partition = logs.partition(state.observation.partition, topicId);
   const name = partition.partition;
   if (partition.isDeleted) return;
   const isBehind = (node: NodeId): boolean => partition.replica(node).end < partition.committed.end;
@@ -83,14 +96,14 @@ function checkCandidates(logs: ClusterLogs, lives: Lives, seen: Committed, repor
       partition.firstDifference(replica, replica.end) !== null
     );
   };
-  for (const node of [...isr, ...elr]) {
+  for (const node of seen === state ? [...isr, ...elr] : elr) {
     if (!lacks(node)) continue;
     const { end } = partition.replica(node);
     report(candidateCompleteness, {
       about: { partition: name, node, end, committed: partition.committed.end },
       atUs: seen.atUs,
       partition: name,
-      evidence: [seenEvidence(seen)],
+      evidence: [seenEvidence(state), ...(seen === state ? [] : [seenEvidence(seen)])],
     });
   }
 }

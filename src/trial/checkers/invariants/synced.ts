@@ -3,7 +3,11 @@ import { zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { type Guarantees, isPromised } from '../../guarantees/guarantees.ts';
 import type { Seen, SeenOf } from '../../history/seen.ts';
-import { flushedIsDurable, syncedWhenAcknowledged } from '../../properties/storage.ts';
+import {
+  flushedIsDurable,
+  flushesAsSet,
+  syncedWhenAcknowledged,
+} from '../../properties/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
 import { type ClusterLogs, metadataPartition, type PartitionLogs } from '../partition-logs.ts';
@@ -14,6 +18,7 @@ import type { OffsetRange } from '../stored/storage.ts';
  * it counted on, where the topic promises that, and by a majority of voters in the quorum's log.
  * `flushed-is-durable`: what a replica says to have synced is durable on its disk, and so is what a
  * compaction puts in the place of that. No power has to fail for it to be seen.
+ * `flushes-as-set`: a leader commits fewer records than flush.messages before it has synced them.
  */
 export function syncedInvariant(
   logs: ClusterLogs,
@@ -31,6 +36,7 @@ export function syncedInvariant(
         const { role, partition, topicId, highWatermark, leaderEpoch, maximalIsr } =
           seen.observation;
         if (role !== 'leader' || maximalIsr === undefined) return;
+        checkInterval(logs.partition(partition, topicId), seen, report);
         if (!isPromised(syncedWhenAcknowledged.pledge, guarantees, partition)) return;
         const given = { logs: logs.partition(partition, topicId), highWatermark, leaderEpoch };
         if (given.logs.isDeleted) return;
@@ -67,6 +73,23 @@ function checkDurable(
   const { partition } = known;
   report(flushedIsDurable, {
     about: { partition, node, flushed: replica.flushedEnd, ...unsynced },
+    atUs: seen.atUs,
+    partition,
+    evidence: [seenEvidence(seen)],
+  });
+}
+
+function checkInterval(known: PartitionLogs, seen: SeenOf<'high-watermark'>, report: Report): void {
+  const { highWatermark, node } = seen.observation;
+  const { flushedEnd, settings, settingsFrom, start } = known.replica(node);
+  const flushMessages = settings?.flushMessages ?? Number.MAX_SAFE_INTEGER;
+  if (flushMessages === Number.MAX_SAFE_INTEGER || known.isDeleted) return;
+  atRisk(flushesAsSet);
+  const unsynced = highWatermark - Math.max(flushedEnd, settingsFrom, start);
+  if (unsynced < flushMessages) return;
+  const { partition } = known;
+  report(flushesAsSet, {
+    about: { partition, node, unsynced, flushMessages },
     atUs: seen.atUs,
     partition,
     evidence: [seenEvidence(seen)],
