@@ -108,8 +108,8 @@ interface Timeouts {
   readonly quorumFetchMs: number;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMs: number;
-  /** `broker.session.timeout.ms`. */
-  readonly brokerSessionMs: number;
+  /** `broker.session.timeout.ms` of a running controller, which may have its own. */
+  readonly brokerSessionMs: (node: NodeId) => number;
   /** So long the plan may hold a request in a node's queue; not at all where it is not given. */
   readonly queuedMs?: number;
 }
@@ -117,7 +117,7 @@ interface Timeouts {
 const kafkaTimeouts: Timeouts = {
   quorumFetchMs: 2_000,
   replicaLagMs: 30_000,
-  brokerSessionMs: 9_000,
+  brokerSessionMs: () => 9_000,
 };
 
 const nothingOwn: OwnJudging = { properties: [], checkers: [], invariants: [] };

@@ -154,7 +154,8 @@ export class Experiment {
       timeouts: {
         quorumFetchMs: settings.controllerQuorumFetchTimeoutMs,
         replicaLagMs: settings.replicaLagTimeMaxMs,
-        brokerSessionMs: settings.brokerSessionTimeoutMs,
+        brokerSessionMs: (node) =>
+          this.nodes.settingsOf(roster.machineOf(node)).brokerSessionTimeoutMs,
         queuedMs: longestHoldAt('request-queued', this.plan.points),
       },
       own: this.#judging(),

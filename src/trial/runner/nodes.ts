@@ -63,6 +63,11 @@ export class Nodes {
     this.#supervisor.replace(machine, program);
   }
 
+  /** By which the machine's newest process works. */
+  settingsOf(machine: string): NodeConfig['settings'] {
+    return this.#running.get(machine)!.settings;
+  }
+
   live(world: World): LiveNode[] {
     return this.#cluster.nodes.flatMap(({ machine: name }) => {
       const { state, incarnation } = world.machine(name);

@@ -17,7 +17,7 @@ import {
 /** Node 1 is the only voter and leads; brokers 2 and 3 are unfenced, with sessions of 1 s. */
 class Controller {
   readonly #judge = new Judge([1], guarantees(), {
-    timeouts: { quorumFetchMs: 500, replicaLagMs: 1_000, brokerSessionMs: 1_000 },
+    timeouts: { quorumFetchMs: 500, replicaLagMs: 1_000, brokerSessionMs: () => 1_000 },
   });
   #atUs = 0;
   #end = 0;

@@ -45,7 +45,7 @@ function judged(steps: readonly Step[], kept?: KeptElection | null): string[] {
   const storage = { ...noStorage, electionOf: () => kept };
   const judge = new Judge([1, 2, 3], guarantees(), {
     storage,
-    timeouts: { quorumFetchMs: 500, replicaLagMs: 1_000, brokerSessionMs: 1_000 },
+    timeouts: { quorumFetchMs: 500, replicaLagMs: 1_000, brokerSessionMs: () => 1_000 },
   });
   for (const step of steps) {
     if ('kind' in step) judge.observe(step, ('atMs' in step ? step.atMs : 0) * 1_000);

@@ -27,7 +27,7 @@ type Heartbeat = Statement<typeof brokerHeartbeatApi>;
 export function controllerStatements(
   logs: ClusterLogs,
   lives: Lives,
-  sessionMs: number,
+  sessionMsOf: (node: NodeId) => number,
   report: Report,
 ): Invariant {
   const tenures = new Map<NodeId, Tenure>();
@@ -36,11 +36,10 @@ export function controllerStatements(
     on: {
       'quorum-state': ({ observation: { epoch, node, role } }) => {
         if (role !== 'leader') tenures.delete(node);
-        else if (tenures.get(node)?.epoch !== epoch)
-          tenures.set(
-            node,
-            new Tenure(epoch, { logs, lives, sessionUs: msToMicros(sessionMs), report }),
-          );
+        else if (tenures.get(node)?.epoch !== epoch) {
+          const sessionUs = msToMicros(sessionMsOf(node));
+          tenures.set(node, new Tenure(epoch, { logs, lives, sessionUs, report }));
+        }
       },
       'partition-committed': applies,
       'topic-committed': applies,
