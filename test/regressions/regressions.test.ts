@@ -54,6 +54,22 @@ const lateBeginning: Sight = () => {
   };
 };
 
+/** The broker is fenced that was the last to bring another into an ISR. */
+const fencedOutOfTurn: Sight = () => {
+  let expander = -1;
+  const sizes = new Map<string, number>();
+  let newest = -1;
+  return (seen) => {
+    if (seen.kind !== 'partition-committed' && seen.kind !== 'broker-committed') return false;
+    if (seen.offset <= newest) return false;
+    newest = seen.offset;
+    if (seen.kind === 'broker-committed') return seen.fenced && seen.broker === expander;
+    if (seen.isr.length > (sizes.get(seen.partition) ?? Infinity)) expander = seen.leader;
+    sizes.set(seen.partition, seen.isr.length);
+    return false;
+  };
+};
+
 /** A classic group ends while it has members. */
 const converted: Sight = () => {
   const members = new Map<string, number>();
@@ -101,6 +117,13 @@ const takenAtOnce: Sight = () => {
 };
 
 const regressions: readonly Regression[] = [
+  {
+    plan: 'heartbeat-held-over-an-election',
+    scenario: swarm,
+    cause:
+      'a late heartbeat asked to be fenced, and counted for the tenure in which a fault had caught it',
+    recurs: fencedOutOfTurn,
+  },
   {
     plan: 'former-copy-of-a-moved-replica',
     scenario: swarm,

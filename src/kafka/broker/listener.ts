@@ -9,6 +9,7 @@ import type { NodeSettings } from '../config.ts';
 import type { Intercept, OnFailure, Request, Server } from '../rpc/contract.ts';
 import type { ListedApi } from '../rpc/served-api.ts';
 import { startServer } from '../rpc/server.ts';
+import { showTakenUp } from '../rpc/tap.ts';
 
 export const cannotListen = (port: number, error: Error): string =>
   `cannot listen on port ${port}: ${error.message}: stop what listens there, or take another port`;
@@ -35,6 +36,7 @@ export function startListener(
   const handle = (request: Request): void => {
     const api = byKey.get(request.api.key);
     assert(api !== undefined, 'a server passes on only what is served');
+    showTakenUp(host.machine, request);
     api.handle(request);
   };
   return startServer(

@@ -29,7 +29,7 @@ import type { ServerOptions } from './contract.ts';
 import { FrameSplitter } from './framing.ts';
 import { ServerRequest } from './server-request.ts';
 import { ConnectionSession } from './session.ts';
-import { showTakenUp, tell } from './tap.ts';
+import { tell } from './tap.ts';
 
 interface Frame {
   readonly bytes: Uint8Array;
@@ -172,7 +172,6 @@ export class ServerConnection implements ConnectionHandler, Reader {
     tell('received', this, request);
     pass(this.#host, 'request-queued', () => {
       try {
-        showTakenUp(this, request);
         this.#options.handle(request);
       } catch (error) {
         request.fail(error);

@@ -4,7 +4,7 @@
  * Listening changes nothing.
  */
 import { errorCode, errorName } from '../protocol/errors.ts';
-import type { RpcFailure } from './contract.ts';
+import type { Request, RpcFailure } from './contract.ts';
 
 /**
  * `asked`: handed to a channel, which may still wait for its connection. `received`: its turn has
@@ -131,12 +131,9 @@ export function showSent(end: End, api: { readonly name: string }, request: unkn
   onSent?.get(api.name)?.({ machine: end.machine, peer: end.peer, request, answer: null });
 }
 
-/** Its answer is shown with this very request. */
-export function showTakenUp(
-  { machine, peer }: End,
-  { api, body }: { readonly api: { readonly name: string }; readonly body: unknown },
-): void {
-  onTakenUp?.get(api.name)?.({ machine, peer, request: body, answer: null });
+/** Its handler gets it now, however long a fault held it. Its answer is shown with this body. */
+export function showTakenUp(machine: string, { api, body, session }: Request): void {
+  onTakenUp?.get(api.name)?.({ machine, peer: session.peer, request: body, answer: null });
 }
 
 /** The request itself is not kept. */
