@@ -351,3 +351,13 @@ export function littleEndian(bytes: Uint8Array, at: number, width: number): numb
   for (let byte = width - 1; byte >= 0; byte--) value = value * 256 + (bytes[at + byte] as number);
   return value;
 }
+
+/** By words: a gibibyte takes a fraction of a second, and byte by byte more than ten. */
+export function isAllZeros(bytes: Uint8Array): boolean {
+  const { buffer, byteOffset, length } = bytes;
+  const words = new DataView(buffer, byteOffset, length);
+  let at = 0;
+  for (; at + 4 <= length; at += 4) if (words.getInt32(at, true) !== 0) return false;
+  for (; at < length; at++) if (bytes[at] !== 0) return false;
+  return true;
+}

@@ -17,6 +17,7 @@
  * - Segments without a fitting index file are read as well.
  */
 
+import { isAllZeros } from '../../base/bytes.ts';
 import type { LeaderEpoch, Offset, WallMs } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import type { Disk, DiskFile } from '../../host/disk.ts';
@@ -315,7 +316,7 @@ function copyTail(disk: Disk, from: DiskFile, start: number, path: string): void
     for (let at = start; at < size; at += copyBytes) {
       const bytes = from.read(at, Math.min(copyBytes, size - at));
       // Most of a preallocated file may be zeros, which stay a hole.
-      if (bytes.some((byte) => byte !== 0)) to.write(at - start, bytes);
+      if (!isAllZeros(bytes)) to.write(at - start, bytes);
     }
     to.truncate(size - start);
   } finally {
