@@ -8,10 +8,11 @@
  * on without. Pure: time and chance are handed in.
  */
 
-import type { Micros, Offset } from '../../base/ids.ts';
+import type { Micros } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { FetchPartition, FetchResult, PartitionName } from '../replication/contract.ts';
+import { SessionPartitions } from './session-partitions.ts';
 
 const finalEpoch = -1;
 const initialEpoch = 0;
@@ -55,29 +56,23 @@ export interface SessionAnswer {
   readonly results: readonly FetchResult[];
 }
 
-interface CachedPartition {
-  readonly key: string;
-  asked: FetchPartition;
-  /** As last told. */
-  highWatermark: Offset;
-  logStartOffset: Offset;
-}
-
 interface Session {
   readonly id: number;
   readonly isPrivileged: boolean;
   readonly usesTopicIds: boolean;
   readonly createdUs: Micros;
-  readonly partitions: Map<string, CachedPartition>;
+  readonly partitions: SessionPartitions;
   lastUsedUs: Micros;
+  /** The how many-eth use of any session its last one was: of two at one time, one is older. */
+  lastUse: number;
   epoch: number;
 }
 
 export class FetchSessions {
   readonly #options: FetchSessionsOptions;
   readonly #mostPartitions: number;
-  /** The one used longest ago first. */
   readonly #sessions = new Map<number, Session>();
+  #uses = 0;
   #partitions = 0;
 
   constructor(options: FetchSessionsOptions) {
@@ -130,7 +125,9 @@ export class FetchSessions {
   }
 
   #incrementalTurn(session: Session, request: SessionRequest): SessionTurn {
-    this.#update(session, request);
+    const before = session.partitions.size;
+    session.partitions.update(request.partitions, request.forgotten);
+    this.#partitions += session.partitions.size - before;
     if (session.partitions.size === 0) {
       this.#remove(session);
       return sessionless(request.partitions);
@@ -139,13 +136,13 @@ export class FetchSessions {
       this.#remove(session);
       return refused(errorCode.fetchSessionIdNotFound);
     }
-    this.#touch(session);
+    session.lastUsedUs = this.#options.nowUs();
+    session.lastUse = this.#uses++;
     session.epoch = nextEpoch(session.epoch);
     const { epoch } = session;
-    const cached = [...session.partitions.values()];
     return {
       errorCode: errorCode.none,
-      partitions: cached.map(({ asked }) => asked),
+      partitions: session.partitions.asked(),
       conclude: (results) => {
         // Another request of this session came while this one waited: it was sent twice.
         if (session.epoch !== epoch) {
@@ -153,41 +150,17 @@ export class FetchSessions {
           const code = errorCode.invalidFetchSessionEpoch;
           return { errorCode: code, sessionId: session.id, results: [] };
         }
-        const news = results.filter((result, at) => takeNews(session, cached[at], result));
+        const news = session.partitions.takeNews(results);
         return { errorCode: errorCode.none, sessionId: session.id, results: news };
       },
     };
-  }
-
-  #update(session: Session, { partitions, forgotten }: SessionRequest): void {
-    const { usesTopicIds } = session;
-    const before = session.partitions.size;
-    for (const asked of partitions) {
-      const key = keyOf(asked, usesTopicIds);
-      const known = session.partitions.get(key);
-      if (known !== undefined) {
-        // What it was told last it may have passed over: for another leader epoch, or a cut.
-        if (!goesOnFrom(known.asked, asked)) known.highWatermark = -1;
-        known.asked = asked;
-      } else {
-        session.partitions.set(key, { key, asked, highWatermark: -1, logStartOffset: -1 });
-      }
-    }
-    for (const name of forgotten) session.partitions.delete(keyOf(name, usesTopicIds));
-    this.#partitions += session.partitions.size - before;
   }
 
   /** Id of a new session in which all of this was told; 0 where there is no room. */
   #create(request: SessionRequest, results: readonly FetchResult[]): number {
     const { isFollower, partitions, usesTopicIds } = request;
     if (!this.#makeRoom(isFollower, partitions.length)) return noSession;
-    const cached = new Map<string, CachedPartition>();
-    for (const [at, asked] of partitions.entries()) {
-      const key = keyOf(asked, usesTopicIds);
-      const highWatermark = results[at]?.highWatermark ?? -1;
-      const logStartOffset = results[at]?.logStartOffset ?? -1;
-      cached.set(key, { key, asked, highWatermark, logStartOffset });
-    }
+    const cached = new SessionPartitions(usesTopicIds, partitions, results);
     const nowUs = this.#options.nowUs();
     const id = this.#newId();
     this.#partitions += cached.size;
@@ -198,6 +171,7 @@ export class FetchSessions {
       createdUs: nowUs,
       partitions: cached,
       lastUsedUs: nowUs,
+      lastUse: this.#uses++,
       epoch: nextEpoch(initialEpoch),
     });
     return id;
@@ -214,15 +188,15 @@ export class FetchSessions {
   }
 
   #victimFor(isPrivileged: boolean, size: number): Session | null {
-    const [oldest] = this.#sessions.values();
-    if (oldest === undefined) return null;
-    if (this.#options.nowUs() - oldest.lastUsedUs > evictionUs) return oldest;
+    let oldest: Session | null = null;
     let least: Session | null = null;
     for (const session of this.#sessions.values()) {
+      if (oldest === null || session.lastUse < oldest.lastUse) oldest = session;
       const hadItsTime = session.lastUsedUs - session.createdUs > evictionUs;
       if (!hadItsTime && !(isPrivileged && !session.isPrivileged)) continue;
-      if (least === null || worthOf(session) < worthOf(least)) least = session;
+      if (least === null || goesBefore(session, least)) least = session;
     }
+    if (oldest !== null && this.#options.nowUs() - oldest.lastUsedUs > evictionUs) return oldest;
     if (least === null) return null;
     return worth(isPrivileged, size) < worthOf(least) ? null : least;
   }
@@ -232,12 +206,6 @@ export class FetchSessions {
       const id = 1 + this.#options.draw(0x7fff_fffe);
       if (!this.#sessions.has(id)) return id;
     }
-  }
-
-  #touch(session: Session): void {
-    session.lastUsedUs = this.#options.nowUs();
-    this.#sessions.delete(session.id);
-    this.#sessions.set(session.id, session);
   }
 
   #remove(session: Session): void {
@@ -250,14 +218,10 @@ export class FetchSessions {
 const worth = (isPrivileged: boolean, size: number): number =>
   (isPrivileged ? 0x8000_0000 : 0) + size;
 const worthOf = (session: Session): number => worth(session.isPrivileged, session.partitions.size);
+const goesBefore = (one: Session, other: Session): boolean =>
+  (worthOf(one) - worthOf(other) || one.lastUse - other.lastUse) < 0;
 
 const nextEpoch = (epoch: number): number => (epoch === 0x7fff_ffff ? 1 : epoch + 1);
-
-const goesOnFrom = (before: FetchPartition, now: FetchPartition): boolean =>
-  now.currentLeaderEpoch === before.currentLeaderEpoch && now.fetchOffset >= before.fetchOffset;
-
-const keyOf = ({ topicId, topic, index }: PartitionName, usesTopicIds: boolean): string =>
-  `${usesTopicIds ? topicId : topic}/${index}`;
 
 /** Most fetches have no session: they share the one function. */
 const concludeWithout: SessionTurn['conclude'] = (results) => ({
@@ -277,29 +241,3 @@ const refused = (code: number): SessionTurn => ({
   partitions: [],
   conclude: () => ({ errorCode: code, sessionId: noSession, results: [] }),
 });
-
-/**
- * True where the result says what was not told before; it is told now. Who got records goes to the
- * end of the session, so that all partitions have their turn when answers are full.
- */
-function takeNews(
-  session: Session,
-  cached: CachedPartition | undefined,
-  result: FetchResult,
-): boolean {
-  if (cached === undefined) return true;
-  const isNews =
-    result.records.length > 0 ||
-    result.highWatermark !== cached.highWatermark ||
-    result.logStartOffset !== cached.logStartOffset ||
-    result.preferredReadReplica >= 0 ||
-    result.divergingEpoch !== null ||
-    result.errorCode !== errorCode.none;
-  // After an error all is told again.
-  cached.highWatermark = result.errorCode === errorCode.none ? result.highWatermark : -1;
-  cached.logStartOffset = result.logStartOffset;
-  if (result.records.length > 0 && session.partitions.delete(cached.key)) {
-    session.partitions.set(cached.key, cached);
-  }
-  return isNews;
-}

@@ -62,8 +62,8 @@ export function sortSegments(names: Iterable<string>): {
 } {
   const found: SegmentName[] = [];
   for (const name of names) {
-    const parsed = parseOffsetFileName(name);
-    if (parsed?.kind === 'log') found.push(parsed);
+    const parsed = name.endsWith('.log') ? parseOffsetFileName(name) : null;
+    if (parsed !== null) found.push(parsed);
   }
   const reach = ({ offset, compactedTo }: SegmentName): Offset => compactedTo ?? offset;
   found.sort((a, b) => a.offset - b.offset || reach(b) - reach(a));

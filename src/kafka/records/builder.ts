@@ -71,7 +71,7 @@ export function buildBatch(options: BatchOptions): Uint8Array {
   const codec = options.compression ?? 'none';
   const plainStart = codec === 'none' ? batchHeaderSize : 0;
   const size = plainStart + recordsSize;
-  const plain = codec === 'none' ? cutBytes(size) : new Uint8Array(size);
+  const plain = cutBytes(size);
   let at = plainStart;
   let maxTimestamp = baseTimestamp;
   for (let index = 0; index < records.length; index++) {
@@ -121,7 +121,7 @@ function attributesOf(options: BatchOptions, codec: Compression): number {
 }
 
 function behindHeader(packed: Uint8Array): Uint8Array {
-  const batch = new Uint8Array(batchHeaderSize + packed.length);
+  const batch = cutBytes(batchHeaderSize + packed.length);
   batch.set(packed, batchHeaderSize);
   return batch;
 }

@@ -4,6 +4,7 @@
  * what it unpacked to). Damage fails with KafkaError CORRUPT_MESSAGE.
  */
 import type { Offset, WallMs } from '../../base/ids.ts';
+import { decodeText } from '../../base/text.ts';
 import { errorCode, KafkaError } from '../protocol/errors.ts';
 import {
   baseOffset,
@@ -50,7 +51,6 @@ export function forEachBatch(
 }
 
 const noHeaders: readonly RecordHeader[] = [];
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The records of the one batch that stands at `position`. */
 export function readRecords(bytes: Uint8Array, position = 0): StoredRecord[] {
@@ -125,7 +125,8 @@ function readHeaders(cursor: RecordCursor, count: number): readonly RecordHeader
   for (let index = 0; index < count; index++) {
     const key = cursor.nullableBytes(cursor.varint());
     if (key === null) throw new RecordsError('a header without a key');
-    headers.push({ key: utf8.decode(key), value: cursor.nullableBytes(cursor.varint()) });
+    const value = cursor.nullableBytes(cursor.varint());
+    headers.push({ key: decodeText(key, 0, key.length), value });
   }
   return headers;
 }

@@ -3,6 +3,7 @@
  * bound. What a peer says about the length is not believed, so a small frame cannot take memory
  * that its content does not fill.
  */
+import { cutBytes } from '../../base/slab.ts';
 import { RecordsError } from './varint.ts';
 
 const mebibyte = 1_048_576;
@@ -20,12 +21,12 @@ export class TooLargeError extends RecordsError {}
 export class UnpackedBytes {
   readonly limit: number;
   length = 0;
-  #bytes: Uint8Array<ArrayBuffer>;
+  #bytes: Uint8Array;
 
   /** `expected` bytes are made room for at once, within the bound. */
   constructor(limit: number, expected: number) {
     this.limit = limit;
-    this.#bytes = new Uint8Array(Math.min(expected, limit));
+    this.#bytes = cutBytes(Math.min(expected, limit));
   }
 
   /** The array with room for `count` more bytes behind `length`; good until the next call. */
@@ -33,9 +34,7 @@ export class UnpackedBytes {
     const needed = this.length + count;
     if (needed > this.limit) throw new TooLargeError(`it unpacks to more than ${this.limit} bytes`);
     if (needed > this.#bytes.length) {
-      const larger = new Uint8Array(
-        Math.min(this.limit, Math.max(needed, this.#bytes.length * 2, 1024)),
-      );
+      const larger = cutBytes(Math.min(this.limit, Math.max(needed, this.#bytes.length * 2, 1024)));
       larger.set(this.#bytes.subarray(0, this.length));
       this.#bytes = larger;
     }

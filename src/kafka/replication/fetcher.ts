@@ -140,12 +140,16 @@ export class Fetcher {
       return;
     }
     this.#isWaiting = true;
+    const session = this.#session.next(this.#topics);
     const body = {
       replicaState: { replicaId: node, replicaEpoch },
       maxWaitMs: settings.replicaFetchWaitMaxMs,
       minBytes: 1,
       maxBytes: settings.replicaFetchResponseMaxBytes,
-      ...this.#session.next(this.#topics),
+      sessionId: session.sessionId,
+      sessionEpoch: session.sessionEpoch,
+      topics: session.topics,
+      forgottenTopicsData: session.forgottenTopicsData,
     };
     const timeoutUs = msToMicros(settings.replicaSocketTimeoutMs);
     channel.send(fetchApi, fetchVersion, body, timeoutUs, this.#onResponse);

@@ -190,14 +190,14 @@ class Writer {
     );
     const shape = this.#shape(recordBytes ?? workload.recordBytes);
     history.shapes[send.value] = shape;
-    const content = contentOf(send.value, shape);
-    const bytes = key === null ? null : this.#keys.bytes(key);
+    const { headers, value } = contentOf(send.value, shape);
+    const record = { topic, key: key === null ? null : this.#keys.bytes(key), value, headers };
     if (this.#transacting !== null) {
-      this.#transacting.send(send, { topic, key: bytes, ...content });
+      this.#transacting.send(send, record);
       return;
     }
     const createdMs = this.#host.clock.wallMs();
-    this.#producer.send({ topic, key: bytes, ...content }, (error, receipt) => {
+    this.#producer.send(record, (error, receipt) => {
       if (error === null) {
         // A broker that has the batch already answers with the newest time in it (as Kafka's does).
         history.received(send, now(), receipt!, Math.min(createdMs, receipt!.timestamp));

@@ -52,18 +52,20 @@ export function valueIn({ value, headers }: Carrier): number {
 
 interface Content {
   readonly value: Uint8Array | null;
-  readonly headers?: readonly RecordHeader[];
+  readonly headers: readonly RecordHeader[];
 }
+
+const noHeaders: readonly RecordHeader[] = [];
 
 /** A record's value and headers. Every other header has none, the rest a few digits. */
 export function contentOf(value: number, { headers: count, valueBytes }: Shape): Content {
   const bytes = encodeValue(value, Math.max(0, valueBytes));
   const isNull = valueBytes < 0;
-  if (count === 0 && !isNull) return { value: bytes };
-  const headers: RecordHeader[] = Array.from({ length: count }, (_, at) => ({
-    key: `h${at}`,
-    value: at % 2 === 0 ? null : bytes.subarray(0, at),
-  }));
+  if (count === 0 && !isNull) return { value: bytes, headers: noHeaders };
+  const headers: RecordHeader[] = [];
+  for (let at = 0; at < count; at++) {
+    headers.push({ key: `h${at}`, value: at % 2 === 0 ? null : bytes.subarray(0, at) });
+  }
   if (isNull) headers.push({ key: valueHeader, value: bytes });
   return { value: isNull ? null : bytes, headers };
 }
@@ -80,7 +82,7 @@ export function changedPart(
   if ((value?.length ?? -1) !== size) return 'value';
   if (value !== null && size > digits && value[size - 1] !== dot) return 'value';
   if (shape.headers === 0 && shape.valueBytes >= 0) return headers.length === 0 ? null : 'headers';
-  const { headers: due = [] } = contentOf(sent, shape);
+  const due = contentOf(sent, shape).headers;
   const isSame = due.every(
     (header, at) => headers[at]?.key === header.key && isSameBytes(headers[at].value, header.value),
   );

@@ -55,13 +55,17 @@ export function sendFetch(
     onFetched(null, 'unsupported-version');
     return;
   }
+  const part = version < sessionsSince ? null : session.next(topics, version >= topicIdsSince);
   const body = {
     replicaId: -1,
     maxWaitMs: settings.maxWaitMs,
     minBytes: settings.minBytes,
     maxBytes: settings.maxBytes,
     isolationLevel: settings.readCommitted ? 1 : 0,
-    ...(version < sessionsSince ? { topics } : session.next(topics, version >= topicIdsSince)),
+    sessionId: part?.sessionId,
+    sessionEpoch: part?.sessionEpoch,
+    topics: part?.topics ?? topics,
+    forgottenTopicsData: part?.forgottenTopicsData,
     rackId: settings.rack,
   };
   connection.send(fetchApi, version, body, settings.requestTimeoutUs, onFetched);
