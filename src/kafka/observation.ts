@@ -314,7 +314,7 @@ export interface Coordinated {
 export interface TransactionObservation extends Coordinated {
   readonly kind: 'transaction';
   readonly transactionalId: string;
-  /** As Kafka calls it: `Ongoing`, `PrepareCommit`. */
+  /** As Kafka calls it: `Ongoing`, `PrepareCommit`; `Dead`, of no producer, once it has expired. */
   readonly status: string;
   readonly producerId: ProducerId;
   readonly producerEpoch: ProducerEpoch;

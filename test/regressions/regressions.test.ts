@@ -31,6 +31,16 @@ interface Regression {
 /** Told of each observation in turn: true when it is what must recur. */
 type Sight = () => (observation: Observation) => boolean;
 
+/** A log that has looked for expired producers is cut, and has an open transaction then. */
+const reopenedByCut: Sight = () => {
+  const looked = new Set<string>();
+  return (seen) => {
+    if (seen.kind === 'producers-expired') looked.add(`${seen.node} ${seen.partition}`);
+    if (seen.kind !== 'log-truncated') return false;
+    return seen.knowledge.firstOpen >= 0 && looked.has(`${seen.node} ${seen.partition}`);
+  };
+};
+
 /** A leader starts of which a later epoch is committed already. */
 const lateLeader: Sight = () => {
   const newest = new Map<string, number>();
@@ -290,6 +300,12 @@ const regressions: readonly Regression[] = [
     scenario: groupChaos,
     cause: 'a static member missed a rebalance, busy with records and then with their commit',
     recurs: 'poll-overdue',
+  },
+  {
+    plan: 'cut-marker-of-an-expired-producer',
+    scenario: swarm,
+    cause: 'a cut took the marker of a producer that had expired: its transaction stayed decided',
+    recurs: reopenedByCut,
   },
 ];
 

@@ -34,6 +34,8 @@ export class ProducerStore {
   readonly #epochs: EpochCache;
   /** Rising. */
   #offsets: Offset[];
+  /** The snapshot from which the state was restored last; 0: none. */
+  #restoredFrom: Offset = 0;
 
   constructor(producers: Producers, { disk, directory, durability, epochs, snapshots }: Files) {
     this.producers = producers;
@@ -71,14 +73,17 @@ export class ProducerStore {
 
   clear(): void {
     this.producers.clear();
+    this.#restoredFrom = 0;
     this.dropAbove(-1);
   }
 
   /** Goes back to the state at the end of a log that was cut. */
   afterCut(segments: Segments, nowMs: WallMs): void {
     this.dropAbove(segments.endOffset);
-    // Nobody to forget: the log without its end knows nobody either.
-    if (!this.producers.isEmpty) this.restore(segments, nowMs);
+    // To know nobody now is not enough: a cut may take the marker of one who has expired since.
+    const knewNobodyThere =
+      !this.producers.hasKnownAnybody && segments.endOffset >= this.#restoredFrom;
+    if (!knewNobodyThere) this.restore(segments, nowMs);
   }
 
   /**
@@ -87,6 +92,7 @@ export class ProducerStore {
    */
   restore(segments: Segments, nowMs: WallMs): void {
     const from = this.#loadNewest(nowMs, segments.lacksAbortedFrom);
+    this.#restoredFrom = from;
     for (const segment of segments.all) {
       if (segment.endOffset <= from) continue;
       segment.scan(segment.positionOf(from), (bytes, position) => {

@@ -36,6 +36,7 @@ export class Producers {
   readonly #open = new Map<ProducerId, Offset>();
   /** Ended transactions whose marker may still be above the high watermark, by marker offset. */
   readonly #ended: { readonly firstOffset: Offset; readonly markerOffset: Offset }[] = [];
+  #hasKnownAnybody = false;
 
   /** `onAborted` hears of each transaction whose abort marker is recorded. */
   constructor(
@@ -48,8 +49,9 @@ export class Producers {
     this.#onAborted = onAborted;
   }
 
-  get isEmpty(): boolean {
-    return this.#byId.size === 0 && this.#ended.length === 0;
+  /** Since it was cleared; also of one that has expired since. */
+  get hasKnownAnybody(): boolean {
+    return this.#hasKnownAnybody;
   }
 
   /** Where the oldest open transaction begins; −1 where none is open. */
@@ -175,6 +177,7 @@ export class Producers {
     this.#byId.clear();
     this.#open.clear();
     this.#ended.length = 0;
+    this.#hasKnownAnybody = false;
   }
 
   toRows(): Row[] {
@@ -202,6 +205,7 @@ export class Producers {
 
   #add(entry: ProducerEntry): ProducerEntry {
     this.#byId.set(entry.producerId, entry);
+    this.#hasKnownAnybody = true;
     return entry;
   }
 

@@ -42,6 +42,8 @@ export class Flusher {
   #held: Offset | null = null;
   #flushing: Promise<void> | null = null;
   #timer: Timer | null = null;
+  /** The flush.ms by which the timer was set. */
+  #timerMs = never;
   #deletionTimer: Timer | null = null;
   /** The lowest cut that a power loss may still undo, and how many there have been. */
   #lowestCut: Offset | null = null;
@@ -74,6 +76,13 @@ export class Flusher {
     const { flushMessages, flushMs } = this.#options.settings();
     if (flushMessages !== never) this.#holdIfDue(flushMessages);
     if (flushMs !== never) this.#arm(flushMs);
+  }
+
+  /** A flush.ms that is new, or shorter, counts for what is there already. */
+  afterSettings(): void {
+    const { log, settings } = this.#options;
+    const { flushMs } = settings();
+    if (flushMs !== never && log.recoveryPoint < log.logEndOffset) this.#arm(flushMs);
   }
 
   /** What was cut off is not waited for; that it is gone is made durable. */
@@ -120,7 +129,9 @@ export class Flusher {
   }
 
   #arm(flushMs: number): void {
-    if (this.#timer !== null) return;
+    if (this.#timer !== null && this.#timerMs <= flushMs) return;
+    this.#timer?.cancel();
+    this.#timerMs = flushMs;
     this.#timer = this.#options.host.timers.after(msToMicros(flushMs), () => {
       this.#timer = null;
       this.#flush();

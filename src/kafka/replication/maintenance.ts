@@ -12,8 +12,10 @@ import type { LogDirectories } from './log-directories.ts';
 
 /** log.flush.offset.checkpoint.interval.ms */
 const recoveryPointIntervalUs = secondsToMicros(60);
-/** producer.id.expiration.check.interval.ms */
-const producerExpiryIntervalUs = secondsToMicros(600);
+
+/** Kafka looks every ten minutes, by a setting of its own tests; here a short time is kept to. */
+const producerExpiryIntervalUs = ({ producerIdExpirationMs }: NodeSettings): Micros =>
+  msToMicros(Math.max(100, Math.min(600_000, producerIdExpirationMs)));
 
 export interface MaintenanceOptions {
   readonly host: Host;
@@ -48,7 +50,7 @@ export class Maintenance {
     this.#every(msToMicros(settings.logRetentionCheckIntervalMs), () => {
       for (const { highWatermark, log } of hosted.all) log.deleteOldSegments(highWatermark);
     });
-    this.#every(producerExpiryIntervalUs, () => {
+    this.#every(producerExpiryIntervalUs(settings), () => {
       for (const { log } of hosted.all) log.expireProducers();
     });
   }

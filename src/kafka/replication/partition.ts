@@ -120,6 +120,7 @@ export class Partition {
   /** Advance the high watermark after it, once the newest state is known as well. */
   updateSettings(settings: TopicSettings): void {
     this.#settings = settings;
+    this.flusher.afterSettings();
     this.log.updateSettings(settings);
     this.#observer.settings(settings);
   }

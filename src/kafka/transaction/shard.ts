@@ -201,9 +201,9 @@ export class TransactionShard {
   #hasChanged(id: string, entry: Entry, next: Transaction | null): void {
     entry.isChanging = false;
     entry.transaction = next;
+    this.#observe(id, next);
     if (next === null) this.#entries.delete(id);
     else {
-      this.#observe(id, next);
       if (isPreparing(next)) this.#tellEnd(id, entry, next);
       else this.#adds.wake(id);
       if (next.status === 'Ongoing') this.#watchOpen();
@@ -246,16 +246,15 @@ export class TransactionShard {
   }
 
   #load(id: string, value: Transaction | null): void {
-    if (value === null) this.#entries.delete(id);
-    else this.#entryOf(id).transaction = value;
+    this.#entryOf(id).transaction = value;
   }
 
   #hasLoaded(): void {
     for (const [id, entry] of this.#entries) {
       const { transaction } = entry;
-      if (transaction === null) continue;
       this.#observe(id, transaction);
-      if (isPreparing(transaction)) this.#tellEnd(id, entry, transaction);
+      if (transaction === null) this.#entries.delete(id);
+      else if (isPreparing(transaction)) this.#tellEnd(id, entry, transaction);
       else if (transaction.status === 'Ongoing') this.#watchOpen();
     }
     this.#watchUnused();
@@ -295,9 +294,9 @@ export class TransactionShard {
     });
   }
 
-  #observe(transactionalId: string, transaction: Transaction): void {
+  #observe(transactionalId: string, transaction: Transaction | null): void {
     const { node, observe } = this.#environment;
-    const { partitions, producerEpoch, producerId, status } = transaction;
+    const { partitions, producerEpoch, producerId, status } = transaction ?? expired;
     const coordinator = `${transactionsTopic}-${this.index}`;
     observe({
       kind: 'transaction',
@@ -314,3 +313,4 @@ export class TransactionShard {
 }
 
 const retryUs = 100_000;
+const expired = { status: 'Dead', producerId: -1, producerEpoch: -1, partitions: [] } as const;

@@ -35,6 +35,8 @@ import { setTransactionVersion } from './kinds/set-transaction-version.ts';
 import { silence } from './kinds/silence.ts';
 import { stallProcessing } from './kinds/stall-processing.ts';
 import { startLate } from './kinds/start-late.ts';
+import { vanish } from './kinds/vanish.ts';
+import { watchLag } from './kinds/watch-lag.ts';
 
 const kinds = [
   createTopic,
@@ -55,7 +57,9 @@ const kinds = [
   startLate,
   rest,
   lookUp,
+  watchLag,
   commitAlone,
+  vanish,
   silence,
   burst,
   largeRecords,
@@ -89,7 +93,9 @@ export const activitySchema = z.discriminatedUnion('kind', [
   startLate.schema,
   rest.schema,
   lookUp.schema,
+  watchLag.schema,
   commitAlone.schema,
+  vanish.schema,
   silence.schema,
   burst.schema,
   largeRecords.schema,

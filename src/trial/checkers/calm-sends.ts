@@ -4,9 +4,9 @@
  */
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
-import type { History, Send } from '../history/history.ts';
+import type { Send } from '../history/history.ts';
 import { servesWhenCalm } from '../properties/clients.ts';
-import type { Checker, Report } from './contract.ts';
+import type { Case, Checker, Report } from './contract.ts';
 import { sendEvidence } from './evidence.ts';
 
 /** What a record or its application brings about: no cluster can help it. */
@@ -30,10 +30,10 @@ export interface Calm {
 }
 
 export function calmSendsChecker(given: Calm): Checker {
-  return ({ history }, report) => {
+  return ({ guarantees, history }, report) => {
     const calm = { ...given, isServed: once((topic) => given.isServed(topic)) };
     const calmUs = calm.fromUs();
-    checkTransactions(history, calm, report);
+    checkTransactions({ guarantees, history }, calm, report);
     const oldBatches = new Set<string>();
     for (const send of history.sends) {
       const { cause, invokedUs, outcome, producer, topic, transaction, value } = send;
@@ -57,7 +57,11 @@ export function calmSendsChecker(given: Calm): Checker {
   };
 }
 
-function checkTransactions(history: History, calm: Calm, report: Report): void {
+function checkTransactions(
+  { guarantees, history }: Pick<Case, 'guarantees' | 'history'>,
+  calm: Calm,
+  report: Report,
+): void {
   const calmUs = calm.fromUs();
   const heardFrom = new Set<string>();
   for (const transaction of history.transactions.all) {
@@ -71,6 +75,7 @@ function checkTransactions(history: History, calm: Calm, report: Report): void {
     if (beganUs < calmUs || endingUs < 0 || by.startsWith('m')) continue;
     const hasFailed = outcome === 'fail' || outcome === 'info';
     if (!hasFailed || cause === asked || ownFaults.has(cause ?? '')) continue;
+    if (cause === 'INVALID_PRODUCER_ID_MAPPING' && guarantees.transactionalIdsExpire) continue;
     if (endedUs - beganUs >= calm.transactionTimeoutUs) continue;
     const sends = values.map((value) => history.sends[value]!);
     const [first] = sends;

@@ -26,6 +26,7 @@ export interface TopicGuarantees {
 
 /** What a producer asks for, and so is promised. */
 export interface ProducerGuarantees {
+  /** It numbers its batches, and brokers do not forget it (producer.id.expiration.ms). */
   readonly idempotent: boolean;
   readonly acks: 'all' | 0 | 1;
 }
@@ -65,6 +66,8 @@ export interface Guarantees {
   readonly readsCommitted: boolean;
   /** No two transactions have one epoch: all speak the second protocol, all the time (KIP-890). */
   readonly epochPerTransaction: boolean;
+  /** Coordinators may forget a transactional id that is idle, and its producer is refused then. */
+  readonly transactionalIdsExpire?: boolean;
   /** The property that a scenario beyond the promise asks for, whether owed or not. */
   readonly asked: string | null;
 }

@@ -28,7 +28,10 @@ export function guaranteesOf(
   for (const topic of scenario.topics) add(topic);
   for (const { creates } of consequences)
     if (creates !== undefined) add({ ...creates, name: creates.topic });
-  const { idempotent, acks } = workload;
+  const promisedTo = (own: Plan['workload']): ProducerGuarantees => ({
+    idempotent: own.idempotent && isRemembered(own, scenario, faults),
+    acks: own.acks,
+  });
   for (const topic of coordinatorTopics(scenario.cluster, workload)) add(topic);
   const guaranteed = new Map(
     [...topics].map(([name, made]) => [name, topicOf(made, consequences, scenario, faults)]),
@@ -40,13 +43,17 @@ export function guaranteesOf(
   return {
     topics: guaranteed,
     initial: scenario.topics,
-    idempotent,
-    acks,
-    producers: producersOf(workload),
+    ...promisedTo(workload),
+    producers: new Map(
+      workload.each?.map((_, at) => [at + 1, promisedTo(producerWorkload(workload, at + 1))]),
+    ),
     groups: promisedGroups(scenario, workload, { consequences, faults, stays }),
     faulty: faults.length > 0,
     readsCommitted: isolationOf(workload) === 'read_committed',
     epochPerTransaction: speakSecondProtocol(scenario, workload, consequences),
+    transactionalIdsExpire:
+      faults.some(jumpsFar) ||
+      !isLong(nodeSettings(scenario.cluster.settings).transactionalIdExpirationMs),
     asked: scenario.breaks ?? null,
   };
 }
@@ -93,12 +100,18 @@ export function consequencesOf(activity: Activity): Consequences {
   return activityKindOf(activity).consequences?.(activity) ?? {};
 }
 
-function producersOf(workload: Plan['workload']): ReadonlyMap<number, ProducerGuarantees> {
-  const differing = (workload.each ?? []).map((_, index) => {
-    const { idempotent, acks } = producerWorkload(workload, index + 1);
-    return [index + 1, { idempotent, acks }] as const;
-  });
-  return new Map(differing);
+/**
+ * Whether brokers know a producer for as long as it repeats a batch. They count from the time of
+ * its last record, by their own clocks.
+ */
+function isRemembered(
+  { backdatedMs = 0, deliveryTimeoutMs }: Plan['workload'],
+  { cluster }: Promising,
+  faults: Plan['faults'],
+): boolean {
+  const clocksDiffer = faults.some(({ kind }) => kind === 'clock-jump');
+  const neededMs = clocksDiffer ? dayMs : backdatedMs + deliveryTimeoutMs + lateMs;
+  return nodeSettings(cluster.settings).producerIdExpirationMs >= neededMs;
 }
 
 /** `made`: the topics that have this name, one after the other. */
@@ -151,6 +164,8 @@ function topicOf(
 
 const minuteMs = 60_000;
 const dayMs = 86_400_000;
+/** For a request that is held up on its way, and for clocks that drift. */
+const lateMs = 10 * minuteMs;
 
 /** A retention beyond whatever clocks can be off by; −1 is for ever. */
 const isLong = (retentionMs: number): boolean => retentionMs < 0 || retentionMs >= 7 * dayMs;

@@ -1,7 +1,7 @@
 /**
  * Draws limits for a swarm that Kafka's defaults put beyond the reach of a trial: full answers, full
- * queues, too few fetch sessions, idle connections, files that are longer than what they hold. None
- * of them takes a promise away.
+ * queues, too few fetch sessions, idle connections, files that are longer than what they hold,
+ * batches that must be split, producers that brokers forget. Only the last takes a promise away.
  */
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
@@ -23,10 +23,17 @@ const ofBrokers = {
   transactionStateLogLoadBufferSize: [1, 1_000],
 };
 
+/** Drawn half as often as the others: who is forgotten is promised less. */
+const ofMemory = {
+  producerIdExpirationMs: [1_000, 5_000],
+  transactionalIdExpirationMs: [1_000, 5_000],
+};
+
 const ofTopics = {
   'segment.jitter.ms': ['500'],
   'segment.index.bytes': ['64', '256'],
   'max.compaction.lag.ms': ['5000'],
+  'flush.ms': ['100', '2000'],
 };
 
 /** For all topics alike. */
@@ -47,16 +54,23 @@ export function withLimits(scenario: Scenario, random: RandomStream): Scenario {
   const limits = topics.map(() => someOf(ofTopics, random));
   const fetch = someOf(ofConsumers, random);
   const files = someOf(ofFiles, random);
+  const sizes = someOf({ 'max.message.bytes': [String(fewRecordsBytes(workload))] }, random);
+  const memory = random.int(2) === 0 ? someOf(ofMemory, random) : {};
+  // Also where none is due: who takes away too much must show.
+  const looks = { transactionRemoveExpiredTransactionCleanupIntervalMs: 2_000 };
   return {
     ...scenario,
-    cluster: { ...cluster, settings },
+    cluster: { ...cluster, settings: { ...settings, ...memory, ...looks } },
     topics: topics.map((topic, at) => ({
       ...topic,
-      configs: { ...topic.configs, ...limits[at], ...files },
+      configs: { ...topic.configs, ...limits[at], ...files, ...sizes },
     })),
     workload: { ...workload, fetch },
   };
 }
+
+/** One record fits with all that it may carry, and a full batch of a producer does not. */
+const fewRecordsBytes = ({ recordBytes }: Scenario['workload']): number => 2 * recordBytes + 400;
 
 function someOf<All extends Choices>(all: All, random: RandomStream) {
   const tight = Object.entries(all).filter(() => random.int(oneInTight) === 0);

@@ -1,7 +1,7 @@
 /**
  * Draws what single producers have of their own: in half of the seeds all are alike, in the others
- * each has its acks, idempotence, compression, sizes, and records without key, value or with
- * headers. What each is promised follows from the table of guarantees.
+ * each has its acks, idempotence, compression, sizes, and records without key or value, with
+ * headers, or with earlier times. What each is promised follows from the table of guarantees.
  */
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
@@ -29,5 +29,6 @@ function drawOwn({ recordBytes }: Workload, random: RandomStream): Own {
     nullKeysPerMille: drawOne([0, 0, 200, 1000], random),
     nullValuesPerMille: drawOne([0, 0, 100], random),
     headers: drawOne([0, 0, 3], random),
+    backdatedMs: drawOne([0, 0, 50, 10_000], random),
   };
 }

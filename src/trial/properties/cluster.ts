@@ -116,9 +116,9 @@ export const choresDone = property({
   name: 'chores-done',
   headline: 'A broker neglects what nobody asks for',
   sentence:
-    'when all was at rest a preferred replica did not lead again, or records stayed that were ' +
-    'older than their topic keeps them, long after the next look was due',
-  risk: 'a leader is not the preferred one at the end, or a topic keeps its records for a short time',
+    'when all was at rest a preferred replica did not lead again, records stayed that were older ' +
+    'than their topic keeps them, or were not synced by flush.ms, long after that was due',
+  risk: 'at the end a leader is not the preferred one, or records are soon to go or to be synced',
   pledge: 'always',
   say: (c: { node: number; partition: string; what: string; ms: number }) =>
     `node ${c.node} had to ${c.what} (${c.partition}), and has not within ${c.ms} ms`,

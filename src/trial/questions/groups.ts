@@ -66,6 +66,19 @@ export const whoIsInGroups: Question = async ({ groupAdmin }, truth) => {
   });
 };
 
+/** Who has gone without a word is put out, by whoever coordinates its group by then. */
+export const whoHasVanished: Question = async ({ groupAdmin }, truth) => {
+  const left = truth.history.operations.all.filter(({ kind }) => kind === 'vanish');
+  const names = new Set(left.map(({ about }) => about.group));
+  if (names.size === 0) return [];
+  // One that is empty and has no offsets may be gone.
+  const listed = (await groupAdmin.listGroups()).filter(({ groupId }) => names.has(groupId));
+  return listed.flatMap(({ groupId, state }) => {
+    const said = (what: string) => new Map([[`group ${groupId}, whose members are gone,`, what]]);
+    return differences(coordinatorOf(truth, groupId), said(state), said('Empty'));
+  });
+};
+
 const rebalancing: ReadonlySet<string> = new Set([
   'PreparingRebalance',
   'CompletingRebalance',

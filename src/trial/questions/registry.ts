@@ -1,7 +1,7 @@
 import { whatIsAborted } from './aborts.ts';
 import { whichChangesAreRefused } from './changes-refused.ts';
 import { howTheQuorumStands, whichBrokers } from './cluster.ts';
-import { whatGroupsCommitted, whoIsInGroups } from './groups.ts';
+import { whatGroupsCommitted, whoHasVanished, whoIsInGroups } from './groups.ts';
 import { howLargeLogsAre, whereLogsEnd, whoWrites } from './logs.ts';
 import { whatLeadersFind } from './look-ups.ts';
 import type { Question } from './question.ts';
@@ -36,6 +36,7 @@ export const ofAllElse: readonly Question[] = [
   whichTopicsAreUnknown,
   whoMayLead,
   whichSettingsHold,
+  whoHasVanished,
   whatGroupsCommitted,
   howTransactionsEnded,
   whereLogsEnd,

@@ -91,5 +91,6 @@ const inWords = (
 
 const coordinatedBy = ({ view }: Truth, broker: NodeId): TransactionObservation[] =>
   [...view.transactions.values()].filter(
-    ({ coordinator }) => view.partitions.get(coordinator)?.leader === broker,
+    ({ coordinator, status }) =>
+      status !== 'Dead' && view.partitions.get(coordinator)?.leader === broker,
   );

@@ -132,7 +132,7 @@ function groupProblems(
 ): string[] {
   const problems: string[] = [];
   const names = groupsOf(workload).map(({ name }) => name);
-  if ('group' in activity && !names.includes(activity.group)) {
+  if ('group' in activity && activity.group !== undefined && !names.includes(activity.group)) {
     problems.push(`${field}.group: "${activity.group}" is none of workload.groups`);
   }
   if (activity.kind === 'resubscribe') problems.push(...selectionProblems(activity, field));

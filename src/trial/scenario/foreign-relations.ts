@@ -11,6 +11,7 @@ const ours: readonly (keyof Workload)[] = [
   'nullKeysPerMille',
   'nullValuesPerMille',
   'headers',
+  'backdatedMs',
   'each',
   'transactions',
   'isolation',

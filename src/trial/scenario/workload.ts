@@ -29,6 +29,8 @@ const shapeFields = {
   nullValuesPerMille: perMille.optional(),
   /** So many headers a record. */
   headers: z.int().min(0).max(10).optional(),
+  /** Records carry the time of their event, up to so long ago: times do not rise through a log. */
+  backdatedMs: z.int().min(0).max(hourMs).optional(),
 };
 
 /** How a producer writes in transactions: each of so many records, at the steady rate. */

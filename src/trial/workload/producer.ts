@@ -2,7 +2,7 @@
  * A program that sends records, at a steady mean rate or as a script has them, and writes into the
  * history what became of each.
  */
-import type { Micros } from '../../base/ids.ts';
+import type { Micros, WallMs } from '../../base/ids.ts';
 import { microsPerSecond, msToMicros } from '../../base/time.ts';
 import type { Host, Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
@@ -191,16 +191,17 @@ class Writer {
     const shape = this.#shape(recordBytes ?? workload.recordBytes);
     history.shapes[send.value] = shape;
     const { headers, value } = contentOf(send.value, shape);
-    const record = { topic, key: key === null ? null : this.#keys.bytes(key), value, headers };
+    const bytes = key === null ? null : this.#keys.bytes(key);
+    const timestamp = this.#eventTime();
+    const record = { topic, key: bytes, value, headers, timestamp };
     if (this.#transacting !== null) {
       this.#transacting.send(send, record);
       return;
     }
-    const createdMs = this.#host.clock.wallMs();
     this.#producer.send(record, (error, receipt) => {
       if (error === null) {
         // A broker that has the batch already answers with the newest time in it (as Kafka's does).
-        history.received(send, now(), receipt!, Math.min(createdMs, receipt!.timestamp));
+        history.received(send, now(), receipt!, Math.min(timestamp, receipt!.timestamp));
       } else fail(this.#role, send, error);
     });
   }
@@ -208,6 +209,11 @@ class Writer {
   /** Drawn only where the workload has such records. */
   #chance(perMille: number | undefined): boolean {
     return perMille !== undefined && perMille > 0 && this.#random.int(1000) < perMille;
+  }
+
+  #eventTime(): WallMs {
+    const { backdatedMs = 0 } = this.#role.workload;
+    return this.#host.clock.wallMs() - (backdatedMs > 0 ? this.#random.int(backdatedMs + 1) : 0);
   }
 
   #shape(sizeBytes: number): Shape {

@@ -3,7 +3,7 @@
  * aborted. Between two of them nothing is sent. One whose producer was fenced, or does not know how
  * it ended, goes on with another producer of the same id.
  */
-import type { Micros } from '../../base/ids.ts';
+import type { Micros, WallMs } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { ClientError } from '../../kafka/client/errors.ts';
@@ -55,11 +55,11 @@ export class Transacting {
   }
 
   /** Of the open transaction, which ends with the last of its records. */
-  send(send: Send, record: ProducerRecord): void {
+  send(send: Send, record: ProducerRecord & { readonly timestamp: WallMs }): void {
     const open = this.#record;
     if (open === null || this.#producer === null) return;
     const at = this.#count++;
-    open.wrote(send, this.#role.host.clock.wallMs());
+    open.wrote(send, record.timestamp);
     this.#producer.send(record, (_, receipt) => {
       if (receipt !== null) open.stands(at, receipt);
     });

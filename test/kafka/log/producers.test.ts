@@ -214,6 +214,26 @@ function end(log: Log, producerId: number, type: 'abort' | 'commit', timestamp =
 }
 
 describe('open transactions', () => {
+  it.each([
+    ['in the same process', false],
+    ['in the next one, whose snapshot does not have it', true],
+  ])('are open again where a cut takes the marker of who has expired, %s', async (_, reopens) => {
+    let now = startMs;
+    const disk = new MemoryDisk();
+    const options = { wallMs: () => now, producerIdExpirationMs: 1000 };
+    let log = openLog(disk, options);
+    begin(log, 7, 0);
+    end(log, 7, 'commit');
+    now += 1000;
+    log.expireProducers();
+    if (reopens) {
+      await log.close();
+      log = openLog(disk, { ...options, cleanShutdown: true });
+    }
+    log.truncateTo(1);
+    expect(log.lastStableOffset(1)).toBe(0);
+  });
+
   it('hold the last stable offset until their marker is replicated', () => {
     const log = openLog(new MemoryDisk());
     send(log, 0, 0, 1, 1);

@@ -146,6 +146,17 @@ describe('a flush policy', () => {
     expect(log.flushes).toHaveLength(1);
   });
 
+  it.each([{}, { flushMs: 60_000 }])('by a time that is set later, after %o', async (before) => {
+    const settings: { flushMs?: number } = { ...before };
+    const { append, flusher, log, world } = makeFlusher(settings);
+    append(1);
+    settings.flushMs = 50;
+    flusher.afterSettings();
+    world.advance(50_000);
+    await settle();
+    expect(log.flushes).toHaveLength(1);
+  });
+
   it('waits until the directory itself is durable', async () => {
     let ready = (): void => {};
     const directory = new Promise<void>((resolve) => {

@@ -13,6 +13,7 @@ const script: ActivityInput[] = [
   { ...commit, atMs: 1_500, offset: 3, transaction: { openMs: 1_000, ends: 'commit' } },
   { ...commit, atMs: 2_000, offset: 4, by: 'c2' },
   { ...commit, atMs: 3_000, offset: 5, transaction: { openMs: 0, ends: 'abort' } },
+  { ...commit, atMs: 3_500, offset: 6, transaction: { openMs: 0, ends: 'never' } },
 ];
 
 const committing = (checker: Checker, hasTransactions = true) =>
@@ -41,7 +42,7 @@ async function saidIf(at: number, otherwise: object): Promise<string[]> {
 }
 
 describe('commits without membership', () => {
-  it('count in the order of the log, and not where they are aborted', async () => {
+  it('count in the order of the log, and not where they are aborted or left', async () => {
     let kept: number[] = [];
     const looking: Checker = ({ endUs, groups }) => {
       kept = groups

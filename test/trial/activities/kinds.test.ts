@@ -233,6 +233,18 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
     activity: { by: 'c1', kind: 'commit-alone', atMs: 9_000, topic: 'orders', offset: 7 },
     shows: ({ of }) => expect(of('commit-alone')[0]!.about).toMatchObject({ partitions: 5 }),
   },
+  'watch-lag': {
+    activity: { by: 'c1', kind: 'watch-lag', atMs: 8_000, topic: 'orders', group: 'billing' },
+    shows({ outcome }) {
+      const rounds = outcome.history.operations.all.filter(({ kind }) => kind === 'read-commits');
+      const told = rounds.map(({ result }) => result!['orders-0'] as number);
+      expect(told.at(-1)).toBeGreaterThan(told[0]!);
+    },
+  },
+  vanish: {
+    activity: { by: 'c1', kind: 'vanish', atMs: 1_000, topic: 'orders', durationMs: 1_000 },
+    shows: ({ of }) => expect(of('vanish')[0]!.about).toMatchObject({ group: 'vanishing classic' }),
+  },
   silence: {
     activity: { by: 'p1', kind: 'silence', atMs: 3_000, durationMs: 2_000 },
     shows({ of, sends }) {
@@ -461,7 +473,9 @@ describe('every kind of activity', () => {
     expect(seen.outcome.result).toMatchObject({ verdict: 'pass', violations: [] });
     const { all, open } = seen.outcome.history.operations;
     expect(open).toBe(0);
-    expect(new Set(all.map(({ kind }) => kind))).toEqual(new Set(activityKindNames));
+    expect(new Set(all.map(({ kind }) => kind))).toEqual(
+      new Set([...activityKindNames, 'read-commits']),
+    );
     expect(all.filter(({ outcome }) => outcome !== 'ok')).toEqual([]);
     for (const { invokedUs, completedUs } of all)
       expect(completedUs).toBeGreaterThanOrEqual(invokedUs);

@@ -12,15 +12,24 @@ import { partition, topicId } from './scenes.ts';
 const second = 1_000;
 
 /** One partition whose preferred leader is node 1, with a record of time 0. */
-function house({ leader = 1, retentionMs = 5 * second, nowMs = second, everyMs = second }): House {
+function house({
+  leader = 1,
+  retentionMs = 5 * second,
+  nowMs = second,
+  everyMs = second,
+  flushMs = defaultTopicSettings.flushMs,
+  isSynced = false,
+}): House {
   const view = new ClusterView();
   const copies = new MetadataCopies();
   const batch = { baseOffset: 0, lastOffset: 0, leaderEpoch: 0, crc: 1 };
   const stored = { ...batch, maxTimestamp: 0 } as StoredBatch;
   const logOf = () => ({ batches: [stored], brokenAt: null });
-  const logs = new ClusterLogs(new Incarnations(), { ...noStorage, logOf });
+  const unsyncedOf = () =>
+    isSynced ? null : ({ offset: 0, file: '0.log', what: 'bytes' } as const);
+  const logs = new ClusterLogs(new Incarnations(), { ...noStorage, logOf, unsyncedOf });
   logs.partition(partition, topicId).replica(1).append(batch);
-  const settings = { ...defaultTopicSettings, retentionMs };
+  const settings = { ...defaultTopicSettings, retentionMs, flushMs };
   const seen: readonly Observation[] = [
     { kind: 'metadata-image', node: 1, describe: () => [] },
     { kind: 'settings-used', node: 1, topicId, partition, by: 'log', settings },
@@ -59,6 +68,14 @@ it('nobody waits for those that are kept for long, or that are of the future', (
   expect(choresLeft(house({ retentionMs: -1 }))).toEqual([]);
   expect(choresLeft(house({ everyMs: 300 * second }))).toEqual([]);
   expect(choresLeft(house({ nowMs: -1 }))).toEqual([]);
+});
+
+it('records are to be synced where flush.ms says so', () => {
+  const soon = { retentionMs: -1, flushMs: second };
+  expect(choresLeft(house(soon))).toMatchObject([
+    { what: 'sync the records from offset 0 on', withinMs: second },
+  ]);
+  expect(choresLeft(house({ ...soon, isSynced: true }))).toEqual([]);
 });
 
 it('the preferred replica is to lead again', () => {

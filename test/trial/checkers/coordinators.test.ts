@@ -178,8 +178,14 @@ describe('the steps of a transactional id', () => {
     ['the next coordinator finds it open', state('Ongoing', { leaderEpoch: 2 })],
     ['a partition is lost', state('PrepareCommit', { partitions: [] })],
     ['the epoch falls', state('PrepareCommit', { producerEpoch: 1 })],
+    ['it expires before its markers', state('Dead', { producerId: -1 })],
   ])('transaction-goes-on: %s', (_, next) => {
     expect(broken(open, prepared, next)).toEqual(['transaction-goes-on']);
+  });
+
+  it('end where it expires, once its transaction is complete', () => {
+    const dead = state('Dead', { producerId: -1 });
+    expect(broken(prepared, ...marked, state('CompleteCommit'), dead, open)).toEqual([]);
   });
 
   it('what a deposed coordinator tells late is over', () => {

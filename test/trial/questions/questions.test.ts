@@ -18,7 +18,11 @@ import { planCluster } from '../../../src/trial/plan/cluster.ts';
 import { whatIsAborted } from '../../../src/trial/questions/aborts.ts';
 import { whichChangesAreRefused } from '../../../src/trial/questions/changes-refused.ts';
 import { howTheQuorumStands, whichBrokers } from '../../../src/trial/questions/cluster.ts';
-import { whatGroupsCommitted, whoIsInGroups } from '../../../src/trial/questions/groups.ts';
+import {
+  whatGroupsCommitted,
+  whoHasVanished,
+  whoIsInGroups,
+} from '../../../src/trial/questions/groups.ts';
 import { howLargeLogsAre, whereLogsEnd, whoWrites } from '../../../src/trial/questions/logs.ts';
 import { whatLeadersFind } from '../../../src/trial/questions/look-ups.ts';
 import type { Asker, Question, Truth } from '../../../src/trial/questions/question.ts';
@@ -413,6 +417,16 @@ describe('of groups and transactions', () => {
     expect(await wrong(whatGroupsCommitted, offsets(2))).toEqual([]);
     expect(await wrong(whatGroupsCommitted, offsets(1))).toHaveLength(1);
     expect(await wrong(whatGroupsCommitted, offsets(-1))).toHaveLength(1);
+  });
+
+  it('that who has vanished is put out', async () => {
+    const is = truth();
+    const about = { group: 'left' };
+    is.history.operations.invoke({ kind: 'vanish', by: 'c1', about, change: null, invokedUs: 0 });
+    const told = (state: string) =>
+      whoHasVanished(askerWith({ listed: [{ groupId: 'left', state }] }), is);
+    expect(await told('Empty')).toEqual([]);
+    expect(await told('Stable')).toMatchObject([{ told: 'Stable', is: 'Empty' }]);
   });
 
   it('that each broker has producer ids to give', async () => {

@@ -14,12 +14,12 @@ const spareMs = 2_000;
 
 const transactionSchema = z.strictObject({
   openMs: z.int().min(0).max(10_000),
-  ends: z.enum(['commit', 'abort']),
+  ends: z.enum(['commit', 'abort', 'never']),
 });
 
 export const commitAlone = activityKind({
   name: 'commit-alone',
-  does: 'a consumer commits `offset` for all partitions of `topic` to a group without members, as applications do that assign for themselves; in a `transaction`, which is open for `openMs` and `ends` by `commit` or `abort`',
+  does: 'a consumer commits `offset` for all partitions of `topic` to a group without members, as applications do that assign for themselves; in a `transaction`, which is open for `openMs` and `ends` by `commit` or `abort`, or `never`: its producer is gone for good',
   by: 'consumer',
   ofGroups: true,
   weight: 3,
@@ -34,7 +34,7 @@ export const commitAlone = activityKind({
     const mayTransact = coordinators.some(({ name }) => name === transactionsTopic);
     if (!mayTransact || random.int(3) === 0) return plain;
     const openMs = drawOne([0, 300, 3_000], random);
-    const ends = drawOne(['commit', 'commit', 'abort'] as const, random);
+    const ends = drawOne(['commit', 'commit', 'abort', 'never'] as const, random);
     return { ...plain, transaction: { openMs, ends } };
   },
   consequences: ({ topic, transaction }) => ({
@@ -71,7 +71,8 @@ async function transact(
     producer.beginTransaction();
     await producer.sendOffsets(offsets, { groupId: group, member: nobody });
     await wait(openMs);
-    await (ends === 'commit' ? producer.commitTransaction() : producer.abortTransaction());
+    if (ends === 'commit') await producer.commitTransaction();
+    if (ends === 'abort') await producer.abortTransaction();
   } finally {
     producer.abort();
   }

@@ -1,6 +1,7 @@
 /**
  * `committed-offset-durable`, as clients see it: an acknowledged commit was replicated when it was
- * acknowledged, and who begins to read is told what was in force at some moment since it asked.
+ * acknowledged, and who begins to read, or watches, is told what was in force at some moment
+ * since it asked.
  * `no-reprocessing-past-commit`: it begins exactly there, and is handed the next record first.
  * `no-commit-past-read`: a member commits no offset behind a record that it was not handed since it
  * began to read.
@@ -18,15 +19,16 @@ import {
   noReprocessingPastCommit,
 } from '../../properties/groups.ts';
 import type { Case, Checker, Report } from '../contract.ts';
-import { memberEvidence, readEvidence } from '../evidence.ts';
+import { memberEvidence, operationEvidence, readEvidence } from '../evidence.ts';
 import { readsOnFrom } from '../left-behind.ts';
-import type { ToldOffset } from './group-log.ts';
+import type { GroupLog, ToldOffset } from './group-log.ts';
 import { isOfOther } from './unclear.ts';
 
 export const checkCommits: Checker = (given, report) => {
   if (given.history.groups.stays.length === 0) return;
   checkAcknowledged(given, report);
   checkTold(given, report);
+  checkWatched(given, report);
   checkReading(given, report);
 };
 
@@ -71,13 +73,10 @@ function checkTold(given: Case, report: Report): void {
     const stay = stays[start.stay]!;
     const askedUs = told.get(`${start.stay}/${partition}`);
     const log = groups.find(stay.group);
-    if (askedUs === undefined || log === undefined || isOfOther(given, partition)) continue;
-    if (groups.coordinators.formerUntilUs(log.coordinator, atUs) > askedUs) continue;
-    const owed = log.inForce(partition, askedUs);
-    if (owed >= 0) atRisk(committedOffsetDurable);
+    if (askedUs === undefined || log === undefined) continue;
     const answer = committed ?? -1;
-    const later = log.between(partition, askedUs, atUs);
-    if (answer === owed || later.some(({ offset }) => offset === answer)) continue;
+    const owed = owedInstead(given, log, { partition, askedUs, atUs, answer });
+    if (owed === null) continue;
     const how = `${stay.by} was told of`;
     report(committedOffsetDurable, {
       about: { group: stay.group, partition, owed, told: answer, how },
@@ -86,6 +85,47 @@ function checkTold(given: Case, report: Report): void {
       evidence: [memberEvidence(stay, 'began', { atUs, partition, offset: answer })],
     });
   }
+}
+
+/** Who asks for all that a group has committed hears nothing of a partition without an offset. */
+function checkWatched(given: Case, report: Report): void {
+  for (const operation of given.history.operations.all) {
+    const { about, by, completedUs: atUs, invokedUs: askedUs, kind, result } = operation;
+    if (kind !== 'read-commits' || result === null) continue;
+    const group = about.group as string;
+    const log = given.groups.find(group);
+    if (log === undefined) continue;
+    for (const partition of log.partitions) {
+      const answer = (result[partition] ?? -1) as Offset;
+      const owed = owedInstead(given, log, { partition, askedUs, atUs, answer });
+      if (owed === null) continue;
+      report(committedOffsetDurable, {
+        about: { group, partition, owed, told: answer, how: `${by} was told of` },
+        atUs,
+        partition,
+        evidence: [operationEvidence(operation)],
+      });
+    }
+  }
+}
+
+interface Answered {
+  readonly partition: string;
+  readonly askedUs: Micros;
+  readonly atUs: Micros;
+  /** −1: nothing is committed. */
+  readonly answer: Offset;
+}
+
+/** What was in force when it was asked; null where the answer may be so. */
+function owedInstead(given: Case, log: GroupLog, answered: Answered): Offset | null {
+  const { answer, askedUs, atUs, partition } = answered;
+  if (isOfOther(given, partition)) return null;
+  if (given.groups.coordinators.formerUntilUs(log.coordinator, atUs) > askedUs) return null;
+  const owed = log.inForce(partition, askedUs);
+  if (owed >= 0) atRisk(committedOffsetDurable);
+  const later = log.between(partition, askedUs, atUs);
+  return answer === owed || later.some(({ offset }) => offset === answer) ? null : owed;
 }
 
 /** How far a member has come in a partition since it began. */

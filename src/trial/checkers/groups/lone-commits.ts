@@ -16,19 +16,21 @@ type LoneCommit = {
   readonly partitions: number;
   readonly offset: Offset;
   /** Null without a transaction. */
-  readonly ends: 'commit' | 'abort' | null;
+  readonly ends: 'commit' | 'abort' | 'never' | null;
 };
 
 const commitOf = ({ about }: Operation): LoneCommit => about as LoneCommit;
 
+/** By its producer, or by its coordinator when its time is up. */
+const isAborted = ({ ends }: LoneCommit): boolean => ends === 'abort' || ends === 'never';
+
 export const checkLoneCommits: Checker = (given, report) => {
   const all = given.history.operations.all.filter(({ kind }) => kind === 'commit-alone');
-  const wanted = new Set(
-    all.map(commitOf).flatMap((one) => (one.ends === 'abort' ? [] : one.offset)),
-  );
+  const wanted = new Set(all.map(commitOf).flatMap((one) => (isAborted(one) ? [] : one.offset)));
   for (const operation of all) {
-    const { ends, offset, partitions, topic } = commitOf(operation);
-    const isTelling = ends === 'abort' ? !wanted.has(offset) : operation.outcome === 'ok';
+    const commit = commitOf(operation);
+    const { offset, partitions, topic } = commit;
+    const isTelling = isAborted(commit) ? !wanted.has(offset) : operation.outcome === 'ok';
     if (!isTelling) continue;
     for (let index = 0; index < partitions; index++)
       checkOne(given, operation, `${topic}-${index}`, report);
@@ -49,7 +51,7 @@ function checkOne(given: Case, operation: Operation, partition: string, report: 
       partition,
       evidence: [operationEvidence(operation)],
     });
-  if (ends === 'abort') {
+  if (isAborted(commitOf(operation))) {
     if (own === undefined) return;
     const owed = log?.inForce(partition, own.atUs - 1) ?? -1;
     say(own.atUs, { owed, told: offset, how: 'an aborted transaction sets' });

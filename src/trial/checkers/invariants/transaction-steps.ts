@@ -15,17 +15,12 @@ export function transactionSteps(report: Report): Invariant {
   return {
     on: {
       transaction(seen) {
-        const {
-          coordinator: partition,
-          leaderEpoch,
-          producerId,
-          transactionalId,
-        } = seen.observation;
+        const { coordinator: partition, leaderEpoch, transactionalId } = seen.observation;
         const before = newest.get(transactionalId);
         // One that was deposed goes on until it hears of it.
         if (leaderEpoch < (before?.observation.leaderEpoch ?? -1)) return;
         newest.set(transactionalId, seen);
-        if (before?.observation.producerId !== producerId) return;
+        if (before === undefined) return;
         if (before.observation.leaderEpoch < leaderEpoch) atRisk(transactionGoesOn);
         if (follows(before.observation, seen.observation)) return;
         report(transactionGoesOn, {
@@ -56,6 +51,10 @@ const next: Readonly<Record<string, readonly string[]>> = {
 };
 
 function follows(before: TransactionObservation, now: TransactionObservation): boolean {
+  // Nothing expires that still has markers to come.
+  if (now.status === 'Dead')
+    return before.status !== 'Ongoing' && !before.status.startsWith('Prepare');
+  if (now.producerId !== before.producerId) return true;
   if (now.producerEpoch < before.producerEpoch) return false;
   if (now.status !== before.status && !next[before.status]?.includes(now.status)) return false;
   // Each partition is to get its marker.

@@ -1,7 +1,7 @@
 /**
- * What a cluster owes nobody's request: leaders move back to the preferred replicas, and records go
- * that are older than their topic keeps them. Both happen every so often, so that nobody misses
- * them for long.
+ * What a cluster owes nobody's request: leaders move back to the preferred replicas, records go that
+ * are older than their topic keeps them, and those are synced that are older than flush.ms. All
+ * happen every so often, so that nobody misses them for long.
  */
 import type { NodeId, WallMs } from '../../../base/ids.ts';
 import type { NodeSettings } from '../../../kafka/config.ts';
@@ -13,7 +13,7 @@ import type { MetadataCopies } from './metadata-copies.ts';
 const longestMs = 30_000;
 
 export interface Chore {
-  readonly kind: 'election' | 'retention';
+  readonly kind: 'election' | 'retention' | 'flush';
   readonly node: NodeId;
   readonly partition: string;
   /** What is to be done, and has not been. */
@@ -35,6 +35,7 @@ export function choresLeft(house: House): Chore[] {
   return [...house.view.partitions.values()].flatMap((state) => [
     ...moveBack(house, state),
     ...state.replicas.flatMap((node) => deleteOld(house, state, node)),
+    ...state.replicas.flatMap((node) => flushByTime(house, state, node)),
   ]);
 }
 
@@ -87,4 +88,21 @@ function deleteOld(
       withinMs: retentionMs + 2 * everyMs,
     },
   ];
+}
+
+function flushByTime(
+  { copies, logs }: House,
+  { partition, topicId }: CommittedPartition,
+  node: NodeId,
+): Chore[] {
+  const flushMs = copies.of(node)?.settings.get(`${topicId}/${partition}`)?.log?.flushMs;
+  // A disk that has lied about a sync leaves nothing to do.
+  if (flushMs === undefined || flushMs > longestMs || logs.storage.pastOf(node).damages > 0)
+    return [];
+  const known = logs.partition(partition, topicId);
+  const { end: to, start: from } = known.replica(node);
+  const unsynced = logs.storage.unsyncedOf(node, partition, { from, to });
+  if (unsynced === null) return [];
+  const what = `sync the records from offset ${unsynced.offset} on`;
+  return [{ kind: 'flush', node, partition: known.partition, what, withinMs: flushMs }];
 }

@@ -39,6 +39,8 @@ interface Written extends KnownProducer {
   readonly end: Offset;
   /** Behind the batch with its last sequence; a marker has none. */
   readonly sequenceEnd: Offset;
+  /** It may have been forgotten since that batch, and be known by a marker alone. */
+  readonly mayBeByMarker: boolean;
 }
 
 /**
@@ -64,6 +66,7 @@ export function wrongProducer(
       producerEpoch,
       lastSequence: goesOn ? before.lastSequence : lastSequence,
       lastActiveMs: maxTimestamp,
+      mayBeByMarker: goesOn && (before.mayBeByMarker || before.lastActiveMs <= forgetsUntilMs),
       end: lastOffset + 1,
       sequenceEnd: lastSequence < 0 ? (before?.sequenceEnd ?? 0) : lastOffset + 1,
     });
@@ -78,7 +81,9 @@ export function wrongProducer(
     const isDeleted = start > 0 && (own === undefined || isLeft);
     const isAhead = own === undefined || isFurther(known, own);
     const isLeftOut = isAhead && compactedTo > (own?.sequenceEnd ?? 0);
-    if (isDeleted || isLeftOut || (own !== undefined && told(own) === told(known))) continue;
+    const isByMarker = own?.mayBeByMarker && told({ ...own, lastSequence: -1 }) === told(known);
+    if (isDeleted || isByMarker || isLeftOut || (own !== undefined && told(own) === told(known)))
+      continue;
     const says = own === undefined ? 'nothing' : told(own);
     return { producer: known.producerId, known: told(known), written: says };
   }

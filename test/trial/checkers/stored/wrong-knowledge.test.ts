@@ -34,3 +34,16 @@ it('a compaction leaves out what later batches replace, and those may be cut off
   expect(known(3, 0, 40)).toBeNull();
   expect(known(1, 0, 40)).toMatchObject({ known: 'epoch 1 up to sequence 3' });
 });
+
+it('one that was forgotten before its marker came is known by that alone', () => {
+  const records: StoredBatch = { ...marker, lastSequence: 3, inTransaction: 'records' };
+  const byMarker = { producerId: 7, producerEpoch: 2, lastSequence: -1 };
+  const wrong = (forgetsUntilMs: number) =>
+    wrongProducer([byMarker], [records, { ...marker, maxTimestamp: 9 }], {
+      start: 0,
+      compactedTo: 0,
+      forgetsUntilMs,
+    });
+  expect(wrong(0)).toBeNull();
+  expect(wrong(-1)).toMatchObject({ written: 'epoch 2 up to sequence 3' });
+});
