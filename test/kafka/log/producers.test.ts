@@ -224,6 +224,8 @@ describe('open transactions', () => {
     let log = openLog(disk, options);
     begin(log, 7, 0);
     end(log, 7, 'commit');
+    // Only once its marker has counted is nothing left of the transaction.
+    expect(log.lastStableOffset(2)).toBe(2);
     now += 1000;
     log.expireProducers();
     if (reopens) {

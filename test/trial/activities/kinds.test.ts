@@ -243,7 +243,7 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
   },
   vanish: {
     activity: { by: 'c1', kind: 'vanish', atMs: 1_000, topic: 'orders', durationMs: 1_000 },
-    shows: ({ of }) => expect(of('vanish')[0]!.about).toMatchObject({ group: 'vanishing classic' }),
+    shows: ({ sizesOf }) => expect([...sizesOf('vanishing classic')]).toEqual([1, 0]),
   },
   silence: {
     activity: { by: 'p1', kind: 'silence', atMs: 3_000, durationMs: 2_000 },
@@ -377,6 +377,8 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
   },
 };
 
+type Generation = Extract<Observation, { kind: 'group-generation' }>;
+
 interface Seen {
   readonly outcome: TrialOutcome;
   readonly sends: readonly Send[];
@@ -390,6 +392,8 @@ interface Seen {
   /** Of a consumer, or of a member of a group. */
   polls(client: string): Poll[];
   stays(member: string): Stay[];
+  /** How many members the generations of a classic group had, in the order first seen. */
+  sizesOf(group: string): ReadonlySet<number>;
   of(kind: ActivityKindName): Operation[];
   during(operation: Operation, polls: readonly Poll[]): Poll[];
   final(topic: string): { readonly partitions: number } | undefined;
@@ -400,6 +404,7 @@ function seenIn(
   outcome: TrialOutcome,
   led: Seen['led'],
   placed: ReadonlyMap<string, readonly number[]>,
+  generations: readonly Generation[],
 ): Seen {
   const { history } = outcome;
   const workload = history.polls.filter(({ phase }) => phase === 'workload');
@@ -414,6 +419,10 @@ function seenIn(
         stay === null ? `c${consumer}` === name : history.groups.stays[stay]!.by === name,
       ),
     stays: (name) => history.groups.stays.filter(({ by }) => by === name),
+    sizesOf: (name) =>
+      new Set(
+        generations.filter(({ group }) => group === name).map(({ members }) => members.length),
+      ),
     of: (kind) => history.operations.all.filter((operation) => operation.kind === kind),
     during: ({ invokedUs, completedUs }, polls) =>
       polls.filter(({ atUs }) => atUs > invokedUs && atUs < completedUs),
@@ -452,6 +461,7 @@ describe('every kind of activity', () => {
     });
     const led: { atUs: number; node: number; partition: string }[] = [];
     const placed = new Map<string, readonly number[]>();
+    const generations: Generation[] = [];
     const trace = {
       write: ({ time: atUs, fact }: TraceEntry) => {
         if (fact.is !== 'told') return;
@@ -462,11 +472,12 @@ describe('every kind of activity', () => {
             node: observation.node,
             partition: observation.partition,
           });
+        if (observation?.kind === 'group-generation') generations.push(observation);
         if (observation?.kind === 'partition-committed')
           placed.set(observation.partition, observation.replicas);
       },
     };
-    seen = seenIn(await runTrial(busy, '1', { trace }), led, placed);
+    seen = seenIn(await runTrial(busy, '1', { trace }), led, placed, generations);
   });
 
   it('breaks nothing, and every operation is recorded to its end', () => {
