@@ -41,6 +41,21 @@ const reopenedByCut: Sight = () => {
   };
 };
 
+/** A replica is removed, and opened later with more than was appended to it since. */
+const backFromRemoval: Sight = () => {
+  const endSinceRemoval = new Map<string, number>();
+  return (seen) => {
+    if (!('topicId' in seen && 'partition' in seen)) return false;
+    const key = `${seen.node} ${seen.topicId} ${seen.partition}`;
+    if (seen.kind === 'log-deleted') endSinceRemoval.set(key, 0);
+    if (seen.kind === 'log-flushed') endSinceRemoval.delete(key);
+    const end = endSinceRemoval.get(key);
+    if (end === undefined) return false;
+    if (seen.kind === 'batch-appended') endSinceRemoval.set(key, seen.lastOffset + 1);
+    return seen.kind === 'log-opened' && seen.end > end;
+  };
+};
+
 /** A leader starts of which a later epoch is committed already. */
 const lateLeader: Sight = () => {
   const newest = new Map<string, number>();
@@ -306,6 +321,13 @@ const regressions: readonly Regression[] = [
     scenario: swarm,
     cause: 'a cut took the marker of a producer that had expired: its transaction stayed decided',
     recurs: reopenedByCut,
+  },
+  {
+    plan: 'damaged-replica-that-comes-back',
+    scenario: swarm,
+    cause:
+      'a power loss undid the removal of a replica that nobody can read: taken for the new one',
+    recurs: backFromRemoval,
   },
 ];
 

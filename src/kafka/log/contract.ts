@@ -55,10 +55,10 @@ export interface AppendTerms {
   /** Of markers: the protocol of their transaction; 2 raises the epoch at each end (KIP-890). */
   readonly transactionVersion?: number | undefined;
   /**
-   * `Log.markersBefore` as the coordinator was asked whether this batch belongs to an open transaction,
+   * The log's end as the coordinator was asked whether this batch belongs to an open transaction,
    * and said yes; `any`: markers since then do not matter; not given: it was not asked (KIP-890).
    */
-  readonly verifiedAfter?: number | 'any' | undefined;
+  readonly verifiedAt?: Offset | 'any' | undefined;
 }
 
 /**

@@ -338,12 +338,11 @@ export class Log {
   }
 
   /**
-   * For the transactional batches of a producer that may be appended only once the coordinator says
-   * that its transaction is open: `AppendTerms.verifiedAfter`. Null where they need no such word.
+   * Whether the transactional batches of a producer may be appended only once the coordinator says
+   * that its transaction is open: `AppendTerms.verifiedAt`.
    */
-  markersBefore(id: ProducerId, epoch: ProducerEpoch): number | null {
-    const isNeeded = this.#rules.demandsVerification() && !this.#producers.isOpenFor(id, epoch);
-    return isNeeded ? this.#producers.markersOf(id) : null;
+  needsVerification(id: ProducerId, epoch: ProducerEpoch): boolean {
+    return this.#rules.demandsVerification() && !this.#producers.isOpenFor(id, epoch);
   }
 
   activeProducers(): ProducerEntry[] {

@@ -25,8 +25,8 @@ export class ProducerEntry implements KnownSequence {
   lastActiveMs: WallMs = -1;
   /** First offset of the open transaction, −1 if none is open. */
   transactionStart: Offset = -1;
-  /** Markers that this process has met. */
-  markers = 0;
+  /** Offset of its last marker; −1 where this entry has met none. */
+  lastMarker: Offset = -1;
   /** Oldest first, all of `producerEpoch`. */
   readonly batches: RememberedBatch[] = [];
 

@@ -117,7 +117,8 @@ export class ProducerStore {
       const name = offsetFileName(offset, 'snapshot');
       const bytes = this.#durability.pending(name) ?? readFile(this.#disk, this.#path(name));
       const [head, ...rows] = (bytes === null ? null : decodeCheckpoint(bytes)) ?? [];
-      if (this.#isOfThisLog(offset, head) && this.producers.load(rows, nowMs)) return offset;
+      if (this.#isOfThisLog(offset, head) && this.producers.load(rows, offset, nowMs))
+        return offset;
       this.#keep((kept) => kept !== offset);
     }
     this.producers.clear();

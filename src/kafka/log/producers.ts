@@ -37,6 +37,8 @@ export class Producers {
   /** Ended transactions whose marker may still be above the high watermark, by marker offset. */
   readonly #ended: { readonly firstOffset: Offset; readonly markerOffset: Offset }[] = [];
   #hasKnownAnybody = false;
+  /** Markers from here on are known to the entries; those below may have gone with theirs. */
+  #knowsMarkersFrom: Offset = 0;
 
   /** `onAborted` hears of each transaction whose abort marker is recorded. */
   constructor(
@@ -58,11 +60,6 @@ export class Producers {
   get firstOpen(): Offset {
     const [first = -1] = this.#open.values();
     return first;
-  }
-
-  /** How many markers of this producer this process has met. */
-  markersOf(id: ProducerId): number {
-    return this.#byId.get(id)?.markers ?? 0;
   }
 
   /** Whether a batch of this epoch goes on with a transaction that is open here. */
@@ -132,8 +129,8 @@ export class Producers {
       entry.coordinatorEpoch = marker.coordinatorEpoch;
       const markedMs = marker.timestamp >= 0 ? marker.timestamp : nowMs;
       entry.lastActiveMs = this.#rules.lastActiveMs(entry.lastActiveMs, markedMs, true);
-      entry.markers += 1;
-      this.#endTransaction(entry, lastOffset(bytes, position), marker.type === 'abort');
+      entry.lastMarker = lastOffset(bytes, position);
+      this.#endTransaction(entry, entry.lastMarker, marker.type === 'abort');
       return;
     }
     entry ??= this.#add(new ProducerEntry(id));
@@ -169,7 +166,9 @@ export class Producers {
   /** Forgets producers that wrote nothing for the expiry time and have no transaction open. */
   expire(nowMs: WallMs): void {
     for (const entry of this.#byId.values()) {
-      if (this.#isExpired(entry, nowMs)) this.#byId.delete(entry.producerId);
+      if (!this.#isExpired(entry, nowMs)) continue;
+      this.#byId.delete(entry.producerId);
+      this.#knowsMarkersFrom = Math.max(this.#knowsMarkersFrom, entry.lastMarker + 1);
     }
   }
 
@@ -178,15 +177,17 @@ export class Producers {
     this.#open.clear();
     this.#ended.length = 0;
     this.#hasKnownAnybody = false;
+    this.#knowsMarkersFrom = 0;
   }
 
   toRows(): Row[] {
     return Array.from(this.#byId.values(), (entry) => entry.toRow());
   }
 
-  /** Takes over a snapshot's rows; false, and empty, where one is not a producer's. */
-  load(rows: readonly Row[], nowMs: WallMs): boolean {
+  /** Takes over the snapshot at `offset`; false, and empty, where a row is not a producer's. */
+  load(rows: readonly Row[], offset: Offset, nowMs: WallMs): boolean {
     this.clear();
+    this.#knowsMarkersFrom = offset;
     const entries = rows.map((row) => ProducerEntry.fromRow(row));
     const open: ProducerEntry[] = [];
     for (const entry of entries) {
@@ -222,16 +223,22 @@ export class Producers {
 
   /**
    * A batch that begins a transaction here does so by its coordinator's leave, unless a marker has
-   * come since that was given.
+   * come since that was asked for. Where one has come whose producer is forgotten, it may have been
+   * this one: the batch is to be sent again.
    */
   #checkVerified(
     entry: ProducerEntry | undefined,
     id: ProducerId,
     epoch: ProducerEpoch,
-    { verifiedAfter }: AppendTerms,
+    { verifiedAt }: AppendTerms,
   ): void {
     if (entry?.hasOpen(epoch) || !this.#rules.demandsVerification()) return;
-    if (verifiedAfter === 'any' || verifiedAfter === this.markersOf(id)) return;
+    if (verifiedAt === 'any') return;
+    if (verifiedAt !== undefined && (entry?.lastMarker ?? -1) < verifiedAt) {
+      if (this.#knowsMarkersFrom <= verifiedAt) return;
+      const detail = `the transaction of producer ${id} may have ended since it was verified`;
+      throw new KafkaError(errorCode.notEnoughReplicas, detail);
+    }
     mark('transaction-not-verified');
     const detail = `producer ${id} has no open transaction that this batch could belong to`;
     throw new KafkaError(errorCode.invalidTxnState, detail);

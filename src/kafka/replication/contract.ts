@@ -45,8 +45,8 @@ export interface Coordinator {
  */
 export interface Verification {
   readonly leaderEpoch: LeaderEpoch;
-  /** Markers of the producer that it had met. */
-  readonly markers: number | 'any';
+  /** No marker of the producer may stand at this offset or behind it. */
+  readonly logEnd: Offset | 'any';
 }
 
 /**
@@ -54,7 +54,7 @@ export interface Verification {
  * before may come meanwhile. That of the batch's own has a higher epoch, which keeps the batch out.
  */
 export const byProtocol = (verified: Verification, adds: boolean): Verification =>
-  adds ? { ...verified, markers: 'any' } : verified;
+  adds ? { ...verified, logEnd: 'any' } : verified;
 
 /** How a transaction coordinator ended what stands in these batches, which are its markers. */
 export interface MarkerTerms {

@@ -162,7 +162,7 @@ export class Partition {
     const result = this.log.append(records, leader.leaderEpoch, {
       origin: isOwn ? 'coordinator' : 'client',
       transactionVersion: marker?.transactionVersion,
-      verifiedAfter: verified?.markers,
+      verifiedAt: verified?.logEnd,
     });
     if (!result.duplicate) {
       this.flusher.afterAppend();
@@ -177,9 +177,8 @@ export class Partition {
    * asked: what to show for it then. Null: nobody need be asked.
    */
   verificationOf(producerId: ProducerId, epoch: ProducerEpoch): Verification | null {
-    const markers = this.log.markersBefore(producerId, epoch);
-    if (markers === null || this.#leader === null) return null;
-    return { leaderEpoch: this.#leader.leaderEpoch, markers };
+    if (this.#leader === null || !this.log.needsVerification(producerId, epoch)) return null;
+    return { leaderEpoch: this.#leader.leaderEpoch, logEnd: this.log.logEndOffset };
   }
 
   /** Where the log of the living replica starts that starts first. */

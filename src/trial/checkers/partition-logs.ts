@@ -227,7 +227,9 @@ export class ClusterLogs {
       this.partition(partition, topicId).assigned(node, holding, leaderEpoch);
     },
     'log-deleted': ({ observation: { partition, topicId, node } }) => {
-      this.partition(partition, topicId).remove(node);
+      const logs = this.partition(partition, topicId);
+      logs.replica(node).noteDamage(this.storage.pastOf(node));
+      logs.remove(node);
     },
   };
 
@@ -243,8 +245,9 @@ export class ClusterLogs {
   #opened(opened: Extract<LogObservation, { kind: 'log-opened' }>, boot: number): void {
     const { node, partition, start, end, clean } = opened;
     const replica = this.#replica(opened);
-    this.storage.opened?.(node, partition, opened.topicId);
+    const place = this.storage.opened?.(node, partition, opened.topicId) ?? null;
     replica.reopen(start, end, this.storage.logOf(node, partition), this.storage.pastOf(node));
+    replica.liesIn(place);
     replica.openedClean = clean;
     replica.boot = boot;
   }

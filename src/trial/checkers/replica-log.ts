@@ -6,7 +6,7 @@
 import type { LeaderEpoch, NodeId, Offset, WallMs } from '../../base/ids.ts';
 import type { TopicSettings } from '../../kafka/config.ts';
 import type { Seen } from '../history/seen.ts';
-import type { DiskPast, OffsetRange, StoredLog } from './stored/storage.ts';
+import type { DiskPast, OffsetRange, Place, StoredLog } from './stored/storage.ts';
 
 export interface BatchFact {
   readonly baseOffset: Offset;
@@ -83,6 +83,10 @@ export class ReplicaLog {
   #past: DiskPast = newDisk;
   /** Its files are gone: those that come in their place are as good as on a new disk. */
   #isGone = true;
+  /** The directory in which it was opened last. */
+  #place: Place | null = null;
+  /** What stood in those that were removed when they were damaged: nobody can read it there. */
+  readonly #damagedIn = new Map<Place | null, readonly BatchFact[]>();
   #batches: BatchFact[] = [];
   /** Cut off, and may come back until the cut is durable. */
   #cut: BatchFact[] = [];
@@ -198,8 +202,23 @@ export class ReplicaLog {
     this.leader = -1;
   }
 
+  /**
+   * It has been opened in this directory. Where that is a damaged one whose removal a power loss
+   * has undone, it has again what it had then, and the damage with it.
+   */
+  liesIn(place: Place | null): void {
+    this.#place = place;
+    const batches = place === null ? undefined : this.#damagedIn.get(place);
+    if (batches === undefined) return;
+    this.#damagedIn.delete(place);
+    this.#batches = batches.filter(({ lastOffset }) => lastOffset < this.end);
+    this.matchedEnd = 0;
+    this.isDamaged = true;
+  }
+
   /** Its files were removed, and may come back until that is durable. */
   removed(): void {
+    if (this.isDamaged) this.#damagedIn.set(this.#place, this.#batches.slice());
     this.#isGone = true;
     this.checkpoint = null;
     this.truncate(0);

@@ -157,7 +157,7 @@ describe('Produce', () => {
     const answers = [errorCode.transactionAbortable, errorCode.coordinatorNotAvailable];
     const context: BrokerContext = {
       ...others,
-      replicas: { ...replicas, verificationOf: () => ({ leaderEpoch: 1, markers: 0 }) },
+      replicas: { ...replicas, verificationOf: () => ({ leaderEpoch: 1, logEnd: 0 }) },
       verifier: {
         verify: (verifying, done) => {
           const code = answers[asked.push(verifying) - 1] ?? errorCode.none;

@@ -204,8 +204,8 @@ describe('producer state', () => {
 function begin(log: Log, producerId: number, baseSequence: number): string {
   const options = { producerId, producerEpoch: 0, baseSequence, transactional: true };
   const batch = batchOf(['t'], options);
-  const verifiedAfter = log.markersBefore(producerId, 0) ?? undefined;
-  return outcome(() => log.append(batch, 0, { origin: 'client', verifiedAfter }));
+  const verifiedAt = log.logEndOffset;
+  return outcome(() => log.append(batch, 0, { origin: 'client', verifiedAt }));
 }
 
 function end(log: Log, producerId: number, type: 'abort' | 'commit', timestamp = startMs) {

@@ -25,8 +25,8 @@ const transactional = (producerId: number, producerEpoch = 0, baseSequence = 0) 
 /** Sends a record of a transaction, whose coordinator confirms it. */
 function send(log: Log, producerId: number, producerEpoch = 0, baseSequence = 0): number {
   const batch = transactional(producerId, producerEpoch, baseSequence);
-  const verifiedAfter = log.markersBefore(producerId, producerEpoch) ?? undefined;
-  return codeOf(() => log.append(batch, 0, { origin: 'client', verifiedAfter }));
+  const verifiedAt = log.logEndOffset;
+  return codeOf(() => log.append(batch, 0, { origin: 'client', verifiedAt }));
 }
 
 function end(
@@ -132,23 +132,46 @@ describe('a batch that begins a transaction here', () => {
     const log = openLog(new MemoryDisk());
     expect(codeOf(() => log.append(transactional(1), 0))).toBe(invalidTxnState);
     expect(send(log, 1)).toBe(errorCode.none);
-    expect(log.markersBefore(1, 0)).toBe(null);
+    expect(log.needsVerification(1, 0)).toBe(false);
     expect(codeOf(() => log.append(transactional(1, 0, 1), 0))).toBe(errorCode.none);
-    expect(log.markersBefore(1, 1)).not.toBe(null);
+    expect(log.needsVerification(1, 1)).toBe(true);
   });
 
   it('is refused when the marker came after that word: it would never end (KAFKA-14884)', () => {
     const late = (rules = kafkaLogRules): number => {
       const log = openLog(new MemoryDisk(), { rules });
       const batch = transactional(1);
-      const verifiedAfter = log.markersBefore(1, 0) ?? undefined;
+      const verifiedAt = log.logEndOffset;
       end(log, 1, 'abort');
-      const code = codeOf(() => log.append(batch, 0, { origin: 'client', verifiedAfter }));
+      const code = codeOf(() => log.append(batch, 0, { origin: 'client', verifiedAt }));
       expect(log.lastStableOffset(log.logEndOffset)).toBe(1);
       return code;
     };
     expect(late()).toBe(invalidTxnState);
     expect(late({ ...kafkaLogRules, demandsVerification: () => false })).toBe(errorCode.none);
+  });
+
+  describe('while its producer expires', () => {
+    /** The transaction before has ended; `meanwhile` is while the coordinator is asked. */
+    function verified(meanwhile: (log: Log) => void): number {
+      let now = startMs;
+      const log = openLog(new MemoryDisk(), { wallMs: () => now, producerIdExpirationMs: 1000 });
+      end(log, 1, 'commit');
+      const verifiedAt = log.logEndOffset;
+      meanwhile(log);
+      now += 1000;
+      log.expireProducers();
+      expect(log.activeProducers()).toEqual([]);
+      return codeOf(() => log.append(transactional(1), 0, { origin: 'client', verifiedAt }));
+    }
+
+    it('is taken: the marker that is forgotten came before the question', () => {
+      expect(verified(() => {})).toBe(errorCode.none);
+    });
+
+    it('is to be sent again where a marker came that is forgotten too: it may be its own', () => {
+      expect(verified((log) => end(log, 1, 'abort'))).toBe(errorCode.notEnoughReplicas);
+    });
   });
 });
 
@@ -156,9 +179,7 @@ describe('a marker of the second protocol', () => {
   it('keeps a verified batch of its own transaction out, and lets one of the next in', () => {
     const log = openLog(new MemoryDisk());
     const verified = (epoch: number): number =>
-      codeOf(() =>
-        log.append(transactional(1, epoch), 0, { origin: 'client', verifiedAfter: 'any' }),
-      );
+      codeOf(() => log.append(transactional(1, epoch), 0, { origin: 'client', verifiedAt: 'any' }));
     end(log, 1, 'commit', 1, 2);
     expect([verified(0), verified(1)]).toEqual([errorCode.invalidProducerEpoch, errorCode.none]);
   });

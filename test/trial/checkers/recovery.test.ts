@@ -384,7 +384,7 @@ describe('transactions-as-written', () => {
         baseSequence,
         transactional: true,
       });
-      lab.log.append(records, 1, { origin: 'client', verifiedAfter: 'any' });
+      lab.log.append(records, 1, { origin: 'client', verifiedAt: 'any' });
     };
     for (const [sequence, type] of (['commit', 'abort'] as const).entries()) {
       writes(8, sequence);

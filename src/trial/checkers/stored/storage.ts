@@ -58,10 +58,16 @@ export interface OffsetRange {
 
 const all: OffsetRange = { from: 0, to: Number.POSITIVE_INFINITY };
 
+/** A directory, whatever its name is or was: equal only to itself. */
+export type Place = object;
+
 /** The disks of all nodes. */
 export interface Storage {
-  /** Which topic a name means on a node from now on: a failed directory may hold a former one. */
-  opened?(node: NodeId, partition: string, topicId: Uuid): void;
+  /**
+   * Which topic a name means on a node from now on: a failed directory may hold a former one.
+   * Answers where that log lies.
+   */
+  opened?(node: NodeId, partition: string, topicId: Uuid): Place | null;
   /**
    * The whole log, or the segments that begin in a range of it. Null where nothing can be said: no
    * such directory, or sectors that cannot be read.
@@ -114,9 +120,11 @@ export class SimStorage implements Storage {
     this.#diskOf = diskOf;
   }
 
-  opened(node: NodeId, partition: string, topicId: Uuid): void {
+  opened(node: NodeId, partition: string, topicId: Uuid): Place | null {
     this.#topicIds.set(`${node} ${partition}`, topicId);
-    this.#openedIn.set(`${node} ${partition}`, this.#find(node, partition));
+    const directory = this.#find(node, partition);
+    this.#openedIn.set(`${node} ${partition}`, directory);
+    return directory;
   }
 
   unsyncedOf(node: NodeId, partition: string, range: OffsetRange): Unsynced | null {
