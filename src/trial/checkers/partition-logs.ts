@@ -10,7 +10,7 @@ import { topicOf } from '../history/incarnations.ts';
 import type { Handlers } from '../history/seen.ts';
 import { type BatchFact, ReplicaLog } from './replica-log.ts';
 import { CommittedKeys } from './stored/committed-keys.ts';
-import { noStorage, type Storage } from './stored/storage.ts';
+import { noStorage, type Place, type Storage } from './stored/storage.ts';
 
 export const metadataPartition = '__cluster_metadata-0';
 
@@ -45,6 +45,8 @@ export class PartitionLogs {
   readonly #removed = new Map<NodeId, ReplicaLog>();
   /** Nodes that were told that they have no replica, and the newest leader epoch of that. */
   readonly #released = new Map<NodeId, LeaderEpoch>();
+  /** Those of them that have not removed or opened a replica since. */
+  readonly #toRemove = new Set<NodeId>();
   /** What nodes had when they removed a replica that was not theirs any more, each time. */
   readonly #givenUp = new Map<NodeId, GivenUp[]>();
 
@@ -71,19 +73,31 @@ export class PartitionLogs {
 
   /** A node applies that these have the partition, and have not lost what they had of it. */
   assigned(node: NodeId, replicas: readonly NodeId[], leaderEpoch: LeaderEpoch): void {
-    if (replicas.includes(node)) return;
-    this.#released.set(node, Math.max(leaderEpoch, this.#released.get(node) ?? -1));
+    if (replicas.includes(node) || leaderEpoch <= (this.#released.get(node) ?? -1)) return;
+    this.#released.set(node, leaderEpoch);
+    this.#toRemove.add(node);
   }
 
-  /** A node has removed its replica. */
-  remove(node: NodeId): void {
+  /**
+   * A node opens a replica that ends there. One that was to remove the last and begins anew
+   * elsewhere could not: that log directory has failed.
+   */
+  opens(node: NodeId, place: Place | null, end: Offset): void {
+    const wasToRemove = this.#toRemove.delete(node);
+    if (wasToRemove && end === 0 && this.replicas.get(node)?.isIn(place) === false)
+      this.remove(node, true);
+  }
+
+  /** A node has given its replica up; whether the files `stay`. */
+  remove(node: NodeId, stay = false): void {
+    this.#toRemove.delete(node);
     const replica = this.replica(node);
     const since = this.#released.get(node);
     const { end, flushedEnd } = replica;
     const times = this.#givenUp.get(node) ?? [];
     if (since !== undefined && since !== times.at(-1)?.since)
       this.#givenUp.set(node, [...times, { since, end, flushedEnd }]);
-    replica.removed();
+    replica.removed(stay);
     this.replicas.delete(node);
     this.#removed.set(node, replica);
   }
@@ -243,9 +257,10 @@ export class ClusterLogs {
   }
 
   #opened(opened: Extract<LogObservation, { kind: 'log-opened' }>, boot: number): void {
-    const { node, partition, start, end, clean } = opened;
+    const { node, partition, topicId, start, end, clean } = opened;
+    const place = this.storage.opened?.(node, partition, topicId) ?? null;
+    this.partition(partition, topicId).opens(node, place, end);
     const replica = this.#replica(opened);
-    const place = this.storage.opened?.(node, partition, opened.topicId) ?? null;
     replica.reopen(start, end, this.storage.logOf(node, partition), this.storage.pastOf(node));
     replica.liesIn(place);
     replica.openedClean = clean;

@@ -27,6 +27,12 @@ export interface FormerLog {
   readonly hasLost: boolean;
 }
 
+/** What stood in a directory when its replica went from there. */
+interface LeftLog {
+  readonly batches: readonly BatchFact[];
+  readonly isDamaged: boolean;
+}
+
 const newDisk: DiskPast = { losses: 0, damages: 0, replacements: 0 };
 
 export class ReplicaLog {
@@ -85,8 +91,8 @@ export class ReplicaLog {
   #isGone = true;
   /** The directory in which it was opened last. */
   #place: Place | null = null;
-  /** What stood in those that were removed when they were damaged: nobody can read it there. */
-  readonly #damagedIn = new Map<Place | null, readonly BatchFact[]>();
+  /** Those that it has left, of which the files will not tell by themselves how they came back. */
+  readonly #left = new Map<Place, LeftLog>();
   #batches: BatchFact[] = [];
   /** Cut off, and may come back until the cut is durable. */
   #cut: BatchFact[] = [];
@@ -203,22 +209,33 @@ export class ReplicaLog {
   }
 
   /**
-   * It has been opened in this directory. Where that is a damaged one whose removal a power loss
-   * has undone, it has again what it had then, and the damage with it.
+   * It has been opened in this directory. Where it has left that before, it has again what it had
+   * then, and any damage with it.
    */
   liesIn(place: Place | null): void {
     this.#place = place;
-    const batches = place === null ? undefined : this.#damagedIn.get(place);
-    if (batches === undefined) return;
-    this.#damagedIn.delete(place);
-    this.#batches = batches.filter(({ lastOffset }) => lastOffset < this.end);
+    const left = place === null ? undefined : this.#left.get(place);
+    if (place === null || left === undefined) return;
+    this.#left.delete(place);
+    this.former = null;
+    if (!left.isDamaged) return;
+    this.#batches = left.batches.filter(({ lastOffset }) => lastOffset < this.end);
     this.matchedEnd = 0;
     this.isDamaged = true;
   }
 
-  /** Its files were removed, and may come back until that is durable. */
-  removed(): void {
-    if (this.isDamaged) this.#damagedIn.set(this.#place, this.#batches.slice());
+  isIn(place: Place | null): boolean {
+    return place === this.#place;
+  }
+
+  /**
+   * Its files were removed, and may come back until that is durable; or they `stay` in a log
+   * directory that has failed, and come back with it.
+   */
+  removed(stay: boolean): void {
+    const { isDamaged } = this;
+    if (this.#place !== null && (stay || isDamaged))
+      this.#left.set(this.#place, { batches: this.#batches.slice(), isDamaged });
     this.#isGone = true;
     this.checkpoint = null;
     this.truncate(0);

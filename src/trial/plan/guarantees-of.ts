@@ -52,8 +52,7 @@ export function guaranteesOf(
     readsCommitted: isolationOf(workload) === 'read_committed',
     epochPerTransaction: speakSecondProtocol(scenario, workload, consequences),
     transactionalIdsExpire:
-      faults.some(jumpsFar) ||
-      !isLong(nodeSettings(scenario.cluster.settings).transactionalIdExpirationMs),
+      faults.some(jumpsFar) || !isLong(shortest('transactionalIdExpirationMs', scenario, faults)),
     asked: scenario.breaks ?? null,
   };
 }
@@ -80,11 +79,11 @@ interface Happening {
 }
 
 function promisedGroups(
-  { cluster }: Promising,
+  scenario: Promising,
   workload: Plan['workload'],
   { consequences, faults, stays }: Happening,
 ): Guarantees['groups'] {
-  const { offsetsRetentionMinutes } = nodeSettings(cluster.settings);
+  const offsetsRetentionMinutes = shortest('offsetsRetentionMinutes', scenario, faults);
   const moved = new Set(consequences.map(({ movesOffsetsOf }) => movesOffsetsOf));
   const offsetsExpire = faults.some(jumpsFar) || !isLong(offsetsRetentionMinutes * minuteMs);
   return new Map(
@@ -106,12 +105,24 @@ export function consequencesOf(activity: Activity): Consequences {
  */
 function isRemembered(
   { backdatedMs = 0, deliveryTimeoutMs }: Plan['workload'],
-  { cluster }: Promising,
+  scenario: Promising,
   faults: Plan['faults'],
 ): boolean {
   const clocksDiffer = faults.some(({ kind }) => kind === 'clock-jump');
   const neededMs = clocksDiffer ? dayMs : backdatedMs + deliveryTimeoutMs + lateMs;
-  return nodeSettings(cluster.settings).producerIdExpirationMs >= neededMs;
+  return shortest('producerIdExpirationMs', scenario, faults) >= neededMs;
+}
+
+/** How long the broker remembers that forgets first, also after a restart with other settings. */
+function shortest(
+  name: 'offsetsRetentionMinutes' | 'producerIdExpirationMs' | 'transactionalIdExpirationMs',
+  { cluster }: Promising,
+  faults: Plan['faults'],
+): number {
+  const later = faults.flatMap((fault) =>
+    fault.kind === 'reconfigure' ? (fault.settings[name] ?? []) : [],
+  );
+  return Math.min(nodeSettings(cluster.settings)[name], ...later);
 }
 
 /** `made`: the topics that have this name, one after the other. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
+import { noStorage, type Storage } from '../../../src/trial/checkers/stored/storage.ts';
 import {
   appended,
   committed,
@@ -112,5 +113,27 @@ describe('a reassignment that ends too early', () => {
     expect(judged([...before, ...early])).toEqual(
       expect.arrayContaining(['candidate-completeness', 'leader-completeness']),
     );
+  });
+});
+
+describe('a replica in a log directory that has failed', () => {
+  const [failed, other] = [{}, {}];
+  const knowledge = { epochs: [], producers: [], firstOpen: -1, aborted: [], forgetsUntilMs: -1 };
+  const opened = (end: number): Observation => {
+    return { kind: 'log-opened', node: 3, ...ordersLog, start: 0, end, clean: true, knowledge };
+  };
+  const anew = (between: readonly Observation[]): string[] => {
+    const places = [failed, other];
+    const storage: Storage = { ...noStorage, opened: () => places.shift()! };
+    const steps = [opened(0), ...written(1, 2, 3), ...between, opened(0)];
+    return propertiesOf(judgeCluster(steps, promised, undefined, storage));
+  };
+
+  it('cannot be removed, and begins empty elsewhere when it has gone and comes again', () => {
+    expect(anew([placed(3, 7, [1, 2], 1), placed(3, 8, [1, 2, 3], 1, [1, 2])])).toEqual([]);
+  });
+
+  it('must not begin empty elsewhere while it is wanted', () => {
+    expect(anew([placed(3, 7, [1, 2, 3], 1)])).toEqual(['flushed-survives']);
   });
 });

@@ -31,6 +31,37 @@ describe('where brokers forget a producer before it repeats a batch', () => {
   it('nobody has promised otherwise', async () => {
     expect((await run(lostAnswers)).result).toMatchObject({ verdict: 'pass', violations: [] });
   });
+
+  it('nor where they forget since a restart with other settings', async () => {
+    const settings = { producerIdExpirationMs: 1 };
+    const restarted: Partial<ScenarioInput> = {
+      ...lostAnswers,
+      cluster: {},
+      phases: { chaosMs: 20_000, calmMs: 1_000 },
+      faults: {
+        script: [
+          ...['b1', 'b2', 'b3'].map((target, at) => {
+            return {
+              kind: 'reconfigure' as const,
+              target,
+              atMs: 4_000 * at,
+              durationMs: 100,
+              settings,
+            };
+          }),
+          {
+            kind: 'lost-answer',
+            target: 'all brokers',
+            api: 'Produce',
+            atMs: 15_000,
+            durationMs: 3_000,
+          },
+        ],
+      },
+    };
+    expect((await run({ ...restarted, breaks: 'duplicate' })).result.violations).not.toEqual([]);
+    expect((await run(restarted)).result).toMatchObject({ verdict: 'pass', violations: [] });
+  });
 });
 
 it('a producer whose transactional id has expired is refused, and begins anew', async () => {
