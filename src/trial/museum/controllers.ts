@@ -58,10 +58,6 @@ export const kafka18635Broker: Exhibit = {
   sentence: 'A broker claims to continue its former life, whether it shut down cleanly or not.',
   promise: 'a committed record outlives one lost page cache',
   rules: { broker: { previousBrokerEpoch: (_clean, markedEpoch) => markedEpoch } },
-  unseen: {
-    why: 'who was killed has left no mark, and without damaged files nothing contradicts one',
-    test: 'test/kafka/broker/disk.test.ts',
-  },
 };
 
 export const kip903Controller: Exhibit = {

@@ -91,8 +91,4 @@ export const kafka9144: Exhibit = {
   rules: {
     log: { lastActiveMs: (before, timestamp, isMarker) => (isMarker ? before : timestamp) },
   },
-  unseen: {
-    why: 'a producer is forgotten after a day, and no trial of transactions lasts so long',
-    test: 'test/kafka/log/producers.test.ts',
-  },
 };

@@ -181,8 +181,4 @@ export const kafka18019: Exhibit = {
           : transactionRules.judgeTransactionError(code),
     },
   },
-  unseen: {
-    why: 'ids are forgotten after a week, and no workload rests for so long',
-    test: 'test/kafka/client/transact/transaction-rules.test.ts',
-  },
 };
