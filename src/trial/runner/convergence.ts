@@ -1,4 +1,4 @@
-import type { NodeId, Uuid } from '../../base/ids.ts';
+import type { Micros, NodeId, Uuid } from '../../base/ids.ts';
 import type { World } from '../../sim/world.ts';
 import type { Wholeness } from '../arena/wholeness.ts';
 import type { ClusterView } from '../history/cluster-view.ts';
@@ -38,6 +38,14 @@ export function takeOverBoundMs({ nodes }: ClusterPlan): number {
     settings.controllerQuorumElectionTimeoutMs +
     settings.controllerQuorumElectionBackoffMaxMs;
   return 2 * (settings.brokerSessionTimeoutMs + 2 * electionMs);
+}
+
+/** When the last arrives of what nodes have sent each other: a link that was slow still has it. */
+export function lastArrivalUs({ nodes }: ClusterPlan, { network }: World): Micros {
+  const ofCluster = new Set(nodes.map(({ machine }) => network.node(machine)));
+  const ends = [...ofCluster].flatMap((node) => [...(node?.ends ?? [])]);
+  const between = ends.filter(({ other, state }) => state === 'open' && ofCluster.has(other!.node));
+  return Math.max(0, ...between.map(({ lastUse }) => lastUse));
 }
 
 /** A partition that no living process leads; null when there is none. */

@@ -114,6 +114,8 @@ export class Experiment {
   lateFencingUs: Micros = 0;
   /** When the last follower asked again whose fetch a fault had left without an answer. */
   lateFollowerUs: Micros = 0;
+  /** When nodes had got over the last that a slow link delivered long after it was well again. */
+  lateSegmentUs: Micros = 0;
   /** From when on no fault is at work. */
   healingUs: Micros = Number.POSITIVE_INFINITY;
   #requests: Map<string, number> | null = null;
@@ -258,7 +260,7 @@ export class Experiment {
 
   #judging(): OwnJudging {
     const { judge, promises } = this.scenario;
-    const calmUs = () => Math.max(this.calmUs, this.lateFollowerUs);
+    const calmUs = () => Math.max(this.calmUs, this.lateFollowerUs, this.lateSegmentUs);
     const inTime = promisesChecker(promises, calmUs);
     const prompt = promptnessChecker(promptWithinMs(this.scenario), calmUs);
     const served = calmSendsChecker({

@@ -10,7 +10,12 @@ import { ofAllElse, ofGroups } from '../questions/registry.ts';
 import type { PhaseName } from '../trace/record.ts';
 import { administratorProgram } from '../workload/administrator.ts';
 import { closeMembers, type Orders, startClients } from './clients.ts';
-import { failOverBoundMs, headlessPartition, obstacleToConvergence } from './convergence.ts';
+import {
+  failOverBoundMs,
+  headlessPartition,
+  lastArrivalUs,
+  obstacleToConvergence,
+} from './convergence.ts';
 import type { Experiment } from './experiment.ts';
 import { ForeignClients } from './foreign-clients.ts';
 import { groupsRest } from './groups-rest.ts';
@@ -116,6 +121,10 @@ async function heal(experiment: Experiment): Promise<void> {
   faults.endAll();
   experiment.healingUs = world.now;
   world.points.use([]);
+  const arrivalUs = lastArrivalUs(cluster, world);
+  // An answer so old may be an error, after which a follower rests.
+  const restUs = msToMicros(cluster.nodes[0]!.config.settings.replicaFetchBackoffMs);
+  if (arrivalUs > world.now + stepUs) experiment.lateSegmentUs = arrivalUs + restUs;
   const failOverMs = failOverBoundMs(cluster);
   const failOverUs = world.now + msToMicros(failOverMs);
   let isDue = failOverMs < scenario.phases.healWithinMs;

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { runTrial } from '../../../src/trial/runner/trial.ts';
+import { scenario } from '../../../src/trial/scenario/scenario.ts';
+
+it('nothing is owed of the calm while a link that was slow has a fetch on its way', async () => {
+  const slowed = scenario({
+    name: 'late-segments',
+    description: 'What a broker sends during the last second of chaos takes fifteen seconds.',
+    topics: [{ name: 'orders', partitions: 1, replicationFactor: 3 }],
+    cluster: { controllers: 1, settings: { brokerSessionTimeoutMs: 60_000 } },
+    network: { latencyUs: 15_000, jitterUs: 0, tailPerMille: 0 },
+    phases: { chaosMs: 1_000, calmMs: 5_000, healsIdle: true },
+    workload: { producers: 1, consumers: 0, requestTimeoutMs: 1_000, deliveryTimeoutMs: 3_000 },
+    faults: {
+      script: [
+        { kind: 'slow-network', target: 'a follower of orders-0', factor: 1000, durationMs: 1_000 },
+      ],
+    },
+  });
+  const { history, result } = await runTrial(slowed, '1');
+  expect(history.sends.at(-1)).toMatchObject({ outcome: 'info', cause: 'timeout' });
+  expect(result).toMatchObject({ verdict: 'pass', violations: [] });
+});
