@@ -329,6 +329,18 @@ const regressions: readonly Regression[] = [
       'a power loss undid the removal of a replica that nobody can read: taken for the new one',
     recurs: backFromRemoval,
   },
+  {
+    plan: 'two-topics-of-one-name-on-one-broker',
+    scenario: swarm,
+    cause: 'a flush was judged by the files of a former topic of that name, in another directory',
+    recurs: 'replica-set-aside',
+  },
+  {
+    plan: 'coordinators-with-clocks-apart',
+    scenario: swarm,
+    cause: 'a drift had left clocks apart: a new coordinator aborted a transaction before its time',
+    recurs: 'transaction-timed-out',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

@@ -26,7 +26,7 @@ export interface Calm {
   /** Whether a topic is there at the end, whole, and was never led by who lacked records. */
   isServed(topic: string): boolean;
   /** A transaction that is open for so long may be aborted. */
-  readonly transactionTimeoutUs: Micros;
+  transactionTimeoutUs(): Micros;
 }
 
 export function calmSendsChecker(given: Calm): Checker {
@@ -76,7 +76,7 @@ function checkTransactions(
     const hasFailed = outcome === 'fail' || outcome === 'info';
     if (!hasFailed || cause === asked || ownFaults.has(cause ?? '')) continue;
     if (cause === 'INVALID_PRODUCER_ID_MAPPING' && guarantees.transactionalIdsExpire) continue;
-    if (endedUs - beganUs >= calm.transactionTimeoutUs) continue;
+    if (endedUs - beganUs >= calm.transactionTimeoutUs()) continue;
     const sends = values.map((value) => history.sends[value]!);
     const [first] = sends;
     if (first === undefined || !sends.every(({ topic }) => calm.isServed(topic))) continue;

@@ -84,8 +84,8 @@ export class PartitionLogs {
    */
   opens(node: NodeId, place: Place | null, end: Offset): void {
     const wasToRemove = this.#toRemove.delete(node);
-    if (wasToRemove && end === 0 && this.replicas.get(node)?.isIn(place) === false)
-      this.remove(node, true);
+    const before = this.replicas.get(node)?.place ?? place;
+    if (wasToRemove && end === 0 && before !== place) this.remove(node, true);
   }
 
   /** A node has given its replica up; whether the files `stay`. */

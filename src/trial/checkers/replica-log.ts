@@ -89,7 +89,6 @@ export class ReplicaLog {
   #past: DiskPast = newDisk;
   /** Its files are gone: those that come in their place are as good as on a new disk. */
   #isGone = true;
-  /** The directory in which it was opened last. */
   #place: Place | null = null;
   /** Those that it has left, of which the files will not tell by themselves how they came back. */
   readonly #left = new Map<Place, LeftLog>();
@@ -224,8 +223,9 @@ export class ReplicaLog {
     this.isDamaged = true;
   }
 
-  isIn(place: Place | null): boolean {
-    return place === this.#place;
+  /** The directory in which it was opened last. */
+  get place(): Place | null {
+    return this.#place;
   }
 
   /**

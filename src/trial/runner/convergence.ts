@@ -48,6 +48,12 @@ export function lastArrivalUs({ nodes }: ClusterPlan, { network }: World): Micro
   return Math.max(0, ...between.map(({ lastUse }) => lastUse));
 }
 
+/** How far the wall clocks of nodes are apart: a drift that has ended leaves them so. */
+export function skewMs({ nodes }: ClusterPlan, world: World): number {
+  const times = nodes.map(({ machine }) => world.machine(machine).clock.wallAt(world.now));
+  return Math.max(...times) - Math.min(...times);
+}
+
 /** A partition that no living process leads; null when there is none. */
 export function headlessPartition(
   { roster }: ClusterPlan,

@@ -49,6 +49,7 @@ import type { Scenario } from '../scenario/scenario.ts';
 import { leastTransactionTimeoutMs } from '../scenario/workload.ts';
 import { nodeSettings } from '../settings/settings.ts';
 import { checkPlan, checkScenario } from './check-plan.ts';
+import { skewMs } from './convergence.ts';
 import { checkClient } from './foreign-clients.ts';
 import type { Hand } from './hand.ts';
 import { Nodes, type NodesWatch } from './nodes.ts';
@@ -269,7 +270,11 @@ export class Experiment {
           ? Math.max(calmUs(), this.lateFencingUs)
           : Number.POSITIVE_INFINITY,
       isServed: (topic) => this.#isServed(topic),
-      transactionTimeoutUs: msToMicros(leastTransactionTimeoutMs(this.scenario.workload)),
+      // One coordinator notes its beginning, and the next may look at that by another clock.
+      transactionTimeoutUs: () =>
+        msToMicros(
+          leastTransactionTimeoutMs(this.scenario.workload) - skewMs(this.cluster, this.world),
+        ),
     });
     return { ...judge, checkers: [...judge.checkers, inTime, prompt, served] };
   }

@@ -22,7 +22,7 @@ function judged(history: History): string[] {
   const calm = {
     fromUs: () => calmUs,
     isServed: (name: string) => name === 'orders',
-    transactionTimeoutUs: 1e6,
+    transactionTimeoutUs: () => 1e6,
   };
   const own = { properties: [], checkers: [calmSendsChecker(calm)], invariants: [] };
   const violations = new Judge([1], guarantees(), { own }).conclude(history, () => true, 5e6);

@@ -66,7 +66,7 @@ function checkDurable(
   const range = { from: Math.max(from, replica.start), to: Math.min(to, replica.flushedEnd) };
   if (known.isDeleted || range.from >= range.to) return;
   atRisk(flushedIsDurable);
-  const unsynced = logs.storage.unsyncedOf(node, directory, range);
+  const unsynced = logs.storage.unsyncedOf(replica.place, range);
   if (unsynced === null) return;
   replica.noteDamage(logs.storage.pastOf(node));
   if (replica.isDamaged) return;

@@ -100,8 +100,8 @@ function flushByTime(
   if (flushMs === undefined || flushMs > longestMs || logs.storage.pastOf(node).damages > 0)
     return [];
   const known = logs.partition(partition, topicId);
-  const { end: to, start: from } = known.replica(node);
-  const unsynced = logs.storage.unsyncedOf(node, partition, { from, to });
+  const { end: to, place, start: from } = known.replica(node);
+  const unsynced = logs.storage.unsyncedOf(place, { from, to });
   if (unsynced === null) return [];
   const what = `sync the records from offset ${unsynced.offset} on`;
   return [{ kind: 'flush', node, partition: known.partition, what, withinMs: flushMs }];

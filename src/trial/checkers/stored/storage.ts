@@ -81,7 +81,7 @@ export interface Storage {
     range?: OffsetRange,
   ): void;
   /** A batch in this range of a log that a power loss could take now; null where there is none. */
-  unsyncedOf(node: NodeId, partition: string, range: OffsetRange): Unsynced | null;
+  unsyncedOf(place: Place | null, range: OffsetRange): Unsynced | null;
   pastOf(node: NodeId): DiskPast;
   /**
    * The vote that a power loss would leave a voter, whatever else it spared. Null: none; undefined:
@@ -113,8 +113,6 @@ export class SimStorage implements Storage {
   readonly #diskOf: (node: NodeId) => SimDisk;
   readonly #segments = new WeakMap<FileContent, ReadSegment>();
   readonly #topicIds = new Map<string, Uuid>();
-  /** Where each log was opened last: a flush is too frequent to look for it. */
-  readonly #openedIn = new Map<string, Directory | null>();
 
   constructor(diskOf: (node: NodeId) => SimDisk) {
     this.#diskOf = diskOf;
@@ -122,14 +120,11 @@ export class SimStorage implements Storage {
 
   opened(node: NodeId, partition: string, topicId: Uuid): Place | null {
     this.#topicIds.set(`${node} ${partition}`, topicId);
-    const directory = this.#find(node, partition);
-    this.#openedIn.set(`${node} ${partition}`, directory);
-    return directory;
+    return this.#find(node, partition);
   }
 
-  unsyncedOf(node: NodeId, partition: string, range: OffsetRange): Unsynced | null {
-    const directory = this.#openedIn.get(`${node} ${partition}`) ?? null;
-    return directory === null ? null : findUnsynced(directory, range);
+  unsyncedOf(place: Place | null, range: OffsetRange): Unsynced | null {
+    return place instanceof Directory ? findUnsynced(place, range) : null;
   }
 
   logOf(node: NodeId, partition: string, range = all): StoredLog | null {

@@ -1,3 +1,4 @@
+/** What faults leave behind when they have ended, and the calm cannot be blamed for. */
 import { expect, it } from 'vitest';
 import { runTrial } from '../../../src/trial/runner/trial.ts';
 import { scenario } from '../../../src/trial/scenario/scenario.ts';
