@@ -341,6 +341,12 @@ const regressions: readonly Regression[] = [
     cause: 'a drift had left clocks apart: a new coordinator aborted a transaction before its time',
     recurs: 'transaction-timed-out',
   },
+  {
+    plan: 'backlog-that-outlasts-a-take-over',
+    scenario: swarm,
+    cause: 'sends waited behind a backlog from chaos, every batch of which had to be split',
+    recurs: 'batch-split',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

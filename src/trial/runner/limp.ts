@@ -35,7 +35,7 @@ export async function limp(experiment: Experiment, wanted: readonly string[]): P
   const isOwed = owedSends(experiment, down);
   const pending = history.sends.filter(({ outcome }) => outcome === 'pending');
   const sinceUs = Math.max(experiment.healingUs, beganUs - msToMicros(answerMs));
-  const stuck = stuckProducers(experiment, sinceUs);
+  const stuck = stuckProducers(experiment, sinceUs, takenOverUs);
   /** A transaction waits for all that is in it. */
   const held = new Set(pending.flatMap((send) => (isOwed(send) ? [] : (send.transaction ?? []))));
   /** None of a transaction is acknowledged before its end is asked for. */
@@ -79,14 +79,16 @@ function isSpared(
 /**
  * Those that wait since a fault was at work, or since long before: for a machine that lost its
  * power, perhaps, of which they hear no more before their request times out. What they send
- * meanwhile waits too, also where the transaction was given up for which they had asked.
+ * meanwhile waits too, also where the transaction was given up for which they had asked, and where
+ * they got rid of that backlog only after the others had taken over.
  */
 function stuckProducers(
   { history, plan, world }: Experiment,
   sinceUs: Micros,
+  takenOverUs: Micros,
 ): ReadonlySet<number> {
-  const isUnderWay = ({ cause, invokedUs, outcome, producer }: Send): boolean => {
-    if (outcome === 'pending') return true;
+  const isUnderWay = ({ cause, completedUs, invokedUs, outcome, producer }: Send): boolean => {
+    if (outcome === 'pending' || (outcome === 'ok' && completedUs > takenOverUs)) return true;
     if (cause !== 'aborted') return false;
     const { requestTimeoutMs } = producerWorkload(plan.workload, producer);
     return invokedUs + msToMicros(requestTimeoutMs) > world.now;

@@ -79,6 +79,7 @@ class Writer {
   readonly #transacting: Transacting | null;
   /** How many silences are in force. */
   #silences = 0;
+  #isClosing = false;
 
   constructor(host: Host, role: ProducerRole, nextIncarnation: () => number) {
     const { bootstrap, index, workload } = role;
@@ -119,6 +120,7 @@ class Writer {
   }
 
   close(done: () => void): void {
+    this.#isClosing = true;
     this.#transacting?.close();
     this.#producer.close(() => {
       this.#client.close();
@@ -235,6 +237,8 @@ class Writer {
         if (!this.#role.finished()) this.#send(recordBytes);
       },
       renew: () => {
+        // Nobody would wait for what a new one is given.
+        if (this.#isClosing) return;
         this.#transacting?.renew();
         this.#producer.close();
         this.#incarnation = this.#nextIncarnation();

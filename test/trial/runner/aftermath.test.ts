@@ -22,3 +22,23 @@ it('nothing is owed of the calm while a link that was slow has a fetch on its wa
   expect(history.sends.at(-1)).toMatchObject({ outcome: 'info', cause: 'timeout' });
   expect(result).toMatchObject({ verdict: 'pass', violations: [] });
 });
+
+it('a process that waits for its last answers makes no new producer', async () => {
+  const stopping = scenario({
+    name: 'slow-stop',
+    description: 'A producer is to stop while it reaches nobody, and then to begin anew.',
+    phases: { chaosMs: 3_000, calmMs: 6_000 },
+    workload: { producers: 1, consumers: 0 },
+    faults: {
+      script: [
+        { kind: 'isolate', target: 'p1', atMs: 0, durationMs: 3_000 },
+        { kind: 'restart', target: 'p1', atMs: 500, durationMs: 100 },
+      ],
+    },
+    activities: { script: [{ kind: 'new-producer', by: 'p1', atMs: 1_000 }] },
+  });
+  const { history, result } = await runTrial(stopping, '1');
+  expect(result.verdict).toBe('pass');
+  // The first process, and the one after the restart.
+  expect(new Set(history.sends.map(({ incarnation }) => incarnation))).toEqual(new Set([0, 1]));
+});
