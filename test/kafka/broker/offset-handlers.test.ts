@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import type { BrokerContext } from '../../../src/kafka/broker/context.ts';
 import { listOffsetsApi } from '../../../src/kafka/protocol/apis/02-list-offsets.ts';
+import { offsetFetchApi } from '../../../src/kafka/protocol/apis/09-offset-fetch.ts';
 import { offsetForLeaderEpochApi } from '../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { ListOffsetQuery } from '../../../src/kafka/replication/contract.ts';
@@ -133,5 +134,21 @@ describe('OffsetForLeaderEpoch', () => {
     expect(answer.topics[0]?.partitions).toEqual([
       { errorCode: 0, partition: 3, leaderEpoch: 7, endOffset: 19 },
     ]);
+  });
+});
+
+describe('OffsetFetch of a group that is coordinated elsewhere', () => {
+  const groups = { shardOf: () => errorCode.notCoordinator } as unknown as BrokerContext['groups'];
+  const body = { groupId: 'billing', topics: [{ name: 'orders', partitionIndexes: [0] }] };
+  const answerIn = (version: number) =>
+    answerTo(contextWith({ groups }), offsetFetchApi, version, body);
+
+  it('says so for each partition where the answer has no other place for it', () => {
+    const partitions = [{ committedOffset: -1, errorCode: errorCode.notCoordinator }];
+    expect(answerIn(1).topics).toMatchObject([{ name: 'orders', partitions }]);
+  });
+
+  it('says so once from version 2 on', () => {
+    expect(answerIn(2).errorCode).toBe(errorCode.notCoordinator);
   });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TopicSettings } from '../../../src/kafka/config.ts';
 import { filterBatch } from '../../../src/kafka/log/compaction/filter.ts';
+import { NewestOffsets } from '../../../src/kafka/log/compaction/newest.ts';
 import type { Pace } from '../../../src/kafka/log/compaction/pass.ts';
 import { Transactions } from '../../../src/kafka/log/compaction/transactions.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
@@ -348,4 +349,12 @@ describe('a follower of a compacted log', () => {
     expect(follower.logEndOffset).toBe(3);
     expect(follower.epochAt(2)).toBe(0);
   });
+});
+
+it('the table of newest offsets takes as many keys as it has bytes for', () => {
+  const [a, b, c] = ['a', 'b', 'c'].map((key) => utf8.encode(key));
+  const newest = new NewestOffsets(2 * (24 + 1));
+  const noted = [a, b, a, c].map((key, offset) => newest.note(key!, offset));
+  expect(noted).toEqual([true, true, true, false]);
+  expect([newest.of(a!), newest.of(c!)]).toEqual([2, -1]);
 });

@@ -160,6 +160,18 @@ describe('a follower appends', () => {
     }
   });
 
+  it('tells at which byte of which file it has met damage', () => {
+    const batches = Array.from({ length: 100 }, (_, offset) => replicated(offset, 1, ['a']));
+    const size = batches[0]!.length;
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    log.appendAsFollower(joined(...batches));
+    const path = `${log.directory}/00000000000000000000.log`;
+    const magicAt = 16;
+    disk.open(path).write(2 * size + magicAt, Uint8Array.of(9));
+    expect(() => log.read(1, 3 * size, 100)).toThrow(`${path} is damaged at ${2 * size}`);
+  });
+
   it('refuses batches below its end and damaged ones, as a whole', () => {
     const log = openLog(new MemoryDisk());
     log.appendAsFollower(replicated(0, 1, ['a', 'b']));

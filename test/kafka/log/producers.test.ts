@@ -144,6 +144,16 @@ describe('producer state', () => {
     expect(send(again, 3)).toBe('at 3');
   });
 
+  it('is not that of a snapshot of records that the log has lost', async () => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    for (let sequence = 0; sequence < 3; sequence++) send(log, sequence);
+    await log.close();
+    const file = disk.open('data/orders-0/00000000000000000000.log');
+    file.truncate((file.size() / 3) * 2);
+    expect(send(openLog(disk, { cleanShutdown: false }), 2)).toBe('at 2');
+  });
+
   it('is none of a log that was begun anew, whatever a power loss brings back of the old one', async () => {
     for (let kept = 0; kept < 256; kept++) {
       const disk = new MemoryDisk();

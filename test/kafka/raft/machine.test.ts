@@ -49,6 +49,31 @@ describe('a replica of the quorum', () => {
     expect(lab.node(1).machine?.role.name).toBe('leader');
   });
 
+  it('shows each vote that it grants, and no pre-vote', () => {
+    const shown: unknown[] = [];
+    const lab = new Lab({
+      voters: [1, 2, 3],
+      autoDisk: true,
+      onEffect: ({ id }, effect) => {
+        if (id === 2 && effect.kind === 'vote-granted') shown.push(effect);
+      },
+    });
+    for (const id of [1, 2, 3]) lab.node(id).start();
+    lab.node(1).timeout();
+    deliver(lab, 1, 2);
+    expect(shown).toMatchObject([{ epoch: 1, candidate: { id: 1 } }]);
+  });
+
+  it('seeks no election once it shuts down', () => {
+    const lab = elected();
+    const leader = lab.node(1);
+    leader.run((machine) => machine.shutDown(leader.nowUs));
+    leader.elapse(60_000_000);
+    const asks = lab.messages.flatMap((one) => (one.kind === 'request' ? one.request.kind : []));
+    expect(asks).not.toEqual([]);
+    expect(asks).not.toContain('vote');
+  });
+
   it('counts its own log, and acknowledges the leader’s, only as far as it is flushed', () => {
     const lab = elected(false);
     const settle = (id: number): void => {

@@ -210,3 +210,13 @@ describe('varints', () => {
     );
   });
 });
+
+it('a batch that is given another body says how long that is, and how it is packed', () => {
+  const built = buildBatch({ records: [{ timestamp: 0, key: null, value: null, headers: [] }] });
+  const longer = Uint8Array.of(...built, 1, 2, 3);
+  batch.setBody(longer, 'lz4');
+  expect([batch.sizeInBytes(longer, 0), batch.compression(longer, 0)]).toEqual([
+    longer.length,
+    'lz4',
+  ]);
+});

@@ -230,3 +230,11 @@ it('packed bytes never change, or digests of trials would', () => {
     }
   `);
 });
+
+it('an lz4 frame of another version than 1 is refused', () => {
+  for (const version of [0, 2, 3]) {
+    const frame = compress('lz4', wordy(100));
+    frame[4] = ((frame[4] as number) & 0x3f) | (version << 6);
+    expect(() => decompress('lz4', frame)).toThrow(RecordsError);
+  }
+});

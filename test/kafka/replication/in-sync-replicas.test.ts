@@ -64,6 +64,19 @@ describe('the ISR', () => {
     expect(codes(results)).toEqual([errorCode.requestTimedOut]);
   });
 
+  it.each([
+    ['waits for a follower that is about to join', 103, 0],
+    ['does not wait for a former life of that follower', 50, 1],
+  ])('%s', (_, replicaEpoch, highWatermark) => {
+    const bench = new Bench({}).start().create({ replicas: [1, 2, 3], isr: [1] });
+    // While one proposal is under way, the next has to wait.
+    bench.follow(2, 0);
+    bench.fetch({ replicaId: 3, replicaEpoch }, { fetchOffset: 0, currentLeaderEpoch: 0 });
+    bench.produce(1);
+    bench.follow(2, 1);
+    expect(bench.partition.highWatermark).toBe(highWatermark);
+  });
+
   it('stays without a member that lags, also where too few are left to commit what that lacks', () => {
     const bench = new Bench({ topic: { minInsyncReplicas: 2 } })
       .start()
