@@ -66,7 +66,7 @@ describe('the ISR', () => {
 
   it.each([
     ['waits for a follower that is about to join', 103, 0],
-    ['does not wait for a former life of that follower', 50, 1],
+    ['does not wait for a life of it that metadata does not know', 200, 1],
   ])('%s', (_, replicaEpoch, highWatermark) => {
     const bench = new Bench({}).start().create({ replicas: [1, 2, 3], isr: [1] });
     // While one proposal is under way, the next has to wait.

@@ -9,7 +9,7 @@ it('a record that would take a batch beyond batch.size begins the next', () => {
   const record = { timestamp: 0, key: null, value: null, headers: [] };
   const append = (sizeBytes: number) => accumulator.append('t', 0, record, sizeBytes, 0, () => {});
   const first = append(400);
-  expect(append(1000 - first.sizeBytes)).toBe(first);
-  expect(accumulator.opensBatch('t', 0, 1)).toBe(true);
-  expect(append(1)).not.toBe(first);
+  expect(append(999 - first.sizeBytes)).toBe(first);
+  expect(accumulator.opensBatch('t', 0, 2)).toBe(true);
+  expect(append(2)).not.toBe(first);
 });
