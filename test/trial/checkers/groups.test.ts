@@ -260,6 +260,25 @@ describe('who owns a partition', () => {
     expect(scene.broken()).toEqual([]);
   });
 
+  it('excuses what a deposed coordinator tells again to one that was put out and has returned', () => {
+    const toldBy = (former: 'answers on' | 'has let go'): string[] => {
+      const scene = new GroupScene().loads([]);
+      const member = { kind: 'member-assigned', revoking: [], assigned: [] } as const;
+      const had = { ...member, memberId: 'a', epoch: 1, assigned: parts(0) };
+      const at = scene.told(had);
+      if (former === 'has let go') scene.unloads();
+      scene.loads([[at, had]]);
+      scene.told({ ...member, memberId: 'a', epoch: -1 });
+      scene.told({ ...member, memberId: 'b', epoch: 2, assigned: parts(0) });
+      scene.told({ ...member, memberId: 'a', epoch: 3 });
+      scene.owns(scene.stay('m2'), 'b');
+      scene.owns(scene.stay('m1'), 'a');
+      return scene.broken();
+    };
+    expect(toldBy('answers on')).toEqual([]);
+    expect(toldBy('has let go')).toEqual(['exclusive-ownership']);
+  });
+
   it('excuses a static member whose application is busy for longer than it may', () => {
     const busyFor = (ms: number, instanceId: string | null): string[] => {
       const scene = pair();

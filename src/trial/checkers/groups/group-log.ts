@@ -4,6 +4,7 @@
  * one.
  */
 import type { Micros, Offset } from '../../../base/ids.ts';
+import type { Signature } from '../../history/groups.ts';
 import { isOf, type SeenOf } from '../../history/seen.ts';
 
 /** Records of a coordinator's partition. */
@@ -21,6 +22,8 @@ export type SeenKept = SeenOf<KeptKind>;
 /** While it was a member, without a break. */
 export interface Span {
   readonly fromUs: Micros;
+  /** Its member epoch then; −1 in a classic group, where who comes again has another id. */
+  readonly firstEpoch: number;
   untilUs: Micros;
 }
 
@@ -135,6 +138,12 @@ export class GroupLog {
     return spans.some((span) => span.fromUs <= fromUs && span.untilUs > toUs);
   }
 
+  /** Whether it had been put out and had come again by then, since it had this epoch. */
+  hasReturnedSince({ epoch, memberId }: Signature, atUs: Micros): boolean {
+    const later = this.#spans.get(memberId)?.slice(1) ?? [];
+    return later.some(({ firstEpoch, fromUs }) => fromUs <= atUs && firstEpoch > epoch);
+  }
+
   /**
    * When it was put out that took itself for a member then, which may have been over already;
    * infinite where it has not been.
@@ -156,7 +165,7 @@ export class GroupLog {
     const { members } = seen.observation;
     const now = new Set(members);
     for (const memberId of this.#classic) if (!now.has(memberId)) this.#leaves(memberId, seen.atUs);
-    for (const memberId of members) this.#comes(memberId, seen.atUs);
+    for (const memberId of members) this.#comes(memberId, seen.atUs, -1);
     this.#classic = members;
   }
 
@@ -172,7 +181,7 @@ export class GroupLog {
       else this.#gone(memberId, atUs);
     } else if (isOf(seen, 'member-assigned')) {
       this.assigned.set(memberId, seen);
-      if (seen.observation.epoch >= 0) this.#comes(memberId, atUs);
+      if (seen.observation.epoch >= 0) this.#comes(memberId, atUs, seen.observation.epoch);
       else this.#leaves(memberId, atUs);
     }
   }
@@ -182,9 +191,9 @@ export class GroupLog {
     this.#leaves(memberId, atUs);
   }
 
-  #comes(memberId: string, atUs: Micros): void {
+  #comes(memberId: string, atUs: Micros, firstEpoch: number): void {
     const spans = this.#spans.get(memberId);
-    const span = { fromUs: atUs, untilUs: never };
+    const span = { fromUs: atUs, firstEpoch, untilUs: never };
     const last = spans?.at(-1);
     if (spans === undefined || last === undefined) this.#spans.set(memberId, [span]);
     // In one batch a group becomes one of the other protocol: its members go on.

@@ -8,7 +8,8 @@
  * moment at which the group has gone on without it, which is after the end of its own session; so
  * is one that did not join again in time; and so is one that still hears from a coordinator which
  * was cut off and does not know that it is deposed: that one can answer, but commit nothing, so no
- * assignment of its own reaches anybody. Between two members that the group counts on there is no
+ * assignment of its own reaches anybody; an old one it may tell again, also to a member that the
+ * group has put out and taken back since. Between two members that the group counts on there is no
  * excuse: who is in a generation has given up before it joined, or said what it keeps; but for a
  * static member that did not join in time because its application was busy for longer than it may:
  * that one stays in the generation until its session is over.
@@ -49,7 +50,7 @@ function checkBoth(
   const { group } = second.stay;
   const { atUs } = second.since;
   const log = groups.find(group);
-  if (log === undefined || !counts(log, first, atUs) || !counts(log, second, atUs)) return;
+  if (log === undefined || ![first, second].every((one) => counts(groups, log, one, atUs))) return;
   if (first.stay.instanceId !== null && isOverdue(history, first.stay, atUs)) return;
   report(exclusiveOwnership, {
     about: { group, partition, first: first.stay.by, second: second.stay.by },
@@ -63,8 +64,10 @@ function checkBoth(
   });
 }
 
-/** The group has taken it for a member ever since it was told. */
-function counts(log: GroupLog, { since }: Belief, atUs: Micros): boolean {
+/** The group has taken it for a member ever since it was given what it was told. */
+function counts(groups: Case['groups'], log: GroupLog, { since }: Belief, atUs: Micros): boolean {
+  const mayBeOld = groups.coordinators.formerUntilUs(log.coordinator, since.atUs) >= since.atUs;
+  if (mayBeOld && log.hasReturnedSince(since.signature, since.atUs)) return false;
   return log.wasMember(since.signature.memberId, since.atUs, atUs);
 }
 
