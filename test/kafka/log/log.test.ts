@@ -299,3 +299,9 @@ function withAttributes(bytes: Uint8Array, value: number): Uint8Array {
 function at(timestamp: number): Uint8Array {
   return buildBatch({ records: [{ timestamp, key: null, value: null, headers: [] }] });
 }
+
+it('a new log has nothing to report', () => {
+  const findings: string[] = [];
+  openLog(new MemoryDisk(), { report: (finding) => findings.push(finding) });
+  expect(findings).toEqual([]);
+});
