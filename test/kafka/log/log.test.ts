@@ -6,6 +6,15 @@ import { forEachBatch } from '../../../src/kafka/records/reader.ts';
 import { batchOf, contents, joined, openLog, replicated, startMs } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
+/** All of one size. */
+function ofHundredBatches() {
+  const batches = Array.from({ length: 100 }, (_, offset) => replicated(offset, 1, ['a']));
+  const disk = new MemoryDisk();
+  const log = openLog(disk);
+  log.appendAsFollower(joined(...batches));
+  return { batches, disk, log, size: batches[0]!.length };
+}
+
 function codeOf(work: () => unknown): number | null {
   try {
     work();
@@ -142,11 +151,7 @@ describe('a follower appends', () => {
   });
 
   it('takes no flipped bit of a header for its end', () => {
-    const batches = Array.from({ length: 100 }, (_, offset) => replicated(offset, 1, ['a']));
-    const size = batches[0]!.length;
-    const disk = new MemoryDisk();
-    const log = openLog(disk);
-    log.appendAsFollower(joined(...batches));
+    const { batches, disk, log, size } = ofHundredBatches();
     const file = disk.open(`${log.directory}/00000000000000000000.log`);
     for (let bit = 0; bit < 27 * 8; bit++) {
       file.write(
@@ -161,11 +166,7 @@ describe('a follower appends', () => {
   });
 
   it('tells at which byte of which file it has met damage', () => {
-    const batches = Array.from({ length: 100 }, (_, offset) => replicated(offset, 1, ['a']));
-    const size = batches[0]!.length;
-    const disk = new MemoryDisk();
-    const log = openLog(disk);
-    log.appendAsFollower(joined(...batches));
+    const { disk, log, size } = ofHundredBatches();
     const path = `${log.directory}/00000000000000000000.log`;
     const magicAt = 16;
     disk.open(path).write(2 * size + magicAt, Uint8Array.of(9));

@@ -151,6 +151,17 @@ describe('a batch that begins a transaction here', () => {
     expect(late({ ...kafkaLogRules, demandsVerification: () => false })).toBe(errorCode.none);
   });
 
+  it('is to be sent again where a snapshot has taken the place of a marker since', async () => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    const verifiedAt = log.logEndOffset;
+    end(log, 1, 'abort');
+    await log.close();
+    const again = openLog(disk, { cleanShutdown: true });
+    const late = () => again.append(transactional(1), 0, { origin: 'client', verifiedAt });
+    expect(codeOf(late)).toBe(errorCode.notEnoughReplicas);
+  });
+
   describe('while its producer expires', () => {
     /** The transaction before has ended; `meanwhile` is while the coordinator is asked. */
     function verified(meanwhile: (log: Log) => void): number {
