@@ -16,6 +16,7 @@ import type {
   WallMs,
 } from '../base/ids.ts';
 import type { TopicSettings } from './config.ts';
+import type { PartInTransaction } from './records/control.ts';
 
 export type Observe = (observation: Observation) => void;
 
@@ -110,6 +111,9 @@ export type LogObservation =
       readonly lastOffset: Offset;
       readonly leaderEpoch: LeaderEpoch;
       readonly crc: number;
+      /** Both only of a batch of a transaction. */
+      readonly producerId?: ProducerId;
+      readonly inTransaction?: PartInTransaction;
     })
   /** The batch just appended at `offset` ends a transaction. */
   | (Replica & {

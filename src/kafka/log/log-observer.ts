@@ -3,6 +3,7 @@ import type { Offset, WallMs } from '../../base/ids.ts';
 import type { TopicSettings } from '../config.ts';
 import type { LogKnowledge, Observe } from '../observation.ts';
 import * as batch from '../records/batch.ts';
+import { partInTransaction } from '../records/control.ts';
 import type { ReplicaName } from './contract.ts';
 import type { EpochCache } from './epoch-cache.ts';
 import type { Producers } from './producers.ts';
@@ -32,8 +33,14 @@ export class LogObserver {
     const leaderEpoch = batch.leaderEpoch(records, position);
     const lastOffset = batch.lastOffset(records, position);
     const crc = batch.crc(records, position);
-    const kind = 'batch-appended';
-    this.#observe({ kind, node, topicId, partition, baseOffset, lastOffset, leaderEpoch, crc });
+    const kind = 'batch-appended' as const;
+    const appended = { kind, node, topicId, partition, baseOffset, lastOffset, leaderEpoch, crc };
+    const inTransaction = partInTransaction(records, position);
+    if (inTransaction === null) this.#observe(appended);
+    else {
+      const producerId = batch.producerId(records, position);
+      this.#observe({ ...appended, producerId, inTransaction });
+    }
     if (batch.isControl(records, position)) this.#marker(records, position, baseOffset);
   }
 

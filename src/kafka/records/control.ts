@@ -4,6 +4,7 @@
  * of the quorum) have other types and no producer id.
  */
 import type { ProducerEpoch, ProducerId, WallMs } from '../../base/ids.ts';
+import { isControl, isTransactional } from './batch.ts';
 import { buildBatch } from './builder.ts';
 import { readRecords } from './reader.ts';
 
@@ -28,6 +29,15 @@ export function readEndMarker(bytes: Uint8Array, position: number): EndMarker | 
     coordinatorEpoch: value === null || value.length < 6 ? -1 : int32(value, 2),
     timestamp: record.timestamp,
   };
+}
+
+/** What a batch is to a transaction of its producer. */
+export type PartInTransaction = 'records' | EndMarker['type'];
+
+/** Of the batch at `position`; null where it is of no transaction. */
+export function partInTransaction(bytes: Uint8Array, position: number): PartInTransaction | null {
+  if (!isTransactional(bytes, position)) return null;
+  return isControl(bytes, position) ? (readEndMarker(bytes, position)?.type ?? null) : 'records';
 }
 
 /** The control batch that ends the open transaction of a producer in one partition. */

@@ -8,6 +8,7 @@ import type { LogObservation } from '../../kafka/observation.ts';
 import type { Incarnations } from '../history/incarnations.ts';
 import { topicOf } from '../history/incarnations.ts';
 import type { Handlers } from '../history/seen.ts';
+import { OpenTransactions } from './open-transactions.ts';
 import { type BatchFact, ReplicaLog } from './replica-log.ts';
 import { CommittedKeys } from './stored/committed-keys.ts';
 import { noStorage, type Place, type Storage } from './stored/storage.ts';
@@ -39,6 +40,8 @@ export class PartitionLogs {
   compactedBelow: Offset = 0;
   /** Up to where leaders of each epoch have committed, in the order of commits. */
   readonly #commits: { readonly leaderEpoch: LeaderEpoch; end: Offset }[] = [];
+  /** Of the committed log. */
+  readonly #open = new OpenTransactions();
 
   readonly #incarnations: Incarnations;
   /** What was removed from nodes, until they have a replica again. */
@@ -126,12 +129,19 @@ export class PartitionLogs {
     for (let i = leader.indexOf(before); ; i++) {
       const batch = leader.batch(i);
       if (batch === undefined || batch.lastOffset >= highWatermark) break;
-      if (batch.baseOffset >= this.committed.end) this.committed.append(batch);
+      if (batch.baseOffset < this.committed.end) continue;
+      this.committed.append(batch);
+      this.#open.append(batch);
     }
     if (this.committed.end === before) return;
     const latest = this.#commits.at(-1);
     if (latest?.leaderEpoch === leaderEpoch) latest.end = this.committed.end;
     else this.#commits.push({ leaderEpoch, end: this.committed.end });
+  }
+
+  /** Where the oldest transaction begins whose marker is not committed; null: there is none. */
+  get firstOpen(): Offset | null {
+    return this.#open.oldest(this.deletedBelow);
   }
 
   /**

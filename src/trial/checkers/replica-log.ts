@@ -3,8 +3,9 @@
  * far it has been compared with the committed log; what is compared once is not compared again
  * unless it was cut off.
  */
-import type { LeaderEpoch, NodeId, Offset, WallMs } from '../../base/ids.ts';
+import type { LeaderEpoch, NodeId, Offset, ProducerId, WallMs } from '../../base/ids.ts';
 import type { TopicSettings } from '../../kafka/config.ts';
+import type { PartInTransaction } from '../../kafka/records/control.ts';
 import type { Seen } from '../history/seen.ts';
 import type { DiskPast, OffsetRange, Place, StoredLog } from './stored/storage.ts';
 
@@ -13,6 +14,9 @@ export interface BatchFact {
   readonly lastOffset: Offset;
   readonly leaderEpoch: LeaderEpoch;
   readonly crc: number;
+  /** Known at least where it is of a transaction. */
+  readonly producerId?: ProducerId;
+  readonly inTransaction?: PartInTransaction | null;
 }
 
 /** What a log held when its last process ended, and what has befallen its disk since. */

@@ -93,6 +93,7 @@ import {
   numbersInOrder,
   onlyVotersVote,
   showsCommitted,
+  showsWhatIsDecided,
   voteIsKept,
   votesForCompleteLogs,
 } from './statements.ts';
@@ -171,6 +172,7 @@ const all = [
   answersInEpoch,
   showsCommitted,
   listsWhatIsCommitted,
+  showsWhatIsDecided,
   ackedWhenCommitted,
   heedsFormerLife,
   highWatermarkMoves,

@@ -42,6 +42,19 @@ export const listsWhatIsCommitted = property({
     `${c.committed} is committed`,
 });
 
+export const showsWhatIsDecided = property({
+  name: 'shows-what-is-decided',
+  sentence:
+    'a broker told a last stable offset, or gave a reader of committed records an offset, beyond ' +
+    'the beginning of an open transaction',
+  risk: 'a broker tells how far a partition can be read that has an open transaction',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; node: number; upTo: number; firstOpen: number }) =>
+    `node ${c.node} told that all of ${c.partition} below offset ${c.upTo} is decided, but a ` +
+    `transaction that begins at ${c.firstOpen} is open`,
+});
+
 export const ackedWhenCommitted = property({
   name: 'acked-when-committed',
   sentence: 'a produce with acks=all was answered with success before its records were committed',

@@ -85,6 +85,18 @@ describe('what brokers answer about partitions', () => {
       responses: [{ name: 'orders', partitionResponses: [{ index: 0, errorCode: 0, baseOffset }] }],
     },
   });
+  const lists = (offset: number, timestamp = -1, isolationLevel = 0): Told => ({
+    api: 'ListOffsets',
+    node: 1,
+    request: {
+      replicaId: -1,
+      isolationLevel,
+      topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }],
+    },
+    answer: {
+      topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }],
+    },
+  });
 
   it('answers-in-epoch: a fetch of another epoch is answered, not refused', () => {
     expect(judged([...led, fetch(3, 1)])).toEqual(['answers-in-epoch']);
@@ -96,22 +108,66 @@ describe('what brokers answer about partitions', () => {
   });
 
   it('lists-what-is-committed: an offset beyond it, or an end before that of the last leader', () => {
-    const lists = (offset: number, timestamp = -1, isolationLevel = 0): Told => ({
-      api: 'ListOffsets',
-      node: 1,
-      request: {
-        replicaId: -1,
-        isolationLevel,
-        topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }],
-      },
-      answer: {
-        topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }],
-      },
-    });
     const again = [...led, leads(1, 5, 2)];
     expect(judged([...again, lists(1), lists(0, -2), lists(0, -1, 1)])).toEqual([]);
     expect(judged([...again, lists(2)])).toEqual(['lists-what-is-committed']);
     expect(judged([...again, lists(0)])).toEqual(['lists-what-is-committed']);
+  });
+
+  describe('shows-what-is-decided', () => {
+    const of = (offset: number, inTransaction: 'records' | 'abort') =>
+      ({ ...appended(1, offset, 4), producerId: 7, inTransaction }) as Observation;
+    const open = [...led, of(2, 'records'), of(3, 'records'), leaderMark(1, 4, 4, [1])];
+    const tells = (isolationLevel: number, says: object): Told => ({
+      api: 'Fetch',
+      node: 1,
+      request: { replicaId: -1, replicaState: { replicaId: -1 }, isolationLevel, topics: [] },
+      answer: {
+        responses: [
+          { topicId, partitions: [{ partitionIndex: 0, errorCode: 0, highWatermark: 4, ...says }] },
+        ],
+      },
+    });
+    const gives = (baseOffset: number) => ({
+      records: buildBatch({
+        baseOffset,
+        records: [{ timestamp: 0, key: null, value: null, headers: [] }],
+      }),
+    });
+
+    it.each([
+      [
+        'a last stable offset',
+        tells(0, { lastStableOffset: 2 }),
+        tells(0, { lastStableOffset: 3 }),
+      ],
+      ['a listed offset', lists(2, -1, 1), lists(3, -1, 1)],
+      ['records', tells(1, gives(1)), tells(1, gives(2))],
+    ])(
+      '%s may go beyond where a transaction begins once its marker is committed',
+      (_, upTo, beyond) => {
+        const marked = [...open, of(4, 'abort')];
+        expect(judged([...open, upTo])).toEqual([]);
+        expect(judged([...open, beyond])).toEqual(['shows-what-is-decided']);
+        expect(judged([...marked, beyond])).toEqual(['shows-what-is-decided']);
+        expect(judged([...marked, leaderMark(1, 4, 5, [1]), beyond])).toEqual([]);
+      },
+    );
+
+    it('holds up nobody who reads all records', () => {
+      expect(judged([...open, lists(4), tells(0, gives(3))])).toEqual([]);
+    });
+
+    it('passes over a transaction whose beginning is deleted', () => {
+      const deleted = {
+        kind: 'log-start-moved',
+        node: 1,
+        ...ordersLog,
+        start: 3,
+        nowMs: 0,
+      } as const;
+      expect(judged([...open, deleted, lists(4, -1, 1)])).not.toContain('shows-what-is-decided');
+    });
   });
 
   it('high-watermark-moves: it stands still though every member of the ISR has the records', () => {
@@ -330,6 +386,10 @@ describe('what controllers answer about elections', () => {
     const observer = { replicaState: { replicaId: 7 }, topics: [] };
     const serves = goesOn.map(({ atMs }) => ({ ...fetched(atMs!), request: observer }));
     expect(judged([lead, ...serves])).toEqual(['leads-with-majority']);
+    // Cut off from everybody, it can only go on telling the voters that it leads.
+    const request = { topics: [{ partitions: [{ leaderId: 2, leaderEpoch: 7 }] }] };
+    const claims = goesOn.map(({ atMs }) => ({ asks: 'BeginQuorumEpoch', atMs: atMs!, request }));
+    expect(judged([lead, ...claims])).toEqual(['leads-with-majority']);
   });
 });
 

@@ -13,6 +13,7 @@ import type { syncGroupApi } from '../../../kafka/protocol/apis/14-sync-group.ts
 import type { initProducerIdApi } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
 import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import type { voteApi } from '../../../kafka/protocol/apis/52-vote.ts';
+import type { beginQuorumEpochApi } from '../../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
 import type { alterPartitionApi } from '../../../kafka/protocol/apis/56-alter-partition.ts';
 import type { brokerHeartbeatApi } from '../../../kafka/protocol/apis/63-broker-heartbeat.ts';
 import type { unregisterBrokerApi } from '../../../kafka/protocol/apis/64-unregister-broker.ts';
@@ -51,6 +52,7 @@ export interface ReceiptHandlers {
 export interface DemandHandlers {
   readonly Fetch?: (demand: Demand<typeof fetchApi>) => void;
   readonly JoinGroup?: (demand: Demand<typeof joinGroupApi>) => void;
+  readonly BeginQuorumEpoch?: (demand: Demand<typeof beginQuorumEpochApi>) => void;
   readonly Produce?: (demand: Demand<typeof produceApi>) => void;
 }
 

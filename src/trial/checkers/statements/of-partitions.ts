@@ -19,10 +19,11 @@ import {
   highWatermarkMoves,
   listsWhatIsCommitted,
   showsCommitted,
+  showsWhatIsDecided,
 } from '../../properties/statements.ts';
 import type { Invariant, Report } from '../contract.ts';
 import type { ClusterLogs, PartitionLogs } from '../partition-logs.ts';
-import { type Statement, statementEvidence } from './contract.ts';
+import { type StatedApi, type Statement, statementEvidence } from './contract.ts';
 import { type Asked, FetchSessions, type Told } from './fetch-sessions.ts';
 import { Progress } from './progress.ts';
 
@@ -49,6 +50,7 @@ interface Fetched {
  * member of the ISR has told its leader to have is committed at once, not when something else
  * happens (KAFKA-13091). `lists-what-is-committed`: no offset that a consumer looks up is beyond what
  * is committed, and the end of a log is not below what former leaders committed (KIP-207).
+ * `shows-what-is-decided`: readers of committed records are held up at an open transaction (KIP-98).
  */
 export function partitionStatements(
   logs: ClusterLogs,
@@ -152,6 +154,8 @@ function checkFetched(
   }
   const offset = by < 0 ? firstOffset(told.records) : -1;
   if (offset >= 0) atRisk(showsCommitted);
+  const given = statement.request.isolationLevel === readCommitted ? offset + 1 : 0;
+  checkDecided(logs, 'Fetch', statement, Math.max(told.lastStableOffset ?? -1, given), report);
   if (told.highWatermark <= committed.end && offset < committed.end) return;
   const { highWatermark } = told;
   report(showsCommitted, {
@@ -159,6 +163,27 @@ function checkFetched(
     atUs,
     partition,
     evidence: [statementEvidence('Fetch', statement, { partition, highWatermark, offset })],
+  });
+}
+
+const readCommitted = 1;
+
+/** The node has said that no transaction is open below `upTo`. */
+function checkDecided(
+  { firstOpen, partition }: PartitionLogs,
+  api: StatedApi,
+  statement: Pick<Statement, 'atUs' | 'node'>,
+  upTo: Offset,
+  report: Report,
+): void {
+  if (firstOpen === null) return;
+  atRisk(showsWhatIsDecided);
+  if (upTo <= firstOpen) return;
+  report(showsWhatIsDecided, {
+    about: { partition, node: statement.node, upTo, firstOpen },
+    atUs: statement.atUs,
+    partition,
+    evidence: [statementEvidence(api, statement, { partition, upTo })],
   });
 }
 
@@ -210,6 +235,8 @@ function checkListed(
   const asked = request.topics
     .find((topic) => topic.name === name)
     ?.partitions.find((one) => one.partitionIndex === partitionIndex);
+  if (request.isolationLevel === readCommitted)
+    checkDecided(logs, 'ListOffsets', statement, offset, report);
   const isEnd = asked?.timestamp === latest && request.isolationLevel === 0;
   const least = isEnd ? logs.committedBefore(epochs.get(node) ?? -1) : -1;
   if (least > 0) atRisk(listsWhatIsCommitted);

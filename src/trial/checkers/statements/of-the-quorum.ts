@@ -10,7 +10,7 @@ import {
 } from '../../properties/statements.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
-import { type StatedApi, type Statement, statementEvidence } from './contract.ts';
+import { demandEvidence, type StatedApi, type Statement, statementEvidence } from './contract.ts';
 
 export interface QuorumTiming {
   readonly voters: readonly NodeId[];
@@ -48,7 +48,7 @@ interface Tenure {
  * majority has not told that it would elect it, and `healthy-controller-stays`: nor while the
  * leader is in touch with so many that no majority can have said so (KIP-996).
  * `leads-with-majority`: who has not heard a majority of voters for longer than its time-outs does
- * not answer as the controller any more (KAFKA-15489).
+ * not answer or ask as the controller any more (KAFKA-15489).
  */
 export function quorumStatements(timing: QuorumTiming, report: Report): Invariant {
   const supports = new Map<NodeId, Support>();
@@ -89,6 +89,15 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         const tenure = tenures.get(seen.observation.node);
         if (tenure !== undefined)
           checkTenure(tenure, seen.atUs, timing, report, () => seenEvidence(seen));
+      },
+    },
+    demands: {
+      // All that is heard of one who is cut off from everybody.
+      BeginQuorumEpoch: (demand) => {
+        const { leaderId = -1, leaderEpoch: epoch = -1 } =
+          demand.request.topics[0]?.partitions[0] ?? {};
+        const evidence = () => demandEvidence('BeginQuorumEpoch', demand, { epoch });
+        checkTenure(tenures.get(leaderId), demand.atUs, timing, report, evidence);
       },
     },
     statements: {

@@ -5,7 +5,7 @@
 import type { NodeId, Offset, ProducerEpoch, ProducerId, Uuid, WallMs } from '../../../base/ids.ts';
 import { segmentFileName, sortSegments } from '../../../kafka/log/names.ts';
 import * as batch from '../../../kafka/records/batch.ts';
-import { readEndMarker } from '../../../kafka/records/control.ts';
+import { type PartInTransaction, partInTransaction } from '../../../kafka/records/control.ts';
 import {
   parseMetadata,
   partitionMetadataName,
@@ -29,7 +29,7 @@ export interface StoredBatch extends BatchFact {
   /** Bytes, with its header. */
   readonly size: number;
   /** What it is to a transaction of its producer; null: nothing, or it has no record left. */
-  readonly inTransaction: 'records' | 'commit' | 'abort' | null;
+  readonly inTransaction: PartInTransaction | null;
   /** Its checksum is that of its bytes. */
   readonly isSound: boolean;
 }
@@ -266,11 +266,4 @@ function batchAt(bytes: Uint8Array, position: number): StoredBatch {
     inTransaction: isSound && !isEmpty ? partInTransaction(bytes, position) : null,
     isSound,
   };
-}
-
-function partInTransaction(bytes: Uint8Array, position: number): StoredBatch['inTransaction'] {
-  if (!batch.isTransactional(bytes, position)) return null;
-  return batch.isControl(bytes, position)
-    ? (readEndMarker(bytes, position)?.type ?? null)
-    : 'records';
 }
