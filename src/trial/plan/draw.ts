@@ -33,6 +33,7 @@ import { drawGroups } from './groups.ts';
 import { consequencesOf, guaranteesOf } from './guarantees-of.ts';
 import { withLimits } from './limits.ts';
 import { drawLimp } from './limp.ts';
+import { withLongOutage } from './long-outage.ts';
 import type { Plan } from './plan.ts';
 import { drawPoints, type PlannedPoint } from './points.ts';
 import { drawProducers } from './producers.ts';
@@ -49,7 +50,7 @@ export function drawPlan(scenario: Scenario, seed: string, random: RandomSource)
   ].sort((a, b) => a.atMs - b.atMs);
   const drawn = { ...shape, activities: { script: activities } };
   const { cluster, topics, phases, network, workload, faults } = drawn;
-  const strikes = faults.random === undefined ? [] : drawFaults(drawn, random.stream('faults'));
+  const strikes = faults.random === undefined ? [] : drawFaults(drawn, random);
   const holds = faults.random !== undefined && faults.points === 'drawn';
   const limp =
     shape.limp === 'drawn' && isFastNetwork(shape.network)
@@ -119,8 +120,13 @@ function withGroups(scenario: Scenario, random: RandomStream): Scenario {
   return { ...scenario, cluster: { ...cluster, settings }, workload: { ...workload, groups } };
 }
 
-function drawFaults(scenario: Scenario, random: RandomStream): readonly Fault[] {
-  return new Draw(scenario, castOf(scenario), random).all();
+function drawFaults(scenario: Scenario, random: RandomSource): readonly Fault[] {
+  const faults = new Draw(scenario, castOf(scenario), random.stream('faults')).all();
+  // Any other scenario says itself how long its faults last.
+  if (!scenario.swarm) return faults;
+  const isOutage = (fault: Fault): boolean =>
+    fault.when === undefined && kindOf(fault, scenario.faults.kinds).unseats === true;
+  return withLongOutage(faults, isOutage, scenario.phases.chaosMs, random.stream('long-outage'));
 }
 
 /** How faults follow each other, and how often of a hundred. */

@@ -1,6 +1,7 @@
 import type { LeaderEpoch, Micros, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
+import type { beginQuorumEpochApi } from '../../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
 import { metadataTopicId } from '../../../kafka/raft/wire.ts';
 import type { SeenOf } from '../../history/seen.ts';
 import {
@@ -10,7 +11,13 @@ import {
 } from '../../properties/statements.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
-import { demandEvidence, type StatedApi, type Statement, statementEvidence } from './contract.ts';
+import {
+  type Demand,
+  demandEvidence,
+  type StatedApi,
+  type Statement,
+  statementEvidence,
+} from './contract.ts';
 
 export interface QuorumTiming {
   readonly voters: readonly NodeId[];
@@ -91,15 +98,7 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
           checkTenure(tenure, seen.atUs, timing, report, () => seenEvidence(seen));
       },
     },
-    demands: {
-      // All that is heard of one who is cut off from everybody.
-      BeginQuorumEpoch: (demand) => {
-        const { leaderId = -1, leaderEpoch: epoch = -1 } =
-          demand.request.topics[0]?.partitions[0] ?? {};
-        const evidence = () => demandEvidence('BeginQuorumEpoch', demand, { epoch });
-        checkTenure(tenures.get(leaderId), demand.atUs, timing, report, evidence);
-      },
-    },
+    demands: { BeginQuorumEpoch: (demand) => checkClaim(tenures, demand, timing, report) },
     statements: {
       Vote: ({ node, request, answer, atUs }) => {
         const asked = request.topics[0]?.partitions[0];
@@ -222,6 +221,19 @@ function checkTenure(
     partition: null,
     evidence: [evidence(tenure)],
   });
+}
+
+/** Who is cut off from everybody answers nobody, and goes on telling the voters that it leads. */
+function checkClaim(
+  tenures: ReadonlyMap<NodeId, Tenure>,
+  demand: Demand<typeof beginQuorumEpochApi>,
+  timing: QuorumTiming,
+  report: Report,
+): void {
+  const tenure = tenures.get(demand.request.topics[0]?.partitions[0]?.leaderId ?? -1);
+  checkTenure(tenure, demand.atUs, timing, report, ({ epoch }) =>
+    demandEvidence('BeginQuorumEpoch', demand, { epoch }),
+  );
 }
 
 /** What a message and a timer may take. */
