@@ -113,10 +113,8 @@ export class Experiment {
   calmUs: Micros = Number.POSITIVE_INFINITY;
   /** When the last InitProducerId came that was given up: it fences who has asked again since. */
   lateFencingUs: Micros = 0;
-  /** When the last follower asked again whose fetch a fault had left without an answer. */
-  lateFollowerUs: Micros = 0;
-  /** When nodes had got over the last that a slow link delivered long after it was well again. */
-  lateSegmentUs: Micros = 0;
+  /** Until when nodes feel a fault that has ended, though the cluster may look whole. */
+  #aftermathUs: Micros = 0;
   /** From when on no fault is at work. */
   healingUs: Micros = Number.POSITIVE_INFINITY;
   #requests: Map<string, number> | null = null;
@@ -259,9 +257,14 @@ export class Experiment {
     });
   }
 
+  /** A fault that has ended is felt until then: the calm does not begin before. */
+  putOffCalm(untilUs: Micros): void {
+    this.#aftermathUs = Math.max(this.#aftermathUs, untilUs);
+  }
+
   #judging(): OwnJudging {
     const { judge, promises } = this.scenario;
-    const calmUs = () => Math.max(this.calmUs, this.lateFollowerUs, this.lateSegmentUs);
+    const calmUs = () => Math.max(this.calmUs, this.#aftermathUs);
     const inTime = promisesChecker(promises, calmUs);
     const prompt = promptnessChecker(promptWithinMs(this.scenario), calmUs);
     const served = calmSendsChecker({

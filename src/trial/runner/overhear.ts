@@ -25,7 +25,7 @@ interface Overheard {
   readonly coverage: Coverage | null;
   readonly healingUs: Micros;
   lateFencingUs: Micros;
-  lateFollowerUs: Micros;
+  putOffCalm(untilUs: Micros): void;
 }
 
 type Readers = Map<string, (said: Said) => void>;
@@ -88,7 +88,7 @@ function noteLateFollower(trial: Overheard, { machine, peer }: Said): void {
   if (follower === undefined || !isOfLeader) return;
   const { replicaFetchBackoffMs, replicaSocketTimeoutMs } = follower.config.settings;
   const askedUs = world.now - msToMicros(replicaSocketTimeoutMs);
-  if (askedUs < healingUs) trial.lateFollowerUs = world.now + msToMicros(replicaFetchBackoffMs);
+  if (askedUs < healingUs) trial.putOffCalm(world.now + msToMicros(replicaFetchBackoffMs));
 }
 
 function awaitedApis({ plan, scenario }: Overheard): ReadonlySet<string> {

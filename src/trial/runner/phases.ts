@@ -124,7 +124,7 @@ async function heal(experiment: Experiment): Promise<void> {
   const arrivalUs = lastArrivalUs(cluster, world);
   // An answer so old may be an error, after which a follower rests.
   const restUs = msToMicros(cluster.nodes[0]!.config.settings.replicaFetchBackoffMs);
-  if (arrivalUs > world.now + stepUs) experiment.lateSegmentUs = arrivalUs + restUs;
+  if (arrivalUs > world.now + stepUs) experiment.putOffCalm(arrivalUs + restUs);
   const failOverMs = failOverBoundMs(cluster);
   const failOverUs = world.now + msToMicros(failOverMs);
   let isDue = failOverMs < scenario.phases.healWithinMs;

@@ -180,6 +180,19 @@ describe('a plan drawn from a seed', () => {
     expect(targets(1)).toEqual(['b1']);
   });
 
+  it('of a swarm has, in some seeds, one outage that outlasts all others and ends with chaos', () => {
+    const counts = manySeeds((seed) => {
+      const { faults, phases } = draw(swarm, seed);
+      const long = faults.filter(({ durationMs }) => durationMs > 12_000);
+      for (const fault of long) {
+        expect(kindOf(fault).unseats).toBe(true);
+        expect(fault.atMs + fault.durationMs).toBeLessThanOrEqual(phases!.chaosMs);
+      }
+      return long.length;
+    });
+    expect(new Set(counts)).toEqual(new Set([0, 1]));
+  });
+
   it('of a swarm has segments that hold its records', () => {
     const tight = manySeeds((seed) => draw(swarm, seed)).flatMap(({ topics, workload }) =>
       topics!.filter(
