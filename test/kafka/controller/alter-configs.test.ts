@@ -57,6 +57,17 @@ describe('altering settings of a topic', () => {
     );
   });
 
+  it('skips blanks in what is added to a list', () => {
+    const { records } = alter([['cleanup.policy', append, ' compact, ,']]);
+    expect(records).toMatchObject([{ body: { value: 'delete,compact' } }]);
+  });
+
+  it('that takes back a lower min ISR tells the leader by a new partition epoch', () => {
+    const look = { partitions: [{}], configs: { 'min.insync.replicas': '1' } };
+    const { context } = alter([['min.insync.replicas', remove, null]], look);
+    expect(context.partition().partitionEpoch).toBe(11);
+  });
+
   it('appends at the end, and may take the last one away', () => {
     const policyAfter = (operation: number | undefined, value: string, before?: string) => {
       const configs = before === undefined ? {} : { 'cleanup.policy': before };

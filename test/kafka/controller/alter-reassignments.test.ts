@@ -5,7 +5,7 @@ import { createPartitions } from '../../../src/kafka/controller/create-partition
 import { fenceBroker, unfenceBroker } from '../../../src/kafka/controller/fencing.ts';
 import { electionOf } from '../../../src/kafka/metadata/observe.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { type Cluster, type ClusterLook, cluster, topicId } from './fixtures.ts';
+import { type Cluster, type ClusterLook, cluster, dirs, topicId } from './fixtures.ts';
 
 const brokers = [1, 2, 3, 4, 5].map((id) => ({ id }));
 
@@ -51,6 +51,17 @@ function begun(look: Partial<ClusterLook> = {}): Cluster {
 }
 
 describe('a reassignment', () => {
+  it('keeps each replica in its directory, and puts a new one in its broker’s only one', () => {
+    const [a, b, c] = dirs;
+    const partitions = [{ replicas: [1, 2], directories: [a, b] }];
+    const context = cluster({
+      brokers: [{ id: 1 }, { id: 2 }, { id: 3, logDirs: [c] }],
+      partitions,
+    });
+    alter(context, [3, 2, 1]);
+    expect(context.partition()).toMatchObject({ replicas: [3, 2, 1], directories: [c, b, a] });
+  });
+
   it('that only orders the replicas counts at once, and moves no leader', () => {
     const context = begun();
     expect(alter(context, [3, 1, 2])).toBe(errorCode.none);

@@ -9,7 +9,7 @@ import { brokerRegistrationApi } from '../../../src/kafka/protocol/apis/62-broke
 import { brokerHeartbeatApi } from '../../../src/kafka/protocol/apis/63-broker-heartbeat.ts';
 import { unregisterBrokerApi } from '../../../src/kafka/protocol/apis/64-unregister-broker.ts';
 import { allocateProducerIdsApi } from '../../../src/kafka/protocol/apis/67-allocate-producer-ids.ts';
-import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import { errorCode, KafkaError } from '../../../src/kafka/protocol/errors.ts';
 import { FakeNode } from './fake-node.ts';
 import { incarnation } from './fixtures.ts';
 
@@ -109,6 +109,32 @@ describe('the controller answers', () => {
     expect(node.batches).toHaveLength(appended);
   });
 
+  it('each request as soon as its own records are committed', () => {
+    const node = running();
+    const calls = [allocate(node, 1), allocate(node, 2), allocate(node, 3)];
+    node.controller.onCommitted(node.image.appliedOffset + 2);
+    expect(calls.map(({ response }) => response?.errorCode)).toEqual([0, 0, undefined]);
+    node.lose();
+    expect(calls.map(({ response }) => response?.errorCode)).toEqual([
+      0,
+      0,
+      errorCode.notController,
+    ]);
+  });
+
+  it('RECORD_LIST_TOO_LARGE where no batch holds a decision, and goes on as before it', () => {
+    const node = running();
+    node.failure = new KafkaError(errorCode.messageTooLarge, 'too large');
+    expect(allocate(node, 1).response?.errorCode).toBe(errorCode.recordListTooLarge);
+    node.failure = new KafkaError(errorCode.corruptMessage, 'a bug');
+    expect(() => allocate(node, 1)).toThrow(node.failure);
+    node.failure = null;
+    const call = allocate(node, 1);
+    node.commit();
+    expect(call.response).toMatchObject({ errorCode: 0, producerIdStart: 0 });
+    expect(node.controller.isActive).toBe(true);
+  });
+
   it('with one batch per request, and an image equal to the committed one', () => {
     const node = running();
     const before = node.batches.length;
@@ -172,6 +198,23 @@ describe('a controller that loses its leadership', () => {
     expect(waiting.response?.topics[0]?.errorCode).toBe(errorCode.notController);
     expect(node.controller.isActive).toBe(false);
     expect(node.timers).toBe(0);
+  });
+
+  it.each([
+    ['its first records', () => new FakeNode(), (node: FakeNode) => node.lead()],
+    ['a fencing', running, (node: FakeNode) => node.pass(secondsToMicros(10))],
+  ])('finds out by %s too, and keeps no timer', (_, make, act) => {
+    const node = make();
+    node.refuses = true;
+    act(node);
+    expect([node.controller.isActive, node.timers]).toEqual([false, 0]);
+  });
+
+  it('and leads again without having been told begins anew', () => {
+    const node = running();
+    const call = allocate(node, 1);
+    node.controller.onLeading(2);
+    expect([call.response?.errorCode, node.timers]).toEqual([errorCode.notController, 2]);
   });
 
   it('does not answer a second time when the log goes on', () => {
@@ -249,6 +292,18 @@ describe('sessions', () => {
     expect(fenced).toEqual([2, 3]);
   });
 
+  it('are kept alive by a repeated registration, and by nothing that is refused', () => {
+    const node = running().pass(session);
+    register(node, 1);
+    register(node, 2, 1);
+    beat(node, 3, { epoch: 0 });
+    const fenced = () => [1, 2, 3].map((id) => node.commit().image.brokers.get(id)?.fenced);
+    node.pass(1);
+    expect(fenced()).toEqual([false, true, true]);
+    node.pass(session);
+    expect(fenced()).toEqual([true, true, true]);
+  });
+
   it('of unregistered brokers are forgotten', () => {
     const node = running();
     const call = node.call(unregisterBrokerApi, { brokerId: 2 });
@@ -276,6 +331,8 @@ describe('controlled shutdown', () => {
     beat(node, 3, { offset: moved - 1 });
     expect(beat(node, 1, { wantShutDown: true }).response?.shouldShutDown).toBe(false);
     beat(node, 3, { offset: moved });
+    // Who registers again has not forgotten what it had applied.
+    register(node, 3);
     const last = beat(node, 1, { wantShutDown: true });
     node.commit();
     expect(last.response).toMatchObject({ shouldShutDown: true, isFenced: true });

@@ -53,6 +53,9 @@ describe('an election of the preferred leader', () => {
       [2, errorCode.preferredLeaderNotAvailable],
     ]);
     expect(context.partition(1).leader).toBe(1);
+    expect(elect({ partitions: [{}] }, preferred, null).response.replicaElectionResults).toEqual(
+      [],
+    );
   });
 });
 

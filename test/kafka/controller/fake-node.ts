@@ -32,6 +32,8 @@ export class FakeNode {
   readonly batches: (readonly Uint8Array[])[] = [];
   /** The quorum refuses appends, as one that has just lost its leadership. */
   refuses = false;
+  /** What the quorum throws at an append. */
+  failure: Error | null = null;
   nowUs = 0;
   #logEndOffset = 0;
   #committedBatches = 0;
@@ -142,6 +144,7 @@ export class FakeNode {
   }
 
   #append(records: readonly Uint8Array[]): number {
+    if (this.failure !== null) throw this.failure;
     this.batches.push(records);
     this.#logEndOffset += records.length;
     return this.#logEndOffset - 1;

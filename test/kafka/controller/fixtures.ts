@@ -15,6 +15,12 @@ import { MetadataImage, type PartitionState } from '../../../src/kafka/metadata/
 import type { MetadataRecord } from '../../../src/kafka/metadata/records.ts';
 
 export const topicId = 'AAAAAAAAQACAAAAAAAAAAQ';
+/** Ids of log directories. */
+export const dirs = [
+  'DirAAAAAQACAAAAAAAAAAQ',
+  'DirBAAAAQACAAAAAAAAAAQ',
+  'DirCAAAAQACAAAAAAAAAAQ',
+] as const;
 
 export interface BrokerLook {
   readonly id: NodeId;
@@ -23,6 +29,7 @@ export interface BrokerLook {
   readonly rack?: string | null;
   readonly fenced?: boolean;
   readonly inControlledShutdown?: boolean;
+  readonly logDirs?: readonly string[];
 }
 
 export const registered = (look: BrokerLook): MetadataRecord => ({
@@ -37,7 +44,7 @@ export const registered = (look: BrokerLook): MetadataRecord => ({
     rack: look.rack ?? null,
     fenced: look.fenced ?? false,
     inControlledShutdown: look.inControlledShutdown ?? false,
-    logDirs: [],
+    logDirs: [...(look.logDirs ?? [])],
   },
 });
 
@@ -63,7 +70,7 @@ export const partitionRecordOf = (look: PartitionLook): MetadataRecord => {
       leaderRecoveryState: look.recovering === true ? 1 : 0,
       leaderEpoch: look.leaderEpoch ?? 5,
       partitionEpoch: look.partitionEpoch ?? 10,
-      directories: [],
+      directories: [...(look.directories ?? [])],
       eligibleLeaderReplicas: [...(look.elr ?? [])],
       lastKnownElr: [...(look.lastKnownElr ?? [])],
     },

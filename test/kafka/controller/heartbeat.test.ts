@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { brokerHeartbeat } from '../../../src/kafka/controller/heartbeat.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { type BrokerLook, cluster, type PartitionLook } from './fixtures.ts';
+import { type BrokerLook, cluster, dirs, type PartitionLook } from './fixtures.ts';
 
 interface Beat {
   readonly broker?: Partial<BrokerLook>;
@@ -12,6 +12,7 @@ interface Beat {
   readonly shutdownOffset?: number;
   readonly lowestActiveOffset?: number;
   readonly partition?: PartitionLook;
+  readonly offlineLogDirs?: string[];
 }
 
 function beat(look: Beat) {
@@ -33,7 +34,7 @@ function beat(look: Beat) {
       currentMetadataOffset: look.offset ?? 50,
       wantFence: look.wantFence ?? false,
       wantShutDown: look.wantShutDown ?? false,
-      offlineLogDirs: [],
+      offlineLogDirs: look.offlineLogDirs ?? [],
       cordonedLogDirs: null,
     },
   );
@@ -44,7 +45,12 @@ function beat(look: Beat) {
 describe('a heartbeat', () => {
   it('of another epoch is stale and touches nothing', () => {
     expect(beat({ epoch: 100 })).toMatchObject({
-      response: { errorCode: errorCode.staleBrokerEpoch },
+      response: {
+        errorCode: errorCode.staleBrokerEpoch,
+        isCaughtUp: false,
+        isFenced: true,
+        shouldShutDown: false,
+      },
       next: null,
       records: [],
     });
@@ -142,10 +148,49 @@ describe('controlled shutdown', () => {
     expect(done.broker?.fenced).toBe(true);
   });
 
+  it('is over at once for a leader that wants to be fenced too', () => {
+    expect(beat({ wantShutDown: true, wantFence: true }).next).toBe('shut-down');
+    expect(beat({ wantFence: true }).response.shouldShutDown).toBe(false);
+  });
+
+  it('is not written down again by the next controller', () => {
+    const { records } = beat({ ...leaving, shutdownOffset: -1, partition: {} });
+    expect(records.map(({ type }) => type)).toEqual(['partition-change']);
+  });
+
   it('waits while the broker leads', () => {
     const partition = { leader: 1, isr: [1] };
     expect(beat({ ...leaving, partition, lowestActiveOffset: 99 }).response.shouldShutDown).toBe(
       false,
     );
+  });
+});
+
+describe('a heartbeat that tells of failed directories', () => {
+  const [a, b, foreign] = dirs;
+  const look = { broker: { logDirs: [a, b] }, partition: { directories: [a, a, a] } };
+
+  it.each([
+    ['moves what lay there', [a], [b], [2, 3]],
+    ['leaves what lies elsewhere', [b, foreign], [a], [1, 2, 3]],
+  ])('%s, and the broker’s life to the next', (_, offlineLogDirs, logDirs, isr) => {
+    const { broker, context, next } = beat({ ...look, offlineLogDirs, wantFence: true });
+    expect(next).toBe('unfenced');
+    expect(broker).toMatchObject({ logDirs, fenced: false, inControlledShutdown: false });
+    expect(context.partition()).toMatchObject({ isr, leader: isr[0] });
+  });
+
+  it('is as any other where they are all of the broker’s, or none', () => {
+    for (const offlineLogDirs of [[a, b], [foreign]]) {
+      const { broker } = beat({ ...look, offlineLogDirs, wantFence: true });
+      expect(broker).toMatchObject({ logDirs: [a, b], fenced: true });
+    }
+  });
+
+  it('keeps the broker from leading what lay there when it is unfenced', () => {
+    const partition = { ...look.partition, isr: [], elr: [1], leader: -1 };
+    const leader = (id: string) =>
+      beat({ broker: { fenced: true, logDirs: [id] }, partition }).context.partition().leader;
+    expect([leader(a), leader(b)]).toEqual([1, -1]);
   });
 });

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { registerBroker } from '../../../src/kafka/controller/register-broker.ts';
+import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { type ClusterLook, cluster, essence, incarnation } from './fixtures.ts';
+import { type ClusterLook, cluster, dirs, essence, incarnation } from './fixtures.ts';
 
 interface Registration {
   readonly id?: number;
@@ -10,6 +11,9 @@ interface Registration {
   readonly previousBrokerEpoch?: number;
   readonly clusterId?: string;
   readonly port?: number;
+  readonly host?: string;
+  readonly rack?: string;
+  readonly logDirs?: string[];
   readonly sessionLives?: boolean;
   readonly look?: ClusterLook;
 }
@@ -31,12 +35,17 @@ function register(registration: Registration) {
       clusterId: registration.clusterId ?? 'c1',
       incarnationId: incarnation(id, registration.process ?? 1),
       listeners: [
-        { name: 'PLAINTEXT', host: `b${id}`, port: registration.port ?? 9092, securityProtocol: 0 },
+        {
+          name: 'PLAINTEXT',
+          host: registration.host ?? `b${id}`,
+          port: registration.port ?? 9092,
+          securityProtocol: 0,
+        },
       ],
       features: [],
-      rack: null,
+      rack: registration.rack ?? null,
       isMigratingZkBroker: false,
-      logDirs: [],
+      logDirs: registration.logDirs ?? [],
       previousBrokerEpoch: registration.previousBrokerEpoch ?? -1,
     },
   );
@@ -91,6 +100,45 @@ describe('registration', () => {
       registrationOffset: context.image.appliedOffset,
     });
   });
+});
+
+describe('a broker with log directories', () => {
+  const [a, b, c] = dirs;
+  const look = {
+    brokers: [
+      { id: 1, logDirs: [a], inControlledShutdown: true },
+      { id: 2, logDirs: [b, c] },
+    ],
+  };
+
+  it('registers anew with those that it had', () => {
+    const { broker } = register({ look, logDirs: [a] });
+    expect(broker).toMatchObject({ logDirs: [a], fenced: true, inControlledShutdown: false });
+  });
+
+  it.each([
+    ['named twice', a],
+    ['of another broker', b],
+    ['with a reserved id', lostDirectory],
+  ])('is refused for one %s', (_, id) => {
+    expect(register({ look, logDirs: [a, id] })).toMatchObject({
+      records: [],
+      response: { errorCode: errorCode.invalidRegistration, brokerEpoch: -1 },
+    });
+  });
+
+  it.each([{ host: 'moved' }, { rack: 'r2' }])(
+    'keeps them and its state when it amends %j',
+    (news) => {
+      const { broker } = register({ look, process: 0, ...news });
+      expect(broker).toMatchObject({
+        ...news,
+        logDirs: [a],
+        fenced: false,
+        inControlledShutdown: true,
+      });
+    },
+  );
 });
 
 describe('a broker that registers after a shutdown', () => {

@@ -4,10 +4,11 @@ import { zeroUuid } from '../../../src/base/ids.ts';
 import { createPartitions } from '../../../src/kafka/controller/create-partitions.ts';
 import { createTopics } from '../../../src/kafka/controller/create-topics.ts';
 import { deleteTopics } from '../../../src/kafka/controller/delete-topics.ts';
+import { unassignedDirectory } from '../../../src/kafka/metadata/directories.ts';
 import type { MetadataRecord } from '../../../src/kafka/metadata/records.ts';
 import type { CreateTopicsRequest } from '../../../src/kafka/protocol/apis/19-create-topics.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { type Cluster, type ClusterLook, cluster, topicId } from './fixtures.ts';
+import { type Cluster, type ClusterLook, cluster, dirs, topicId } from './fixtures.ts';
 
 const offsetsId = 'AAAAAAAAQACAAAAAAAAABw';
 
@@ -124,6 +125,27 @@ describe('a topic', () => {
     expect(create([topic({ replicationFactor: 1, configs })]).codes).toEqual([errorCode.none]);
   });
 
+  it('may have a name of 249 characters', () => {
+    expect(create([topic({ name: 'a'.repeat(249) })]).codes).toEqual([errorCode.none]);
+  });
+
+  it('lies in a broker’s directory where that has only one', () => {
+    const brokers = [
+      { id: 1, logDirs: [dirs[0]] },
+      { id: 2, logDirs: dirs.slice(1) },
+    ];
+    const look = { numPartitions: -1, replicationFactor: -1, assignments: assignments([1, 2]) };
+    const made = create([topic(look)], { brokers }).context.image.topicsByName.get('events');
+    expect(made?.partitions[0]?.directories).toEqual([dirs[0], unassignedDirectory]);
+  });
+
+  it('of the coordinators is made for them, and no other of the cluster’s own', () => {
+    const topics = ['__consumer_offsets', '__cluster_metadata'].map((name) => topic({ name }));
+    const request = { topics, timeoutMs: 1, validateOnly: false };
+    const { response } = createTopics(cluster(), request, 'coordinator');
+    expect(response.topics.map((one) => one.errorCode)).toEqual([0, errorCode.invalidRequest]);
+  });
+
   it('is only looked at with validateOnly', () => {
     const { codes, records } = create([topic()], {}, 1000, true);
     expect(codes).toEqual([errorCode.none]);
@@ -141,6 +163,28 @@ describe('creation is refused', () => {
     ['with fewer', { numPartitions: -2 }, errorCode.invalidPartitions],
     ['under a name that exists', { name: 'orders' }, errorCode.topicAlreadyExists],
     ['under an empty name', { name: '' }, errorCode.invalidTopicException],
+    ['under a dot', { name: '.' }, errorCode.invalidTopicException],
+    ['with a factor below −1', { replicationFactor: -2 }, errorCode.invalidReplicationFactor],
+    [
+      'with places and a count',
+      { replicationFactor: -1, assignments: assignments([1]) },
+      errorCode.invalidRequest,
+    ],
+    [
+      'with places and only a factor',
+      { numPartitions: -1, assignments: assignments([1]) },
+      errorCode.invalidRequest,
+    ],
+    [
+      'with a partition placed twice',
+      { ...manual, assignments: [...assignments([1]), ...assignments([2])] },
+      errorCode.invalidReplicaAssignment,
+    ],
+    [
+      'with a negative partition',
+      { ...manual, assignments: [{ partitionIndex: -1, brokerIds: [1] }] },
+      errorCode.invalidReplicaAssignment,
+    ],
     ['under two dots', { name: '..' }, errorCode.invalidTopicException],
     ['under a name with a slash', { name: 'a/b' }, errorCode.invalidTopicException],
     ['under a long name', { name: 'a'.repeat(250) }, errorCode.invalidTopicException],
@@ -190,6 +234,35 @@ describe('creation is refused', () => {
     const { codes, records } = create([topic(look)], { partitions: [{}] });
     expect(codes).toEqual([code]);
     expect(records).toEqual([]);
+  });
+
+  it('where all that a partition is placed on are away, and says which it is', () => {
+    const brokers = [{ id: 1 }, { id: 2, fenced: true }, { id: 3, inControlledShutdown: true }];
+    const wanted = topic({ ...manual, assignments: assignments([2, 1], [2, 3]) });
+    expect(create([wanted], { brokers }).results).toMatchObject([
+      {
+        errorCode: errorCode.invalidReplicaAssignment,
+        errorMessage: expect.stringContaining('partition 1 are fenced'),
+        topicId: zeroUuid,
+        numPartitions: -1,
+        replicationFactor: -1,
+      },
+    ]);
+    expect(create([topic()], { brokers }).codes).toEqual([errorCode.invalidReplicationFactor]);
+  });
+
+  it('beyond what the brokers hold, counting replicas that are placed by hand', () => {
+    const byHand = topic({ name: 'b', ...manual, assignments: assignments([1, 2], [2, 3]) });
+    const { codes } = create([topic({ numPartitions: 3999 }), byHand]);
+    expect(codes).toEqual([errorCode.policyViolation, errorCode.policyViolation]);
+  });
+
+  it('under a name that metrics would confuse with that of an existing topic', () => {
+    const { context } = create([topic({ name: 'a_b.c' })]);
+    const request = { topics: [topic({ name: 'a.b_c' })], timeoutMs: 1, validateOnly: false };
+    expect(createTopics(context, request).response.topics[0]?.errorMessage).toBe(
+      "Topic 'a.b_c' collides with existing topic: a_b.c",
+    );
   });
 
   it('for a name given twice, once for both, while others are made', () => {
@@ -383,6 +456,16 @@ describe('more partitions', () => {
       [2, 2],
     ]);
     expect(add(2, [[3, 1]]).context.partition(1)).toMatchObject({ replicas: [3, 1], leader: 3 });
+  });
+
+  it('are only looked at with validateOnly, up to the last that the brokers hold', () => {
+    const topics = [{ name: 'orders', count: 4000, assignments: null }];
+    const request = { topics, timeoutMs: 1, validateOnly: true };
+    const results = [{ name: 'orders', errorCode: 0, errorMessage: null }];
+    expect(createPartitions(cluster({ partitions: [{}] }), request)).toEqual({
+      records: [],
+      response: { throttleTimeMs: 0, results },
+    });
   });
 
   it('are never fewer, nor assigned wrongly, nor for a topic that is not', () => {

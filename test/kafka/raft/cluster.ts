@@ -42,6 +42,8 @@ export class QuorumNode {
   leadingEpoch: LeaderEpoch = -1;
   leader: NodeId = -1;
   exit: string | null = null;
+  mustHaveElection = false;
+  host: Host | null = null;
 
   constructor(id: NodeId, machine: Machine) {
     this.id = id;
@@ -161,7 +163,8 @@ export class Cluster {
     node.exit = null;
     const quorum = Quorum.open({
       host,
-      config: this.#config(node),
+      config: configOf(node.id, this.#options.voters),
+      mustHaveElection: node.mustHaveElection,
       directoryId: directoryId(host),
       observe: (observation) => this.#observe(observation),
       rules: { ...kafkaRaftRules, ...this.#options.rules },
@@ -179,6 +182,7 @@ export class Cluster {
       },
     });
     node.quorum = quorum;
+    node.host = host;
     const server = serve(host, quorum);
     quorum.start();
     return {
@@ -188,27 +192,6 @@ export class Cluster {
           host.exit(0, 'stopped');
         });
       },
-    };
-  }
-
-  #config(node: QuorumNode): NodeConfig {
-    const voters = Array.from({ length: this.#options.voters }, (_, index) => ({
-      nodeId: index + 1,
-      host: `m${index + 1}`,
-      port,
-    }));
-    const controller = node.id <= this.#options.voters;
-    return {
-      nodeId: node.id,
-      roles: { broker: !controller, controller },
-      clusterId: 'cluster-of-the-test-AA',
-      rack: null,
-      advertisedHost: `m${node.id}`,
-      brokerPort: 9092,
-      controllerPort: port,
-      voters,
-      dataDirectory: 'data',
-      settings: defaultNodeSettings,
     };
   }
 
@@ -236,6 +219,27 @@ export class Cluster {
     if (other !== node) this.problems.push(`${other} and ${node} both lead epoch ${epoch}`);
     this.#leaders.set(epoch, node);
   }
+}
+
+export function configOf(id: NodeId, voterCount: number): NodeConfig {
+  const voters = Array.from({ length: voterCount }, (_, index) => ({
+    nodeId: index + 1,
+    host: `m${index + 1}`,
+    port,
+  }));
+  const controller = id <= voterCount;
+  return {
+    nodeId: id,
+    roles: { broker: !controller, controller },
+    clusterId: 'cluster-of-the-test-AA',
+    rack: null,
+    advertisedHost: `m${id}`,
+    brokerPort: 9092,
+    controllerPort: port,
+    voters,
+    dataDirectory: 'data',
+    settings: defaultNodeSettings,
+  };
 }
 
 function serve(host: Host, quorum: Quorum): Server {

@@ -1,36 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { Host } from '../../../src/host/host.ts';
 import { checkedLine, withChecksum } from '../../../src/kafka/log/durable-file.ts';
 import { QuorumStateFile } from '../../../src/kafka/raft/quorum-state-file.ts';
 import { RefusalError } from '../../../src/kafka/refusal.ts';
-import { World } from '../../../src/sim/world.ts';
+import { onDisk } from './on-disk.ts';
 
 const election = {
   epoch: 7,
   leaderId: -1,
   votedKey: { id: 2, directoryId: 'AAAAAAAAAAAAAAAAAAABAg' },
 };
-
-/** Runs steps on one disk, each in a process of its own. */
-async function onDisk(...steps: ((host: Host) => void | Promise<void>)[]): Promise<World> {
-  const world = new World({ seed: 'state file' });
-  const machine = world.addMachine('m');
-  for (const step of steps) {
-    let isDone = false;
-    machine.start((host) => {
-      host.disk.makeDirectory('data');
-      void Promise.resolve(step(host)).then(() => {
-        isDone = true;
-      });
-      return { stop: () => {} };
-    });
-    await world.runWhile(() => !isDone, world.now + 1_000_000);
-    expect(world.failure).toBeNull();
-    expect(isDone).toBe(true);
-    machine.powerLoss();
-  }
-  return world;
-}
 
 describe('the quorum-state file', () => {
   it('survives a power loss once it was written', async () => {
@@ -46,6 +24,20 @@ describe('the quorum-state file', () => {
         expect(new QuorumStateFile(disk, 'data').read()).toEqual({ election, durableOffset: 3 });
       },
     );
+  });
+
+  it('ends as the last of several writes has it, however short that is', async () => {
+    await onDisk(async ({ disk }) => {
+      disk.open('data/quorum-state.tmp', true).write(0, new Uint8Array(500).fill(65));
+      const file = new QuorumStateFile(disk, 'data');
+      const forZero = { ...election, votedKey: { ...election.votedKey, id: 0 } };
+      for (const last of [forZero, { ...election, votedKey: null }]) {
+        if (file.exists()) void file.write(election, 1);
+        void file.write(last, 2);
+        await file.settled;
+        expect(file.read()).toEqual({ election: last, durableOffset: 2 });
+      }
+    });
   });
 
   it('holds what Kafka writes, how much of the log is durable, and a checksum', async () => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { voteApi } from '../../../src/kafka/protocol/apis/52-vote.ts';
 import { describeQuorumApi } from '../../../src/kafka/protocol/apis/55-describe-quorum.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import { QuorumStateFile } from '../../../src/kafka/raft/quorum-state-file.ts';
 import type { RaftRules } from '../../../src/kafka/raft/rules.ts';
 import type { FileContent } from '../../../src/sim/disk-file.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
@@ -160,6 +161,120 @@ describe('the quorum on a simulated world', () => {
     await cluster.run(60);
     const eventsPerSecond = (cluster.world.events - before) / 60;
     expect(eventsPerSecond).toBeLessThan(20);
+  });
+});
+
+describe('a node of the quorum', () => {
+  const alone = async () => {
+    const cluster = new Cluster({ seed: 'one', voters: 1, observers: 1 });
+    cluster.startAll();
+    await cluster.run(1);
+    return { cluster, node: cluster.node(1) };
+  };
+
+  it('shows its roles, its vote and what it commits', async () => {
+    const { cluster } = await alone();
+    const shown = (node: number) =>
+      cluster.observations.filter(
+        (one) => /^(quorum|vote)-/.test(one.kind) && 'node' in one && one.node === node,
+      );
+    const state = { kind: 'quorum-state', node: 1, epoch: 1, leader: -1, votedFor: 1 };
+    const committed = { kind: 'quorum-high-watermark', epoch: 1, highWatermark: 2 };
+    expect(shown(1)).toEqual([
+      { ...state, role: 'unattached', epoch: 0, votedFor: -1 },
+      { ...state, role: 'candidate' },
+      { kind: 'vote-granted', node: 1, epoch: 1, candidate: 1 },
+      { ...state, role: 'leader', leader: 1 },
+      { ...committed, node: 1, role: 'leader', highWatermark: 1 },
+      { ...committed, node: 1, role: 'leader' },
+    ]);
+    expect(shown(2)).toContainEqual({
+      ...state,
+      node: 2,
+      role: 'observer',
+      leader: 1,
+      votedFor: -1,
+    });
+    expect(shown(2).at(-1)).toEqual({ ...committed, node: 2, role: 'follower' });
+  });
+
+  it('that resigns takes no appends until it is told that it leads again', async () => {
+    const { cluster, node } = await alone();
+    node.quorum?.resign();
+    expect([node.leader, node.leadingEpoch, node.append('a')]).toEqual([-1, -1, null]);
+    await cluster.world.runWhile(() => node.quorum?.leaderId !== 1, cluster.world.now + 9_000_000);
+    expect([node.quorum?.leaderId, node.append('b')]).toEqual([1, null]);
+    await cluster.run(1);
+    expect([node.leadingEpoch, node.append('c', 'd')]).toEqual([3, 4]);
+  });
+
+  it('vouches for what is committed at the next checkpoint, each time', async () => {
+    const { cluster, node } = await alone();
+    const vouched = () =>
+      node.host &&
+      new QuorumStateFile(node.host.disk, 'data/__cluster_metadata-0').read()?.durableOffset;
+    for (const [before, after] of [
+      [0, 3],
+      [3, 4],
+    ]) {
+      node.append('a');
+      await cluster.run(3);
+      expect(vouched()).toBe(before);
+      await cluster.run(3);
+      expect(vouched()).toBe(after);
+    }
+  });
+
+  it.each(['starts', 'writes its election', 'vouches'])(
+    'halts if a sync fails when it %s',
+    async (act) => {
+      const { cluster, node } = await alone();
+      if (act === 'starts') node.machine.crash();
+      node.machine.disk.faults.failNextSyncs();
+      if (act === 'starts') cluster.start(node);
+      if (act === 'writes its election') node.quorum?.resign();
+      await cluster.run(5);
+      expect(node.exit).toMatch(/^1: the metadata log's disk failed/);
+    },
+  );
+
+  it('that has been in use does not start without its election', async () => {
+    const cluster = new Cluster({ seed: 'in use', voters: 1 });
+    const node = cluster.node(1);
+    const exits = [];
+    for (const mustHaveElection of [true, false, true]) {
+      node.mustHaveElection = mustHaveElection;
+      cluster.start(node);
+      await cluster.run(1);
+      exits.push(node.exit);
+      node.machine.powerLoss();
+    }
+    expect(exits).toEqual([expect.stringContaining('quorum-state is missing'), null, null]);
+  });
+
+  it('that stops unheard waits for a request timeout if it leads, and else not', async () => {
+    const cluster = new Cluster({ seed: 'unheard', voters: 3 });
+    await led(cluster);
+    const leader = cluster.leader();
+    for (const { id } of cluster.nodes) cluster.setPartitioned(id, true);
+    for (const { machine } of cluster.nodes) machine.stop();
+    await cluster.run(1.9);
+    expect(cluster.nodes.filter(({ exit }) => exit === null).map(({ id }) => id)).toEqual([
+      leader?.id,
+    ]);
+    await cluster.run(0.3);
+    expect(leader?.exit).toBe('0: stopped');
+  });
+
+  it('that has stopped takes no part any more', async () => {
+    const { cluster, node } = await alone();
+    void node.quorum?.stop();
+    await cluster.run(0.1);
+    const shown = cluster.observations.length;
+    await expect(cluster.describeQuorum(node)).rejects.toThrow('no answer');
+    await expect(cluster.ask(node, voteApi, { topics: [] })).rejects.toThrow('no answer');
+    await cluster.run(9);
+    expect([node.append('a'), cluster.observations.length]).toEqual([null, shown]);
   });
 });
 

@@ -4,6 +4,7 @@ import { fetchApi } from '../../../src/kafka/protocol/apis/01-fetch.ts';
 import { voteApi } from '../../../src/kafka/protocol/apis/52-vote.ts';
 import { beginQuorumEpochApi } from '../../../src/kafka/protocol/apis/53-begin-quorum-epoch.ts';
 import { endQuorumEpochApi } from '../../../src/kafka/protocol/apis/54-end-quorum-epoch.ts';
+import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import {
   decodeRequest,
   decodeResponse,
@@ -90,6 +91,62 @@ describe('requests come back from the wire as they were', () => {
   });
 });
 
+describe('a request', () => {
+  const { invalidRequest, inconsistentClusterId } = errorCode;
+  const voting = asked(voteApi, 2, wire.voteRequest(sender, vote));
+  const fetching = asked(fetchApi, 18, wire.fetchRequest(sender, fetch));
+
+  it.each([
+    ['of no cluster is taken', { clusterId: null }, null],
+    ['of another cluster is refused', { clusterId: 'other' }, inconsistentClusterId],
+    ['about no topic is refused', { topics: [] }, invalidRequest],
+  ])('%s', (_, look, code) => {
+    const begun = asked(beginQuorumEpochApi, 1, wire.beginRequest(sender, begin));
+    const ended = asked(endQuorumEpochApi, 1, wire.endRequest(sender, end));
+    expect(wire.readBegin(clusterId, { ...begun, ...look })).toEqual(code ?? begin);
+    expect(wire.readEnd(clusterId, { ...ended, ...look })).toEqual(code ?? end);
+    expect(wire.readFetch(clusterId, { ...fetching, ...look })).toEqual(code ?? fetch);
+  });
+
+  it('about anything but the one partition of the metadata is refused', () => {
+    const spoilt = <Topic extends { partitions: readonly object[] }>(
+      topics: Topic[],
+    ): Topic[][] => [
+      [...topics, ...topics],
+      topics.map((topic) => ({ ...topic, topicName: 'other', topicId: zeroUuid })),
+      topics.map((topic) => ({ ...topic, partitions: [...topic.partitions, ...topic.partitions] })),
+      topics.map((topic) => ({
+        ...topic,
+        partitions: [{ ...topic.partitions[0], partition: 1, partitionIndex: 1 }],
+      })),
+    ];
+    for (const topics of spoilt(voting.topics))
+      expect(wire.readVote(clusterId, { ...voting, topics })).toBe(invalidRequest);
+    for (const topics of spoilt(fetching.topics))
+      expect(wire.readFetch(clusterId, { ...fetching, topics })).toBe(invalidRequest);
+  });
+
+  it('to fetch names its replica where its version does, and gets the lower of its limits', () => {
+    const body = { ...fetching, replicaId: 7, replicaState: { replicaId: 0, replicaEpoch: -1 } };
+    const read = (version: number, maxBytes: number) =>
+      wire.readFetch(clusterId, asked(fetchApi, version, { ...body, maxBytes }));
+    expect(read(14, 10)).toMatchObject({ replica: { id: 7 }, maxBytes: 10 });
+    expect(read(15, 9_000_000)).toMatchObject({ replica: { id: 0 }, maxBytes: 8_388_608 });
+  });
+
+  it('of a leader tells where it listens, and in version 0 names successors by id', () => {
+    const leaderEndpoints = [{ name: 'CONTROLLER', host: 'm1', port: 9093 }];
+    expect(wire.beginRequest(sender, begin)).toMatchObject({ leaderEndpoints });
+    expect(wire.endRequest(sender, end)).toMatchObject({ leaderEndpoints });
+    const partition = { partitionIndex: 0, leaderId: 1, leaderEpoch: 5, preferredSuccessors: [2] };
+    const topics = [{ topicName: '__cluster_metadata', partitions: [partition] }];
+    expect(wire.readEnd(clusterId, asked(endQuorumEpochApi, 0, { topics }))).toEqual({
+      ...end,
+      preferredCandidates: [{ id: 2, directoryId: zeroUuid }],
+    });
+  });
+});
+
 describe('answers come back from the wire as they were', () => {
   const answer = { errorCode: 0, epoch: 5, leaderId: 1 };
 
@@ -103,6 +160,13 @@ describe('answers come back from the wire as they were', () => {
     expect(wire.readElectionResponse('begin-quorum-epoch', beginBody)).toEqual(begun);
   });
 
+  it('to a vote that is refused where no leader is known, without an endpoint', () => {
+    const refused: RaftResponse = { kind: 'vote', ...answer, leaderId: -1, granted: false };
+    const body = answered(voteApi, 2, wire.electionResponse(sender, refused));
+    expect([wire.readElectionResponse('vote', body), body.nodeEndpoints]).toEqual([refused, []]);
+    expect(wire.readElectionResponse('vote', { ...body, errorCode: 104 })).toBeNull();
+  });
+
   it('to fetches, with records or a diverging epoch', () => {
     const fetched: RaftResponse & { kind: 'fetch' } = {
       kind: 'fetch',
@@ -112,10 +176,16 @@ describe('answers come back from the wire as they were', () => {
       diverging: null,
       records: Uint8Array.of(1, 2, 3),
     };
-    for (const diverging of [null, { leaderEpoch: 3, endOffset: 8 }]) {
+    for (const diverging of [
+      null,
+      { leaderEpoch: 3, endOffset: 8 },
+      { leaderEpoch: 0, endOffset: 0 },
+    ]) {
       const response = { ...fetched, diverging };
       const body = answered(fetchApi, 18, wire.fetchResponse(sender, response));
       expect(wire.readFetchResponse(body)).toEqual(response);
+      expect(body.nodeEndpoints).toEqual([{ nodeId: 1, host: 'm1', port: 9093, rack: null }]);
+      expect(wire.readFetchResponse({ ...body, errorCode: 104 })).toBeNull();
     }
   });
 
