@@ -138,6 +138,8 @@ export class MetadataLog implements RaftLog {
       const offset = baseOffset(bytes, position);
       next = lastOffset(bytes, position) + 1;
       if (!isControl(bytes, position) || offset <= this.votersOffset) return;
+      // A follower leaves out what is of a later epoch than its leader's (KAFKA-18723).
+      if (offset >= this.#log.logEndOffset) return;
       for (const record of readRecords(bytes, position)) {
         const directories = readVoters(record);
         if (directories !== null) this.#votersHistory.push({ offset: record.offset, directories });

@@ -67,6 +67,14 @@ describe('the metadata log', () => {
       }
     }));
 
+  it('knows no voters of a later epoch, which it was sent and has left out', () =>
+    onDisk((host) => {
+      const follower = open(host, 'follower').log;
+      follower.appendAsFollower(filled(host).log.read(0, all), 1);
+      const { endOffset, votersOffset, voterDirectories } = follower;
+      expect([endOffset, votersOffset, voterDirectories]).toEqual([1, 0, one]);
+    }));
+
   it('writes a LeaderChange as Kafka does', () =>
     onDisk((host) => {
       const [record] = readRecords(filled(host).log.read(1, all), 0);
