@@ -3,7 +3,7 @@
  * records, leaders and the controller as queues of requests to be answered, time and disk by
  * `ManualHost`.
  */
-import type { NodeId, Offset } from '../../../src/base/ids.ts';
+import { type NodeId, type Offset, zeroUuid } from '../../../src/base/ids.ts';
 import type { Address } from '../../../src/host/network.ts';
 import type { NodeConfig, NodeSettings, TopicSettings } from '../../../src/kafka/config.ts';
 import { defaultNodeSettings, defaultTopicSettings } from '../../../src/kafka/config.ts';
@@ -20,18 +20,20 @@ import type {
   FetchPartition,
   FetchResult,
   FetchWork,
+  ProducePartition,
   ProduceResult,
 } from '../../../src/kafka/replication/contract.ts';
 import type { Partition } from '../../../src/kafka/replication/partition.ts';
 import { ReplicaManager } from '../../../src/kafka/replication/replica-manager.ts';
 import { noSuspects } from '../../../src/kafka/replication/replica-store.ts';
 import type { Channel, OnResponse } from '../../../src/kafka/rpc/contract.ts';
-import { ManualHost } from './manual-host.ts';
+import { ManualHost, settle } from './manual-host.ts';
 
 export const topicId = 'dG9waWMtdG9waWMtdG9waQ';
 export const otherTopicId = 'b3RoZXItdG9waWMtb3RoZQ';
 
-const directoryIds = ['Zmlyc3QtZGlyZWN0b3J5LQ', 'b3RoZXItZGlyZWN0b3J5LQ'];
+export const directoryIds = ['Zmlyc3QtZGlyZWN0b3J5LQ', 'b3RoZXItZGlyZWN0b3J5LQ'] as const;
+export const firstSegment = 'data/orders-0/00000000000000000000.log';
 
 export interface Sent {
   readonly to: Address;
@@ -50,6 +52,8 @@ export interface PartitionSpec {
   readonly isr?: readonly NodeId[];
   readonly leader?: NodeId;
   readonly recovering?: boolean;
+  /** In which the controller takes the first replica to lie. */
+  readonly directory?: string;
 }
 
 export function batchOf(...values: string[]): Uint8Array {
@@ -76,6 +80,11 @@ export class Bench {
     readonly done: (answer: AssignDirectoriesAnswer | null) => void;
   }[] = [];
   readonly observations: Observation[] = [];
+  /** Hosts to which a channel was closed. */
+  readonly closed: string[] = [];
+  readonly failedDirectories: string[] = [];
+  /** Replicas that the start found to have less than was durable. */
+  incomplete: string[] = [];
   brokerEpoch = 101;
   readonly #directories: number;
   #offset: Offset = -1;
@@ -88,6 +97,7 @@ export class Bench {
       node?: Partial<NodeSettings>;
       /** Paths; a partition goes where the fewest are. */
       directories?: readonly string[];
+      missingDirectories?: readonly string[];
     } = {},
   ) {
     this.world = options.world ?? new ManualHost();
@@ -106,6 +116,8 @@ export class Bench {
       host: this.world.host,
       config,
       ...(directories === undefined ? {} : { directories }),
+      missingDirectories: options.missingDirectories ?? [],
+      onDirectoryFailed: (id) => void this.failedDirectories.push(id),
       controller: {
         alterPartition: (request, done) => void this.proposals.push({ request, done }),
         assignDirectories: (request, done) => void this.assignments.push({ request, done }),
@@ -117,9 +129,9 @@ export class Bench {
   }
 
   /** Loads what is on the disk, and registers brokers 1 to 3 with epochs 101 to 103. */
-  start(cleanShutdown = true): this {
-    const former = { cleanShutdown, suspects: noSuspects };
-    this.manager.load(new Array(this.#directories).fill(former));
+  start(cleanShutdown = true, suspects = noSuspects): this {
+    const former = { cleanShutdown, suspects };
+    this.incomplete = [...this.manager.load(new Array(this.#directories).fill(former))];
     for (const id of [1, 2, 3]) this.#apply([registration(id, 100 + id)]);
     return this;
   }
@@ -149,7 +161,7 @@ export class Bench {
         leaderRecoveryState: spec.recovering === true ? 1 : 0,
         leaderEpoch: 0,
         partitionEpoch: 0,
-        directories: [],
+        directories: directoriesOf(spec.directory)?.slice(0, replicas.length) ?? [],
         eligibleLeaderReplicas: null,
         lastKnownElr: null,
       },
@@ -162,6 +174,7 @@ export class Bench {
     isr?: NodeId[];
     replicas?: NodeId[];
     index?: number;
+    directory?: string;
   }): MetadataRecord {
     return {
       type: 'partition-change',
@@ -176,7 +189,7 @@ export class Bench {
         leaderRecoveryState: -1,
         eligibleLeaderReplicas: null,
         lastKnownElr: null,
-        directories: null,
+        directories: directoriesOf(change.directory),
       },
     };
   }
@@ -197,9 +210,15 @@ export class Bench {
   }
 
   /** The answers so far of a produce. */
-  produce(acks: number, records = batchOf('x'), timeoutMs = 30_000): ProduceResult[] {
+  produce(
+    acks: number,
+    records = batchOf('x'),
+    timeoutMs = 30_000,
+    part: Partial<ProducePartition> = {},
+  ): ProduceResult[] {
     const results: ProduceResult[] = [];
-    const work = { acks, timeoutMs, partitions: [{ topicId, topic: '', index: 0, records }] };
+    const partitions = [{ topicId, topic: '', index: 0, records, ...part }];
+    const work = { acks, timeoutMs, partitions };
     this.manager.produce(work, (given) => results.push(...given));
     return results;
   }
@@ -248,6 +267,26 @@ export class Bench {
     return partition;
   }
 
+  /** Lets time pass, and then all happen that takes none. */
+  async run(ms = 0): Promise<void> {
+    this.world.advance(ms * 1000);
+    for (let turn = 0; turn < 12; turn++) {
+      await settle();
+      this.world.advance(0);
+    }
+  }
+
+  seen(kind: Observation['kind']): Observation[] {
+    return this.observations.filter((one) => one.kind === kind);
+  }
+
+  /** Changes the last byte of the first segment. */
+  damage(): this {
+    const file = this.world.disk.open(firstSegment);
+    file.write(file.size() - 1, Uint8Array.of(99));
+    return this;
+  }
+
   /** Takes the oldest request to a leader out of the queue. */
   next(): Sent {
     const sent = this.sent.shift();
@@ -273,12 +312,24 @@ export class Bench {
         this.sent.push({ to, api, body: structuredClone(body), answer, fail });
       },
       sendOneWay() {},
-      close() {},
+      close: () => void this.closed.push(to.host),
     };
   }
 }
 
-export function registration(brokerId: NodeId, brokerEpoch: number): MetadataRecord {
+const directoriesOf = (first?: string) =>
+  first === undefined ? null : [first, zeroUuid, zeroUuid];
+
+export function fencing(brokerId: NodeId): MetadataRecord {
+  const body = { brokerId, brokerEpoch: 100 + brokerId, fenced: 1, inControlledShutdown: 0 };
+  return { type: 'broker-registration-change', body: { ...body, logDirs: [] } };
+}
+
+export function registration(
+  brokerId: NodeId,
+  brokerEpoch: number,
+  { host = `b${brokerId}`, port = 9092 } = {},
+): MetadataRecord {
   return {
     type: 'register-broker',
     body: {
@@ -286,7 +337,7 @@ export function registration(brokerId: NodeId, brokerEpoch: number): MetadataRec
       isMigratingZkBroker: false,
       incarnationId: topicId,
       brokerEpoch,
-      endPoints: [{ name: 'PLAINTEXT', host: `b${brokerId}`, port: 9092, securityProtocol: 0 }],
+      endPoints: [{ name: 'PLAINTEXT', host, port, securityProtocol: 0 }],
       features: [],
       rack: `r${brokerId}`,
       fenced: false,
@@ -313,9 +364,9 @@ export function fetchAnswer(part: Record<string, unknown>) {
 }
 
 /** The directory that the broker names for its replica; the controller takes note, or is away. */
-export function answerAssignment(bench: Bench, isTaken: boolean): string {
+export function answerAssignment(bench: Bench, isTaken: boolean, errorCode = 0): string {
   const { done, request } = bench.assignments.shift()!;
-  const partitions = [{ partitionIndex: 0, errorCode: 0 }];
+  const partitions = [{ partitionIndex: 0, errorCode }];
   const { id } = request.directories[0]!;
   const directories = [{ id, topics: [{ topicId, partitions }] }];
   done(isTaken ? { throttleTimeMs: 0, errorCode: 0, directories } : null);

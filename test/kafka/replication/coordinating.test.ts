@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { ProduceResult } from '../../../src/kafka/replication/contract.ts';
-import { Bench, batchOf, topicId } from './bench.ts';
+import { answerAssignment, Bench, batchOf, topicId } from './bench.ts';
 
 const topic = '__consumer_offsets';
 
@@ -39,6 +40,24 @@ describe('a coordinator', () => {
     bench.tell(bench.change({ leader: 2 }));
     bench.tell(bench.change({ leader: 1 }));
     expect(told).toEqual(['gained 0 in 0', 'lost 0', 'gained 0 in 2']);
+  });
+
+  it('hears of a new epoch and of a replica that goes, but of no change of the ISR', () => {
+    const { bench, told } = leading();
+    bench.manager.onLeaderships(topic, { gained: () => told.push('too'), lost: () => {} });
+    for (const change of [{ isr: [1, 2] }, { leader: 1 }]) bench.tell(bench.change(change));
+    bench.tell({ type: 'remove-topic', body: { topicId } });
+    expect(told).toEqual(['gained 0 in 0', 'gained 0 in 1', 'too', 'lost 0']);
+  });
+
+  it('is given no damaged records to read, and the replica is reported', async () => {
+    const { bench, append } = leading();
+    append(0);
+    const file = bench.world.disk.open(`data/${topic}-0/00000000000000000000.log`);
+    file.write(file.size() - 1, Uint8Array.of(99));
+    expect(() => bench.manager.led(topic, 0, 0)?.read(0, 1000)).toThrow('CORRUPT_MESSAGE');
+    await bench.run();
+    expect(answerAssignment(bench, true)).toBe(lostDirectory);
   });
 
   it('hears that its records are appended, and then that they are committed', () => {

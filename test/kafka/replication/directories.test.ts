@@ -1,24 +1,27 @@
 /** Several log directories, one of which is slow or fails while others wait for it. */
 import { describe, expect, it } from 'vitest';
-import { DiskError } from '../../../src/host/disk.ts';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { readText } from '../../../src/kafka/log/durable-file.ts';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
-import { answerAssignment, Bench, batchOf, fetchAnswer, otherTopicId, topicId } from './bench.ts';
-import { settle } from './manual-host.ts';
+import {
+  answerAssignment,
+  Bench,
+  batchOf,
+  directoryIds,
+  fetchAnswer,
+  otherTopicId,
+  topicId,
+} from './bench.ts';
+import { ManualHost, settle } from './manual-host.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 
 const directories = ['data', 'disk2'];
 const topic = { flushMessages: 1 };
 
 function breakDirectory({ world: { disk } }: Bench, directory: string): void {
-  const check = disk.check.bind(disk);
-  disk.check = (path) => {
-    if (path.startsWith(directory)) throw new DiskError('EIO', path, 'sync');
-    check(path);
-  };
+  disk.fails = (path) => path.startsWith(directory);
 }
 
 describe('a follower that flushes what it fetches', () => {
@@ -166,4 +169,90 @@ it('a directory keeps the high watermark of a replica that has left, until its c
   expect(await without()).toContain('orders 0 1');
   partition.store.removeCopy(partition);
   expect(await without()).not.toContain('orders');
+});
+
+const places = ({ manager }: Bench) => [...manager.partitions].map(({ store }) => store.path);
+const [firstId, secondId] = directoryIds;
+
+it('a new replica goes where the controller says, else where the fewest are', async () => {
+  const bench = new Bench({ directories }).start().create({ directory: secondId });
+  await bench.run();
+  expect(bench.assignments).toEqual([]);
+  bench.create({ index: 1 }, { index: 2 }, { index: 3 });
+  expect(places(bench)).toEqual(['disk2', 'data', 'data', 'disk2']);
+  await bench.run(5000);
+  expect(bench.assignments[0]?.request.directories.map(({ id }) => id)).toEqual(directoryIds);
+  const checkpoint = readText(bench.world.disk, 'disk2/replication-offset-checkpoint');
+  expect(checkpoint).toBe(`0\n2\norders 0 0 ${topicId}\norders 3 0 ${topicId}\n`);
+});
+
+describe('a log directory that fails', () => {
+  const twoPlaces = () =>
+    new Bench({ directories }).start().create({ directory: secondId }, { index: 1 });
+  const codes = (bench: Bench) => [0, 1].map((index) => bench.fetch({}, { index })[0]?.errorCode);
+  const offline = [{ kind: 'log-directory-offline', node: 1, directory: 'disk2' }];
+
+  it('takes its replicas along, answers who waits there, and is reported once', async () => {
+    const bench = twoPlaces();
+    const waiting = bench.produce(-1);
+    breakDirectory(bench, 'disk2');
+    bench.produce(1);
+    expect(waiting).toMatchObject([{ errorCode: errorCode.notLeaderOrFollower }]);
+    bench.tell(bench.change({ leader: 1 })).create({ index: 2, directory: secondId });
+    await bench.run(5000);
+    expect([codes(bench), places(bench)]).toEqual([
+      [errorCode.kafkaStorageError, 0],
+      ['data', 'data'],
+    ]);
+    expect(bench.manager.directories.ids).toEqual({ working: [firstId], failed: [secondId] });
+    expect([bench.failedDirectories, bench.world.exitCode]).toEqual([[secondId], null]);
+    expect(bench.seen('log-directory-offline')).toEqual(offline);
+    bench.tell(bench.change({ replicas: [2, 3], isr: [2, 3], leader: 2 }));
+    expect(codes(bench)).toEqual([errorCode.notLeaderOrFollower, 0]);
+    await bench.manager.shutdown();
+  });
+
+  it('as a replica is made there keeps no other from being made', () => {
+    const bench = new Bench({ directories }).start().tell();
+    breakDirectory(bench, 'disk2');
+    bench.create({ directory: secondId }, { index: 1 });
+    expect([places(bench), bench.failedDirectories]).toEqual([['data'], [secondId]]);
+  });
+
+  it('ends the process where it is the first, or keeps it from starting', () => {
+    const bench = twoPlaces();
+    breakDirectory(bench, 'data');
+    bench.produce(1, batchOf('x'), 0, { index: 1 });
+    expect([bench.world.exitCode, bench.failedDirectories]).toEqual([1, []]);
+    expect(() => new Bench({ world: bench.world, directories }).start(false)).toThrow('EIO');
+  });
+
+  it.each([
+    ['cannot be read', { directories }],
+    ['is missing', { directories: ['data'], missingDirectories: ['disk2'] }],
+  ])('and %s at the next start has no empty replica made in its place', (_, options) => {
+    const bench = twoPlaces();
+    breakDirectory(bench, 'disk2');
+    const next = new Bench({ world: new ManualHost(bench.world.disk), ...options }).start(false);
+    next.create({ directory: secondId }, { index: 1 });
+    expect([codes(next), places(next)]).toEqual([[errorCode.kafkaStorageError, 0], ['data']]);
+    expect(next.seen('log-directory-offline')).toEqual(offline);
+  });
+
+  it.each([
+    [secondId, ['disk2'], errorCode.kafkaStorageError],
+    [firstId, ['disk2'], errorCode.none],
+    [secondId, [], errorCode.none],
+  ])('may hold a later copy than the one found (%#)', (directory, missingDirectories, code) => {
+    const { world } = new Bench({ directories }).start().create({});
+    const next = new Bench({ world, directories: ['data'], missingDirectories }).start(false);
+    expect(next.create({ directory }).fetch()).toMatchObject([{ errorCode: code }]);
+    expect(world.disk.exists('data/orders-0')).toBe(true);
+  });
+
+  it('may hold a former copy, over which one that is made meanwhile counts', () => {
+    const bench = new Bench({ missingDirectories: ['disk2'] }).start();
+    bench.create({ replicas: [2, 3], leader: 2 }).tell(bench.change({ replicas: [1, 2, 3] }));
+    expect(bench.world.disk.text('data/orders-0/partition.metadata')).toContain('moves: 1');
+  });
 });

@@ -157,6 +157,31 @@ describe('a flush policy', () => {
     expect(log.flushes).toHaveLength(1);
   });
 
+  it('by time is not put off by later records, and sets no timer for what is durable', async () => {
+    const { append, flusher, log, world } = makeFlusher({ flushMs: 50 });
+    flusher.afterSettings();
+    expect(world.timersSet).toBe(0);
+    for (let i = 0; i < 4; i++) {
+      append(1);
+      world.advance(25_000);
+    }
+    await settle();
+    expect([log.flushes.length, flusher.pending]).toEqual([2, null]);
+  });
+
+  it('holds back no more than a cut has left, and nothing after its close', () => {
+    const { append, flusher, log, world } = makeFlusher({ flushMessages: 1, flushMs: 50 });
+    log.recoveryPoint = 5;
+    append(9);
+    log.logEndOffset = 3;
+    flusher.afterTruncation();
+    append(1);
+    expect(flusher.end).toBe(3);
+    flusher.afterDeletion();
+    flusher.close();
+    expect([flusher.end, flusher.pending, world.timersPending]).toEqual([4, null, 0]);
+  });
+
   it('waits until the directory itself is durable', async () => {
     let ready = (): void => {};
     const directory = new Promise<void>((resolve) => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
-import { Bench, batchOf, fetchAnswer, registration, topicId } from './bench.ts';
+import { Bench, batchOf, fetchAnswer, otherTopicId, registration, topicId } from './bench.ts';
 import { settle } from './manual-host.ts';
 
 /** Records as a leader of this epoch would send them. */
@@ -226,5 +226,150 @@ describe('a follower', () => {
     expect(bench.sent.map(({ to }) => to.host)).toEqual(['b2', 'b3']);
     bench.tell(bench.change({ leader: 2, isr: [2, 3] }));
     expect(bench.sent).toHaveLength(2);
+  });
+});
+
+describe('a fetcher', () => {
+  const indexes = ({ body }: ReturnType<Bench['next']>): number[] =>
+    body.topics[0].partitions.map((part: { partition: number }) => part.partition);
+  const two = () => new Bench().start().create({ leader: 2 }, { index: 1, leader: 2 });
+  const inSession = { ...fetchAnswer({ records: null }), sessionId: 7 };
+
+  it('says in a session only what has changed, and who has left', () => {
+    const bench = two();
+    bench.next().answer(inSession);
+    bench.tell(bench.change({ index: 1, leader: 1 }));
+    const second = bench.next();
+    expect(second.body).toMatchObject({ sessionId: 7, sessionEpoch: 1, topics: [] });
+    const { partitions } = fetchAnswer({ partitionIndex: 1, records: batchOf('a') }).responses[0]!;
+    second.answer({
+      ...inSession,
+      responses: [otherTopicId, topicId].map((id) => ({ topicId: id, partitions })),
+    });
+    expect(bench.next().body.forgottenTopicsData).toMatchObject([{ topicId, partitions: [1] }]);
+    expect([bench.seen('batch-appended'), bench.closed]).toEqual([[], []]);
+  });
+
+  it.each([
+    ['at once where its session is gone', errorCode.fetchSessionIdNotFound, 1],
+    ['after a rest where the whole fetch is refused', errorCode.unknownServerError, 0],
+    ['after a rest where no answer comes', null, 0],
+  ])('asks for all again %s', (_, code, atOnce) => {
+    const bench = two();
+    bench.next().answer(inSession);
+    if (code === null) bench.next().fail();
+    else bench.next().answer({ ...inSession, errorCode: code });
+    expect(bench.sent).toHaveLength(atOnce);
+    bench.world.advance(1_000_000);
+    expect(bench.sent.map((one) => [one.body.sessionEpoch, indexes(one)])).toEqual([[0, [0, 1]]]);
+  });
+
+  it('wakes each partition when its own rest is over, or a new epoch begins', () => {
+    const bench = two();
+    const refuse = (partitionIndex: number) =>
+      bench.next().answer(fetchAnswer({ partitionIndex, errorCode: errorCode.fencedLeaderEpoch }));
+    refuse(0);
+    bench.world.advance(400_000);
+    refuse(1);
+    for (const [us, index] of [
+      [600_000, 0],
+      [400_000, 1],
+    ] as const) {
+      bench.world.advance(us - 1);
+      expect(bench.sent).toEqual([]);
+      bench.world.advance(1);
+      expect(bench.sent.map(indexes)).toEqual([[index]]);
+      refuse(index);
+    }
+    bench.tell(bench.change({ leader: 2 }));
+    expect(bench.sent.map(indexes)).toEqual([[0]]);
+  });
+
+  it.each([
+    [0, [otherTopicId, topicId]],
+    [1, [topicId, otherTopicId]],
+  ])('rotates topics behind half-full answers (%i bytes short)', (spare, order) => {
+    const records = sentBatch(0, 0, 'a');
+    const node = { replicaFetchResponseMaxBytes: 2 * records.length + spare };
+    const bench = new Bench({ node }).start();
+    bench.create({ leader: 2 }, { topic: 'other', topicId: otherTopicId, leader: 2 });
+    const answer = fetchAnswer({ records });
+    answer.responses.push({ ...fetchAnswer({}).responses[0]!, topicId: otherTopicId });
+    bench.next().answer(answer);
+    expect(bench.next().body.topics).toMatchObject(order.map((id) => ({ topicId: id })));
+  });
+
+  const gone = { type: 'unregister-broker', body: { brokerId: 2, brokerEpoch: 102 } } as const;
+  const deleted = { type: 'remove-topic', body: { topicId } } as const;
+
+  it.each([
+    ['stays with a leader that is where it was', registration(2, 102), [], []],
+    ['follows its leader to another host', registration(2, 102, { host: 'c' }), ['b2'], ['c:9092']],
+    ['follows it to another port', registration(2, 102, { port: 1 }), ['b2'], ['b2:1']],
+    ['ends with its registration', gone, ['b2'], []],
+    ['ends with its last partition', deleted, ['b2'], []],
+  ])('%s', (_, news, closed, asked) => {
+    const bench = following();
+    bench.next();
+    bench.tell(news);
+    const addresses = bench.sent.map(({ to }) => `${to.host}:${to.port}`);
+    expect([bench.closed, addresses]).toEqual([closed, asked]);
+  });
+
+  it('asks for nothing more after a shutdown', async () => {
+    const bench = two();
+    bench.next().answer(fetchAnswer({ errorCode: errorCode.fencedLeaderEpoch }));
+    await bench.manager.shutdown();
+    bench.next().fail();
+    expect([bench.closed, bench.sent, bench.world.timersPending]).toEqual([['b2'], [], 0]);
+  });
+});
+
+describe('a follower that asks where its leader’s log ends and starts', () => {
+  const at = (offset: number, code = 0) => ({
+    topics: [{ partitions: [{ errorCode: code, offset }] }],
+  });
+  function asking(): Bench {
+    const bench = withRecords();
+    bench.next().answer(fetchAnswer({ errorCode: errorCode.offsetOutOfRange }));
+    return bench;
+  }
+
+  it('fetches on at once behind a cut, and writes down its lower high watermark', async () => {
+    const bench = asking();
+    await bench.run(5000);
+    for (const timestamp of [-1, -2]) {
+      const { answer, body } = bench.next();
+      const partitions = [{ partitionIndex: 0, currentLeaderEpoch: 0, timestamp }];
+      const topics = [{ name: 'orders', partitions }];
+      expect(body).toEqual({ replicaId: 1, isolationLevel: 0, topics });
+      answer(at(0));
+    }
+    expect(bench.sent.map(({ api }) => api.name)).toEqual(['Fetch']);
+    await bench.run();
+    expect(bench.world.disk.text('data/replication-offset-checkpoint')).toContain('orders 0 0');
+  });
+
+  it.each([
+    ['no answer', [null]],
+    ['an error', [at(0, errorCode.fencedLeaderEpoch)]],
+    ['no offset', [at(-1)]],
+    ['no partition', [{ topics: [] }]],
+    ['an end but no start', [at(0), null]],
+    ['a range that holds its end', [at(9), at(0)]],
+  ])('cuts nothing, and rests, on %s', (_, answers) => {
+    const bench = asking();
+    for (const answer of answers) bench.next().answer(answer);
+    expect(bench.sent).toEqual([]);
+    bench.world.advance(1_000_000);
+    expect(bench.next().body.topics[0].partitions).toMatchObject([{ fetchOffset: 3 }]);
+  });
+
+  it('cuts nothing on what it asked in a former epoch', () => {
+    const bench = asking();
+    bench.next().answer(at(0));
+    bench.tell(bench.change({ leader: 2 }));
+    bench.next().answer(at(0));
+    expect(bench.partition.log.logEndOffset).toBe(3);
   });
 });

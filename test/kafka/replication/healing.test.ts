@@ -1,8 +1,16 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import { secondsToMicros } from '../../../src/base/time.ts';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
-import { answerAssignment, Bench, batchOf, fetchAnswer } from './bench.ts';
+import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import {
+  answerAssignment,
+  Bench,
+  batchOf,
+  directoryIds,
+  fetchAnswer,
+  firstSegment,
+} from './bench.ts';
 import { settle } from './manual-host.ts';
 
 /** Broker 1 follows, reads its records again each second, and has fetched one batch. */
@@ -14,9 +22,7 @@ function damaged(): Bench {
 function fetchAndDamage(bench: Bench): Bench {
   bench.sent.at(-1)!.answer(fetchAnswer({ records: batchOf('a', 'b'), highWatermark: 2 }));
   expect(bench.partition.log.logEndOffset).toBe(2);
-  const file = bench.world.disk.open('data/orders-0/00000000000000000000.log');
-  file.write(file.size() - 1, Uint8Array.of(99));
-  return bench;
+  return bench.damage();
 }
 
 /** Until the records were read again, and the controller has been asked. */
@@ -27,11 +33,8 @@ async function pass(bench: Bench, seconds: number): Promise<void> {
   }
 }
 
-const lost = (bench: Bench) => {
-  const change = bench.change({ isr: [2, 3] });
-  const directories = [lostDirectory, zeroUuid, zeroUuid];
-  return { ...change, body: { ...change.body, directories } } as typeof change;
-};
+const lost = (bench: Bench, leader = -2) =>
+  bench.change({ isr: [2, 3], leader, directory: lostDirectory });
 
 it('a damaged replica is fetched anew as soon as the controller counts it as lost', async () => {
   const bench = damaged();
@@ -56,4 +59,94 @@ it('what came in its place is fetched anew too, damaged before it counts again',
   // For the controller nothing changes, and no metadata come.
   expect(answerAssignment(bench, true)).toBe(lostDirectory);
   expect(bench.partition.log.logEndOffset).toBe(0);
+});
+
+describe('a leader that reads its records again', () => {
+  function leading(replicas = [1, 2, 3]): Bench {
+    const bench = new Bench({ node: { logScrubIntervalMs: 1000 }, directories: ['data'] }).start();
+    bench.create({ replicas, directory: directoryIds[0] }).produce(1);
+    return bench;
+  }
+  const said = (remedy: string) => [expect.stringMatching(`^error: ${firstSegment} .*; ${remedy}`)];
+
+  it('says so each time that all is sound, but not before it has metadata', async () => {
+    const bench = leading();
+    await pass(bench, 2.5);
+    expect(bench.seen('records-verified')).toEqual(
+      Array(2).fill({ kind: 'records-verified', node: 1 }),
+    );
+    await bench.manager.shutdown();
+    const next = new Bench({ world: bench.world, node: { logScrubIntervalMs: 1000 } }).start();
+    await pass(next, 1.5);
+    expect([next.seen('records-verified'), bench.assignments]).toEqual([[], []]);
+  });
+
+  it('keeps a damaged replica that nobody else has, and says so once', async () => {
+    const bench = leading([1]).damage();
+    await pass(bench, 2.5);
+    expect(bench.world.logged).toEqual(said('no other replica is in sync'));
+    expect([bench.assignments, bench.seen('records-verified')]).toEqual([[], []]);
+  });
+
+  it('replaces a damaged one only when another leads; it is lost until caught up', async () => {
+    const bench = leading().damage();
+    await pass(bench, 1.5);
+    answerAssignment(bench, true);
+    await pass(bench, 1);
+    expect([bench.world.logged, bench.assignments]).toEqual([
+      said('the replica is fetched anew'),
+      [],
+    ]);
+    for (const change of [{ leader: 2 }, { leader: -1, directory: lostDirectory }, { leader: 1 }]) {
+      expect(bench.tell(bench.change(change)).partition.log.logEndOffset).toBe(1);
+    }
+    expect(bench.tell(lost(bench, 2)).partition.log.logEndOffset).toBe(0);
+    const move = () => bench.manager.moveToDirectory('orders', 0, '/data');
+    bench.sent.at(-1)!.answer(fetchAnswer({ highWatermark: 1 }));
+    await bench.run();
+    expect([bench.assignments, move()]).toEqual([[], errorCode.kafkaStorageError]);
+    bench.sent.at(-1)!.answer(fetchAnswer({ records: batchOf('x'), highWatermark: 1 }));
+    await bench.run();
+    expect([answerAssignment(bench, true), move()]).toEqual([directoryIds[0], errorCode.none]);
+  });
+
+  it('asks a controller that refused again only when the partition has changed', async () => {
+    const bench = leading().damage();
+    await pass(bench, 1.5);
+    answerAssignment(bench, true, errorCode.invalidRequest);
+    await pass(bench, 1);
+    expect(bench.assignments).toEqual([]);
+    bench.tell(bench.change({ isr: [1, 2] }));
+    await pass(bench, 1);
+    expect(answerAssignment(bench, true)).toBe(lostDirectory);
+  });
+
+  it.each([
+    ['leaves a replica be that could not be read once', 1, []],
+    ['gives one up that stays unreadable', 99, [lostDirectory]],
+  ])('after a failed read %s', async (_, failures, told) => {
+    const bench = leading();
+    let reads = 0;
+    bench.world.disk.fails = (_path, doing) => doing === 'read' && ++reads <= failures;
+    expect(bench.follow(2, 0)).toMatchObject([{ errorCode: errorCode.kafkaStorageError }]);
+    await pass(bench, 0.2);
+    expect(bench.assignments.map(({ request }) => request.directories[0]?.id)).toEqual(told);
+    expect(bench.world.exitCode).toBeNull();
+  });
+
+  it('vouches for nothing, and sets no timer, where it shuts down meanwhile', async () => {
+    const bench = leading();
+    await bench.run(1000);
+    await bench.manager.shutdown();
+    await pass(bench, 0.2);
+    expect([bench.seen('records-verified'), bench.world.timersPending]).toEqual([[], 0]);
+  });
+});
+
+it('a replica with records of an epoch that never was is given up', async () => {
+  const bench = new Bench().start().create({});
+  bench.tell(bench.change({ leader: 1 })).produce(1);
+  const next = new Bench({ world: bench.world }).start(false).create({ leader: 2 });
+  await next.run();
+  expect(answerAssignment(next, true)).toBe(lostDirectory);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { emptyDelta } from '../../../src/kafka/metadata/image.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { Bench, topicId } from './bench.ts';
+import { Bench, fencing, topicId } from './bench.ts';
 
 const codes = (results: readonly { errorCode: number }[]) => results.map((one) => one.errorCode);
 const leading = (minInsyncReplicas = 1) =>
@@ -128,8 +128,7 @@ describe('the ISR', () => {
     bench.world.advance(0);
     const results = bench.produce(-1);
     bench.follow(2, 1);
-    const body = { brokerId: 3, brokerEpoch: 103, fenced: 1, inControlledShutdown: 0, logDirs: [] };
-    bench.tell({ type: 'broker-registration-change', body });
+    bench.tell(fencing(3));
     expect(results).toEqual([]);
     bench.proposals[0]?.done(answerOf(bench, [], errorCode.ineligibleReplica), null);
     expect([bench.partition.highWatermark, results.length]).toEqual([1, 1]);
@@ -189,6 +188,53 @@ describe('the ISR', () => {
     expect(bench.proposals[0]?.request.topics[0]?.partitions).toHaveLength(2);
     bench.world.advance(1_000_000);
     expect(bench.proposals).toHaveLength(1);
+  });
+
+  const proposing = (): Bench => {
+    const bench = new Bench().start().create({ isr: [1] }, { index: 1, isr: [1] });
+    bench.follow(2, 0);
+    return bench;
+  };
+  const proposed = ({ proposals }: Bench) =>
+    proposals.map(({ request }) => request.topics[0]?.partitions.map((one) => one.partitionIndex));
+
+  it.each([
+    ['at once behind an answer', 0, {}, [[0], [1]], [1]],
+    ['later, with what failed', 0, { errorCode: errorCode.notController }, [[0]], [1, 0]],
+    ['later, with what the answer left out', 0, { topics: [] }, [[0]], [1, 0]],
+    ['later, with what may have been applied', errorCode.requestTimedOut, {}, [[0]], [1, 0]],
+  ])('changes that came meanwhile are proposed %s', (_, code, whole, atOnce, next) => {
+    const bench = proposing();
+    bench.world.advance(0);
+    bench.fetch({ replicaId: 2, replicaEpoch: 102 }, { index: 1 });
+    bench.world.advance(0);
+    expect(proposed(bench)).toEqual([[0]]);
+    bench.proposals[0]?.done({ ...answerOf(bench, [1, 2], code), ...whole }, null);
+    bench.world.advance(0);
+    expect(proposed(bench)).toEqual(atOnce);
+    bench.world.advance(50_000);
+    expect(proposed(bench)).toEqual([[0], next]);
+  });
+
+  it.each([
+    ['metadata has overtaken it', (bench: Bench) => bench.tell(bench.change({ isr: [1, 3] }))],
+    ['another leads', (bench: Bench) => bench.tell(bench.change({ leader: 2 }))],
+    ['the broker has shut down', (bench: Bench) => bench.manager.shutdown()],
+  ])('is not proposed, nor proposed again, once %s', async (_, end) => {
+    const [waiting, sent] = [proposing(), proposing()];
+    await sent.run();
+    for (const bench of [waiting, sent]) await end(bench);
+    sent.proposals[0]?.done(null, 'disconnected');
+    for (const bench of [waiting, sent]) await bench.run(50);
+    expect([proposed(waiting), proposed(sent)]).toEqual([[], [[0]]]);
+  });
+
+  it('gains, behind an answer, who caught up while the proposal was under way', () => {
+    const bench = proposing();
+    bench.follow(3, 0);
+    bench.world.advance(0);
+    bench.proposals[0]?.done(answerOf(bench, [1, 2]), null);
+    expect(bench.partition.leader?.proposal).toMatchObject({ isr: [1, 2, 3], partitionEpoch: 1 });
   });
 
   it('a leader from outside ISR and ELR reports that it has recovered (KIP-704)', () => {

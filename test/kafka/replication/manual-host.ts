@@ -14,17 +14,20 @@ export class ManualHost {
   nowUs: Micros = 0;
   timersSet = 0;
   exitCode: number | null = null;
-  readonly disk = new MemoryDisk();
+  readonly disk: MemoryDisk;
+  /** `level: message` each. */
+  readonly logged: string[] = [];
   readonly #due = new Set<Due>();
   readonly host: Host;
 
-  constructor() {
+  constructor(disk = new MemoryDisk()) {
+    this.disk = disk;
     this.host = {
       machine: 'b1',
       clock: { monotonicUs: () => this.nowUs, wallMs: () => Math.floor(this.nowUs / 1000) },
       timers: { after: (delayUs: Micros, run: () => void) => this.#after(delayUs, run) },
       disk: this.disk,
-      log() {},
+      log: (level: string, message: string) => void this.logged.push(`${level}: ${message}`),
       exit: (code: number) => {
         this.exitCode ??= code;
       },

@@ -11,6 +11,8 @@ export class MemoryDisk implements Disk {
   readonly directories = new Set<string>(['']);
   /** Set to have every call fail from now on. */
   broken = false;
+  /** Set to have some calls fail; `doing` is `read`, `list` or `use`. */
+  fails: (path: string, doing: string) => boolean = () => false;
   syncs = 0;
 
   open(path: string, create = false): DiskFile {
@@ -33,6 +35,7 @@ export class MemoryDisk implements Disk {
   }
 
   list(path: string): string[] {
+    if (this.fails(path, 'list')) throw new DiskError('EIO', path, 'list');
     const prefix = path === '' ? '' : `${path}/`;
     const names = new Set<string>();
     for (const known of [...this.files.keys(), ...this.directories]) {
@@ -80,8 +83,9 @@ export class MemoryDisk implements Disk {
     return content === undefined ? null : new TextDecoder().decode(content.bytes);
   }
 
-  check(path: string): void {
+  check(path: string, doing = 'use'): void {
     if (this.broken) throw new DiskError('EIO', path, 'use');
+    if (this.fails(path, doing)) throw new DiskError('EIO', path, doing);
   }
 }
 
@@ -101,7 +105,7 @@ class MemoryFile implements DiskFile {
   }
 
   read(position: number, length: number): Uint8Array {
-    this.#disk.check(this.path);
+    this.#disk.check(this.path, 'read');
     return this.#content.bytes.slice(position, position + length);
   }
 

@@ -4,7 +4,7 @@ import { compressions } from '../../../src/kafka/records/batch.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { readRecords } from '../../../src/kafka/records/reader.ts';
 import { latestTimestamp } from '../../../src/kafka/replication/contract.ts';
-import { Bench, batchOf, fetchAnswer, otherTopicId, topicId } from './bench.ts';
+import { Bench, batchOf, fencing, fetchAnswer, otherTopicId, topicId } from './bench.ts';
 
 const codes = (results: readonly { errorCode: number }[]) => results.map((one) => one.errorCode);
 const leading = (minInsyncReplicas = 1) =>
@@ -251,6 +251,14 @@ describe('a leader that knows racks', () => {
     const trimmed = { fetchOffset: 1, logStartOffset: 1, currentLeaderEpoch: 0 };
     bench.fetch({ replicaId: 2, replicaEpoch: 102 }, { ...trimmed, lastFetchedEpoch: 0 });
     expect(askFrom(bench, 'r2', 0)?.preferredReadReplica).toBe(-1);
+  });
+
+  it('sends no old consumer away, and none to a fenced broker', () => {
+    const bench = new Bench({ node }).start().create({});
+    bench.follow(2, 0);
+    expect(bench.fetch({ rack: 'r2' })).toMatchObject([{ preferredReadReplica: -1 }]);
+    expect(askFrom(bench, 'r2')?.preferredReadReplica).toBe(2);
+    expect(askFrom(bench.tell(fencing(2)), 'r2')).toBeUndefined();
   });
 
   it('sends nobody anywhere unless it was told to choose', () => {

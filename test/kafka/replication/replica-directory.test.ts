@@ -1,9 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { writeText } from '../../../src/kafka/log/durable-file.ts';
 import {
   doomedName,
+  formatMetadata,
   kindOfDirectory,
   moveAside,
+  parseMetadata,
 } from '../../../src/kafka/replication/replica-directory.ts';
 import { MemoryDisk } from '../log/memory-disk.ts';
 
@@ -35,5 +38,34 @@ describe('the directory of a replica that goes', () => {
         }
       }),
     );
+  });
+});
+
+describe('a directory', () => {
+  const known = { id: topicId, index: 12, moves: 10 };
+  const text = `version: 0\ntopic_id: ${topicId}\npartition: 12\nmoves: 10\n`;
+
+  it.each([
+    ['a-b-12', 'partition.metadata', { kind: 'replica', topic: 'a-b', ...known }],
+    ['a-12', 'partition.metadata.unfinished', { kind: 'unfinished', topic: 'a', ...known }],
+    ['a-13', 'partition.metadata', { kind: 'nameless' }],
+    ['a-12', 'notes', { kind: 'nameless' }],
+    ['a-12.old', 'partition.metadata', { kind: 'other' }],
+    ['__cluster_metadata-0', 'partition.metadata', { kind: 'other' }],
+    ['a-12.short-delete', 'partition.metadata', { kind: 'other' }],
+    [`a-12.${topicId}-delete.kept`, 'partition.metadata', { kind: 'other' }],
+    ['a-12.x-stray.kept', 'partition.metadata', { kind: 'other' }],
+  ])('%s is known by its name and its %s', async (name, file, kind) => {
+    const disk = new MemoryDisk();
+    disk.makeDirectory(name);
+    await writeText(disk, name, file, text);
+    expect(kindOfDirectory(disk, '', name)).toEqual(kind);
+  });
+
+  it('says whose it is in a text that counts only when whole', () => {
+    expect(formatMetadata(known)).toBe(text);
+    expect(parseMetadata(text.replace('moves: 10\n', ''))).toEqual({ ...known, moves: 0 });
+    for (const other of [` ${text}`, `${text} `, text.trim()])
+      expect(parseMetadata(other)).toBeNull();
   });
 });

@@ -42,6 +42,11 @@ describe('fencing by epoch', () => {
 
   it('a fetch of an earlier incarnation of a broker tells nothing (KIP-903)', () => {
     expect(rules.acceptsFetchOf(99, broker)).toBe(false);
+    expect(rules.acceptsFetchOf(0, broker)).toBe(false);
+    expect([rules.acceptsFetchOf(-1, broker), rules.acceptsFetchOf(99, undefined)]).toEqual([
+      true,
+      true,
+    ]);
     expect(rules.acceptsFetchOf(100, broker)).toBe(true);
     expect(rules.acceptsFetchOf(101, broker)).toBe(true);
   });
@@ -86,6 +91,7 @@ describe('where a follower cuts (KIP-279)', () => {
     ['both know the epoch, ours is longer', end(3, 8), end(3, 11), 20, 8],
     ['both know the epoch, the leader’s is longer', end(3, 15), end(3, 11), 20, 11],
     ['we lack the leader’s epoch: back to the one before', end(3, 15), end(1, 6), 20, 6],
+    ['we lack it, and the one before ends later', end(3, 5), end(0, 6), 20, 6],
     ['we know no epoch up to it', end(3, 15), end(-1, -1), 20, 15],
     ['never beyond our end', end(3, 15), end(3, 15), 12, 12],
   ])('%s', (_, leaders, own, logEndOffset, expected) => {

@@ -213,3 +213,28 @@ it('a start that meets a damaged marker in what it believed cuts the log there',
   expect(again(bench.world, false).partition.log.logEndOffset).toBe(0);
   expect(disk.list('data/orders-0').join()).toMatch(/0\.log\./);
 });
+
+describe('from time to time a broker', () => {
+  it('deletes old segments that are committed, and writes recovery points', async () => {
+    const topic = { segmentBytes: 100, retentionMs: 1 };
+    const bench = new Bench({ topic, node: { logRetentionCheckIntervalMs: 2000 } })
+      .start()
+      .create({});
+    for (let i = 0; i < 3; i++) bench.produce(1);
+    for (const id of [2, 3]) bench.follow(id, 1);
+    await bench.run(2000);
+    expect(bench.partition.log.logStartOffset).toBe(1);
+    await bench.run(58_000);
+    expect(bench.world.disk.text(`data/${recoveryPointCheckpoint}`)).toContain('orders 0 1');
+  });
+
+  it.each([
+    [1, 100],
+    [5000, 5000],
+    [86_400_000, 600_000],
+  ])('forgets producers that were idle for %i ms, each %i ms', (producerIdExpirationMs, ms) => {
+    const bench = new Bench({ node: { producerIdExpirationMs } }).start().create(alone);
+    bench.world.advance(2000 * ms - 1);
+    expect(bench.seen('producers-expired')).toHaveLength(1);
+  });
+});

@@ -212,6 +212,21 @@ describe('a fetch that waits', () => {
 });
 
 describe('completions', () => {
+  it('are all answered though some throw, and the first failure is thrown behind them', () => {
+    const completions = new Completions();
+    const answered: string[] = [];
+    for (const name of ['first', 'second']) {
+      const complete = (): void => {
+        answered.push(name);
+        throw new Error(name);
+      };
+      completions.add({ complete });
+    }
+    expect(() => completions.drain()).toThrow('first');
+    completions.drain();
+    expect(answered).toEqual(['first', 'second']);
+  });
+
   it('made ready by an answer are answered behind it, not within it', () => {
     const completions = new Completions();
     const order: string[] = [];
