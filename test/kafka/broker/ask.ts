@@ -134,6 +134,9 @@ export function contextWith(parts: Partial<BrokerContext>): BrokerContext {
   };
 }
 
+/** Of a collaborator no more than the handler under test calls. */
+export const standIn = <T>(parts: Partial<T>): T => parts as T;
+
 const fakeHost = {
   machine: 'm1',
   random: { stream: () => ({ next: () => 0, int: () => 0 }) },
@@ -169,6 +172,7 @@ export class ImageBuilder {
     replicas: NodeId[],
     leader: NodeId,
     isr = replicas,
+    lastKnownElr: NodeId[] = [],
   ): this {
     return this.#apply(
       'partition',
@@ -183,6 +187,7 @@ export class ImageBuilder {
         leaderEpoch: 5,
         partitionEpoch: 9,
         eligibleLeaderReplicas: replicas.filter((replica) => !isr.includes(replica)),
+        lastKnownElr,
       }),
     );
   }

@@ -147,6 +147,29 @@ describe('requests to the active controller', () => {
     expect([asked.at(-1), outcomes]).toEqual([3, ['answered 0']]);
   });
 
+  it('stay put while no other controller is known, and go again after a timeout', async () => {
+    const { send, run, asked, outcomes, elect } = await aWorld(() => {});
+    send(6);
+    await run(1);
+    for (const id of [1, -1, 1]) elect(id);
+    await run(2.9);
+    expect(asked).toEqual([1]);
+    await run(0.2);
+    expect(asked).toEqual([1, 1]);
+    await run(10);
+    expect([asked, outcomes]).toEqual([[1, 1], ['expired']]);
+  });
+
+  it('are not sent once they have expired, nor to one that is no voter', async () => {
+    const { send, run, asked, outcomes, elect } = await aWorld(respond);
+    elect(9);
+    send(1);
+    await run(2);
+    elect(1);
+    await run(1);
+    expect([asked, outcomes]).toEqual([[], ['expired']]);
+  });
+
   it('relay every other error', async () => {
     const { send, run, outcomes } = await aWorld((_, request) =>
       request.respond(answer(errorCode.staleBrokerEpoch)),

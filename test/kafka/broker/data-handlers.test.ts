@@ -12,7 +12,7 @@ import type {
   ProduceWork,
 } from '../../../src/kafka/replication/contract.ts';
 import type { Verifying } from '../../../src/kafka/transaction/verifier.ts';
-import { answerTo, ask, contextWith, ordersId, smallImage } from './ask.ts';
+import { answerTo, ask, contextWith, emptyId, ordersId, smallImage } from './ask.ts';
 
 const batch = (options: Partial<Parameters<typeof buildBatch>[0]> = {}): Uint8Array =>
   buildBatch({
@@ -138,6 +138,13 @@ describe('Produce', () => {
     ['a negative length', withByte(8, 255), errorCode.corruptMessage],
     ['a length below that of a header', withByte(11, 20).subarray(0, 32), errorCode.corruptMessage],
     ['two batches', joined(batch(), batch()), errorCode.invalidRecord],
+    ['eleven bytes', new Uint8Array(11), errorCode.invalidRecord],
+    ['twelve zeros', new Uint8Array(12), errorCode.corruptMessage],
+    [
+      'one batch with twelve zeros behind it',
+      joined(batch(), new Uint8Array(12)),
+      errorCode.corruptMessage,
+    ],
     ['half a batch', batch().subarray(0, 60), errorCode.invalidRecord],
     ['one batch with less than another behind it', joined(batch(), batch().subarray(0, 60)), 0],
     ['one batch with five bytes behind it', joined(batch(), new Uint8Array(5)), 0],
@@ -270,8 +277,8 @@ describe('Produce', () => {
     expect(codesOf(context, 7, zstd)).toEqual([errorCode.none]);
   });
 
-  it('refuses acks that do not exist', () => {
-    const answer = answerTo(contextOf({}), produceApi, 9, bodyOf(2, batch()));
+  it.each([-2, 2])('refuses acks=%i, which do not exist', (acks) => {
+    const answer = answerTo(contextOf({}), produceApi, 9, bodyOf(acks, batch()));
     expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(
       errorCode.invalidRequiredAcks,
     );
@@ -282,6 +289,13 @@ describe('Produce', () => {
     const context = answering(failing(errorCode.notLeaderOrFollower));
     expect(ask(context, produceApi, 9, bodyOf(0, batch())).kind).toBe('disconnected');
     expect(ask(contextOf({}), produceApi, 9, bodyOf(0, null)).kind).toBe('disconnected');
+  });
+
+  it('names no leader beside another error than that it does not lead', () => {
+    const context = answering(failing(errorCode.notEnoughReplicas));
+    const { responses, nodeEndpoints } = answerTo(context, produceApi, 10, bodyOf(1, batch()));
+    expect(responses[0]?.partitionResponses[0]?.currentLeader.leaderId).toBe(-1);
+    expect(nodeEndpoints).toEqual([]);
   });
 
   it('tells from version 10 on who leads now, and where', () => {
@@ -469,6 +483,32 @@ describe('Fetch', () => {
       [false, ''],
       [true, 'r'],
     ]);
+  });
+
+  it('answers topic by topic, and names no leader before version 16', () => {
+    const currentLeader = { leaderId: 2, leaderEpoch: 6 };
+    const { context } = asking((work) =>
+      fetched(work).map((one) => ({
+        ...one,
+        errorCode: errorCode.fencedLeaderEpoch,
+        currentLeader,
+      })),
+    );
+    const { partitions } = fetchBody.topics[0]!;
+    const topics = [ordersId, emptyId].map((topicId) => ({ topic: topicId, topicId, partitions }));
+    const refused = {
+      partitions: [{ abortedTransactions: null, currentLeader: { leaderId: -1 } }],
+    };
+    for (const version of [12, 15]) {
+      const { responses } = answerTo(context, fetchApi, version, { ...fetchBody, topics });
+      expect(responses).toMatchObject([refused, refused]);
+    }
+  });
+
+  it('takes broker 0 for a follower, and waits for no more bytes than it may answer', () => {
+    const { context, works } = asking();
+    answerTo(context, fetchApi, 12, { ...fetchBody, replicaId: 0, minBytes: 99, maxBytes: 50 });
+    expect(works).toMatchObject([{ fromAnyReplica: false, minBytes: 50, maxBytes: 50 }]);
   });
 
   it('answers an empty question at once', () => {

@@ -7,10 +7,15 @@ import {
   removeCleanShutdownMark,
   writeCleanShutdownMark,
 } from '../../../src/kafka/broker/clean-shutdown.ts';
-import { openIdentity } from '../../../src/kafka/broker/identity.ts';
+import { heedFindings } from '../../../src/kafka/broker/former-life.ts';
+import { openIdentity, openLogDirectory } from '../../../src/kafka/broker/identity.ts';
+import { formerOfAll, foundDirectory } from '../../../src/kafka/broker/log-directories.ts';
 import { kafkaNode } from '../../../src/kafka/broker/node.ts';
 import { type BrokerRules, kafkaBrokerRules } from '../../../src/kafka/broker/rules.ts';
+import { writeText } from '../../../src/kafka/log/durable-file.ts';
 import { observeNothing } from '../../../src/kafka/observation.ts';
+import { noElection } from '../../../src/kafka/raft/election-state.ts';
+import { QuorumStateFile } from '../../../src/kafka/raft/quorum-state-file.ts';
 import { World } from '../../../src/sim/world.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
 import { configOf } from './ask.ts';
@@ -71,6 +76,32 @@ describe('the identity of a disk', () => {
     await expect(
       inProcess(world, (host) => openIdentity(host, { ...configOf(1), clusterId: 'other' })),
     ).rejects.toThrow('data/meta.properties says cluster.id=ordeal-test-cluster-id');
+  });
+
+  it('is read as Java reads properties, and refused where a field is lacking', async () => {
+    const opened = (...lines: string[]) =>
+      inProcess(aWorld(), async (host) => {
+        host.disk.makeDirectory('more');
+        const text = ['cluster.id=ordeal-test-cluster-id', ' node.id = 1 ', ...lines].join('\n');
+        await writeText(host.disk, 'more', 'meta.properties', text);
+        return openLogDirectory(host, configOf(1), 'more');
+      });
+    expect(await opened('version=1', '', '#version=2', 'directory.id=d')).toBe('d');
+    await expect(opened('version=1')).rejects.toThrow('has no directory.id');
+    await expect(opened('directory.id=d')).rejects.toThrow('has no version');
+  });
+
+  it('is made anew beside an election only where that is the first, of epoch 0', async () => {
+    const openedAfter = (epoch: number) =>
+      inProcess(aWorld(), async (host) => {
+        await openIdentity(host, configOf(1));
+        const state = new QuorumStateFile(host.disk, 'data/__cluster_metadata-0');
+        await state.write({ ...noElection, epoch }, 0);
+        host.disk.remove('data/meta.properties');
+        return openIdentity(host, configOf(1));
+      });
+    expect((await openedAfter(0)).isNew).toBe(true);
+    await expect(openedAfter(1)).rejects.toThrow('there is data beside it (an election)');
   });
 
   it('ends a process that is not who the disk says', async () => {
@@ -134,6 +165,37 @@ describe('the mark of a clean shutdown', () => {
     expect(await markAfterStart(wrongRulesOf('Redpanda-9711', 'broker'))).toMatchObject({
       clean: true,
       brokerEpoch: 70,
+    });
+  });
+
+  it('counts for several directories only where all are there, clean, and of one epoch', () => {
+    const clean = { clean: true, brokerEpoch: 70, findings: [] };
+    const suspects = { changed: new Set<string>(), altered: new Set<string>() };
+    const ofAll = (last: Partial<FormerShutdown>, missing: string[] = []) => {
+      const formers = [clean, clean, { ...clean, ...last }];
+      const found = formers.map((one) => foundDirectory({ path: '', id: '' }, one, suspects));
+      return formerOfAll({ found, missing });
+    };
+    expect(ofAll({})).toEqual(clean);
+    for (const former of [ofAll({ clean: false }), ofAll({ brokerEpoch: 69 }), ofAll({}, ['x'])]) {
+      expect(former).toEqual({ clean: false, brokerEpoch: -1, findings: [] });
+    }
+  });
+
+  it('makes suspects of what contradicts it, and a mere broker fetches metadata anew', async () => {
+    const config = { ...configOf(1), roles: { broker: true, controller: false } };
+    const quorum = '__cluster_metadata-0';
+    await inProcess(aWorld(), async (host) => {
+      await openIdentity(host, config);
+      const missing = (path: string) => ({ path, problem: 'is missing' });
+      const heed = (...paths: string[]) => heedFindings(host, config, 'data', paths.map(missing));
+      expect(heed('a-0/0.index', 'b-0/0.snapshot', 'c-checkpoint', 'd.index-0/0.log')).toEqual({
+        changed: new Set(['a-0', 'b-0', 'c-checkpoint', 'd.index-0']),
+        altered: new Set(['d.index-0']),
+      });
+      expect(host.disk.exists(`data/${quorum}`)).toBe(true);
+      heed(`${quorum}/quorum-state`);
+      expect(host.disk.list('data')).toEqual([expect.stringMatching(/damaged/), 'meta.properties']);
     });
   });
 

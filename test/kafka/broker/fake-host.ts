@@ -11,6 +11,8 @@ interface Due {
 export class FakeHost {
   readonly host: Host;
   nowUs: Micros = 0;
+  /** As `level: message`. */
+  readonly logged: string[] = [];
   readonly #due = new Set<Due>();
 
   constructor() {
@@ -26,7 +28,7 @@ export class FakeHost {
         },
       },
       random: { stream: () => ({ next: () => 0.5, int: (bound: number) => draws++ % bound }) },
-      log() {},
+      log: (level: string, message: string) => this.logged.push(`${level}: ${message}`),
       points: immediatePoints,
     } as unknown as Host;
   }

@@ -124,6 +124,31 @@ describe('a fetch session', () => {
     expect(bench.ask({ sessionId, sessionEpoch: 1, partitions: changed }).told).toEqual([0, 1]);
   });
 
+  it('has an id that is neither 0 nor that of another', () => {
+    const bench = new Bench();
+    const first = bench.open(1);
+    bench.next = 0;
+    expect([first, bench.open(1)]).toEqual([1, 2]);
+  });
+
+  it('tells an error each time, and nothing to who asks again for the same', () => {
+    const bench = new Bench();
+    const sessionId = bench.open(2);
+    const failed = [{ errorCode: errorCode.notLeaderOrFollower }];
+    const again = { sessionId, partitions: [asking(1)] };
+    expect(bench.ask({ ...again, sessionEpoch: 1 }, failed).told).toEqual([0]);
+    expect(bench.ask({ ...again, sessionEpoch: 2 }).told).toEqual([0]);
+  });
+
+  it.each(['topic', 'topicId'])('keeps topics apart by their %s', (field) => {
+    const bench = new Bench();
+    const usesTopicIds = field === 'topicId';
+    const other = { ...asking(0, 9), [field]: 'other' };
+    const { sessionId } = bench.ask({ usesTopicIds, partitions: [asking(0), other] });
+    const next = { usesTopicIds, sessionId, sessionEpoch: 1, forgotten: [other] };
+    expect(bench.ask(next).read).toEqual(['0@0']);
+  });
+
   it('reads first from those that had nothing the last time', () => {
     const bench = new Bench();
     const sessionId = bench.open(3);
@@ -211,6 +236,50 @@ describe('a full cache of fetch sessions', () => {
     }
     expect(bench.open(1)).toBe(0);
     expect(bench.open(2)).not.toBe(0);
+  });
+
+  it('counts two minutes as not yet over, be they idle or in use', () => {
+    const bench = new Bench(1);
+    bench.nowUs = minute;
+    const sessionId = bench.open(1);
+    bench.nowUs = 3 * minute;
+    expect(bench.open(2)).toBe(0);
+    bench.ask({ sessionId, sessionEpoch: 1 });
+    expect(bench.open(2)).toBe(0);
+  });
+
+  it.each([
+    ['the smallest, wherever it stands', [3, 1, 2], 1],
+    ['of equals the one used longest ago', [2, 2, 2], 2],
+  ])('gives a follower the place of %s', (_, sizes, victim) => {
+    const bench = new Bench(3);
+    const ids = sizes.map((size) => bench.open(size));
+    for (const sessionId of ids.toReversed()) bench.ask({ sessionId, sessionEpoch: 1 });
+    bench.open(1, true);
+    const isGone = (sessionId: number) => bench.ask({ sessionId, sessionEpoch: 2 }).errorCode !== 0;
+    expect(ids.filter(isGone)).toEqual([ids[victim]]);
+  });
+
+  it('keeps the fresh session of a follower from a larger follower', () => {
+    const bench = new Bench(1);
+    bench.open(1, true);
+    expect(bench.open(9, true)).toBe(0);
+  });
+
+  it('holds as many partitions as it may, and ends the session that grows beyond', () => {
+    const bench = new Bench(3, 4);
+    bench.open(1);
+    const sessionId = bench.open(3);
+    expect(bench.open(1)).toBe(0);
+    expect(bench.ask({ sessionId, sessionEpoch: 1 }).errorCode).toBe(0);
+    const grown = bench.ask({ sessionId, sessionEpoch: 2, partitions: [asking(9)] });
+    expect(grown).toEqual({
+      errorCode: errorCode.fetchSessionIdNotFound,
+      sessionId: 0,
+      read: [],
+      told: [],
+    });
+    expect([bench.sessions.size, bench.sessions.partitions]).toEqual([1, 1]);
   });
 
   it('never holds more sessions or partitions than it may', () => {

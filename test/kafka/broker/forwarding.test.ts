@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { AutoCreation } from '../../../src/kafka/broker/auto-creation.ts';
 import type {
   ControllerChannel,
   OnControllerResponse,
@@ -9,14 +10,18 @@ import { ProducerIds } from '../../../src/kafka/broker/producer-ids.ts';
 import { createTopicsApi } from '../../../src/kafka/protocol/apis/19-create-topics.ts';
 import { deleteTopicsApi } from '../../../src/kafka/protocol/apis/20-delete-topics.ts';
 import { initProducerIdApi } from '../../../src/kafka/protocol/apis/22-init-producer-id.ts';
+import { alterConfigsApi } from '../../../src/kafka/protocol/apis/33-alter-configs.ts';
 import { createPartitionsApi } from '../../../src/kafka/protocol/apis/37-create-partitions.ts';
 import { electLeadersApi } from '../../../src/kafka/protocol/apis/43-elect-leaders.ts';
 import { incrementalAlterConfigsApi } from '../../../src/kafka/protocol/apis/44-incremental-alter-configs.ts';
 import { alterPartitionReassignmentsApi } from '../../../src/kafka/protocol/apis/45-alter-partition-reassignments.ts';
 import { describeQuorumApi } from '../../../src/kafka/protocol/apis/55-describe-quorum.ts';
+import { updateFeaturesApi } from '../../../src/kafka/protocol/apis/57-update-features.ts';
+import { unregisterBrokerApi } from '../../../src/kafka/protocol/apis/64-unregister-broker.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { Api } from '../../../src/kafka/protocol/schema.ts';
 import { answerTo, ask, contextWith, ordersId } from './ask.ts';
+import { FakeHost } from './fake-host.ts';
 
 interface Sent {
   readonly api: Api;
@@ -106,6 +111,12 @@ describe('forwarding', () => {
       topics: [{ name: 'orders', partitions: [{ partitionIndex: 4, replicas: [1] }] }],
     });
     expectRefusal(describeQuorumApi, 2, { topics: [] });
+    expectRefusal(alterConfigsApi, 2, {
+      resources: [{ resourceType: 2, resourceName: 'orders', configs: [] }],
+      validateOnly: false,
+    });
+    expectRefusal(updateFeaturesApi, 1, { featureUpdates: [] });
+    expectRefusal(unregisterBrokerApi, 0, { brokerId: 3 });
     expect(refused).toMatchObject([
       ['CreateTopics', { topics: [{ name: 'orders', errorCode: code }] }],
       ['DeleteTopics', { responses: [{ name: 'orders', errorCode: code }] }],
@@ -128,6 +139,9 @@ describe('forwarding', () => {
         },
       ],
       ['DescribeQuorum', { errorCode: code }],
+      ['AlterConfigs', { responses: [{ resourceName: 'orders', errorCode: code }] }],
+      ['UpdateFeatures', { errorCode: code, results: [] }],
+      ['UnregisterBroker', { errorCode: code }],
     ]);
   });
 
@@ -135,6 +149,11 @@ describe('forwarding', () => {
     const code = errorCode.notController;
     expect(isNotController(19, { topics: [{ errorCode: code }] })).toBe(true);
     expect(isNotController(20, { responses: [{ errorCode: code }] })).toBe(true);
+    for (const key of [33, 44]) {
+      expect(isNotController(key, { responses: [{ errorCode: code }] })).toBe(true);
+    }
+    const empty = { topics: [], responses: [], results: [], replicaElectionResults: [] };
+    for (const key of [19, 20, 37, 43, 55]) expect(isNotController(key, empty)).toBe(false);
     expect(isNotController(37, { results: [{ errorCode: code }] })).toBe(true);
     const elections = [{ topic: 'orders', partitionResult: [{ errorCode: code }] }];
     expect(isNotController(43, { replicaElectionResults: elections })).toBe(true);
@@ -185,7 +204,13 @@ describe('InitProducerId', () => {
       if (later.kind === 'answer') codes.push(later.body.errorCode);
     });
     sent[0]?.done(null, 'expired');
-    expect(codes).toEqual([errorCode.coordinatorLoadInProgress]);
+    ask(context, initProducerIdApi, 4, body, (later) => {
+      if (later.kind === 'answer') codes.push(later.body.errorCode, later.body.producerEpoch);
+    });
+    const block = { producerIdStart: 0, producerIdLen: 9 };
+    sent[1]?.done({ ...block, errorCode: errorCode.staleBrokerEpoch }, null);
+    const { coordinatorLoadInProgress: loading } = errorCode;
+    expect(codes).toEqual([loading, loading, -1]);
   });
 
   it('refuses an empty transactional id, and half an identity', () => {
@@ -200,5 +225,45 @@ describe('InitProducerId', () => {
     expect(answerTo(context, initProducerIdApi, 4, { ...body, producerId: 5 }).errorCode).toBe(
       errorCode.invalidRequest,
     );
+  });
+});
+
+describe('topics that are made for clients', () => {
+  function aCreation() {
+    const { sent, channel } = aChannel();
+    const { host, logged } = new FakeHost();
+    return { sent, logged, creation: new AutoCreation(host, channel, 3000) };
+  }
+  const asking = (...names: string[]) => ({
+    topics: names.map((name) => ({ ...topic, name, numPartitions: -1, replicationFactor: -1 })),
+    timeoutMs: 3,
+    validateOnly: false,
+  });
+
+  it('are asked for once at a time, and no more than 10,000 of them', () => {
+    const { sent, creation } = aCreation();
+    for (const names of [['a'], ['a'], ['a', 'b']]) creation.create(names);
+    sent[0]?.done(null, 'expired');
+    creation.create(['a', 'b']);
+    expect(sent.map(({ body }) => body)).toEqual([asking('a'), asking('b'), asking('a')]);
+    creation.create(Array.from({ length: 9997 }, (_, at) => `t${at}`));
+    creation.create(['last', 'beyond']);
+    expect(sent.at(-1)?.body).toEqual(asking('last'));
+  });
+
+  it('are logged where they were refused for another reason than that they exist', () => {
+    const { sent, logged, creation } = aCreation();
+    creation.create(['a', 'b', 'c', 'd']);
+    const topics = [
+      { name: 'a', errorCode: 0 },
+      { name: 'b', errorCode: errorCode.topicAlreadyExists },
+      { name: 'c', errorCode: errorCode.policyViolation, errorMessage: null },
+      { name: 'd', errorCode: errorCode.policyViolation, errorMessage: 'too many' },
+    ];
+    sent[0]?.done({ topics }, null);
+    expect(logged).toEqual([
+      'info: topic c was not created for a client: POLICY_VIOLATION',
+      'info: topic d was not created for a client: too many',
+    ]);
   });
 });

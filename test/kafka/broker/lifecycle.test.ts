@@ -148,18 +148,100 @@ describe("a broker's life", () => {
 
   it('tries again after errors, later each time, but never later than a heartbeat', () => {
     const { sent, fake, last } = aBroker();
-    for (let i = 0; i < 7; i++) {
-      if (i % 2 === 0) last().expire();
-      else last().answer({ ...registered, errorCode: errorCode.duplicateBrokerRegistration });
-      fake.advance(2000);
+    for (const gapMs of [100, 200, 400, 800, 1600, 2000, 2000]) {
+      last().expire();
+      fake.advance(gapMs);
     }
-    const gaps = sent.slice(1).map((one, i) => one.atMs - (sent[i]?.atMs ?? 0));
-    expect(gaps[0]).toBe(100);
-    expect(Math.max(...gaps)).toBeLessThanOrEqual(4000);
-    expect(sent.length).toBe(8);
     last().answer(registered);
     fake.advance(0);
-    expect(last().name).toBe('BrokerHeartbeat');
+    last().expire();
+    fake.advance(100);
+    last().answer(beat());
+    fake.advance(10);
+    last().expire();
+    fake.advance(100);
+    const times = [0, 100, 300, 700, 1500, 3100, 5100, 7100, 7100, 7200, 7210, 7310];
+    expect(sent.map(({ atMs }) => atMs)).toEqual(times);
+  });
+
+  it('says once in a row that its former process is in the way, and all else each time', () => {
+    const { fake, last } = aBroker();
+    const { duplicateBrokerRegistration: duplicate, requestTimedOut } = errorCode;
+    for (const code of [duplicate, duplicate, requestTimedOut, requestTimedOut, duplicate]) {
+      last().answer({ ...registered, errorCode: code });
+      fake.advance(2000);
+    }
+    const waits = expect.stringMatching(/DUPLICATE_BROKER_REGISTRATION: the session of its former/);
+    const late = 'warn: broker 1: registration failed: REQUEST_TIMED_OUT';
+    expect(fake.logged).toEqual([waits, late, late, waits]);
+  });
+
+  it.each([
+    [errorCode.brokerIdNotRegistered, 'BrokerRegistration'],
+    [errorCode.unknownServerError, 'BrokerHeartbeat'],
+  ])('follows a heartbeat that failed with %i by a %s', (code, name) => {
+    const { fake, last } = aRunningBroker();
+    fake.advance(2000);
+    last().answer(beat({ errorCode: code }));
+    fake.advance(100);
+    expect(last()).toMatchObject({ name, atMs: 2100 });
+  });
+
+  it('does not run while the controller keeps it fenced', () => {
+    const { fake, last, lifecycle, events } = aBroker();
+    for (const answer of [registered, beat({ isFenced: true }), beat({ isFenced: true })]) {
+      last().answer(answer);
+      fake.advance(10);
+    }
+    expect([lifecycle.state, events]).toEqual(['recovery', ['caught up']]);
+  });
+
+  it('tells of a failed directory at once, and gives up only if one stays unheard of', () => {
+    const { fake, last, lifecycle, events, directories } = aRunningBroker();
+    const fail = (id: string): void => {
+      directories.failed = [...directories.failed, id];
+      lifecycle.directoryFailed();
+      fake.advance(0);
+    };
+    fail('a');
+    expect(last()).toMatchObject({ atMs: 0, body: { offlineLogDirs: ['a'] } });
+    last().answer(beat());
+    fake.advance(60_000);
+    last().answer(beat());
+    fail('b');
+    fake.advance(10_000);
+    fail('c');
+    last().answer(beat());
+    fake.advance(19_999);
+    expect(events).toEqual(['caught up']);
+    fake.advance(1);
+    expect(events).toEqual(['caught up', 'directory timeout']);
+  });
+
+  it('once stopped, heeds no answer and no deadline, and sends nothing', () => {
+    const { fake, sent, last, lifecycle, events } = aBroker();
+    lifecycle.directoryFailed();
+    lifecycle.stop();
+    last().answer(registered);
+    lifecycle.readyToUnfence();
+    fake.advance(100_000);
+    expect([lifecycle.brokerEpoch, sent.length, events]).toEqual([-1, 1, []]);
+  });
+
+  it('drains in vain once no controller has answered for a session', () => {
+    const { fake, sent, last, lifecycle, events } = aRunningBroker();
+    lifecycle.drain(() => events.push('drained'));
+    for (const gapMs of [0, 50]) {
+      fake.advance(gapMs);
+      last().answer(beat());
+    }
+    fake.advance(8900);
+    expect(sent.slice(-3).map(({ atMs }) => atMs)).toEqual([0, 50, 2050]);
+    last().expire();
+    expect(lifecycle.state).toBe('draining');
+    fake.advance(100);
+    last().expire();
+    expect([lifecycle.state, events]).toEqual(['stopped', ['caught up', 'drained']]);
   });
 
   it('gives up when nobody registers it in time', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { GroupCoordinator } from '../../../src/kafka/group/coordinator.ts';
 import type { FeatureLevelRecord } from '../../../src/kafka/metadata/records/12-feature-level.ts';
 import { metadataApi } from '../../../src/kafka/protocol/apis/03-metadata.ts';
 import { findCoordinatorApi } from '../../../src/kafka/protocol/apis/10-find-coordinator.ts';
@@ -15,8 +16,10 @@ import {
   configOf,
   contextWith,
   emptyId,
+  ImageBuilder,
   ordersId,
   smallImage,
+  standIn,
 } from './ask.ts';
 
 const unknownId = 'cccccccccccccccccccccA';
@@ -167,6 +170,37 @@ describe('Metadata', () => {
     expect(created(false, true)).toEqual([]);
   });
 
+  it('names no controller while no broker lives, and no leader that is no broker', () => {
+    const { image } = new ImageBuilder()
+      .topic('__consumer_offsets', ordersId)
+      .partition(ordersId, 0, [7], 7);
+    const topics = ['__consumer_offsets', '__transaction_state', 'other'].map((name) => ({ name }));
+    expect(answerTo(contextWith({ image }), metadataApi, 9, { topics })).toMatchObject({
+      controllerId: -1,
+      topics: [
+        { isInternal: true, partitions: [{ leaderId: -1, offlineReplicas: [7] }] },
+        { isInternal: true },
+        { isInternal: false },
+      ],
+    });
+  });
+
+  it('takes dots alone and 250 letters for no name', () => {
+    const topics = ['.', '..', 'a'.repeat(250), '...', 'a'.repeat(249)].map((name) => ({ name }));
+    const isInvalid = topicsOf(12, topics).map(
+      (one) => one.errorCode === errorCode.invalidTopicException,
+    );
+    expect(isInvalid).toEqual([true, true, true, false, false]);
+  });
+
+  it.each([{ name: null }, { name: 'orders', topicId: ordersId }])(
+    'refuses all of version 11 for one topic %j',
+    (topic) => {
+      const codes = topicsOf(11, [{ name: 'nothing' }, topic]).map((one) => one.errorCode);
+      expect(codes).toEqual([errorCode.invalidRequest, errorCode.invalidRequest]);
+    },
+  );
+
   it('refuses ids in the versions that only have room for them', () => {
     const [topic] = topicsOf(10, [{ name: null, topicId: ordersId }]);
     expect(topic?.errorCode).toBe(errorCode.invalidRequest);
@@ -222,16 +256,31 @@ describe('ApiVersions', () => {
     ]);
   });
 
-  it('refuses a client that names itself strangely', () => {
-    const answer = answerTo(context, apiVersionsApi, 3, {
-      clientSoftwareName: 'a b',
-      clientSoftwareVersion: '1',
-    });
-    expect(answer.errorCode).toBe(errorCode.invalidRequest);
-  });
+  it.each(['a b', '1.', '-a', ''])(
+    'refuses a client that names itself or its version %j',
+    (odd) => {
+      const names = { clientSoftwareName: 'a', clientSoftwareVersion: '1' };
+      for (const field of Object.keys(names)) {
+        const answer = answerTo(context, apiVersionsApi, 3, { ...names, [field]: odd });
+        expect(answer.errorCode).toBe(errorCode.invalidRequest);
+      }
+    },
+  );
 });
 
 describe('FindCoordinator', () => {
+  it('names the leader of the partition of a group, unless that is fenced or missing', () => {
+    const partition = context.image.topicsByName.get('orders')!.partitions[0]!;
+    const groups = standIn<GroupCoordinator>({
+      partitionOf: (key) => ({ ...partition, leader: Number(key) }),
+    });
+    const found = (key: string) =>
+      answerTo({ ...context, groups }, findCoordinatorApi, 3, { key, keyType: 0 });
+    expect(found('2')).toMatchObject({ errorCode: 0, nodeId: 2, host: 'm2', port: 9092 });
+    const nobody = { errorCode: errorCode.coordinatorNotAvailable, nodeId: -1, host: '', port: -1 };
+    expect([found('3'), found('-1')]).toMatchObject([nobody, nobody]);
+  });
+
   it('has clients of transactions ask again while their topic is not there', () => {
     const asked: string[] = [];
     const transactions = {
@@ -324,6 +373,32 @@ describe('DescribeTopicPartitions', () => {
     expect(second.topics[0]?.partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([2]);
     expect(second.topics[0]?.partitions[0]?.eligibleLeaderReplicas).toEqual([3]);
     expect(second.nextCursor).toBeNull();
+  });
+
+  it('begins at the cursor, shows at least one partition, and points at the next topic', () => {
+    const topics = ['zebra', 'orders', 'no/such', 'absent'].map((name) => ({ name }));
+    const from = (topicName: string, partitionIndex: number) => {
+      const body = { topics, responsePartitionLimit: 0, cursor: { topicName, partitionIndex } };
+      return answerTo(context, describeTopicPartitionsApi, 0, body);
+    };
+    expect(from('absent', 2).topics).toMatchObject([
+      { name: 'absent', errorCode: errorCode.unknownTopicOrPartition },
+      { name: 'no/such', errorCode: errorCode.invalidTopicException },
+      { name: 'orders', partitions: [{ partitionIndex: 0, leaderId: 1 }] },
+    ]);
+    expect(from('orders', 2)).toMatchObject({
+      topics: [{ name: 'orders', partitions: [{ partitionIndex: 2 }] }],
+      nextCursor: { topicName: 'zebra', partitionIndex: 0 },
+    });
+    expect(from('zebra', 0).topics[0]?.errorCode).toBe(errorCode.unknownTopicOrPartition);
+  });
+
+  it('closes the connection of one who names more than 50,000 topics', () => {
+    const outcome = (length: number) => {
+      const topics = Array.from({ length }, () => ({ name: 'a' }));
+      return ask(context, describeTopicPartitionsApi, 0, { topics }).kind;
+    };
+    expect([outcome(50_000), outcome(50_001)]).toEqual(['answer', 'disconnected']);
   });
 
   it('refuses each topic asked for on a cursor that makes no sense', () => {

@@ -110,6 +110,19 @@ describe('committed metadata', () => {
     expect(published.at(-1)).toEqual(['billing']);
   });
 
+  it('is published slice by slice, and what came meanwhile behind the last', () => {
+    const { publisher, commit, fake } = aPublisher();
+    const sizes: number[] = [];
+    publisher.subscribe((_, { partitions }) => {
+      if (sizes.push(partitions.size) === 2) commit(topic('late'), partition('late'));
+    });
+    publisher.start();
+    const names = Array.from({ length: 45 }, (_, at) => `t${at}`);
+    commit(...names.flatMap((name) => [topic(name), partition(name)]));
+    fake.advance(0);
+    expect(sizes).toEqual([0, 20, 20, 5, 1]);
+  });
+
   it('is published no more once stopped', () => {
     const { publisher, commit, published, onMetadata, fake } = aPublisher();
     publisher.subscribe(onMetadata);

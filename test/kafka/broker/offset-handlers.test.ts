@@ -2,11 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import type { BrokerContext } from '../../../src/kafka/broker/context.ts';
 import { listOffsetsApi } from '../../../src/kafka/protocol/apis/02-list-offsets.ts';
+import { offsetCommitApi } from '../../../src/kafka/protocol/apis/08-offset-commit.ts';
 import { offsetFetchApi } from '../../../src/kafka/protocol/apis/09-offset-fetch.ts';
 import { offsetForLeaderEpochApi } from '../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
+import { offsetDeleteApi } from '../../../src/kafka/protocol/apis/47-offset-delete.ts';
+import { consumerGroupHeartbeatApi } from '../../../src/kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { ListOffsetQuery } from '../../../src/kafka/replication/contract.ts';
-import { answerTo, contextWith, smallImage } from './ask.ts';
+import { answerTo, contextWith, emptyId, smallImage } from './ask.ts';
+import { codesOf, firstBeat, offsetAt, refusingWith, soleBroker, toldAt } from './coordinators.ts';
 
 type Replicas = BrokerContext['replicas'];
 
@@ -65,17 +69,27 @@ describe('ListOffsets', () => {
       answerTo(context, listOffsetsApi, version, body(...partitions)).topics[0]?.partitions.map(
         (one) => one.errorCode,
       );
-    expect(codes(7, [0, -4], [1, -5])).toEqual([
-      errorCode.unsupportedVersion,
-      errorCode.unsupportedVersion,
-    ]);
-    expect(codes(9, [0, -4], [1, -5])).toEqual([0, 0]);
     expect(codes(7, [0, -1], [0, -2], [1, -1])).toEqual([errorCode.invalidRequest, 0]);
     expect(codes(6, [0, -3], [1, -7])).toEqual([
       errorCode.unsupportedVersion,
       errorCode.unsupportedVersion,
     ]);
     expect(codes(11, [0, -3], [1, -7])).toEqual([0, errorCode.unsupportedVersion]);
+  });
+
+  it.each([
+    [0, 1],
+    [-1, 1],
+    [-2, 1],
+    [-3, 7],
+    [-4, 8],
+    [-5, 9],
+    [-6, 11],
+  ])('understands timestamp %i from version %i on', (timestamp, since) => {
+    const codeIn = (version: number) =>
+      codesOf(answerTo(asking().context, listOffsetsApi, version, body([0, timestamp])));
+    expect(codeIn(since)).toEqual([[0]]);
+    if (since > 1) expect(codeIn(since - 1)).toEqual([[errorCode.unsupportedVersion]]);
   });
 
   it('answers a topic named twice once', () => {
@@ -138,10 +152,9 @@ describe('OffsetForLeaderEpoch', () => {
 });
 
 describe('OffsetFetch of a group that is coordinated elsewhere', () => {
-  const groups = { shardOf: () => errorCode.notCoordinator } as unknown as BrokerContext['groups'];
   const body = { groupId: 'billing', topics: [{ name: 'orders', partitionIndexes: [0] }] };
   const answerIn = (version: number) =>
-    answerTo(contextWith({ groups }), offsetFetchApi, version, body);
+    answerTo(refusingWith(errorCode.notCoordinator), offsetFetchApi, version, body);
 
   it('says so for each partition where the answer has no other place for it', () => {
     const partitions = [{ committedOffset: -1, errorCode: errorCode.notCoordinator }];
@@ -149,6 +162,113 @@ describe('OffsetFetch of a group that is coordinated elsewhere', () => {
   });
 
   it('says so once from version 2 on', () => {
-    expect(answerIn(2).errorCode).toBe(errorCode.notCoordinator);
+    expect(answerIn(2)).toMatchObject({ errorCode: errorCode.notCoordinator, topics: [] });
+  });
+});
+
+describe('committed offsets', () => {
+  const { unknownTopicOrPartition: unknown, unknownTopicId } = errorCode;
+  const topics = [{ name: 'orders', partitions: [offsetAt(0, 7, 'four'), offsetAt(1, 8)] }];
+
+  it('are taken of partitions that exist and have a short note, and of no other', async () => {
+    const { cluster } = await soleBroker();
+    const partitions = [
+      offsetAt(0, 7, 'four'),
+      offsetAt(1, 8, 'five!'),
+      offsetAt(2, 9),
+      offsetAt(-1, 9),
+    ];
+    const answer = await cluster.call(1, offsetCommitApi, 9, {
+      groupId: 'g',
+      topics: [
+        { name: 'absent', partitions: [offsetAt(0, 9)] },
+        { name: 'bare', partitions: [] },
+        { name: 'orders', partitions },
+      ],
+    });
+    expect(codesOf(answer)).toEqual([
+      [unknown],
+      [0, errorCode.offsetMetadataTooLarge, unknown, unknown],
+    ]);
+    const all = await cluster.call(1, offsetFetchApi, 7, { groupId: 'g', topics: null });
+    expect(all.topics).toEqual([{ name: 'orders', partitions: [toldAt(0, 7, 'four')] }]);
+  });
+
+  it('go by topic id in version 10, and many groups at once from version 8 on', async () => {
+    const { cluster, topicId } = await soleBroker();
+    const ids = [topicId, emptyId];
+    const commits = ids.map((id) => ({ topicId: id, partitions: [offsetAt(1, 8)] }));
+    const answer = await cluster.call(1, offsetCommitApi, 10, { groupId: 'g', topics: commits });
+    expect(codesOf(answer)).toEqual([[0], [unknownTopicId]]);
+    const named = ids.map((id) => ({ topicId: id, partitionIndexes: [1] }));
+    const groups = [
+      { groupId: 'g', topics: named },
+      { groupId: 'g', topics: null },
+      { groupId: 'absent', topics: null },
+    ];
+    const found = { topicId, partitions: [toldAt(1, 8)] };
+    const notFound = {
+      topicId: emptyId,
+      partitions: [{ ...toldAt(1), errorCode: unknownTopicId }],
+    };
+    expect((await cluster.call(1, offsetFetchApi, 10, { groups })).groups).toMatchObject([
+      { groupId: 'g', errorCode: 0, topics: [found, notFound] },
+      { groupId: 'g', errorCode: 0, topics: [found] },
+      { groupId: 'absent', errorCode: 0, topics: [] },
+    ]);
+    for (const version of [8, 9]) {
+      const byName = [{ groupId: 'g', topics: [{ name: 'orders', partitionIndexes: [0, 1] }] }];
+      const [told] = (await cluster.call(1, offsetFetchApi, version, { groups: byName })).groups;
+      expect(told?.topics).toMatchObject([
+        { name: 'orders', partitions: [toldAt(0), toldAt(1, 8)] },
+      ]);
+    }
+  });
+
+  it('are refused to an unknown or stale member, by a code that its version knows', async () => {
+    const { cluster } = await soleBroker();
+    const commit = async (version: number, groupId: string, generationIdOrMemberEpoch: number) => {
+      const body = { groupId, memberId: 'm', generationIdOrMemberEpoch, topics };
+      return codesOf(await cluster.call(1, offsetCommitApi, version, body))[0]?.[0];
+    };
+    expect(await commit(8, 'absent', 1)).toBe(errorCode.illegalGeneration);
+    expect(await commit(9, 'absent', 1)).toBe(errorCode.groupIdNotFound);
+    const memberEpoch =
+      (await cluster.call(1, consumerGroupHeartbeatApi, 1, firstBeat)).memberEpoch + 1;
+    expect(await commit(8, 'new', memberEpoch)).toBe(errorCode.unsupportedVersion);
+    expect(await commit(9, 'new', memberEpoch)).toBe(errorCode.staleMemberEpoch);
+    const groups = [{ groupId: 'new', memberId: 'm', memberEpoch, topics: null }];
+    expect((await cluster.call(1, offsetFetchApi, 9, { groups })).groups).toEqual([
+      { groupId: 'new', topics: [], errorCode: errorCode.staleMemberEpoch },
+    ]);
+    expect(await cluster.fetchAt(1, 'new', 0)).toBe(-1);
+  });
+
+  it('are deleted one by one, unless members read their topic', async () => {
+    const { cluster } = await soleBroker();
+    await cluster.call(1, offsetCommitApi, 8, { groupId: 'new', topics });
+    const deleted = (groupId: string, ...indexes: number[]) =>
+      cluster.call(1, offsetDeleteApi, 0, {
+        groupId,
+        topics: [
+          { name: 'bare', partitions: [] },
+          { name: 'orders', partitions: indexes.map((partitionIndex) => ({ partitionIndex })) },
+          { name: 'absent', partitions: [{ partitionIndex: 0 }] },
+        ],
+      });
+    expect(await deleted('absent', 0)).toMatchObject({
+      errorCode: errorCode.groupIdNotFound,
+      topics: [],
+    });
+    expect(codesOf(await deleted('new', 0, 2, -1))).toEqual([[0, unknown, unknown], [unknown]]);
+    await cluster.call(1, consumerGroupHeartbeatApi, 1, firstBeat);
+    expect(codesOf(await deleted('new', 1))[0]).toEqual([errorCode.groupSubscribedToTopic]);
+    expect([await cluster.committed('new', 0), await cluster.committed('new', 1)]).toEqual([-1, 8]);
+  });
+
+  it('are not taken by a broker that does not coordinate their group', () => {
+    const code = errorCode.notCoordinator;
+    const answer = answerTo(refusingWith(code), offsetCommitApi, 8, { groupId: 'g', topics });
+    expect(codesOf(answer)).toEqual([[code, code]]);
   });
 });
