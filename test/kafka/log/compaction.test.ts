@@ -1,17 +1,32 @@
 import { describe, expect, it } from 'vitest';
 import type { TopicSettings } from '../../../src/kafka/config.ts';
-import { filterBatch } from '../../../src/kafka/log/compaction/filter.ts';
+import {
+  emptied,
+  filterBatch,
+  fromWithinPlaceholder,
+  placeholder,
+} from '../../../src/kafka/log/compaction/filter.ts';
 import { NewestOffsets } from '../../../src/kafka/log/compaction/newest.ts';
 import type { Pace } from '../../../src/kafka/log/compaction/pass.ts';
 import { Transactions } from '../../../src/kafka/log/compaction/transactions.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
 import { kafkaLogRules, type LogRules } from '../../../src/kafka/log/rules.ts';
+import type { LogObservation } from '../../../src/kafka/observation.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
 import { type BatchOptions, buildBatch } from '../../../src/kafka/records/builder.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import { readRecords } from '../../../src/kafka/records/reader.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
-import { contents, openLog, startMs, type TestOptions } from './logs.ts';
+import {
+  contents,
+  fileOf,
+  filesOf,
+  joined,
+  openLog,
+  replica,
+  startMs,
+  type TestOptions,
+} from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 const utf8 = new TextEncoder();
@@ -336,6 +351,26 @@ describe('a compaction of what transactions wrote', () => {
     expect(values(log).filter((text) => text.includes('='))).toContain('2:b=1');
     expect(aborted()).toBe(0);
   });
+
+  it('keeps the marker by which alone a producer is known', async () => {
+    const log = written(['!']);
+    for (const text of ['a=1', 'b=1', 'c=1']) {
+      filled(log, [text]);
+      await compact(log);
+    }
+    expect(batch.isControl(log.read(0, 1, 1))).toBe(true);
+  });
+
+  it('takes for aborted nothing of another producer, and nothing outside a transaction', () => {
+    const aborted = { producerId: 7, firstOffset: 0, lastOffset: 5, lastStableOffset: 6 };
+    const isAborted = (producerId: number, transactional: boolean) =>
+      new Transactions([aborted]).isAborted(keyed(['a=1'], { producerId, transactional }), 0);
+    expect([isAborted(7, true), isAborted(8, true), isAborted(7, false)]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+  });
 });
 
 describe('a follower of a compacted log', () => {
@@ -357,4 +392,155 @@ it('the table of newest offsets takes as many keys as it has bytes for', () => {
   const noted = [a, b, a, c].map((key, offset) => newest.note(key!, offset));
   expect(noted).toEqual([true, true, true, false]);
   expect([newest.of(a!), newest.of(c!)]).toEqual([2, -1]);
+});
+
+it('the table of newest offsets tells long keys apart by any byte', () => {
+  const key = new Uint8Array(200_000);
+  const newest = new NewestOffsets(1e6);
+  newest.note(key, 5);
+  const others = [0, 8191, 8192, 199_999].map((at) => key.with(at, 1));
+  expect([key, ...others].map((each) => newest.of(each))).toEqual([5, -1, -1, -1, -1]);
+});
+
+describe('a pass', () => {
+  /** Two segments of four batches, of 72 bytes each, and one more that grows. */
+  async function nine(options: TestOptions = {}) {
+    const disk = new MemoryDisk();
+    const log = open(disk, options);
+    for (const [at, key] of [...'aaaabbcaz'].entries())
+      log.append(keyed([`${key}=${at}`]), at < 2 ? 1 : 2);
+    await log.flush();
+    return { disk, log };
+  }
+
+  it('tells what it replaces, and leaves only the new files', async () => {
+    const observations: LogObservation[] = [];
+    const { disk, log } = await nine({ observations });
+    expect(await log.compact(log.findDirt(9)!, atOnce)).toEqual({ outcome: 'done', to: 8 });
+    expect(observations.filter(({ kind }) => kind.startsWith('log-compact'))).toEqual([
+      { kind: 'log-compacting', ...replica, to: 8 },
+      { kind: 'log-compacted', ...replica, from: 0, to: 4, nowMs: startMs },
+      { kind: 'log-compacted', ...replica, from: 4, to: 8, nowMs: startMs },
+    ]);
+    expect(filesOf(disk, /log|index/)).toBe('0.4.index 0.4.log 4.8.index 4.8.log 8.log');
+    expect([log.takeChangedFrom(), disk.openFiles]).toEqual([0, 3]);
+    expect(values(open(disk.powerLoss(() => 0)))).toEqual(['5:b=5', '6:c=6', '7:a=7', '8:z=8']);
+  });
+
+  it('leaves one empty batch for what goes of each epoch', async () => {
+    const { log } = await nine();
+    await compact(log);
+    expect(log.read(0, 1000, 9)).toEqual(joined(placeholder(0, 2, 1), placeholder(2, 4, 2)));
+  });
+
+  it('leaves a segment that gets a plain name again when it is cut', async () => {
+    const { disk, log } = await nine();
+    await compact(log);
+    log.truncateTo(6);
+    expect(filesOf(disk, /log$/)).toBe('0.4.log 4.log 6.log');
+    expect(values(open(disk))).toEqual(['5:b=5']);
+  });
+
+  it('goes as far as it has room for keys, and fails where that is no segment', async () => {
+    const { log } = await nine();
+    const within = (keyBytes: number) => log.compact(log.findDirt(9)!, { ...atOnce, keyBytes });
+    await expect(within(24)).rejects.toMatchObject({ code: -1 });
+    expect(await within(50)).toEqual({ outcome: 'done', to: 4 });
+    expect(await within(75)).toEqual({ outcome: 'done', to: 8 });
+  });
+
+  it.each<[string, (log: Log) => unknown]>([
+    ['abandoned', (log) => log.abandon()],
+    ['begun anew', (log) => log.truncateFullyAndStartAt(20)],
+    ['shortened by retention', (log) => [log.advanceLogStart(4), log.deleteOldSegments(9)]],
+  ])('replaces nothing where the log is %s at its last step', async (_, act) => {
+    const { disk, log } = await nine();
+    disk.onSync = async (path) => void (path.endsWith('.log.tmp') && act(log));
+    expect(await compact(log)).toBe('void');
+    expect(filesOf(disk, /\d\.\d+\.log$/)).toBe('');
+    await log.close();
+    expect([log.findDirt(9), disk.openFiles]).toEqual([null, 0]);
+  });
+
+  it.each([
+    ['read', false],
+    ['write', true],
+  ] as const)('that cannot %s rejects, and fails the log: %s', async (kind, hasFailed) => {
+    const { disk, log } = await nine();
+    disk.failing = { kind, code: 'EIO' };
+    await expect(compact(log)).rejects.toThrow('EIO');
+    expect([log.hasFailed, log.findDirt(9) === null]).toEqual([hasFailed, hasFailed]);
+  });
+
+  it('takes no damaged header for the end of a segment', async () => {
+    const { disk, log } = await nine();
+    disk.bytes(fileOf(0))[72 + 16] = 9;
+    await expect(compact(log)).rejects.toThrow('CORRUPT_MESSAGE: a batch is damaged: header');
+  });
+
+  it('is never due in a topic that only deletes', async () => {
+    expect((await nine({ settings: { cleanupPolicy: 'delete' } })).log.findDirt(9)).toBeNull();
+  });
+});
+
+describe('a batch that is filtered', () => {
+  const header = {
+    baseOffset: 10,
+    leaderEpoch: 3,
+    producerId: 7,
+    producerEpoch: 2,
+    baseSequence: 5,
+  };
+  const records = [100, 300, 200].map((timestamp, at) => {
+    return {
+      timestamp,
+      key: Uint8Array.of(at),
+      value: at === 2 ? null : Uint8Array.of(),
+      headers: [],
+    };
+  });
+  const keeping = (bytes: Uint8Array, ...offsets: number[]) =>
+    filterBatch(
+      bytes,
+      0,
+      ({ offset }) => offsets.includes(offset),
+      () => 5000,
+    )!;
+  const factsOf = (bytes: Uint8Array) => [
+    batch.verifyBatch(bytes),
+    readRecords(bytes)
+      .map(({ offset, timestamp }) => `${offset}@${timestamp}`)
+      .join(' '),
+    batch.maxTimestamp(bytes),
+    batch.deleteHorizon(bytes),
+    batch.attributes(bytes),
+  ];
+
+  it.each<[number[], Partial<BatchOptions>, unknown[]]>([
+    [[10], {}, ['10@100', 100, null, 0]],
+    [[10, 12], { transactional: true }, ['10@100 12@200', 200, 5000, 0x50]],
+    [[10, 11, 12], {}, ['10@100 11@300 12@200', 300, 5000, 0x40]],
+    [[10], { timestampType: 'LogAppendTime' }, ['10@300', 300, null, 8]],
+  ])(
+    'to %j, of %j, keeps their times, and has a horizon for a deletion',
+    (offsets, options, facts) => {
+      const left = keeping(buildBatch({ records, ...header, ...options }), ...offsets);
+      expect(factsOf(left)).toEqual([null, ...facts]);
+      expect([batch.lastOffset(left), batch.lastSequence(left)]).toEqual([12, 7]);
+    },
+  );
+
+  it('to nothing keeps its kind and its time, but no codec', () => {
+    const left = emptied(buildBatch({ records, transactional: true, compression: 'lz4' }), 0);
+    expect([factsOf(left), batch.newestTimestamp(left)]).toEqual([[null, '', 300, null, 0x10], -1]);
+  });
+
+  it('to a placeholder is shortened only for a follower that ends inside it, and if sound', () => {
+    const sent = placeholder(2, 5, 1);
+    expect(fromWithinPlaceholder(sent, 4)).toEqual(placeholder(4, 5, 1));
+    for (const end of [1, 2, 5]) expect(fromWithinPlaceholder(sent, end)).toBe(sent);
+    const ofProducer = emptied(buildBatch({ records, ...header, baseOffset: 2 }), 0);
+    for (const other of [sent.with(40, 0), ofProducer])
+      expect(fromWithinPlaceholder(other, 4)).toBe(other);
+  });
 });

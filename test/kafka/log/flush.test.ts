@@ -3,7 +3,7 @@ import { DiskError } from '../../../src/host/disk.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
-import { batchOf, contents, openLog } from './logs.ts';
+import { batchOf, contents, directory, fileOf, filesOf, openLog, shortened } from './logs.ts';
 import { MemoryDisk, pickFrom } from './memory-disk.ts';
 
 /** What is left when the disk loses all that it may lose. */
@@ -162,5 +162,95 @@ describe('a failing disk', () => {
     for (const value of ['a', 'b', 'c']) log.append(batchOf([value]), 1);
     expect(contents(openLog(disk))).toHaveLength(3);
     expect(contents(openLog(disk.powerLoss(pickFrom(1)))).length).toBeLessThanOrEqual(3);
+  });
+});
+
+describe('a flush', () => {
+  /** Two full segments, all durable. */
+  async function flushed() {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { settings: { segmentBytes: 150 } });
+    for (const value of 'abcd') log.append(batchOf([value]), 1);
+    await log.flush();
+    disk.synced.length = 0;
+    return { disk, log };
+  }
+
+  it('syncs what has changed and nothing else, once for all who wait', async () => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    const syncs = async (...epochs: number[]) => {
+      const flushes = epochs.map((epoch) => {
+        log.append(batchOf(['a']), epoch);
+        return log.flush();
+      });
+      await Promise.all([...flushes, log.flush()]);
+      return disk.synced.splice(0).map(shortened);
+    };
+    const withEpochs = ['0.log', 'leader-epoch-checkpoint.tmp', directory];
+    expect(await syncs(1)).toEqual([...withEpochs, 'data', '']);
+    expect(await syncs()).toEqual([]);
+    expect(await syncs(1, 1, 1, 1)).toEqual(['0.log', '0.log']);
+    expect(await syncs(2)).toEqual(withEpochs);
+  });
+
+  it('removes what retention gave up only once the new start is durable', async () => {
+    const { disk, log } = await flushed();
+    log.advanceLogStart(1);
+    log.advanceLogStart(2);
+    log.deleteOldSegments(4);
+    expect(filesOf(disk, /log|index|start/)).toBe('0.index 0.log 1.start 2.log 2.start');
+    for (let turn = 0; turn < 50; turn++) await Promise.resolve();
+    expect([filesOf(disk, /log|index|start/), disk.openFiles]).toEqual(['2.log 2.start', 1]);
+    expect(openLog(disk.powerLoss(loseAll)).logStartOffset).toBe(2);
+  });
+
+  it('removes no file that has come to be needed again', async () => {
+    const { disk, log } = await flushed();
+    log.advanceLogStart(2);
+    log.deleteOldSegments(4);
+    log.truncateTo(0);
+    log.append(batchOf(['x']), 2);
+    await log.flush();
+    expect(filesOf(disk, /log|start/)).toBe('0.log 0.start');
+    expect(contents(openLog(disk))).toEqual(['0:2:x']);
+  });
+
+  it('gives no name to an index whose segment was cut while it was written', async () => {
+    const { disk, log } = await flushed();
+    disk.onSync = async (path) => {
+      if (path === fileOf(2, 'index.tmp')) log.truncateTo(2);
+    };
+    log.append(batchOf(['e']), 1);
+    await log.flush();
+    expect(filesOf(disk, /index$/)).toBe('0.index');
+  });
+
+  it.each(['log', 'tmp'])(
+    'does no more once its log is abandoned at the sync of a %s file',
+    async (kind) => {
+      const { disk, log } = await flushed();
+      const look = () => [filesOf(disk), disk.synced.length];
+      let left: unknown;
+      disk.onSync = async (path) => {
+        if (!path.endsWith(kind)) return;
+        await Promise.resolve();
+        log.abandon();
+        left ??= look();
+      };
+      log.append(batchOf(['e']), 2);
+      await log.flush();
+      await log.close();
+      expect([look(), disk.openFiles]).toEqual([left, 0]);
+    },
+  );
+
+  it.each(['close', 'abandon', 'delete'] as const)('and appends end with %s', async (end) => {
+    const { disk, log } = await flushed();
+    await log[end]();
+    disk.failing = { kind: 'open', code: 'EIO' };
+    await Promise.all([log.flush(), log.close()]);
+    expect(() => log.append(batchOf(['e']), 1)).toThrow('a closed log takes no appends');
+    expect(disk.openFiles).toBe(0);
   });
 });

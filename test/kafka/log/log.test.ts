@@ -1,9 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { KafkaError } from '../../../src/kafka/protocol/errors.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { forEachBatch } from '../../../src/kafka/records/reader.ts';
-import { batchOf, contents, joined, openLog, replicated, startMs } from './logs.ts';
+import {
+  batchOf,
+  codeOf,
+  contents,
+  fileOf,
+  filesOf,
+  joined,
+  openLog,
+  replicated,
+  startMs,
+} from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 /** All of one size. */
@@ -13,16 +22,6 @@ function ofHundredBatches() {
   const log = openLog(disk);
   log.appendAsFollower(joined(...batches));
   return { batches, disk, log, size: batches[0]!.length };
-}
-
-function codeOf(work: () => unknown): number | null {
-  try {
-    work();
-  } catch (error) {
-    if (error instanceof KafkaError) return error.code;
-    throw error;
-  }
-  return null;
 }
 
 describe('a leader appends', () => {
@@ -305,4 +304,76 @@ it('a new log has nothing to report', () => {
   const findings: string[] = [];
   openLog(new MemoryDisk(), { report: (finding) => findings.push(finding) });
   expect(findings).toEqual([]);
+});
+
+describe('a follower that is sent the batch of offsets 2 and 3', () => {
+  const sent = () => replicated(2, 1, ['c', 'd']);
+
+  it.each<[string, number, Uint8Array, number]>([
+    ['behind its end', 1, sent(), 2],
+    ['before its end', 4, sent(), -1],
+    ['around its end, but damaged', 3, flipped(sent()), 2],
+  ])('does not start anew where it lies %s', (_, start, bytes, code) => {
+    const log = openLog(new MemoryDisk());
+    log.truncateFullyAndStartAt(start);
+    expect([codeOf(() => log.appendAsFollower(bytes)), log.logStartOffset]).toEqual([code, start]);
+  });
+
+  it('takes nothing of a part, or of too new an epoch, and all of the epoch allowed', () => {
+    const log = openLog(new MemoryDisk());
+    log.truncateFullyAndStartAt(2);
+    log.takeChangedFrom();
+    const nothing = { baseOffset: -1, lastOffset: -1, appendTimeMs: -1, duplicate: false };
+    expect(log.appendAsFollower(sent().subarray(0, 70))).toEqual(nothing);
+    expect(log.appendAsFollower(sent(), 0)).toEqual(nothing);
+    expect(log.appendAsFollower(sent(), 1)).toEqual({ ...nothing, baseOffset: 2, lastOffset: 3 });
+    expect(log.takeChangedFrom()).toBe(Number.MAX_SAFE_INTEGER);
+  });
+});
+
+describe('segments', () => {
+  it.each([
+    [138, '0.log 2.log 4.log'],
+    [137, '0.log 1.log 2.log 3.log 4.log'],
+    [10, '0.log 1.log 2.log 3.log 4.log'],
+  ])('of %i bytes take batches of 69 as %s', (segmentBytes, files) => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { settings: { segmentBytes } });
+    log.appendAsFollower(joined(...[0, 1, 2, 3, 4].map((offset) => replicated(offset, 1, ['a']))));
+    expect([filesOf(disk, /log$/), log.size]).toEqual([files, 5 * 69]);
+  });
+
+  it('are read no further than needed: from the index entry before, or the recent batch', () => {
+    const { disk, log, size } = ofHundredBatches();
+    for (let count = 0; count < 30; count++) log.append(batchOf(['a']), 1);
+    const costOf = (from: number, maxBytes: number, upTo: number): number => {
+      disk.bytesRead = 0;
+      log.read(from, maxBytes, upTo);
+      return disk.bytesRead / size;
+    };
+    // The index has offset 60; the last 64 batches begin at 66.
+    const costs = [59, 60, 65, 66].map((from) => costOf(from, size, 130));
+    expect(costs).toEqual([130 + 1, 70 + 1, 70 + 1, 1]);
+    expect([costOf(70, 1e6, 72), costOf(5, 1e6, 5), costOf(130, 1e6, 130)]).toEqual([2, 0, 0]);
+  });
+
+  it.each([
+    ['offset', 7, 9],
+    ['length', 11, 0],
+    ['epoch', 15, 1],
+  ])('hand out no later batch whose %s was changed', (_, at, value) => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    for (const epoch of [1, 1, 2]) log.append(batchOf(['a']), epoch);
+    disk.bytes(fileOf(0))[138 + at] = value;
+    expect(() => log.read(0, 1000, 3)).toThrow(`${fileOf(0)} is damaged at 138`);
+    expect(log.read(0, 1000, 2)).toHaveLength(138);
+  });
+
+  it('recover a batch that is larger than what is read at once', () => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    for (const value of ['a', 'b'.repeat(300_000), 'c']) log.append(batchOf([value]), 0);
+    expect(openLog(disk).logEndOffset).toBe(3);
+  });
 });

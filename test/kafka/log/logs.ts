@@ -2,12 +2,16 @@
 import { defaultTopicSettings, type TopicSettings } from '../../../src/kafka/config.ts';
 import { Log, type LogOptions } from '../../../src/kafka/log/log.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
+import { KafkaError } from '../../../src/kafka/protocol/errors.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
 import { type BatchOptions, buildBatch } from '../../../src/kafka/records/builder.ts';
 import { forEachBatch, readRecords } from '../../../src/kafka/records/reader.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 
 export const startMs = 1_700_000_000_000;
+
+export const directory = 'data/orders-0';
+export const replica = { node: 1, topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 'orders-0' };
 
 export interface TestOptions extends Partial<Omit<LogOptions, 'settings'>> {
   readonly settings?: Partial<TopicSettings>;
@@ -18,10 +22,10 @@ export function openLog(disk: MemoryDisk, options: TestOptions = {}): Log {
   const { settings, observations, ...rest } = options;
   return Log.open({
     disk,
-    directory: 'data/orders-0',
+    directory,
     cleanShutdown: false,
     wallMs: () => startMs,
-    replica: { node: 1, topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 'orders-0' },
+    replica,
     observe: (observation) => observations?.push(observation as LogObservation),
     ...rest,
     settings: { ...defaultTopicSettings, ...settings },
@@ -72,3 +76,34 @@ export function contents(log: Log, maxBytes = 1_000_000): string[] {
   }
   return found;
 }
+
+export function codeOf(work: () => unknown): number | null {
+  try {
+    work();
+  } catch (error) {
+    if (error instanceof KafkaError) return error.code;
+    throw error;
+  }
+  return null;
+}
+
+/** A batch of records that have nothing but these times. */
+export function ofTimes(times: readonly number[], options: Partial<BatchOptions> = {}) {
+  const records = times.map((timestamp) => ({ timestamp, key: null, value: null, headers: [] }));
+  return buildBatch({ records, ...options });
+}
+
+export const fileOf = (offset: number, kind = 'log'): string =>
+  `${directory}/${String(offset).padStart(20, '0')}.${kind}`;
+
+/** With files named as `4.log`. */
+export const shortened = (words: string): string =>
+  words.replaceAll(`${directory}/`, '').replace(/\b0+(?=\d)/g, '');
+
+export const filesOf = (disk: MemoryDisk, named = /./): string =>
+  shortened(
+    disk
+      .list(directory)
+      .filter((name) => named.test(name))
+      .join(' '),
+  );

@@ -7,6 +7,8 @@ import { type Disk, DiskError, type DiskErrorCode, type DiskFile } from '../../.
 
 type Change = { readonly position: number; readonly bytes: Uint8Array } | { readonly size: number };
 
+type Call = 'read' | 'write' | 'sync' | 'open';
+
 class Inode {
   content = new Uint8Array(256);
   length = 0;
@@ -48,10 +50,14 @@ export class MemoryDisk implements Disk {
   #entries = new Map<string, Inode | 'directory'>([['', 'directory']]);
   #durable = new Map(this.#entries);
   /** The next calls of this kind fail. */
-  failing: { kind: 'write' | 'sync' | 'open'; code: DiskErrorCode } | null = null;
+  failing: { kind: Call; code: DiskErrorCode } | null = null;
   /** Called at each sync of a file; it resolves when the promise does. */
   onSync: (path: string) => Promise<void> = () => Promise.resolve();
+  /** Files and directories whose sync was asked for, in order. */
+  readonly synced: string[] = [];
+  openFiles = 0;
   reads = 0;
+  bytesRead = 0;
   writes = 0;
   tracksChanges = true;
   #isDead = false;
@@ -67,10 +73,11 @@ export class MemoryDisk implements Disk {
       inode = new Inode();
       this.#entries.set(path, inode);
     }
+    this.openFiles += 1;
     return new MemoryFile(this, path, inode);
   }
 
-  check(kind: 'write' | 'sync' | 'open', path: string): void {
+  check(kind: Call, path: string): void {
     if (this.failing?.kind === kind) throw new DiskError(this.failing.code, path, kind);
   }
 
@@ -103,6 +110,7 @@ export class MemoryDisk implements Disk {
 
   async syncDirectory(path: string): Promise<void> {
     this.check('sync', path);
+    this.synced.push(path);
     await Promise.resolve();
     await this.alive();
     const keys = [...new Set([...this.#entries.keys(), ...this.#durable.keys()])];
@@ -188,6 +196,8 @@ class MemoryFile implements DiskFile {
   read(position: number, length: number): Uint8Array {
     this.#checkOpen();
     this.#disk.reads += 1;
+    this.#disk.check('read', this.path);
+    this.#disk.bytesRead += length;
     const end = Math.min(position + length, this.#inode.length);
     return this.#inode.content.slice(position, Math.max(position, end));
   }
@@ -209,6 +219,7 @@ class MemoryFile implements DiskFile {
   async sync(): Promise<void> {
     this.#checkOpen();
     this.#disk.check('sync', this.path);
+    this.#disk.synced.push(this.path);
     const pending = this.#inode.unsynced.length;
     const content = this.#inode.content.slice(0, this.#inode.length);
     await this.#disk.onSync(this.path);
@@ -219,6 +230,7 @@ class MemoryFile implements DiskFile {
   }
 
   close(): void {
+    if (!this.#isClosed) this.#disk.openFiles -= 1;
     this.#isClosed = true;
   }
 

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { encodeCheckpoint } from '../../../src/kafka/log/checkpoint.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import { errorCode, KafkaError } from '../../../src/kafka/protocol/errors.ts';
 import { maxSequence } from '../../../src/kafka/records/batch.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
-import { batchOf, contents, openLog, startMs } from './logs.ts';
+import { batchOf, contents, fileOf, filesOf, openLog, startMs } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 const { outOfOrderSequenceNumber, invalidProducerEpoch, invalidTxnState } = errorCode;
@@ -294,4 +295,98 @@ describe('open transactions', () => {
     expect(send(log, 1, 4)).toBe(`error ${outOfOrderSequenceNumber}`);
     expect(send(log, 0, 4)).toBe('at 2');
   });
+});
+
+describe('a snapshot of producers', () => {
+  it('brings back all that was known of each, and the oldest open transaction', async () => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    begin(log, 7, 0);
+    end(log, 7, 'commit');
+    begin(log, 8, 0);
+    begin(log, 7, 1);
+    send(log, 4, 3, 2, 0);
+    await log.close();
+    const again = openLog(disk, { cleanShutdown: true });
+    expect(again.activeProducers()).toEqual(
+      log.activeProducers().map((entry) => ({ ...entry, lastMarker: -1 })),
+    );
+    expect(again.lastStableOffset(6)).toBe(2);
+    const asked = [
+      [8, 0],
+      [8, 1],
+      [0, 3],
+      [9, 0],
+    ] as const;
+    expect(asked.map(([id, epoch]) => again.needsVerification(id, epoch))).toEqual([
+      false,
+      true,
+      true,
+      true,
+    ]);
+    again.advanceLogStart(3);
+    expect([again.lastStableOffset(6), again.lastStableOffset(1)]).toEqual([3, 1]);
+  });
+
+  const nine = [9, 0, -1, startMs, -1];
+
+  it.each<[string, number[][], number[]]>([
+    ['is believed', [[0], nine], [9]],
+    ['leaves out who has expired', [[0], nine.with(3, 0)], []],
+    ['keeps an old one whose transaction is open', [[0], [9, 0, -1, 0, 0]], [9]],
+    ['of another epoch is passed over', [[1], nine], [7]],
+    ['with a long head is passed over', [[0, 0], nine], [7]],
+    ['with a long row is passed over', [[0], nine, [...nine, 1]], [7]],
+    ['with a fraction is passed over', [[0], nine.with(1, 0.5)], [7]],
+  ])('%s', (_, rows, known) => {
+    const disk = new MemoryDisk();
+    send(openLog(disk), 0);
+    disk.open(fileOf(1, 'snapshot'), true).write(0, encodeCheckpoint(rows));
+    expect(
+      openLog(disk)
+        .activeProducers()
+        .map(({ producerId }) => producerId),
+    ).toEqual(known);
+    expect(disk.exists(fileOf(1, 'snapshot'))).toBe(!known.includes(7));
+  });
+
+  it('is kept for the last two segments, and goes with a cut or with retention', async () => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { settings: { segmentBytes: 150 } });
+    const keptAfter = async (act: () => unknown) => {
+      act();
+      await log.flush();
+      return filesOf(disk, /snapshot$/);
+    };
+    for (let sequence = 0; sequence < 8; sequence++) send(log, sequence);
+    expect(await keptAfter(() => send(log, 8))).toBe('6.snapshot 8.snapshot');
+    expect(await keptAfter(() => log.truncateTo(8))).toBe('6.snapshot 8.snapshot');
+    log.advanceLogStart(8);
+    expect(await keptAfter(() => log.deleteOldSegments(8))).toBe('8.snapshot');
+    expect(await keptAfter(() => log.truncateFullyAndStartAt(20))).toBe('');
+  });
+});
+
+it('a coordinator’s batch for a producer is held to its epoch alone, and is no retry', () => {
+  const log = openLog(new MemoryDisk());
+  const write = (producerEpoch: number) =>
+    outcome(() =>
+      log.append(batchOf(['a'], { producerId: 7, producerEpoch }), 0, { origin: 'coordinator' }),
+    );
+  expect([1, 1, 0, 2].map(write)).toEqual([
+    'at 0',
+    'at 1',
+    `error ${invalidProducerEpoch}`,
+    'at 2',
+  ]);
+});
+
+it('a retry has both sequences of a former batch; a refusal says what was due', () => {
+  const log = openLog(new MemoryDisk());
+  send(log, 0, 1, 3);
+  const sent = (values: string[]) =>
+    batchOf(values, { producerId: 7, producerEpoch: 1, baseSequence: 0 });
+  expect(() => log.append(sent(['a']), 0)).toThrow('producer 7: epoch 1 sequence 0 after 1/2');
+  const retry = { baseOffset: 0, lastOffset: 2, appendTimeMs: startMs, duplicate: true };
+  expect(log.append(sent(['a', 'b', 'c']), 0)).toEqual(retry);
 });

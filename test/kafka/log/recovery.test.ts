@@ -2,10 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { findDamage } from '../../../src/kafka/log/damage.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
-import { batchOf, contents, openLog, replicated } from './logs.ts';
+import {
+  batchOf,
+  contents,
+  directory,
+  fileOf,
+  filesOf,
+  openLog,
+  replicated,
+  shortened,
+  type TestOptions,
+} from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
-const directory = 'data/orders-0';
 const settings = { segmentBytes: 300, indexIntervalBytes: 100 };
 
 /** Twelve batches of one record, four to a segment, in epochs 1, 2 and 3. */
@@ -242,4 +251,133 @@ it('a log has all its epochs, though its recovery point is that of a former repl
     const ends = [0, 1, 2, 3].map((epoch) => next.endOffsetForEpoch(epoch).endOffset);
     expect(ends).toEqual([1, 2, 3, 4]);
   }
+});
+
+describe('an opening', () => {
+  type Spoil = (disk: MemoryDisk) => unknown;
+  const without = (path: string) => (disk: MemoryDisk) => disk.remove(path);
+  const adding = (path: string) => (disk: MemoryDisk) => disk.open(path, true).close();
+  const spoilOffset5: Spoil = (disk) => disk.bytes(fileOf(4)).fill(9, 139, 140);
+  const checkpoint = `${directory}/leader-epoch-checkpoint`;
+  const clean = { cleanShutdown: true };
+
+  /** Of twelve batches that were closed, and then spoilt. */
+  async function reopened(spoil: Spoil, options: TestOptions) {
+    const { disk, log: former } = twelve();
+    await former.close();
+    spoil(disk);
+    disk.openFiles = 0;
+    const findings: string[] = [];
+    const report = (finding: string) => findings.push(shortened(finding));
+    return { disk, findings, log: openLog(disk, { settings, report, ...options }) };
+  }
+
+  const all = '0-12 in 0.log 4.log 8.log';
+  const cut = '4.log does not go on at byte 70 of 280: the log is cut there, at offset 5';
+  const kept =
+    '4.log is damaged at byte 70: the log is cut there, at offset 5; ' +
+    'the rest is kept as 4.log.aside';
+  const deleted = (base: number) => `${base}.log is left out and deleted (280 bytes)`;
+  const aside = '8.log is left out, and kept as 8.log.aside';
+  const anew = (base: number) => `${base}.log is read anew, as its index does not fit`;
+  const late = `${directory} starts at offset 4 instead of 0`;
+
+  /** Holds the opening to its offsets and files, and to what it has reported. */
+  async function leaves(spoil: Spoil, options: TestOptions, state: string, ...told: string[]) {
+    const { disk, findings, log } = await reopened(spoil, options);
+    const range = `${log.logStartOffset}-${log.logEndOffset} in ${filesOf(disk, /\.log/)}`;
+    const flags = `${log.wasIntact ? ', intact' : ''}${log.lacksStart ? ', lacks start' : ''}`;
+    expect([range + flags, findings]).toEqual([state, told]);
+    expect(log.recoveryPoint).toBeLessThanOrEqual(log.logEndOffset);
+    await log.close();
+    expect(disk.openFiles).toBe(0);
+  }
+
+  it('is intact only after a clean stop, and tells of flushed files that are gone', async () => {
+    await leaves(() => {}, clean, `${all}, intact`);
+    await leaves(without(fileOf(4, 'index')), clean, all, anew(4));
+    await leaves(without(checkpoint), {}, all);
+    const gone = 'leader-epoch-checkpoint is missing, damaged or too short: the log is read anew';
+    await leaves(without(checkpoint), { recoveryPoint: 1 }, all, gone);
+  });
+
+  it('deletes damage from the recovery point on, and keeps what was durable', async () => {
+    const left = '0-5 in 0.log 4.log 4.log.aside 5.log';
+    await leaves(spoilOffset5, { recoveryPoint: 5 }, '0-5 in 0.log 4.log 5.log', cut, deleted(8));
+    await leaves(spoilOffset5, { recoveryPoint: 6 }, left, kept, deleted(8));
+    await leaves(spoilOffset5, { recoveryPoint: 8 }, all);
+    for (const options of [{ recoveryPoint: 12, verifiesAll: true }, { keepsAll: true }]) {
+      await leaves(spoilOffset5, options, `${left} 8.log.aside`, kept, aside);
+    }
+    const shorten: Spoil = (disk) => {
+      disk.open(fileOf(4)).truncate(75);
+      disk.open(fileOf(8)).truncate(0);
+    };
+    await leaves(shorten, clean, left, anew(4), kept, '8.log is left out and deleted (0 bytes)');
+  });
+
+  it('deletes all behind a missing segment, unless its start is vouched for', async () => {
+    const gap = (to: number) => `${to}.log does not follow: offsets ${to - 4} to ${to} are missing`;
+    await leaves(without(fileOf(4)), {}, '0-4 in 0.log 4.log', gap(8), deleted(8));
+    await leaves(without(fileOf(0)), {}, '0-0 in 0.log', gap(4), deleted(4), deleted(8));
+    const rest = '4-12 in 4.log 8.log';
+    await leaves(without(fileOf(0)), { recoveryPoint: 4 }, `${rest}, lacks start`, late);
+    await leaves(without(fileOf(0)), clean, `${rest}, intact, lacks start`, late);
+  });
+
+  it('removes segments that end at its start but the last, and all that end below', async () => {
+    await leaves(adding(fileOf(4, 'start')), {}, '4-12 in 4.log 8.log');
+    await leaves(adding(fileOf(12, 'start')), {}, '12-12 in 8.log');
+    const told = [
+      `${directory}: ends at offset 12, below its start at 13`,
+      ...[0, 4, 8].map(deleted),
+    ];
+    await leaves(adding(fileOf(13, 'start')), {}, '13-13 in 13.log', ...told);
+  });
+
+  it('ends a segment where the next starts, whatever its index says', async () => {
+    const undoCut: Spoil = (disk) => [without(fileOf(8))(disk), adding(fileOf(5))(disk)];
+    await leaves(undoCut, { recoveryPoint: 5 }, '0-5 in 0.log 4.log 5.log', anew(4), cut);
+  });
+
+  it('puts aside all bytes from the damage on, and over nothing that is there', async () => {
+    const spoil: Spoil = (disk) => {
+      spoilOffset5(disk);
+      disk.open(fileOf(4)).truncate(1_048_576 + 100);
+      adding(fileOf(4, 'log.aside'))(disk);
+      disk.writes = 0;
+    };
+    const { disk } = await reopened(spoil, { keepsAll: true });
+    const bytes = disk.bytes(fileOf(4, 'log.2.aside'));
+    expect([bytes.length, disk.writes]).toEqual([1_048_576 + 30, 1]);
+    expect(bytes.slice(70, 210)).toEqual(twelve().disk.bytes(fileOf(4)).slice(140));
+  });
+
+  it('makes a cut durable unasked, with the index of what is left', async () => {
+    const { disk } = await reopened(spoilOffset5, {});
+    for (let turn = 0; turn < 100; turn++) await Promise.resolve();
+    const after = disk.powerLoss(() => 0);
+    expect(filesOf(after, /log|index/)).toBe('0.index 0.log 4.index 4.log 5.log');
+    const again = openLog(after, { settings, recoveryPoint: 5, report: expect.unreachable });
+    expect(contents(again)).toEqual(upTo(5));
+  });
+
+  it('writes anew a missing index, and removes orphans and older start marks', async () => {
+    const spoil: Spoil = (disk) => {
+      disk.rename(fileOf(4, 'index'), fileOf(5, 'index'));
+      for (const start of [1, 2]) adding(fileOf(start, 'start'))(disk);
+    };
+    const { disk, log } = await reopened(spoil, clean);
+    expect(filesOf(disk, /index|start/)).toBe('0.index 1.start 2.start 8.index');
+    await log.flush();
+    expect(filesOf(disk, /index|start/)).toBe('0.index 2.start 4.index 8.index');
+  });
+
+  it('counts nothing as durable that it has only read, until it has synced it', async () => {
+    const { disk, log } = await reopened(() => {}, { recoveryPoint: 9 });
+    disk.synced.length = 0;
+    expect(log.recoveryPoint).toBe(9);
+    await log.flush();
+    expect(disk.synced.filter((path) => path.endsWith('.log'))).toEqual([fileOf(8)]);
+  });
 });

@@ -1,7 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
-import { batchOf, contents, openLog, replicated } from './logs.ts';
+import {
+  batchOf,
+  codeOf,
+  contents,
+  fileOf,
+  filesOf,
+  ofTimes,
+  openLog,
+  replicated,
+} from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 describe('truncating', () => {
@@ -231,3 +240,86 @@ describe('looking up times', () => {
 function sized() {
   return { ...defaultTopicSettings, retentionMs: -1 };
 }
+
+describe('a log that is copied', () => {
+  function four(observations: LogObservation[] = []) {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { observations });
+    for (const epoch of [1, 1, 2, 2]) log.append(batchOf(['a']), epoch);
+    return { disk, log };
+  }
+
+  it('tells once of the lowest offset from which it has changed', () => {
+    const { log } = four();
+    log.advanceLogStart(1);
+    log.truncateTo(2);
+    for (const value of 'xy') log.append(batchOf([value]), 3);
+    log.truncateTo(3);
+    expect([log.takeChangedFrom(), log.takeChangedFrom()]).toEqual([2, Number.MAX_SAFE_INTEGER]);
+    log.truncateFullyAndStartAt(9);
+    expect(log.takeChangedFrom()).toBe(1);
+  });
+
+  it('hands its start, settings and epochs to the copy that takes its place', async () => {
+    const observations: LogObservation[] = [];
+    const [{ log }, { disk, log: copy }] = [four(), four(observations)];
+    log.advanceLogStart(1);
+    log.assignEpochStart(5, 4);
+    log.updateSettings({ ...sized(), maxMessageBytes: 1 });
+    disk.open(`${copy.directory}/future`, true).close();
+    await copy.flush();
+    copy.replace(log, 'future', 'current');
+    expect(observations.slice(-2)).toMatchObject([
+      { kind: 'log-opened', start: 1, end: 4, clean: true },
+      { kind: 'settings-used', settings: { maxMessageBytes: 1 } },
+    ]);
+    expect([0, 1, 2, 4].map((offset) => copy.epochAt(offset))).toEqual([-1, 1, 2, 5]);
+    await copy.flush();
+    expect(
+      filesOf(
+        disk.powerLoss(() => 0),
+        /future|current/,
+      ),
+    ).toBe('current');
+  });
+});
+
+it('a log’s start moves up to its end, neither beyond nor back', () => {
+  const log = openLog(new MemoryDisk());
+  log.append(batchOf(['a', 'b']), 1);
+  const codes = [3, 2, 1].map((offset) => codeOf(() => log.advanceLogStart(offset)));
+  expect([codes, log.logStartOffset]).toEqual([[1, null, null], 2]);
+});
+
+describe('a search by time', () => {
+  const batches = [[10, 20], [15], [40, 30, 40], [25], [50, 5], [35], [60], [45, 55]];
+
+  function timed() {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { settings: { segmentBytes: 250, indexIntervalBytes: 1 } });
+    for (const times of batches) log.append(ofTimes(times), 3);
+    return { disk, log };
+  }
+
+  it('finds what a list of the records has, between any start and bound', () => {
+    const { log } = timed();
+    const all = batches.flat().map((timestamp, offset) => ({ offset, timestamp, leaderEpoch: 3 }));
+    for (let start = 0; start <= all.length; start++) {
+      log.advanceLogStart(start);
+      for (let upTo = start; upTo <= all.length; upTo++) {
+        const seen = all.slice(start, upTo);
+        const first = (time: number) => seen.find(({ timestamp }) => timestamp >= time) ?? null;
+        const times = all.flatMap(({ timestamp }) => [timestamp, timestamp + 1]);
+        expect(times.map((time) => log.offsetForTimestamp(time, upTo))).toEqual(times.map(first));
+        const largest = Math.max(...seen.map(({ timestamp }) => timestamp));
+        expect(log.maxTimestampOffset(upTo)).toEqual(first(largest));
+      }
+    }
+  });
+
+  it('answers CORRUPT_MESSAGE for records that it needs and cannot read', () => {
+    const { disk, log } = timed();
+    disk.bytes(fileOf(0))[61] = 0;
+    expect(codeOf(() => log.offsetForTimestamp(20, 13))).toBe(2);
+  });
+});

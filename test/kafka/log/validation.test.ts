@@ -9,7 +9,7 @@ import { buildBatch, type NewRecord } from '../../../src/kafka/records/builder.t
 import { compress } from '../../../src/kafka/records/compression.ts';
 import { readRecords, type StoredRecord } from '../../../src/kafka/records/reader.ts';
 import { type OddRecord, oddBatch, oddRecords, varint } from '../records/odd-batches.ts';
-import { joined, openLog, startMs } from './logs.ts';
+import { batchOf, joined, ofTimes, openLog, startMs } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 const hourMs = 3_600_000;
@@ -386,4 +386,56 @@ describe('whatever a producer sends', () => {
     );
     expect(appended).toBeGreaterThan(100);
   });
+});
+
+describe('the size of a batch', () => {
+  it.each([
+    ['maxMessageBytes', errorCode.messageTooLarge],
+    ['segmentBytes', errorCode.recordListTooLarge],
+  ])('may reach %s but not pass it, neither as sent nor as stored', (limit, code) => {
+    expect(logWith({ [limit]: 69 }).append(batchOf(['a']), 0).baseOffset).toBe(0);
+    expect(refusal(logWith({ [limit]: 68 }), batchOf(['a'])).code).toBe(code);
+    const log = logWith({ [limit]: 200, compressionType: 'uncompressed' });
+    expect(refusal(log, batchOf(['a'.repeat(200)], { compression: 'gzip' })).code).toBe(code);
+  });
+});
+
+describe('a topic with a codec of its own', () => {
+  it('packs anew those batches of an append that need it, between the others', () => {
+    const log = logWith({ compressionType: 'lz4' });
+    const sent = (['lz4', 'none', 'lz4', 'gzip'] as const).map((compression, time) =>
+      ofTimes([time], { compression }),
+    );
+    log.append(joined(...sent), 0);
+    expect(stored(log).map(({ timestamp }) => timestamp)).toEqual([0, 1, 2, 3]);
+    for (const offset of sent.keys()) expect(batch.compression(log.read(offset, 1, 4))).toBe('lz4');
+  });
+
+  it.each([
+    ['coordinator', true, 'none'],
+    ['coordinator', false, 'lz4'],
+    ['raft-leader', false, 'none'],
+  ] as const)('stores what a %s writes (control: %s) as %s', (origin, control, codec) => {
+    const log = logWith({ compressionType: 'lz4' });
+    log.append(batchOf(['a'], { control }), 0, { origin });
+    expect(batch.compression(log.read(0, 1, 1))).toBe(codec);
+  });
+});
+
+it('a refusal says why of each record, and of no time that the broker replaces', () => {
+  const settings = { messageTimestampBeforeMaxMs: 1, messageTimestampAfterMaxMs: 2 };
+  const message = `timestamp 5 is not within [${startMs - 1}, ${startMs + 2}]`;
+  expect(
+    refusal(logWith(settings), ofTimes([startMs, 5], { timestampType: 'LogAppendTime' })),
+  ).toMatchObject({
+    message: `INVALID_TIMESTAMP: 1 records were refused, the first for: ${message}`,
+    recordErrors: [{ batchIndex: 1, message }],
+  });
+  const log = logWith({
+    ...settings,
+    messageTimestampType: 'LogAppendTime',
+    cleanupPolicy: 'compact',
+  });
+  const bytes = oddBatch({ records: [{ key: bytesOf() }, {}] });
+  expect(refusal(log, bytes)).toMatchObject({ code: 87, recordErrors: [{ batchIndex: 1 }] });
 });

@@ -11,6 +11,7 @@ import {
 import { buildEndMarker, readEndMarker } from '../../../src/kafka/records/control.ts';
 import { forEachBatch, readRecords } from '../../../src/kafka/records/reader.ts';
 import { RecordCursor, varintSize, writeVarint } from '../../../src/kafka/records/varint.ts';
+import { oddBatch } from './odd-batches.ts';
 
 const require = createRequire(import.meta.url);
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -219,4 +220,94 @@ it('a batch that is given another body says how long that is, and how it is pack
     longer.length,
     'lz4',
   ]);
+});
+
+describe('a batch that stands behind other bytes', () => {
+  const built = buildBatch({
+    records: [simple, simple],
+    baseOffset: 9,
+    producerId: 0,
+    baseSequence: 0,
+  });
+  const behind = (bytes: Uint8Array) => Uint8Array.of(...new Array(100).fill(0xff), ...bytes);
+  const withWord = (at: number, word: number): Uint8Array => {
+    const bytes = behind(built);
+    new DataView(bytes.buffer).setInt32(100 + at, word);
+    return bytes;
+  };
+
+  it('has its fields, and is stamped, where it stands', () => {
+    const bytes = behind(built);
+    batch.setLeaderEpoch(bytes, 100, 4);
+    batch.setMaxTimestamp(bytes, 100, 'LogAppendTime', 1000);
+    expect(batch.attributes(bytes, 100)).toBe(batch.logAppendTimeBit);
+    batch.setMaxTimestamp(bytes, 100, 'CreateTime', 1000);
+    batch.setMaxTimestamp(bytes, 100, 'CreateTime', 2000);
+    const expected: [(bytes: Uint8Array, position: number) => unknown, unknown][] = [
+      [batch.verifyBatch, null],
+      [batch.batchLength, built.length - 12],
+      [batch.leaderEpoch, 4],
+      [batch.attributes, 0],
+      [batch.newestTimestamp, 2000],
+      [batch.hasProducerId, true],
+      [batch.producerEpoch, -1],
+      [batch.lastSequence, 1],
+      [batch.isTransactional, false],
+      [batch.isControl, false],
+      [batch.deleteHorizon, null],
+    ];
+    for (const [field, value] of expected) expect(field(bytes, 100), field.name).toBe(value);
+    bytes[100 + 22] = batch.deleteHorizonBit;
+    expect(batch.deleteHorizon(bytes, 100)).toBe(1000);
+  });
+
+  it.each<[string, number, number, number, batch.BatchProblem]>([
+    ['length', 8, 49, 48, 'length'],
+    ['base offset', 0, 0x1ffffe, 0x1fffff, 'number'],
+    ['last offset', 23, 2 ** 31 - 1, -(2 ** 31), 'number'],
+    ['count', 57, 2 ** 31 - 1, -(2 ** 31), 'number'],
+    ['producer id', 43, -0x1fffff, -0x200000, 'number'],
+    ['base time', 27, 0x1fffff, 0x200000, 'time'],
+    ['largest time', 35, 0x1fffff, 0x200000, 'time'],
+  ])('has a bound for its %s', (_, at, within, beyond, problem) => {
+    const verify = (word: number) =>
+      batch.verifyHeader(withWord(at, word), 100, 100 + built.length);
+    expect([verify(within), verify(beyond)]).toEqual([null, problem]);
+  });
+
+  it('is at an offset only if it is whole, begins there and does not end before', () => {
+    const bare = withWord(8, 49).subarray(0, 161);
+    for (const bytes of [withWord(23, 0), bare]) expect(batch.isAt(bytes, 100, 9)).toBe(true);
+    const words = [
+      [4, 8],
+      [0, 0x200000],
+      [8, 48],
+      [8, built.length - 11],
+      [23, -1],
+    ] as const;
+    for (const [at, word] of words) expect(batch.isAt(withWord(at, word), 100, 9)).toBe(false);
+  });
+});
+
+it('a sequence wraps behind the largest, not at it', () => {
+  const built = buildBatch({ records: [simple], baseSequence: batch.maxSequence });
+  expect(batch.lastSequence(built)).toBe(batch.maxSequence);
+  expect(batch.lastSequence(buildBatch({ records: [simple, simple] }))).toBe(-1);
+});
+
+it.each<[number[] | null, number[] | null, number | undefined]>([
+  [[0, 0, 0, 1], [0, 0, 1, 2, 3, 4], 0x01020304],
+  [[0, 0, 0, 1], [0, 0, 1, 2, 3], -1],
+  [[0, 0, 0, 1], null, -1],
+  [[0, 0, 0, 2], null, undefined],
+  [[0, 0, 1, 0], null, undefined],
+  [[0, 0, 0], null, undefined],
+  [null, null, undefined],
+])('a control record of key %j and value %j is a marker of coordinator %s', (key, value, epoch) => {
+  const record = { key: key && Uint8Array.from(key), value: value && Uint8Array.from(value) };
+  expect(readEndMarker(oddBatch({ records: [record] }), 0)?.coordinatorEpoch).toBe(epoch);
+});
+
+it('a control batch that was emptied has no marker', () => {
+  expect(readEndMarker(oddBatch({ records: [], lastOffsetDelta: 0 }), 0)).toBeNull();
 });

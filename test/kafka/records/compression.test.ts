@@ -6,9 +6,11 @@ import { crc32c } from '../../../src/base/crc32c.ts';
 import { type Compression, compressions } from '../../../src/kafka/records/batch.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { compress, decompress } from '../../../src/kafka/records/compression.ts';
+import { decompressLz4 } from '../../../src/kafka/records/lz4.ts';
 import { readRecords } from '../../../src/kafka/records/reader.ts';
 import { maxUnpackedBytes, TooLargeError } from '../../../src/kafka/records/unpacked-bytes.ts';
 import { RecordsError } from '../../../src/kafka/records/varint.ts';
+import { decompressZstd } from '../../../src/kafka/records/zstd.ts';
 
 const require = createRequire(import.meta.url);
 const codecs = compressions.filter((codec) => codec !== 'none');
@@ -237,4 +239,93 @@ it('an lz4 frame of another version than 1 is refused', () => {
     frame[4] = ((frame[4] as number) & 0x3f) | (version << 6);
     expect(() => decompress('lz4', frame)).toThrow(RecordsError);
   }
+});
+
+describe('frames that are written byte by byte', () => {
+  const bytesOf = (text: string): Uint8Array => hex(text.replaceAll(' ', ''));
+  const lz4 = '04224d18 604082';
+  const xerial = '82534e4150505900 00000001 00000001';
+  const zstd = '28b52ffd';
+
+  it.each<[Compression, string, string]>([
+    ['none', '61', 'a'],
+    ['lz4', `04224d18 6840 0100000000000000 00 01000080 61 00000000`, 'a'],
+    ['lz4', `${lz4} 01000080 61 03000000 000100 00000000`, 'aaaaa'],
+    ['lz4', `${lz4} 06000000 1f610100ff01 00000000`, 'a'.repeat(276)],
+    ['snappy', '01 f000 61', 'a'],
+    ['snappy', '01 fc00000000 61', 'a'],
+    ['snappy', `3c ec ${'61'.repeat(60)}`, 'a'.repeat(60)],
+    ['snappy', '04 046162 0702000000', 'abab'],
+    ['snappy', `${xerial} 00000003 010061 ${xerial}`, 'a'],
+    ['zstd', `${zstd} 2003 1b0000 61`, 'aaa'],
+    ['zstd', `${zstd} 210001 090000 61`, 'a'],
+    ['zstd', `${zstd} 2400 010000 99e9d851 ${zstd} 2001 090000 61`, 'a'],
+    ['zstd', '502a4d18 00000000', ''],
+  ])('of %s are read: %s', (codec, frame, content) => {
+    expect(Buffer.from(decompress(codec, bytesOf(frame))).toString()).toBe(content);
+  });
+
+  it.each<[Compression, string, string]>([
+    ['lz4', 'magic', '04224d19 604082 00000000'],
+    ['lz4', 'descriptor', '04224d18 614082 00000000'],
+    ['lz4', 'descriptor', '04224d18 603082 00000000'],
+    ['lz4', 'block length', `${lz4} 000000`],
+    ['lz4', 'block', `${lz4} 02000080 61`],
+    ['lz4', 'literals', `${lz4} 01000000 f0`],
+    ['lz4', 'literals', `${lz4} 02000000 2061`],
+    ['lz4', 'match', `${lz4} 03000000 106101`],
+    ['lz4', 'match', `${lz4} 04000000 1f610100`],
+    ['lz4', 'match distance', `${lz4} 04000000 10610000`],
+    ['lz4', 'match distance', `${lz4} 04000000 10610200`],
+    ['lz4', 'content length', `${lz4} 06010000 1f610100 ${'ff'.repeat(257)} 00`],
+    ['snappy', 'framing', `${xerial} 000000`],
+    ['snappy', 'framing', `${xerial} 00000004 010061`],
+    ['snappy', 'framing', `${xerial} ffffffff`],
+    ['snappy', 'length', '80'],
+    ['snappy', 'length', '808080808000'],
+    ['snappy', 'length', '02 0061'],
+    ['snappy', 'length', 'ffffff7f 00'],
+    ['snappy', 'literal', '01 f0'],
+    ['snappy', 'literal', '02 0461'],
+    ['snappy', 'literal', '01 046162'],
+    ['snappy', 'copy', '02 0061 0201'],
+    ['snappy', 'copy', '02 0061 020000'],
+    ['snappy', 'copy', '02 0061 060100'],
+    ['snappy', 'copy', `${xerial} 00000003 010061 00000004 01020100`],
+    ['zstd', 'frame', `${zstd} 2000 01`],
+    ['zstd', 'skippable frame', '502a4d18 01000000'],
+    ['zstd', 'magic', '28b52ffe 2000 010000'],
+    ['zstd', 'frame header', `${zstd} e0 00000000000000`],
+    ['zstd', 'block header', `${zstd} 2000 0100`],
+    ['zstd', 'block header', `${zstd} 2000 070000`],
+    ['zstd', 'block header', `${zstd} 2000 0b0010 61`],
+    ['zstd', 'block', `${zstd} 2002 110000 61`],
+    ['zstd', 'content size', `${zstd} 2002 090000 61`],
+    ['zstd', 'content size', `${zstd} 2004 1b0000 61`],
+    ['zstd', 'content size', `${zstd} 600000 090000 61`],
+  ])('of %s are refused for their %s: %s', (codec, what, frame) => {
+    expect(() => decompress(codec, bytesOf(frame))).toThrow(new RegExp(`^damaged .*: ${what}$`));
+  });
+
+  it('of gzip are refused where they end early, and of zstd where the codec fails', () => {
+    const cut = compress('gzip', wordy(500)).subarray(0, -4);
+    expect(() => decompress('gzip', cut)).toThrow('damaged gzip data');
+    expect(() => decompress('zstd', bytesOf(`${zstd} 2001 0d0000 ff`))).toThrow(
+      'damaged zstd data',
+    );
+  });
+});
+
+describe('the bound of what is unpacked', () => {
+  const half = compress('zstd', wordy(500));
+
+  it.each([
+    ['lz4', decompressLz4, compress('lz4', wordy(1000))],
+    ['zstd', decompressZstd, compress('zstd', wordy(1000))],
+    ['zstd without a size', decompressZstd, unsized(compress('zstd', wordy(1000)))],
+    ['zstd in two frames', decompressZstd, joined(half, half)],
+  ])('may be reached by %s, and not passed', (_, unpack, packed) => {
+    expect(unpack(packed, 1000)).toHaveLength(1000);
+    expect(() => unpack(packed, 999)).toThrow(TooLargeError);
+  });
 });
