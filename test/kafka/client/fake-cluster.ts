@@ -22,6 +22,10 @@ import { apiVersionsApi } from '../../../src/kafka/protocol/apis/18-api-versions
 import { createTopicsApi } from '../../../src/kafka/protocol/apis/19-create-topics.ts';
 import { initProducerIdApi } from '../../../src/kafka/protocol/apis/22-init-producer-id.ts';
 import { offsetForLeaderEpochApi } from '../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
+import { addPartitionsToTxnApi } from '../../../src/kafka/protocol/apis/24-add-partitions-to-txn.ts';
+import { addOffsetsToTxnApi } from '../../../src/kafka/protocol/apis/25-add-offsets-to-txn.ts';
+import { endTxnApi } from '../../../src/kafka/protocol/apis/26-end-txn.ts';
+import { txnOffsetCommitApi } from '../../../src/kafka/protocol/apis/28-txn-offset-commit.ts';
 import { deleteGroupsApi } from '../../../src/kafka/protocol/apis/42-delete-groups.ts';
 import { electLeadersApi } from '../../../src/kafka/protocol/apis/43-elect-leaders.ts';
 import { incrementalAlterConfigsApi } from '../../../src/kafka/protocol/apis/44-incremental-alter-configs.ts';
@@ -51,6 +55,11 @@ const served: readonly Api[] = [
   listPartitionReassignmentsApi,
   initProducerIdApi,
   offsetForLeaderEpochApi,
+  // Served by a TransactionLab that intercepts.
+  addPartitionsToTxnApi,
+  addOffsetsToTxnApi,
+  endTxnApi,
+  txnOffsetCommitApi,
   // Served by a FakeGroup that intercepts.
   findCoordinatorApi,
   offsetCommitApi,
@@ -85,6 +94,7 @@ export class FakeCluster {
   /** What the brokers say they serve; a test may lower it. */
   maxVersions = new Map<number, number>();
   nextProducerId = 1000;
+  finalizedFeatures: { name: string; minVersionLevel: number; maxVersionLevel: number }[] = [];
   readonly #nodes: number;
   #waitingFetches = new Set<() => void>();
 
@@ -197,7 +207,7 @@ export class FakeCluster {
       minVersion,
       maxVersion: this.maxVersions.get(key) ?? maxVersion,
     }));
-    request.respond({ errorCode: 0, apiKeys });
+    request.respond({ errorCode: 0, apiKeys, finalizedFeatures: this.finalizedFeatures });
   }
 
   #metadata(request: Request<typeof metadataApi>): void {

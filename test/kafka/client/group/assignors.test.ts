@@ -1,9 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type {
-  Assignments,
-  Assignor,
-  GroupMember,
+import {
+  type Assignments,
+  type Assignor,
+  type GroupMember,
+  sortedMembers,
 } from '../../../../src/kafka/client/group/assign/assignor.ts';
 import {
   assignorNames,
@@ -12,6 +13,7 @@ import {
 } from '../../../../src/kafka/client/group/assign/assignors.ts';
 import { keyOf, type TopicPartition } from '../../../../src/kafka/client/group/topic-partition.ts';
 import { clientRules } from '../../../../src/kafka/client/rules.ts';
+import { textOf } from './scripted-world.ts';
 
 const topicNames = ['a', 'b', 'c'];
 
@@ -282,5 +284,53 @@ describe('cooperative-sticky', () => {
     const wrong = { ...clientRules, mayTakeOverAtOnce: () => true };
     expect(assignor.assign(counts, group, wrong).get('m1')).toHaveLength(1);
     expect(assignor.assign(counts, group, clientRules).get('m1')).toHaveLength(0);
+  });
+});
+
+describe('who gets what', () => {
+  /** `ab a0 a1 @2`: subscribed to a and b, and has owned a0 and a1 since generation 2. */
+  function memberOf(text: string, at: number): GroupMember {
+    const [claim = '', generation = '1'] = text.split(' @');
+    const [topics = '', ...owned] = claim.split(' ');
+    const partitions = owned.map((each) => ({ topic: each[0]!, partition: Number(each.slice(1)) }));
+    return member(`m${at}`, [...topics], partitions, Number(generation));
+  }
+
+  it.each([
+    ['roundrobin', { a: 3, b: 2 }, ['ba', 'ba'], ['a0 a2 b1', 'a1 b0']],
+    ['roundrobin', { a: 2, b: 2 }, ['ab', 'ab', 'a'], ['a0 b0', 'a1 b1', '–']],
+    ['range', { b: 1 }, ['ab', 'a'], ['b0', '–']],
+    ['sticky', { a: 3, b: 2 }, ['ba', 'ab'], ['a0 a2 b1', 'a1 b0']],
+    ['sticky', { a: 3 }, ['a', 'a a1 a2'], ['a0', 'a1 a2']],
+    ['sticky', { a: 3 }, ['a a0', 'a a1'], ['a0 a2', 'a1']],
+    ['sticky', { a: 5 }, ['a a3 a4', 'a', 'a'], ['a3 a4', 'a0 a2', 'a1']],
+    ['sticky', { a: 4 }, ['a a0 a1 a2', 'a', 'a'], ['a0 a1', 'a2', 'a3']],
+    ['sticky', { a: 2 }, ['a a1', 'a a1'], ['a0', 'a1']],
+    ['sticky', { a: 2 }, ['a a0', 'a a0'], ['a0', 'a1']],
+    ['sticky', { a: 2 }, ['a a1 @2', 'a a1'], ['a1', 'a0']],
+    ['sticky', { a: 2 }, ['a a1', 'a a1 @2'], ['a0', 'a1']],
+    ['sticky', { a: 2 }, ['a a1 a1 @-1', 'a'], ['a1', 'a0']],
+    ['sticky', { a: 1, b: 1 }, ['ab a1', 'ab b-1'], ['a0', 'b0']],
+    ['sticky', { a: 2, b: 1 }, ['ab', 'a'], ['a1 b0', 'a0']],
+    ['sticky', { a: 3, b: 0 }, ['ab a0 a1', 'a'], ['a0 a1', 'a2']],
+    ['sticky', { a: 2, b: 0 }, ['ab a0 a1', 'a'], ['a1', 'a0']],
+    ['sticky', { a: 4, b: 3 }, ['b', 'ab b0', 'a a0 a1 a2 a3'], ['b1 b2', 'a0 b0', 'a1 a2 a3']],
+    ['sticky', { a: 1 }, [], []],
+  ] as const)('%s of %j among %j: %j', (name, counts, group, expected) => {
+    const found = assign(assignors[name], counts, group.map(memberOf));
+    expect([...found.values()].map(textOf)).toEqual(expected);
+  });
+
+  it('goes by instance, then by id, and members without an instance come last', () => {
+    const instances = { d: 'i1', b: 'i2', c: 'i2', a: null, e: null };
+    const group = Object.entries(instances).map(([id, instanceId]) => ({
+      ...member(id),
+      instanceId,
+    }));
+    fc.assert(
+      fc.property(fc.shuffledSubarray(group, { minLength: 5 }), (shuffled) => {
+        expect(sortedMembers(shuffled)).toEqual(group);
+      }),
+    );
   });
 });

@@ -1,106 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import {
-  type AssignorName,
-  assignors,
-} from '../../../../src/kafka/client/group/assign/assignors.ts';
+import { assignors } from '../../../../src/kafka/client/group/assign/assignors.ts';
 import {
   decodeAssignment,
-  decodeSubscription,
   encodeAssignment,
-  encodeSubscription,
 } from '../../../../src/kafka/client/group/consumer-protocol.ts';
-import { ClassicMembership } from '../../../../src/kafka/client/group/member/classic-membership.ts';
-import type { MemberSettings } from '../../../../src/kafka/client/group/member/membership.ts';
 import { clientRules } from '../../../../src/kafka/client/rules.ts';
 import type { ClassicInput } from '../../../../src/kafka/group/classic/contract.ts';
 import { ClassicGroup } from '../../../../src/kafka/group/classic/group.ts';
 import { kafkaClassicRules } from '../../../../src/kafka/group/classic/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
-import { memberSettings, ScriptedWorld, textOf } from './scripted-world.ts';
-
-const subscriptionOf = (...topics: string[]) =>
-  encodeSubscription({
-    topics,
-    userData: null,
-    ownedPartitions: [],
-    generation: -1,
-    rack: null,
-  });
-
-class Lab {
-  readonly script = new ScriptedWorld();
-  readonly member: ClassicMembership;
-  #generation = 0;
-
-  readonly name: AssignorName;
-
-  constructor(name: AssignorName = 'range', settings: Partial<MemberSettings> = {}) {
-    this.name = name;
-    this.member = new ClassicMembership(
-      { ...memberSettings, ...settings },
-      [assignors[name]],
-      this.script.world,
-    );
-    this.script.wake = () => this.member.wake();
-  }
-
-  subscribe(...topics: string[]): void {
-    this.member.subscribe({ topics, pattern: null });
-  }
-
-  /** The join is answered as to a follower, `m1`. */
-  joined(more: Record<string, unknown> = {}): void {
-    this.script.answer('JoinGroup', {
-      errorCode: 0,
-      generationId: ++this.#generation,
-      protocolName: this.name,
-      leader: 'other',
-      memberId: 'm1',
-      skipAssignment: false,
-      members: [],
-      ...more,
-    });
-  }
-
-  synced(...partitions: number[]): void {
-    const topics = partitions.length === 0 ? [] : [{ topic: 't', partitions }];
-    const assignment = encodeAssignment({ partitions: topics, userData: null });
-    this.script.answer('SyncGroup', { errorCode: 0, assignment });
-  }
-
-  /** Members have these partitions together, says the coordinator. */
-  shared(...partitions: number[]): void {
-    const memberAssignment = encodeAssignment({
-      partitions: [{ topic: 't', partitions }],
-      userData: null,
-    });
-    this.script.answer('DescribeGroups', { groups: [{ members: [{ memberAssignment }] }] });
-  }
-
-  /** A stable member of these partitions. */
-  stable(...partitions: number[]): this {
-    this.subscribe('t');
-    this.joined();
-    this.synced(...partitions);
-    this.script.done();
-    this.script.take();
-    return this;
-  }
-
-  /** A heartbeat, sent three seconds later, is answered so. */
-  heartbeat(code: number): void {
-    this.script.pass(3);
-    this.script.refuse('Heartbeat', code);
-  }
-
-  get subscription() {
-    const { protocols } = this.script.waiting('JoinGroup').body as {
-      protocols: { metadata: Uint8Array }[];
-    };
-    return decodeSubscription(protocols[0]?.metadata ?? new Uint8Array());
-  }
-}
+import { Lab, subscriptionOf } from './classic-lab.ts';
+import { textOf } from './scripted-world.ts';
 
 describe('a classic member', () => {
   it('gets its id, joins, syncs, is told, and shows itself', () => {
@@ -492,5 +403,84 @@ describe('a classic member', () => {
     expect(script.take()).toContain('lose t0');
     expect(member.owned).toEqual([]);
     expect(() => script.done()).toThrow();
+  });
+});
+
+describe('what a classic member says', () => {
+  it('names it in each request, and lets only joins and syncs take their time', () => {
+    const lab = new Lab('range', { instanceId: 'i', rack: 'r' }, 'roundrobin');
+    const who = { groupId: 'g', groupInstanceId: 'i', memberId: 'm1', generationId: 1 };
+    const options = { timeoutUs: 305_000_000, mayWait: true };
+    lab.subscribe('u', 't');
+    expect(lab.subscription).toMatchObject({ topics: ['t', 'u'], generation: -1, rack: 'r' });
+    expect(lab.script.waiting('JoinGroup')).toMatchObject({
+      body: { sessionTimeoutMs: 45_000, rebalanceTimeoutMs: 300_000, groupInstanceId: 'i' },
+      options,
+    });
+    lab.joined({ protocolName: 'roundrobin' });
+    const body = { ...who, protocolType: 'consumer', protocolName: 'roundrobin', assignments: [] };
+    expect(lab.script.waiting('SyncGroup')).toMatchObject({ body, options });
+    lab.script.pass(3);
+    const heartbeat = lab.script.waiting('Heartbeat');
+    expect([heartbeat.body, heartbeat.options]).toEqual([who, { timeoutUs: 15_000_000 }]);
+  });
+
+  it('is that it owns nothing, if only one of its assignors is eager', () => {
+    const lab = new Lab('cooperative-sticky', {}, 'range').stable(0);
+    lab.heartbeat(errorCode.rebalanceInProgress);
+    expect(lab.script.take()).toEqual(['send Heartbeat', 'revoke t0']);
+  });
+
+  it.each([
+    [['u', 't'], []],
+    [['t', 'v'], ['send JoinGroup']],
+    [['t', 'u', 'v'], ['send JoinGroup']],
+  ])('of t and u when it subscribes to %j, during its join or later, is %j', (topics, acts) => {
+    for (const isJoining of [true, false]) {
+      const lab = new Lab('cooperative-sticky');
+      lab.subscribe('t', 'u');
+      if (isJoining) for (const each of [['w'], topics]) lab.subscribe(...each);
+      lab.joined();
+      lab.synced(0);
+      if (!isJoining) lab.subscribe(...topics);
+      expect(lab.script.upon(() => lab.script.done())).toEqual(acts);
+    }
+  });
+});
+
+describe('a classic leader', () => {
+  it('waits half a session for a topic, and shares it out anew only once it is there', () => {
+    const lab = new Lab();
+    const { script, member } = lab;
+    lab.subscribe('t');
+    lab.leads(['t', 'u']);
+    expect(script.upon(() => script.pass(22.25))).toEqual(['send Heartbeat']);
+    expect(script.upon(() => script.pass(0.25))).toEqual(['send SyncGroup']);
+    lab.synced(0);
+    expect(script.upon(() => script.done())).toEqual([]);
+    script.counts.set('u', 1);
+    expect(script.upon(() => member.metadataChanged())).toEqual(['revoke t0']);
+  });
+
+  const share = (...partitions: number[]) => ({
+    memberAssignment: encodeAssignment({
+      partitions: [{ topic: 't', partitions }],
+      userData: null,
+    }),
+  });
+  const whole = [share(0), { memberAssignment: new Uint8Array() }, share(1, 2, 3)];
+
+  it.each([
+    ['stays where the shares add up', { groups: [{ members: whole }] }, []],
+    ['joins again where it is told of no group', { groups: [] }, ['revoke t0']],
+    ['joins again where it is told nothing', null, ['revoke t0']],
+  ])('that came back %s', (_, answer, acts) => {
+    const lab = new Lab('range', { instanceId: 'i' });
+    lab.subscribe('t');
+    lab.leads();
+    lab.synced(0);
+    lab.script.done();
+    expect(lab.script.waiting('DescribeGroups').body.groups).toEqual(['g']);
+    expect(lab.script.upon(() => lab.script.answer('DescribeGroups', answer))).toEqual(acts);
   });
 });

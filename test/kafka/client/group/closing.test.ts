@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { offsetCommitApi } from '../../../../src/kafka/protocol/apis/08-offset-commit.ts';
 import { GroupLab } from './group-lab.ts';
 
 describe.each(['classic', 'consumer'] as const)('a consumer of protocol %s', (protocol) => {
@@ -13,5 +14,50 @@ describe.each(['classic', 'consumer'] as const)('a consumer of protocol %s', (pr
     });
     await lab.pass(1);
     expect(isClosed).toBe(true);
+  });
+});
+
+describe('a consumer that has read a record', () => {
+  async function reading(options = {}) {
+    const lab = new GroupLab(1);
+    lab.write(0, 1);
+    const app = await lab.app(options);
+    app.run();
+    await lab.pass(1);
+    return { lab, app, consumer: app.consumer };
+  }
+
+  it('gives its last commit half of the time to close, so that it can still leave', async () => {
+    const { lab, app, consumer } = await reading();
+    lab.upset(offsetCommitApi, 'silence');
+    const closed = app.close(4000);
+    expect(consumer.close()).toBe(closed);
+    expect(await lab.outcome(closed, 1.9)).toBe('open');
+    expect(await lab.outcome(closed, 0.2)).toBe('done');
+    expect(lab.group.members.size).toBe(0);
+  });
+
+  it('takes no new work while it closes, which takes 30 s at most', async () => {
+    const { lab, app, consumer } = await reading({ onRevoked: () => new Promise(() => {}) });
+    const closed = app.close();
+    expect(() => consumer.subscribe(['t'])).toThrow('closed');
+    expect(() => consumer.subscribePattern('t')).toThrow('closed');
+    expect(() => consumer.unsubscribe()).toThrow('closed');
+    expect(() => consumer.waitForRecords(() => {})).toThrow('closed');
+    expect(await lab.outcome(closed, 29.9)).toBe('open');
+    expect(await lab.outcome(closed, 0.2)).toBe('done');
+  });
+
+  it('tells nobody when it is ended, and has and does nothing from then on', async () => {
+    const { lab, app, consumer } = await reading();
+    consumer.abort();
+    await lab.pass(0.1);
+    const sent = lab.cluster.requests.length;
+    expect(await lab.outcome(consumer.commit(), 60)).toBe('closed failed');
+    expect(await lab.outcome(consumer.close(), 0.1)).toBe('done');
+    expect(() => consumer.committed([])).toThrow('closed');
+    expect(() => consumer.poll()).toThrow('closed');
+    expect([app.told, consumer.assignment()]).toEqual([['assigned t0'], []]);
+    expect([lab.cluster.requests.length, lab.group.members.size]).toEqual([sent, 1]);
   });
 });

@@ -287,3 +287,125 @@ describe('a member of KIP-848', () => {
     ]);
   });
 });
+
+describe('the heartbeats of KIP-848', () => {
+  const send = `send ${api}`;
+  const topics = { topics: ['t'], pattern: null };
+
+  it('come as often as the coordinator last said, counted from when one was sent', () => {
+    const lab = new Lab({ rack: 'r' }).stable(0);
+    const { script } = lab;
+    script.pass(6);
+    expect(script.waiting(api).options).toEqual({ timeoutUs: 15_000_000 });
+    expect(lab.body).toMatchObject({ rackId: null, subscribedTopicRegex: null });
+    const answer = { errorCode: 0, memberId: 'x', memberEpoch: 7, assignment: null };
+    script.answer(api, { ...answer, heartbeatIntervalMs: 0 });
+    expect(script.upon(() => script.pass(3.75))).toEqual([]);
+    expect(script.upon(() => script.pass(0.25))).toEqual([send]);
+    expect(lab.body).toMatchObject({ memberId: 'x', memberEpoch: 7 });
+    expect(lab.member.assignedEpoch).toBe(7);
+  });
+
+  it('withdraw a pattern by an empty one, which a join does not need', () => {
+    const lab = new Lab({ rack: 'r' });
+    lab.member.subscribe(topics);
+    expect(lab.body).toMatchObject({ rackId: 'r', subscribedTopicRegex: null });
+    expect([lab.member.identity.epoch, lab.member.assignedEpoch]).toEqual([-1, -1]);
+    for (const pattern of ['a.*', null]) {
+      lab.answer();
+      lab.member.subscribe({ ...topics, pattern });
+      expect(lab.body.subscribedTopicRegex).toBe(pattern ?? '');
+    }
+  });
+
+  it.each([
+    ['notCoordinator', ['coordinator lost']],
+    ['requestTimedOut', []],
+  ] as const)('refused with %s say all once more, after a pause', (code, acts) => {
+    const lab = new Lab().stable(0);
+    const { script } = lab;
+    for (const refusals of [2, 1]) {
+      script.pass(5);
+      expect(lab.body.topicPartitions).toBeNull();
+      for (let i = 0; i < refusals; i++) {
+        expect(script.upon(() => script.refuse(api, errorCode[code]))).toEqual(acts);
+        expect(script.upon(() => script.pass(0.1))).toEqual([send]);
+        expect(lab.body).toMatchObject({ memberEpoch: 1, rebalanceTimeoutMs: 300_000 });
+      }
+      lab.answer();
+    }
+    expect(script.backoffs).toEqual([1, 2, 1]);
+  });
+
+  it.each(['fencedMemberEpoch', 'unreleasedInstanceId'] as const)(
+    'pause where the join after a fencing meets with %s',
+    (code) => {
+      const { script } = new Lab().stable(0);
+      script.pass(5);
+      script.refuse(api, errorCode.fencedMemberEpoch);
+      expect(script.upon(() => script.refuse(api, errorCode[code]))).toEqual([]);
+      expect(script.upon(() => script.pass(0.1))).toEqual([send]);
+    },
+  );
+
+  it('end for good where the coordinator does not know them', () => {
+    const { script, member } = new Lab().stable(0);
+    script.pass(5);
+    expect(script.upon(() => script.answer(api, null, 'unsupported-version'))).toEqual([
+      'lose t0',
+      'fail the coordinator has no groups of KIP-848 (UNSUPPORTED_VERSION)',
+    ]);
+    member.subscribe({ topics: ['u'], pattern: null });
+    script.pass(1000);
+    member.leave(() => script.lines.push('gone'));
+    expect(script.take()).toEqual(['gone']);
+  });
+
+  it('have to be answered before anything new is taken', () => {
+    const lab = new Lab().stable(0);
+    const { script, member } = lab;
+    lab.beat({ T: [0], U: [0], A: [1, 0] });
+    script.pass(5);
+    script.names.set('U', 'u').set('A', 'a');
+    expect(script.upon(() => member.metadataChanged())).toEqual([]);
+    expect(script.upon(() => script.refuse(api, errorCode.requestTimedOut))).toEqual([]);
+    script.pass(0.1);
+    expect(script.upon(() => lab.answer())).toEqual(['assign u0 a1 a0', send]);
+    expect(textOf(member.owned)).toBe('a0 a1 t0 u0');
+  });
+
+  it('are not put off by a commit of another, by a stale epoch, or by one while it joins', () => {
+    const { script, member } = new Lab().stable(0);
+    const { identity } = member;
+    member.commitRefused({ ...identity, memberId: 'other' }, errorCode.unknownMemberId);
+    member.commitRefused(identity, errorCode.staleMemberEpoch);
+    expect(script.take()).toEqual([]);
+    const fence = () => member.commitRefused(identity, errorCode.unknownMemberId);
+    expect([script.upon(fence), script.upon(fence)]).toEqual([['lose t0', send], []]);
+  });
+
+  it('end one poll interval after the application subscribed, or last waited', () => {
+    const lab = new Lab({ maxPollIntervalUs: 2_000_000 });
+    const { script, member } = lab;
+    script.pass(10);
+    lab.stable(0).member.waits(true);
+    script.pass(4);
+    member.waits(false);
+    script.pass(1);
+    member.subscribe({ topics: ['t', 'u'], pattern: null });
+    expect(script.take()).toEqual([send]);
+    expect(script.upon(() => script.pass(1))).toEqual([send, 'lose t0']);
+    expect(lab.body).toEqual({ groupId: 'g', memberId: 'id1', memberEpoch: -1, instanceId: null });
+  });
+
+  it('are none where it leaves before it joined, and one where it leaves as a member', () => {
+    const lab = new Lab();
+    const { script, member } = lab;
+    const leave = () => member.leave(() => script.lines.push('gone'));
+    expect(script.upon(leave)).toEqual(['gone']);
+    member.subscribe(topics);
+    lab.answer([]);
+    expect([script.upon(leave), script.upon(leave)]).toEqual([[send], []]);
+    expect(script.upon(() => script.answer(api, null))).toEqual(['gone', 'gone']);
+  });
+});

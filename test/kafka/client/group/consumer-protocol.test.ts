@@ -73,6 +73,14 @@ describe('the formats between members', () => {
     expect(decodeAssignment(new Uint8Array()).partitions).toEqual([]);
   });
 
+  it.each([
+    ['ffff 00000000 ffffffff', 'version -1'],
+    ['0000 00000001 ffff ffffffff', 'a topic without a name'],
+    ['0000 00000003 00000000', 'an array of 3'],
+  ])('refuses %s: %s', (text, why) => {
+    expect(() => decodeSubscription(bytes(text))).toThrow(why);
+  });
+
   it('is the same as kafkajs has it', () => {
     const { MemberMetadata, MemberAssignment } = kafkajs;
     const metadata = { version: 0, topics: ['t', 'uv'], userData: Buffer.from([7, 8]) };
@@ -114,6 +122,11 @@ describe('user data of the sticky assignors', () => {
     expect(assignors.sticky.claimOf({ ...plain, userData })).toEqual(claim);
   });
 
+  it.each([null, new Uint8Array()])('claims nothing where it is %o', (userData) => {
+    for (const assignor of Object.values(assignors))
+      expect(assignor.claimOf({ ...plain, userData })).toEqual({ owned: [], generation: -1 });
+  });
+
   it('is read without a generation too', () => {
     const userData = bytes(written).subarray(0, -4);
     expect(assignors.sticky.claimOf({ ...plain, userData })).toEqual({ ...claim, generation: -1 });
@@ -126,5 +139,6 @@ describe('user data of the sticky assignors', () => {
     const { ownedPartitions } = subscription;
     expect(assignor.claimOf({ ...plain, ownedPartitions, userData })).toEqual(claim);
     expect(assignor.claimOf({ ...subscription, userData }).generation).toBe(5);
+    expect(assignor.claimOf({ ...plain, generation: 0, userData }).generation).toBe(0);
   });
 });

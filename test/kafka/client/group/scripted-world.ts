@@ -7,6 +7,7 @@ import type {
   MemberSettings,
   MemberWorld,
   SendFailure,
+  SendOptions,
 } from '../../../../src/kafka/client/group/member/membership.ts';
 import type { TopicPartition } from '../../../../src/kafka/client/group/topic-partition.ts';
 import { clientRules } from '../../../../src/kafka/client/rules.ts';
@@ -17,6 +18,7 @@ type AnyBody = Record<string, unknown>;
 interface Sent {
   readonly api: string;
   readonly body: AnyBody;
+  readonly options: SendOptions;
   readonly onAnswer: (response: never, failure: SendFailure | null) => void;
 }
 
@@ -37,6 +39,8 @@ export class ScriptedWorld {
   readonly sent: Sent[] = [];
   readonly counts = new Map<string, number>([['t', 4]]);
   readonly names = new Map<string, string>();
+  /** The attempts for which a pause was asked. */
+  readonly backoffs: number[] = [];
   #done: (() => void) | null = null;
   #wakeUs = Number.POSITIVE_INFINITY;
   #ids = 0;
@@ -44,7 +48,10 @@ export class ScriptedWorld {
 
   readonly world: MemberWorld = {
     nowUs: () => this.nowUs,
-    backoffUs: () => 100_000,
+    backoffUs: (attempt) => {
+      this.backoffs.push(attempt);
+      return 100_000;
+    },
     wakeAt: (atUs) => {
       this.#wakeUs = Math.min(this.#wakeUs, atUs);
     },
@@ -52,11 +59,16 @@ export class ScriptedWorld {
     send: <A extends Api>(
       api: A,
       body: RequestInput<A>,
-      _options: unknown,
+      options: SendOptions,
       onAnswer: (response: ResponseOf<A> | null, failure: SendFailure | null) => void,
     ) => {
       this.lines.push(`send ${api.name}`);
-      this.sent.push({ api: api.name, body: body as AnyBody, onAnswer: onAnswer as never });
+      this.sent.push({
+        api: api.name,
+        body: body as AnyBody,
+        options,
+        onAnswer: onAnswer as never,
+      });
     },
     coordinatorLost: () => this.lines.push('coordinator lost'),
     partitionCount: (topic) => this.counts.get(topic) ?? null,
@@ -73,6 +85,13 @@ export class ScriptedWorld {
   /** What has happened since the last look. */
   take(): string[] {
     return this.lines.splice(0);
+  }
+
+  /** What happens upon this, whatever has happened before. */
+  upon(act: () => void): string[] {
+    this.take();
+    act();
+    return this.take();
   }
 
   /** The last request of this API that waits for its answer. */

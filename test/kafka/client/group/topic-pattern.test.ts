@@ -10,8 +10,17 @@ describe('a subscription by pattern', () => {
     ['(a|b)-\\d+', 'b-17', true],
     ['a|b', 'ab', false],
     ['[a-c]{2,3}', 'abc', true],
+    ['orders', 'my-orders', false],
+    ['(ab)+', 'abab', true],
+    ['((a)b)*', 'abab', true],
+    ['(a+)b*', 'aabb', true],
+    ['a+(b)+', 'abb', true],
+    ['([a+*]\\+)+', 'a+', true],
+    ['(?<name>a)', 'a', true],
+    ['a'.repeat(1024), 'a', false],
   ])('%s and %s: %s', (pattern, topic, expected) => {
-    expect(new TopicPattern(pattern).matches(topic)).toBe(expected);
+    const made = new TopicPattern(pattern);
+    expect([made.matches(topic), made.matches(topic)]).toEqual([expected, expected]);
   });
 
   it.each([
@@ -21,7 +30,11 @@ describe('a subscription by pattern', () => {
     ['(a|aa)*b', 'repeats a group'],
     ['((x*)y){5}', 'repeats a group'],
     ['(a)\\1', 'refers back'],
+    ['(?<x>a)\\k<x>', 'refers back'],
+    ['(x(a{1,2}))+', 'repeats a group'],
+    ['((a)b+)+', 'repeats a group'],
     ['(?=a)a', 'looks ahead'],
+    ['(?<!a)b', 'looks ahead or behind'],
     ['a'.repeat(1025), 'is longer than 1024'],
   ])('%s is refused', (pattern, why) => {
     expect(() => new TopicPattern(pattern)).toThrow(ClientError);

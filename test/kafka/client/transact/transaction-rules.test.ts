@@ -11,3 +11,15 @@ it('a producer whose id is another one’s is over, and does not go on with a ne
   const wrong = wrongRulesOf('KAFKA-18019', 'client');
   expect(wrong.judgeTransactionError?.(code)).toBe('abortable');
 });
+
+it.each([
+  ['fatal', ['invalidProducerEpoch', 'invalidTxnState', 'transactionalIdAuthorizationFailed']],
+  ['fatal', ['invalidTransactionTimeout', 'invalidRequest', 'unsupportedVersion']],
+  ['passes', ['coordinatorNotAvailable', 'coordinatorLoadInProgress', 'notCoordinator']],
+  ['passes', ['networkException', 'requestTimedOut', 'unknownTopicOrPartition']],
+  ['passes', ['notEnoughReplicas']],
+  ['abortable', ['none', 'illegalGeneration', 'unknownServerError']],
+] as const)('the verdict is %s on %j', (verdict, names) => {
+  for (const name of names)
+    expect(transactionRules.judgeTransactionError(errorCode[name])).toBe(verdict);
+});

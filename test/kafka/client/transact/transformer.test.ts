@@ -1,8 +1,15 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { TransactionalProducer } from '../../../../src/kafka/client/transact/transactional-producer.ts';
 import {
   Transformer,
   type TransformerOptions,
 } from '../../../../src/kafka/client/transact/transformer.ts';
+import { offsetFetchApi } from '../../../../src/kafka/protocol/apis/09-offset-fetch.ts';
+import { initProducerIdApi } from '../../../../src/kafka/protocol/apis/22-init-producer-id.ts';
+import { endTxnApi } from '../../../../src/kafka/protocol/apis/26-end-txn.ts';
+import { txnOffsetCommitApi } from '../../../../src/kafka/protocol/apis/28-txn-offset-commit.ts';
+import { nameOf } from '../group/group-lab.ts';
+import { TransactionLab } from './transaction-lab.ts';
 
 const at = (partition: number, offset: number) => ({ topic: 'orders', partition, offset });
 
@@ -27,4 +34,76 @@ it('after a transaction that failed it reads again what it still owns, from what
   await expect(transformer.step()).rejects.toThrow('refused');
   expect(await transformer.step()).toBe(0);
   expect(sought.sort()).toEqual(['orders-0 at 7', 'orders-1 at 2']);
+});
+
+describe('a transformer of three records, two at a time', () => {
+  async function transforming() {
+    const lab = new TransactionLab(2);
+    lab.write(0, 3);
+    lab.cluster.addTopic('results', 1, 'AAAAAAAAAAAAAAAAAAAAAg');
+    const client = await lab.parts();
+    const { consumer } = await lab.app({ enableAutoCommit: false });
+    consumer.waitForRecords(() => {});
+    await lab.pass(1);
+    const seen: string[] = [];
+    const transformer = new Transformer({
+      consumer,
+      groupId: 'g',
+      maxRecords: 2,
+      newProducer: () => new TransactionalProducer(client, { transactionalId: 'x' }),
+      transform: (records) => {
+        seen.push(records.map(nameOf).join(' '));
+        return records.map(({ value }) => ({ topic: 'results', value }));
+      },
+      onSent: ({ offset }, at) => seen.push(`${at} at ${offset}`),
+    });
+    const step = () => lab.outcome(transformer.step().then((count) => seen.push(`did ${count}`)));
+    return { lab, transformer, seen, step };
+  }
+
+  it('commits with the results the offset behind what it read, as who read it', async () => {
+    const { lab, seen, step } = await transforming();
+    for (let i = 0; i < 3; i++) await step();
+    expect(seen).toEqual([
+      't0@0 t0@1',
+      '0 at 0',
+      '1 at 1',
+      'did 2',
+      't0@2',
+      '0 at 2',
+      'did 1',
+      'did 0',
+    ]);
+    const commits = [2, 3].map((committedOffset) => {
+      const topics = [{ name: 't', partitions: [{ committedOffset, committedLeaderEpoch: 0 }] }];
+      return { body: { groupId: 'g', memberId: 'm1', generationId: 1, topics } };
+    });
+    expect(lab.cluster.seen(txnOffsetCommitApi)).toMatchObject(commits);
+    expect([initProducerIdApi, endTxnApi, offsetFetchApi].map((api) => lab.count(api))).toEqual([
+      1, 2, 1,
+    ]);
+  });
+
+  it.each([
+    ['aborts and goes on', txnOffsetCommitApi, -1, 1, ['t0@0 t0@1', 't0@0 t0@1', 't0@2']],
+    ['takes a new producer', endTxnApi, 2, 2, ['t0@0 t0@1', 't0@2']],
+  ])('%s after a failure, behind what is committed', async (_, api, committed, ...expected) => {
+    const { lab, seen, step } = await transforming();
+    lab.upset(api, 'unknownServerError');
+    expect(await step()).toBe('broker unknown UNKNOWN_SERVER_ERROR');
+    lab.group.offsets.set('t:0', committed);
+    for (let i = 0; i < 4; i++) expect(await step()).toBe('done');
+    const read = seen.filter((each) => each.startsWith('t0'));
+    expect([lab.count(initProducerIdApi), read]).toEqual(expected);
+  });
+
+  it('ends what is under way when it is closed, and makes no new producer', async () => {
+    const { lab, transformer, step } = await transforming();
+    lab.upset(txnOffsetCommitApi, 'silence');
+    const stepped = transformer.step();
+    await lab.pass(1);
+    transformer.close();
+    expect([await lab.outcome(stepped), await step()]).toEqual(['closed unknown', 'closed failed']);
+    expect([lab.count(initProducerIdApi), lab.count(endTxnApi)]).toEqual([1, 0]);
+  });
 });
