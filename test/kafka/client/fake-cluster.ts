@@ -18,22 +18,35 @@ import { joinGroupApi } from '../../../src/kafka/protocol/apis/11-join-group.ts'
 import { heartbeatApi } from '../../../src/kafka/protocol/apis/12-heartbeat.ts';
 import { leaveGroupApi } from '../../../src/kafka/protocol/apis/13-leave-group.ts';
 import { syncGroupApi } from '../../../src/kafka/protocol/apis/14-sync-group.ts';
+import { describeGroupsApi } from '../../../src/kafka/protocol/apis/15-describe-groups.ts';
+import { listGroupsApi } from '../../../src/kafka/protocol/apis/16-list-groups.ts';
 import { apiVersionsApi } from '../../../src/kafka/protocol/apis/18-api-versions.ts';
 import { createTopicsApi } from '../../../src/kafka/protocol/apis/19-create-topics.ts';
+import { deleteTopicsApi } from '../../../src/kafka/protocol/apis/20-delete-topics.ts';
+import { deleteRecordsApi } from '../../../src/kafka/protocol/apis/21-delete-records.ts';
 import { initProducerIdApi } from '../../../src/kafka/protocol/apis/22-init-producer-id.ts';
 import { offsetForLeaderEpochApi } from '../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
 import { addPartitionsToTxnApi } from '../../../src/kafka/protocol/apis/24-add-partitions-to-txn.ts';
 import { addOffsetsToTxnApi } from '../../../src/kafka/protocol/apis/25-add-offsets-to-txn.ts';
 import { endTxnApi } from '../../../src/kafka/protocol/apis/26-end-txn.ts';
 import { txnOffsetCommitApi } from '../../../src/kafka/protocol/apis/28-txn-offset-commit.ts';
+import { describeConfigsApi } from '../../../src/kafka/protocol/apis/32-describe-configs.ts';
+import { alterReplicaLogDirsApi } from '../../../src/kafka/protocol/apis/34-alter-replica-log-dirs.ts';
+import { describeLogDirsApi } from '../../../src/kafka/protocol/apis/35-describe-log-dirs.ts';
+import { createPartitionsApi } from '../../../src/kafka/protocol/apis/37-create-partitions.ts';
 import { deleteGroupsApi } from '../../../src/kafka/protocol/apis/42-delete-groups.ts';
 import { electLeadersApi } from '../../../src/kafka/protocol/apis/43-elect-leaders.ts';
 import { incrementalAlterConfigsApi } from '../../../src/kafka/protocol/apis/44-incremental-alter-configs.ts';
 import { alterPartitionReassignmentsApi } from '../../../src/kafka/protocol/apis/45-alter-partition-reassignments.ts';
 import { listPartitionReassignmentsApi } from '../../../src/kafka/protocol/apis/46-list-partition-reassignments.ts';
+import { offsetDeleteApi } from '../../../src/kafka/protocol/apis/47-offset-delete.ts';
+import { updateFeaturesApi } from '../../../src/kafka/protocol/apis/57-update-features.ts';
+import { describeClusterApi } from '../../../src/kafka/protocol/apis/60-describe-cluster.ts';
 import { consumerGroupHeartbeatApi } from '../../../src/kafka/protocol/apis/68-consumer-group-heartbeat.ts';
+import { consumerGroupDescribeApi } from '../../../src/kafka/protocol/apis/69-consumer-group-describe.ts';
+import { describeTopicPartitionsApi } from '../../../src/kafka/protocol/apis/75-describe-topic-partitions.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import type { Api } from '../../../src/kafka/protocol/schema.ts';
+import type { Api, ResponseInput } from '../../../src/kafka/protocol/schema.ts';
 import type { Request } from '../../../src/kafka/rpc/contract.ts';
 import { isRequestOf } from '../../../src/kafka/rpc/request.ts';
 import { startServer } from '../../../src/kafka/rpc/server.ts';
@@ -49,6 +62,19 @@ const served: readonly Api[] = [
   metadataApi,
   apiVersionsApi,
   createTopicsApi,
+  deleteTopicsApi,
+  deleteRecordsApi,
+  createPartitionsApi,
+  describeTopicPartitionsApi,
+  describeClusterApi,
+  describeConfigsApi,
+  describeLogDirsApi,
+  alterReplicaLogDirsApi,
+  updateFeaturesApi,
+  listGroupsApi,
+  describeGroupsApi,
+  consumerGroupDescribeApi,
+  offsetDeleteApi,
   electLeadersApi,
   incrementalAlterConfigsApi,
   alterPartitionReassignmentsApi,
@@ -153,6 +179,32 @@ export class FakeCluster {
   /** Requests of one API that arrived, oldest first. */
   seen<A extends Api>(api: A): Request<A>[] {
     return this.requests.map(({ request }) => request).filter((each) => isRequestOf(each, api));
+  }
+
+  /** The next requests of one API get these answers in turn; later ones go their former way. */
+  answer<A extends Api>(api: A, ...answers: (ResponseInput<A> | 'hang up' | 'silence')[]): void {
+    const former = this.intercept;
+    this.intercept = (request, node) => {
+      if (!isRequestOf(request, api) || answers.length === 0) return former(request, node);
+      const answer = answers.shift()!;
+      if (answer === 'hang up') request.disconnect();
+      else if (answer !== 'silence') request.respond(answer);
+      return true;
+    };
+  }
+
+  /** The nodes at which the requests of one API arrived. */
+  nodesAsked(api: Api): number[] {
+    return this.requests.filter(({ request }) => request.api === api).map(({ node }) => node);
+  }
+
+  /** Times between the requests of one API, to the nearest of 0, 50, 100, 200, 400 and so on. */
+  pausesMs(api: Api): number[] {
+    const times = this.requests.filter(({ request }) => request.api === api);
+    return times.slice(1).map(({ atUs }, at) => {
+      const ms = (atUs - times[at]!.atUs) / 1000;
+      return ms < 35 ? 0 : 50 * 2 ** Math.round(Math.log2(ms / 50));
+    });
   }
 
   appended(): void {

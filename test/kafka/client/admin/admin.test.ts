@@ -2,14 +2,20 @@ import { describe, expect, it } from 'vitest';
 import type { Admin } from '../../../../src/kafka/client/admin/admin.ts';
 import type { ClientError } from '../../../../src/kafka/client/errors.ts';
 import { listOffsetsApi } from '../../../../src/kafka/protocol/apis/02-list-offsets.ts';
+import { metadataApi } from '../../../../src/kafka/protocol/apis/03-metadata.ts';
+import { apiVersionsApi } from '../../../../src/kafka/protocol/apis/18-api-versions.ts';
 import { createTopicsApi } from '../../../../src/kafka/protocol/apis/19-create-topics.ts';
 import { electLeadersApi } from '../../../../src/kafka/protocol/apis/43-elect-leaders.ts';
 import { incrementalAlterConfigsApi } from '../../../../src/kafka/protocol/apis/44-incremental-alter-configs.ts';
 import { alterPartitionReassignmentsApi } from '../../../../src/kafka/protocol/apis/45-alter-partition-reassignments.ts';
 import { listPartitionReassignmentsApi } from '../../../../src/kafka/protocol/apis/46-list-partition-reassignments.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import type { Api, ResponseInput } from '../../../../src/kafka/protocol/schema.ts';
+import { errorAnswer } from '../../../../src/kafka/rpc/error-answers.ts';
 import { isRequestOf } from '../../../../src/kafka/rpc/request.ts';
 import { FakeCluster } from '../fake-cluster.ts';
+import { broker } from '../parts-on.ts';
+import { outcome } from './outcome.ts';
 
 /** Answers CreateTopics with these codes in turn; null breaks the connection instead. */
 function creating(cluster: FakeCluster, ...codes: (number | null)[]): void {
@@ -24,22 +30,6 @@ function creating(cluster: FakeCluster, ...codes: (number | null)[]): void {
     }
     return true;
   };
-}
-
-/** Lets the admin do something; says what came of it. */
-async function outcome(
-  cluster: FakeCluster,
-  act: (admin: Admin) => Promise<unknown>,
-): Promise<unknown> {
-  let result: unknown = 'pending';
-  await cluster.client((client) => {
-    act(client.admin()).then(
-      (value) => (result = value ?? 'done'),
-      (error: ClientError) => (result = `${error.outcome} ${error.kind} ${error.code}`),
-    );
-  });
-  await cluster.runFor(70_000);
-  return result;
 }
 
 const create = (admin: Admin) => admin.createTopics([{ name: 'n', partitions: 1 }]);
@@ -271,5 +261,58 @@ describe('describing', () => {
     const queries = [0, 1].map((partition) => ({ topic: 't', partition, at: 'latest' as const }));
     const found = await outcome(cluster, (admin) => admin.listOffsets(queries));
     expect(found).toMatchObject([{ offset: 0 }, { offset: 4 }]);
+  });
+});
+
+describe('a refusal', () => {
+  const refusing = (code: number): FakeCluster => {
+    const cluster = new FakeCluster();
+    cluster.addTopic('t', 1);
+    cluster.intercept = (request) => {
+      const { api, version, body } = request;
+      if (api === apiVersionsApi || api === metadataApi) return false;
+      request.respond(errorAnswer(api, version, body, code) as ResponseInput<Api>);
+      return true;
+    };
+    return cluster;
+  };
+  const t0 = { topic: 't', partition: 0 };
+
+  it.each<[string, (admin: Admin) => Promise<unknown>]>([
+    ['describeCluster', (admin) => admin.describeCluster()],
+    ['describeConfigs', (admin) => admin.describeConfigs({ type: 'topic', name: 't' })],
+    ['listOffsets', (admin) => admin.listOffsets([{ ...t0, at: 'latest' }])],
+    ['deleteRecords', (admin) => admin.deleteRecords({ ...t0, below: 1 })],
+    ['updateFeature', (admin) => admin.updateFeature('f', 1)],
+    ['moveReplica', (admin) => admin.moveReplica({ ...t0, directory: 'd' }, { from: broker(0) })],
+  ])('ends %s at once, or is named when the time is up if it may pass', async (_, act) => {
+    expect(await outcome(refusing(errorCode.invalidRequest), act)).toBe('failed broker 42');
+    expect(await outcome(refusing(errorCode.notController), act)).toMatch(/ timeout 41$/);
+  });
+
+  it('of a whole request counts for each of its partitions', async () => {
+    const [electing, changing] = [new FakeCluster(), new FakeCluster()];
+    electing.answer(electLeadersApi, { errorCode: 31, replicaElectionResults: [] });
+    changing.answer(alterPartitionReassignmentsApi, { errorCode: 31, responses: [] });
+    const wanted = [{ partition: 0, replicas: [1] }];
+    expect([
+      await outcome(electing, (admin) => admin.electPreferredLeaders('t', [0])),
+      await outcome(changing, (admin) => admin.alterReassignments('t', wanted)),
+    ]).toEqual(['failed broker 31', 'failed broker 31']);
+  });
+
+  it.each([
+    ['unknownTopicOrPartition', 'failed broker 3'],
+    ['unknownServerError', 'unknown broker -1'],
+    ['requestTimedOut', 'unknown timeout 7'],
+  ] as const)('of a change with %s is told as %s', async (name, told) => {
+    const cluster = refusing(errorCode[name]);
+    expect(await outcome(cluster, (admin) => admin.deleteTopics(['t']))).toBe(told);
+  });
+
+  it('is certain where the broker speaks no version that will do', async () => {
+    const cluster = new FakeCluster();
+    cluster.maxVersions.set(createTopicsApi.key, 1);
+    expect(await outcome(cluster, create)).toBe('failed unsupported-version 0');
   });
 });

@@ -1,77 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { KafkaClient } from '../../../../src/kafka/client/client.ts';
 import type { Consumer } from '../../../../src/kafka/client/consume/consumer.ts';
-import type {
-  Assignment,
-  ConsumerOptions,
-  PositionReset,
-  Truncation,
-} from '../../../../src/kafka/client/consume/consumer-types.ts';
-import type { ClientOptions } from '../../../../src/kafka/client/settings.ts';
 import { fetchApi } from '../../../../src/kafka/protocol/apis/01-fetch.ts';
 import { offsetForLeaderEpochApi } from '../../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { buildBatch } from '../../../../src/kafka/records/builder.ts';
 import { isRequestOf } from '../../../../src/kafka/rpc/request.ts';
-import { FakeCluster } from '../fake-cluster.ts';
-
-const text = new TextDecoder();
-
-function batch(...values: string[]): Uint8Array {
-  const encoder = new TextEncoder();
-  const records = values.map((value) => {
-    return { timestamp: 1, key: null, value: encoder.encode(value), headers: [] };
-  });
-  return buildBatch({ records });
-}
-
-class ConsumerLab {
-  readonly cluster: FakeCluster;
-  readonly read: string[] = [];
-  readonly errors: string[] = [];
-  readonly truncations: Truncation[] = [];
-  readonly resets: PositionReset[] = [];
-  #consumer: Consumer | null = null;
-
-  constructor(nodes = 1, partitions = 1) {
-    this.cluster = new FakeCluster(nodes);
-    this.cluster.addTopic('t', partitions);
-  }
-
-  get consumer(): Consumer {
-    if (this.#consumer === null) throw new Error('the client has not started');
-    return this.#consumer;
-  }
-
-  write(partition: number, ...values: string[]): void {
-    const { log, epoch } = this.cluster.partition('t', partition);
-    log.append(batch(...values), epoch);
-    this.cluster.appended();
-  }
-
-  async open(
-    assignments: readonly Assignment[],
-    options: ConsumerOptions = {},
-    clientOptions: Partial<ClientOptions> = {},
-  ): Promise<void> {
-    await this.cluster.client((client: KafkaClient) => {
-      this.#consumer = client.consumer({
-        onRecords: (_topic, partition, records) => {
-          for (const { offset, value } of records) {
-            this.read.push(`${partition}@${offset}=${text.decode(value ?? undefined)}`);
-          }
-        },
-        onError: (error) => this.errors.push(error.kind),
-        onTruncation: (truncation) => this.truncations.push(truncation),
-        onReset: (reset) => this.resets.push(reset),
-        ...options,
-      });
-      this.consumer.assign(assignments);
-    }, clientOptions);
-  }
-}
-
-const fromStart = [{ topic: 't', partition: 0, from: 'earliest' }] as const;
+import { ConsumerLab, fromStart } from './consumer-lab.ts';
 
 describe('a pause', () => {
   it('holds a partition back while others go on, and resuming leaves nothing out', async () => {
@@ -438,5 +371,79 @@ describe('a consumer with a rack (KIP-392)', () => {
     expect(lab.read).toEqual(['0@0=a', '0@1=b']);
     expect(lab.resets).toEqual([]);
     expect(asked.slice(0, 3)).toEqual([0, near, 0]);
+  });
+});
+
+describe('polling', () => {
+  const t0 = [{ topic: 't', partition: 0 }];
+
+  it('gives whole records, and tells how far they are handed over and fetched', async () => {
+    const { consumer, cluster } = await ConsumerLab.polling(1);
+    const fetched = { fetched: 3, fetchedEpoch: 1 };
+    expect(consumer.consumed('t', 0)).toEqual({ ...fetched, handedOut: 0, handedOutEpoch: -1 });
+    const record = { timestamp: 1, key: null, value: Uint8Array.of(97), headers: [] };
+    const place = { ...t0[0], topicId: cluster.topics.get('t')?.id, offset: 0, leaderEpoch: 0 };
+    expect(consumer.poll(1)).toEqual([{ ...record, ...place }]);
+    expect(consumer.consumed('t', 0)).toEqual({ ...fetched, handedOut: 1, handedOutEpoch: 0 });
+    expect(consumer.poll().map(({ leaderEpoch }) => leaderEpoch)).toEqual([0, 1]);
+    expect(consumer.consumed('t', 0)).toEqual({ ...fetched, handedOut: 3, handedOutEpoch: 1 });
+    consumer.seek('t', 0, 'earliest');
+    expect(consumer.consumed('t', 0)).toBeNull();
+  });
+
+  it('asks a leader again only when all that came from it is taken', async () => {
+    const { consumer, cluster } = await ConsumerLab.polling(2);
+    for (const fetches of [1, 2]) {
+      expect(consumer.poll(3).map(({ offset }) => offset)).toEqual([0, 1, 2]);
+      await cluster.runFor(100);
+      expect(cluster.seen(fetchApi)).toHaveLength(fetches);
+    }
+  });
+
+  it('wakes who waits once, in a later event, and not for what is paused', async () => {
+    const { consumer, cluster } = await ConsumerLab.polling(2);
+    let woken = 0;
+    consumer.waitForRecords(() => woken++);
+    expect(woken).toBe(0);
+    consumer.pause(t0);
+    consumer.poll();
+    consumer.waitForRecords(() => woken++);
+    await cluster.runFor(1000);
+    expect([woken, consumer.hasRecords, consumer.isPaused('t', 0)]).toEqual([1, false, true]);
+    consumer.resume(t0);
+    await cluster.runFor(1);
+    expect([woken, consumer.hasRecords, consumer.isPaused('t', 0)]).toEqual([2, true, false]);
+  });
+
+  it.each<[string, (consumer: Consumer) => void]>([
+    ['a hold', (consumer) => consumer.hold(t0)],
+    ['a seek', (consumer) => consumer.seek('t', 0, 3)],
+    ['a seek to the end', (consumer) => consumer.seek('t', 0, 'latest')],
+    ['a close', (consumer) => consumer.close()],
+  ])('gives nothing of what was fetched before %s', async (_, act) => {
+    const { consumer } = await ConsumerLab.polling(1);
+    act(consumer);
+    expect(consumer.poll()).toEqual([]);
+  });
+});
+
+describe('another assignment', () => {
+  it('keeps positions unless it names them; a new partition may wait for a seek', async () => {
+    const lab = new ConsumerLab(1, 4);
+    const of = (partition: number) => ({ topic: 't', partition });
+    for (const partition of [0, 1, 2, 3]) lab.write(partition, 'a');
+    await lab.open([0, 1, 2].map(of), { autoOffsetReset: 'none' });
+    await lab.cluster.runFor(100);
+    expect(lab.read.splice(0)).toEqual(['0@0=a', '1@0=a', '2@0=a']);
+    lab.consumer.assign([
+      { ...of(0), waits: true },
+      { ...of(1), from: 0 },
+      { ...of(3), waits: true },
+    ]);
+    for (const partition of [0, 2]) lab.write(partition, 'b');
+    await lab.cluster.runFor(1000);
+    expect(lab.read).toEqual(['0@1=b', '1@0=a']);
+    expect([lab.consumer.position('t', 3), lab.consumer.consumed('t', 3)]).toEqual([null, null]);
+    expect(() => lab.consumer.position('t', 2)).toThrow('t-2 is not assigned');
   });
 });

@@ -1,0 +1,84 @@
+import { describe, expect, it } from 'vitest';
+import { listOffsetsApi } from '../../../../src/kafka/protocol/apis/02-list-offsets.ts';
+import { metadataApi } from '../../../../src/kafka/protocol/apis/03-metadata.ts';
+import { offsetForLeaderEpochApi } from '../../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
+import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { ConsumerLab, fromStart } from './consumer-lab.ts';
+
+const listed = (errorCode: number, offset = -1, leaderEpoch = -1) => ({
+  topics: [{ name: 't', partitions: [{ partitionIndex: 0, errorCode, offset, leaderEpoch }] }],
+});
+
+describe('looking up a position', () => {
+  it('by a time that no record has reached goes to the end, and waits for that', async () => {
+    const { cluster, consumer, resets } = await ConsumerLab.aboutToFetch({
+      isolation: 'read_committed',
+    });
+    cluster.answer(listOffsetsApi, listed(0), listed(0), listed(0, 1, 0));
+    consumer.seek('t', 0, { timestamp: 99 });
+    await cluster.runFor(300);
+    const asked = cluster.seen(listOffsetsApi).map(({ body }) => body);
+    expect(asked.map(({ topics }) => topics[0]?.partitions)).toEqual(
+      [99, -1, -1].map((timestamp) => [{ partitionIndex: 0, currentLeaderEpoch: 0, timestamp }]),
+    );
+    expect([asked[0]?.isolationLevel, resets]).toEqual([1, []]);
+    expect(cluster.pausesMs(listOffsetsApi)).toEqual([0, 100]);
+    const consumed = { handedOut: 1, fetched: 1, handedOutEpoch: 0, fetchedEpoch: 0 };
+    expect(consumer.consumed('t', 0)).toEqual(consumed);
+  });
+
+  it.each([
+    ['an error that may pass', listed(errorCode.notLeaderOrFollower)],
+    ['an answer that leaves it out', { topics: [] }],
+    ['a broken connection', 'hang up' as const],
+  ])('is repeated with new metadata after %s', async (_, answer) => {
+    const { cluster, consumer, read } = await ConsumerLab.aboutToFetch();
+    cluster.answer(listOffsetsApi, answer);
+    consumer.seek('t', 0, 'earliest');
+    await cluster.runFor(300);
+    expect([read, cluster.pausesMs(listOffsetsApi)]).toEqual([['0@0=a'], [100]]);
+    expect(cluster.seen(metadataApi).length).toBeGreaterThan(1);
+  });
+
+  it('stops the partition where it is refused for good', async () => {
+    const { cluster, consumer, errors } = await ConsumerLab.aboutToFetch();
+    cluster.answer(listOffsetsApi, listed(errorCode.topicAuthorizationFailed));
+    consumer.seek('t', 0, 'earliest');
+    await cluster.runFor(300);
+    expect([errors, cluster.seen(listOffsetsApi).length]).toEqual([['broker'], 1]);
+  });
+});
+
+it.each([listOffsetsApi, offsetForLeaderEpochApi])(
+  'a leader without $name stops the partition',
+  async ({ key }) => {
+    const lab = new ConsumerLab();
+    lab.cluster.maxVersions.set(key, 0);
+    lab.write(0, 'a');
+    await lab.open(fromStart);
+    await lab.cluster.runFor(100);
+    lab.cluster.moveLeader('t', 0, 0);
+    await lab.cluster.runFor(2000);
+    expect(lab.errors).toEqual(['unsupported-version']);
+  },
+);
+
+describe('a position that is proved at a new leader', () => {
+  it.each([
+    ['ends before it', { leaderEpoch: 0, endOffset: 0 }, 0, 0],
+    ['has no end', { leaderEpoch: 0, endOffset: -1 }, -1, 2],
+    ['is unknown', { leaderEpoch: -1, endOffset: 1 }, -1, 2],
+  ])('moves where its epoch %s', async (_, end, divergentOffset, to) => {
+    const lab = await ConsumerLab.aboutToFetch();
+    await lab.cluster.runFor(100);
+    const partitions = [{ partition: 0, errorCode: 0, ...end }];
+    lab.cluster.answer(offsetForLeaderEpochApi, { topics: [{ topic: 't', partitions }] });
+    lab.cluster.moveLeader('t', 0, 1);
+    lab.write(0, 'b');
+    await lab.cluster.runFor(1000);
+    const t0 = { topic: 't', partition: 0 };
+    expect(lab.truncations).toEqual([{ ...t0, position: 1, positionEpoch: 0, divergentOffset }]);
+    expect(lab.resets).toEqual([{ ...t0, reason: 'truncated', from: 1, to }]);
+    expect(lab.cluster.seen(offsetForLeaderEpochApi)).toHaveLength(1);
+  });
+});
