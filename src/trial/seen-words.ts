@@ -77,11 +77,12 @@ const answers: Readonly<Record<string, Sentence>> = {
   },
   Produce: ({ partition, offset }) => `acknowledges offset ${offset} of ${partition}`,
   Fetch: (
-    { partition, highWatermark, offset = -1, askedInEpoch, replicaId, replicaEpoch },
+    { partition, highWatermark, offset = -1, askedInEpoch, replicaId, replicaEpoch, upTo },
     nameOf,
   ) => {
     if (replicaId !== undefined)
       return `heeds a fetch of ${nameOf(replicaId as number)} from its former life ${replicaEpoch}`;
+    if (upTo !== undefined) return `says that all of ${partition} below offset ${upTo} is decided`;
     const mark = `that ${partition} is committed below offset ${highWatermark}`;
     if (askedInEpoch !== undefined) return `says ${mark}, to who asked in epoch ${askedInEpoch}`;
     return (offset as number) < 0

@@ -262,6 +262,7 @@ class SegmentLoader {
   }
 
   dropAll(segments: Segment[]): void {
+    this.isIntact = false;
     for (const segment of segments.splice(0)) this.#drop(segment);
   }
 

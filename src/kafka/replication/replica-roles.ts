@@ -288,7 +288,15 @@ export class ReplicaRoles {
     // A directory that is offline may hold what was here before, and come back. Each move of that
     // has raised the partition epoch.
     const moves = this.#options.directories.hasOffline ? state.partitionEpoch : 0;
-    return this.#host(store.create({ topic, topicId, index }, settings, moves), settings);
+    try {
+      return this.#host(store.create({ topic, topicId, index }, settings, moves), settings);
+    } catch (error) {
+      // Until the controller knows that it lies in a directory that has failed, it lets us lead.
+      hosted.setOffline(topicId, index);
+      if (directoryOf(state, this.#node) !== lostDirectory)
+        this.#options.assignments.want(topicId, index, store.id);
+      throw error;
+    }
   }
 
   /** To the controller, where it does not know and need not believe anything else for now. */

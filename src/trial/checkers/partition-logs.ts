@@ -36,12 +36,11 @@ export class PartitionLogs {
   deletedBelow: Offset = 0;
   /** What compaction may go by, and has taken away. */
   readonly keys = new CommittedKeys();
+  readonly transactions = new OpenTransactions();
   /** Up to where some replica was compacted: below, batches differ where records need not. */
   compactedBelow: Offset = 0;
   /** Up to where leaders of each epoch have committed, in the order of commits. */
   readonly #commits: { readonly leaderEpoch: LeaderEpoch; end: Offset }[] = [];
-  /** Of the committed log. */
-  readonly #open = new OpenTransactions();
 
   readonly #incarnations: Incarnations;
   /** What was removed from nodes, until they have a replica again. */
@@ -131,7 +130,7 @@ export class PartitionLogs {
       if (batch === undefined || batch.lastOffset >= highWatermark) break;
       if (batch.baseOffset < this.committed.end) continue;
       this.committed.append(batch);
-      this.#open.append(batch);
+      this.transactions.committed(batch);
     }
     if (this.committed.end === before) return;
     const latest = this.#commits.at(-1);
@@ -139,9 +138,9 @@ export class PartitionLogs {
     else this.#commits.push({ leaderEpoch, end: this.committed.end });
   }
 
-  /** Where the oldest transaction begins whose marker is not committed; null: there is none. */
+  /** Where the oldest transaction begins that is open; null where there is none. */
   get firstOpen(): Offset | null {
-    return this.#open.oldest(this.deletedBelow);
+    return this.transactions.oldest(this.deletedBelow);
   }
 
   /**
@@ -205,7 +204,9 @@ export class ClusterLogs {
   /** Takes in what happened to a log; anything else is left to the invariants. */
   readonly on: Handlers = {
     'batch-appended': ({ observation }) => {
-      this.#replica(observation).append(observation);
+      const logs = this.partition(observation.partition, observation.topicId);
+      logs.replica(observation.node).append(observation);
+      logs.transactions.appended(observation);
     },
     'log-truncated': ({ observation }) => {
       const replica = this.#replica(observation);

@@ -26,5 +26,7 @@ it('a broker tells how large its replicas are', async () => {
     ['audit', false],
   ]);
   expect(await asked(1, [{ topic: 'orders', partitions: [1, 7] }])).toEqual([['orders', false]]);
+  const twice = [0, 1].map((index) => ({ topic: 'orders', partitions: [index] }));
+  expect(await asked(4, twice)).toEqual([['orders', true, false]]);
   expect(await asked(3, [{ topic: 'nothing', partitions: [0] }])).toEqual([]);
 });

@@ -144,6 +144,14 @@ describe('TxnOffsetCommit', () => {
     expect(await fetched(true)).toEqual([isCommit ? toldAt(0, 9, 'four') : toldAt(0, 7)]);
   });
 
+  it('of a group that was not added is refused, by a code that its version knows', async () => {
+    const { cluster, producer } = await aProducer();
+    const codes = async (version: number) =>
+      codesOf(await cluster.call(1, txnOffsetCommitApi, version, { ...producer, ...body }));
+    expect(await codes(3)).toEqual([[errorCode.invalidTxnState]]);
+    expect(await codes(4)).toEqual([[errorCode.transactionAbortable]]);
+  });
+
   it('adds its group itself in version 5, and refuses a member of an unknown group', async () => {
     const { cluster, producer } = await aProducer();
     const codes = async (more: object) =>

@@ -333,6 +333,7 @@ describe('an opening', () => {
       ...[0, 4, 8].map(deleted),
     ];
     await leaves(adding(fileOf(13, 'start')), {}, '13-13 in 13.log', ...told);
+    expect((await reopened(adding(fileOf(13, 'start')), clean)).log.wasIntact).toBe(false);
   });
 
   it('ends a segment where the next starts, whatever its index says', async () => {

@@ -219,6 +219,16 @@ describe('a log directory that fails', () => {
     expect([places(bench), bench.failedDirectories]).toEqual([['data'], [secondId]]);
   });
 
+  it('as a replica is made there has that replica, as the controller is told', async () => {
+    const bench = new Bench({ directories }).start().create({ directory: firstId });
+    breakDirectory(bench, 'disk2');
+    await bench.create({ index: 1 }).run();
+    expect(codes(bench)).toEqual([0, errorCode.kafkaStorageError]);
+    expect(bench.assignments.map(({ request }) => request.directories)).toEqual([
+      [{ id: secondId, topics: [{ topicId, partitions: [{ partitionIndex: 1 }] }] }],
+    ]);
+  });
+
   it('ends the process where it is the first, or keeps it from starting', () => {
     const bench = twoPlaces();
     breakDirectory(bench, 'data');

@@ -143,16 +143,18 @@ describe('what brokers answer about partitions', () => {
       ],
       ['a listed offset', lists(2, -1, 1), lists(3, -1, 1)],
       ['records', tells(1, gives(1)), tells(1, gives(2))],
-    ])(
-      '%s may go beyond where a transaction begins once its marker is committed',
-      (_, upTo, beyond) => {
-        const marked = [...open, of(4, 'abort')];
-        expect(judged([...open, upTo])).toEqual([]);
-        expect(judged([...open, beyond])).toEqual(['shows-what-is-decided']);
-        expect(judged([...marked, beyond])).toEqual(['shows-what-is-decided']);
-        expect(judged([...marked, leaderMark(1, 4, 5, [1]), beyond])).toEqual([]);
-      },
-    );
+    ])('%s may go beyond where a transaction begins once it has its marker', (_, upTo, beyond) => {
+      const marked = [...open, of(4, 'abort')];
+      expect(judged([...open, upTo])).toEqual([]);
+      expect(judged([...open, beyond])).toEqual(['shows-what-is-decided']);
+      expect(judged([...marked, beyond])).toEqual([]);
+    });
+
+    it('does not take the marker of one transaction for that of the next', () => {
+      const next = [...open, of(4, 'abort'), of(5, 'records'), leaderMark(1, 4, 6, [1])];
+      expect(judged([...next, lists(5, -1, 1)])).toEqual([]);
+      expect(judged([...next, lists(6, -1, 1)])).toEqual(['shows-what-is-decided']);
+    });
 
     it('holds up nobody who reads all records', () => {
       expect(judged([...open, lists(4), tells(0, gives(3))])).toEqual([]);

@@ -4,7 +4,7 @@
  *   it is GROUP_ID_NOT_FOUND besides.
  * - Protocol and metadata are told of a stable group alone, assignments also while they are made
  *   anew.
- * - Authorized operations are told of groups that there are.
+ * - Authorized operations are told wherever there is no error.
  * 3: authorized operations (there is no authorizer, so all there are); 4: static members; 6: error
  * messages (KIP-1043).
  */

@@ -6,8 +6,8 @@
  *   UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID.
  * - A partition that nobody knows is UNKNOWN_TOPIC_OR_PARTITION, a note beyond
  *   offset.metadata.max.bytes OFFSET_METADATA_TOO_LARGE; the others are taken all the same.
- * 3: generation and member; 5: the group is added to the transaction where it is not in it
- * (KIP-890).
+ * 3: generation and member; 4: TRANSACTION_ABORTABLE, before it INVALID_TXN_STATE; 5: the group is
+ * added to the transaction where it is not in it (KIP-890).
  */
 import { commitOffsets, type PartitionCommit } from '../../group/offset-commit.ts';
 import type { Shard } from '../../group/shard.ts';
@@ -19,6 +19,7 @@ import type { Request } from '../../rpc/contract.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
 
+const firstWithAbortable = 4;
 const firstOfSecondProtocol = 5;
 
 const handleTxnOffsetCommit: BrokerHandler<typeof txnOffsetCommitApi> = (context, request) => {
@@ -93,6 +94,8 @@ function commit(
     context.verifier.verify(asked, (codeOf) => {
       const code = codeOf(own);
       if (code === errorCode.none) go();
+      else if (code === errorCode.transactionAbortable && version < firstWithAbortable)
+        answer(errorCode.invalidTxnState);
       else answer(toldOfVerification.get(code) ?? code);
     });
   }

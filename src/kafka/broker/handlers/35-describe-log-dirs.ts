@@ -20,10 +20,10 @@ const handleDescribeLogDirs: BrokerHandler<typeof describeLogDirsApi> = (
   { config, replicas },
   request,
 ) => {
-  const wanted = request.body.topics?.map(({ topic, partitions }) => {
-    return [topic, new Set(partitions)] as const;
-  });
-  const asked = wanted === undefined ? null : new Map(wanted);
+  const wanted = request.body.topics?.flatMap(({ topic, partitions }) =>
+    partitions.map((index) => `${topic}-${index}`),
+  );
+  const asked = wanted === undefined ? null : new Set(wanted);
   const working = replicas.directories.all.filter(({ hasFailed }) => !hasFailed);
   const byPath = new Map(working.map(({ path }): [string, Topics] => [path, new Map()]));
   const add = (partition: Partition, { path }: LogDirectory, log: Log, isFutureKey: boolean) => {
@@ -34,7 +34,7 @@ const handleDescribeLogDirs: BrokerHandler<typeof describeLogDirsApi> = (
   };
   for (const partition of replicas.partitions) {
     const { index, log, store, topic } = partition;
-    if (asked !== null && asked.get(topic)?.has(index) !== true) continue;
+    if (asked !== null && !asked.has(`${topic}-${index}`)) continue;
     add(partition, store, log, false);
     const move = replicas.moveOf(partition);
     if (move !== undefined) add(partition, move.target, move.log, true);

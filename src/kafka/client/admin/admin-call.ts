@@ -6,7 +6,7 @@ import { backoffDelayUs } from '../backoff.ts';
 import type { ClientParts } from '../client-parts.ts';
 import type { BrokerConnection } from '../connect/connection.ts';
 import type { Endpoint } from '../connect/connection-pool.ts';
-import { ClientError } from '../errors.ts';
+import { ClientError, type Outcome } from '../errors.ts';
 
 export interface Asked<T> {
   /** Null where no answer came. */
@@ -45,6 +45,11 @@ export class AdminCall {
   get leftMs(): number {
     const leftUs = this.#deadlineUs - this.#client.settings.host.clock.monotonicUs();
     return Math.max(1, Math.floor(leftUs / 1000));
+  }
+
+  /** If it ends without success now: a refusal says nothing of the attempts before. */
+  get outcome(): Outcome {
+    return this.maybeDone ? 'unknown' : 'failed';
   }
 
   /** Of a request that is sent now. */
@@ -93,8 +98,7 @@ export class AdminCall {
     const { host } = settings;
     const delayUs = backoffDelayUs(settings.retryBackoff, this.#attempts, settings.random);
     if (host.clock.monotonicUs() + delayUs >= this.#deadlineUs) {
-      const outcome = this.maybeDone ? 'unknown' : 'failed';
-      throw new ClientError('timeout', `${this.#what} took too long`, outcome, this.lastCode);
+      throw new ClientError('timeout', `${this.#what} took too long`, this.outcome, this.lastCode);
     }
     await new Promise<void>((resolve) => {
       host.timers.after(delayUs, resolve);

@@ -162,7 +162,7 @@ export class Admin {
   ): Promise<TopicDescription[]> {
     const call = this.#call('describing topics', options);
     for (;;) {
-      const { response } = await this.#metadata(call, names);
+      const { response } = await this.#metadata(call, names, endpointFrom(options));
       if (response !== null) {
         const failed = response.topics.find((topic) => topic.errorCode !== errorCode.none);
         if (failed === undefined) return response.topics.map(described);
@@ -450,6 +450,7 @@ const endpointFrom = ({ from }: AdminOptions): Endpoint | undefined =>
 /** What DescribeConfigs calls a value that was set for the resource itself. */
 function ownSource(type: ConfigResource['type'], name: string): number {
   if (type === 'topic') return 1;
+  if (type === 'group') return 8;
   return name === '' ? 3 : 2;
 }
 
@@ -485,5 +486,5 @@ function refuse(call: AdminCall, what: string, code: number, detail: string | nu
   call.lastCode = code;
   if (isRetriable(code)) return;
   const text = detail === null ? what : `${what}: ${detail}`;
-  throw new ClientError('broker', text, 'failed', code);
+  throw new ClientError('broker', text, call.outcome, code);
 }

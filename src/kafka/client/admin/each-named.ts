@@ -1,5 +1,5 @@
 import { errorCode, isRetriable } from '../../protocol/errors.ts';
-import { ClientError, type Outcome } from '../errors.ts';
+import { ClientError } from '../errors.ts';
 import type { AdminCall } from './admin-call.ts';
 
 /** What the brokers answered for one of the things that a call is about. */
@@ -35,7 +35,10 @@ export async function eachNamed<T extends { readonly name: string }>(
       remaining = remaining.filter((thing) => thing.name !== name);
       if (done) continue;
       const detail = errorMessage === null ? '' : `: ${errorMessage}`;
-      firstError ??= new ClientError('broker', `${what} ${name}${detail}`, outcomeOf(code), code);
+      // What threw on its way may have come far.
+      const isOpen = wasMaybeDone || code === errorCode.unknownServerError;
+      const outcome = isOpen ? 'unknown' : 'failed';
+      firstError ??= new ClientError('broker', `${what} ${name}${detail}`, outcome, code);
     }
     if (remaining.length === 0) break;
     await call.pause();
@@ -47,7 +50,3 @@ export async function eachNamed<T extends { readonly name: string }>(
 function repeats(code: number): boolean {
   return isRetriable(code) && code !== errorCode.unknownTopicOrPartition;
 }
-
-/** What threw on its way may have come far. */
-const outcomeOf = (code: number): Outcome =>
-  code === errorCode.unknownServerError ? 'unknown' : 'failed';

@@ -43,7 +43,6 @@ export interface GroupListing {
 }
 
 const defaultTimeoutMs = 60_000;
-/** Whoever commits so is no member: the group takes it only while it has none. */
 
 export class GroupAdmin {
   readonly #client: ClientParts;
@@ -232,5 +231,5 @@ function refuse(call: AdminCall, what: string, code: number): void {
   call.lastCode = code;
   const passes = isCoordinatorError(code) || isRetriable(code);
   if (passes && code !== errorCode.unknownTopicOrPartition) return;
-  throw new ClientError('broker', what, 'failed', code);
+  throw new ClientError('broker', what, call.outcome, code);
 }

@@ -3,6 +3,7 @@ import { alterReplicaLogDirsApi } from '../../protocol/apis/34-alter-replica-log
 import { describeLogDirsApi } from '../../protocol/apis/35-describe-log-dirs.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { Endpoint } from '../connect/connection-pool.ts';
+import { ClientError } from '../errors.ts';
 import type { AdminCall } from './admin-call.ts';
 import { eachNamed } from './each-named.ts';
 
@@ -27,6 +28,8 @@ export async function describeLogDirectories(
   for (;;) {
     const { response } = await call.ask(describeLogDirsApi, { topics: null }, broker);
     if (response !== null) {
+      if (response.errorCode !== errorCode.none)
+        throw new ClientError('broker', 'the log directories', 'failed', response.errorCode);
       return response.results.map(({ errorCode: code, logDir, topics }) => ({
         path: logDir,
         isOnline: code === errorCode.none,

@@ -82,7 +82,7 @@ export class Committer {
 
   commit(offsets: readonly OffsetToCommit[], timeoutUs: Micros, onCommitted: OnCommitted): void {
     const deadlineUs = this.#nowUs() + timeoutUs;
-    const told = this.#parts.asked?.(offsets);
+    const told = offsets.length === 0 ? undefined : this.#parts.asked?.(offsets);
     const settled: OnCommitted = (error) => {
       told?.(error);
       onCommitted(error);
@@ -109,7 +109,8 @@ export class Committer {
     this.#busy = false;
     for (const each of queue) {
       const outcome = each.maybeDone || each.attempts > 0 ? 'unknown' : 'failed';
-      each.onCommitted(new ClientError('fenced', `the commit: ${why}`, outcome));
+      const error = new ClientError('fenced', `the commit: ${why}`, outcome);
+      each.onCommitted(each.offsets.length === 0 ? null : error);
     }
     this.#settleIdle();
   }
@@ -147,12 +148,16 @@ export class Committer {
         onOffsets(answer.offsets, null);
         return;
       }
+      if (failure === 'unsupported-version') {
+        onOffsets(null, new ClientError(failure, 'the coordinator tells no offsets as we know it'));
+        return;
+      }
       const passes = passesBy(code) || code === errorCode.rebalanceInProgress;
       const delayUs = backoffDelayUs(settings.retryBackoff, attempt, settings.random);
       if (isCoordinatorError(code)) link.lost();
       if (fencing.has(code)) this.#parts.refused(identity, code);
       const inTime = this.#nowUs() + delayUs < deadlineUs;
-      if (failure !== 'unsupported-version' && passes && inTime) {
+      if (passes && inTime) {
         settings.host.timers.after(delayUs, () =>
           this.#fetch(partitions, deadlineUs, attempt + 1, onOffsets),
         );
@@ -178,7 +183,12 @@ export class Committer {
     const first = this.#queue[0];
     if (first === undefined || this.#busy) return;
     this.#busy = true;
-    const { link, groupId } = this.#parts;
+    const { link, groupId, settings } = this.#parts;
+    if (first.offsets.length === 0) {
+      // Nothing is sent for nothing, and it succeeds in its turn.
+      settings.host.timers.after(0, () => this.#queue[0] === first && this.#settle(first, null));
+      return;
+    }
     const identity = this.#parts.identity();
     if (identity.epoch < 0) {
       this.#settle(first, this.#error(first, 'the consumer is no member of its group', 0));

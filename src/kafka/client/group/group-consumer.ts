@@ -190,10 +190,6 @@ export class GroupConsumer {
     // A process that stood still may have lost all meanwhile: it learns that first.
     this.#membership.wake();
     const what = offsets ?? this.#autoCommit.positions(this.#assigned);
-    if (what.length === 0) {
-      this.#later(() => onCommitted(null));
-      return;
-    }
     this.#committer.commit(what, this.#settings.apiTimeoutUs, (error) => {
       if (error === null) this.#autoCommit.committed(what);
       onCommitted(error);

@@ -36,7 +36,8 @@ function problemOf(source: string): string | null {
   if (source === '') return 'is empty';
   if (source.length > maxLength) return `is longer than ${maxLength} characters`;
   try {
-    new RegExp(`^(?:${source})$`, 'u');
+    // By itself: between anchors, `a)|(b` would pass, and get out of them.
+    new RegExp(source, 'u');
   } catch (error) {
     return `is no regular expression: ${(error as Error).message}`;
   }

@@ -150,6 +150,8 @@ export class MetadataCache {
   }
 
   #applyBrokers(response: MetadataResponse): boolean {
+    // A broker that has just started knows of none: keep what there is.
+    if (response.brokers.length === 0) return false;
     const brokers = new Map<NodeId, BrokerInfo>();
     let changed = response.brokers.length !== this.#brokers.size;
     for (const { nodeId, host, port, rack } of response.brokers) {
@@ -161,8 +163,7 @@ export class MetadataCache {
         changed = true;
       }
     }
-    // A broker that has just started knows of none: keep what there is.
-    if (brokers.size > 0) this.#brokers = brokers;
+    this.#brokers = brokers;
     return changed;
   }
 

@@ -181,11 +181,10 @@ export class Sender {
         const group = this.#groupFor(leader, groups);
         dueUs = group === null ? this.#pool.get(leader).retryAtUs : nowUs;
         const sizeBytes = queue.peek().sizeBytes;
-        if (group !== null && group.sizeBytes + sizeBytes <= settings.maxRequestBytes) {
+        const roomBytes = settings.maxRequestBytes - sizeBytes;
+        if (group !== null && (group.sizeBytes <= roomBytes || group.batches.length === 0)) {
           group.batches.push(queue.take(leaderEpoch));
           group.sizeBytes += sizeBytes;
-        } else if (group !== null && group.batches.length === 0) {
-          group.batches.push(queue.take(leaderEpoch));
         }
       }
       if (dueUs > nowUs && dueUs < wakeUs) wakeUs = dueUs;

@@ -112,6 +112,10 @@ describe('a coordinator', () => {
     expect(await outcome(refusing, remove)).toBe('failed broker 30');
   });
 
+  it('that fails on its way may have deleted the group', async () => {
+    expect(await outcome(deleting(errorCode.unknownServerError), remove)).toBe('unknown broker -1');
+  });
+
   it.each([
     ['notCoordinator', 'done'],
     ['coordinatorLoadInProgress', 'failed broker 69'],

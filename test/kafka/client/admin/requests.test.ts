@@ -52,6 +52,13 @@ describe('a change whose first answer was lost', () => {
     expect([result, body?.topics]).toEqual(['done', [{ name: null, topicId: id }]]);
   });
 
+  it('may have been made, though it is refused then', async () => {
+    const results = [{ name: 't', errorCode: errorCode.invalidRequest }];
+    const grow = (admin: Admin) => admin.createPartitions('t', 4);
+    const { result } = await exchange(createPartitionsApi, grow, { results });
+    expect(result).toBe('unknown broker 42');
+  });
+
   it('has made partitions that are there by then', async () => {
     const results = [{ name: 't', errorCode: errorCode.invalidPartitions }];
     const grow = (admin: Admin) => admin.createPartitions('t', 4);
@@ -107,7 +114,12 @@ describe('a question that is repeated until it is answered', () => {
 
   it('describes topics with their partitions in order, and makes none', async () => {
     const answers = [metadata(errorCode.leaderNotAvailable), metadata(0)];
-    const found = await exchange(metadataApi, (admin) => admin.describeTopics(['t']), ...answers);
+    const found = await exchange(
+      metadataApi,
+      (admin) => admin.describeTopics(['t'], { from }),
+      ...answers,
+    );
+    expect(found.node).toBe(1);
     expect(found.result).toEqual(described);
     expect(found.body).toMatchObject({ topics: [{ name: 't' }], allowAutoTopicCreation: false });
   });
@@ -153,6 +165,8 @@ describe('a question that is repeated until it is answered', () => {
     ];
     const found = await exchange(describeLogDirsApi, ask, { results });
     expect(found).toEqual({ result, node: 1, body: { topics: null } });
+    const refused = await exchange(describeLogDirsApi, ask, { errorCode: 31, results: [] });
+    expect(refused.result).toBe('failed broker 31');
   });
 
   it.each([
@@ -175,7 +189,7 @@ describe('a question that is repeated until it is answered', () => {
 });
 
 describe('settings', () => {
-  const sources = [1, 2, 3, 4, 5];
+  const sources = [1, 2, 3, 4, 5, 8];
   function configured(): FakeCluster {
     const cluster = new FakeCluster(2);
     const brokers = [0, 1].map((brokerId) => ({ brokerId, ...broker(brokerId) }));
@@ -198,6 +212,7 @@ describe('settings', () => {
 
   it.each([
     ['topic', '1', {}, { node: 0, resourceType: 2, own: 1 }],
+    ['group', 'g', {}, { node: 0, resourceType: 32, own: 8 }],
     ['broker', '1', {}, { node: 1, resourceType: 4, own: 2 }],
     ['broker', '0', { from }, { node: 1, resourceType: 4, own: 2 }],
     ['broker', '', {}, { node: 0, resourceType: 4, own: 3 }],

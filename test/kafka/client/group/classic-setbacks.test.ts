@@ -104,6 +104,19 @@ describe('a classic member', () => {
     expect(script.upon(() => script.refuse('Heartbeat', errorCode[code]))).toEqual([]);
   });
 
+  it('beats on once a heartbeat of its former id is answered', () => {
+    const lab = new Lab().stable(0);
+    const { script, member } = lab;
+    member.waits(true);
+    script.pass(3);
+    member.commitRefused(member.identity, errorCode.unknownMemberId);
+    lab.joined({ memberId: 'm2' });
+    lab.synced(0);
+    script.done();
+    script.refuse('Heartbeat', errorCode.unknownMemberId);
+    expect(script.upon(() => script.pass(3))).toEqual(['send Heartbeat']);
+  });
+
   it.each([false, true])('that owns nothing has a session once it is let in (synced: %s)', (is) => {
     const lab = new Lab();
     const { script } = lab;

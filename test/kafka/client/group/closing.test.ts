@@ -48,6 +48,19 @@ describe('a consumer that has read a record', () => {
     expect(await lab.outcome(closed, 0.2)).toBe('done');
   });
 
+  it('answers a commit of nothing in its turn, also where it is ended meanwhile', async () => {
+    const { lab, consumer } = await reading();
+    const answered: number[] = [];
+    const some = [{ topic: 't', partition: 0, offset: 1 }];
+    for (const [at, offsets] of [some, [], some].entries())
+      consumer.commitAsync(offsets, () => answered.push(at));
+    await lab.pass(1);
+    expect([answered, lab.count(offsetCommitApi)]).toEqual([[0, 1, 2], 2]);
+    const last = consumer.commit([]);
+    consumer.abort();
+    expect(await lab.outcome(last)).toBe('done');
+  });
+
   it('tells nobody when it is ended, and has and does nothing from then on', async () => {
     const { lab, app, consumer } = await reading();
     consumer.abort();

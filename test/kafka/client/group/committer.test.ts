@@ -80,8 +80,7 @@ describe.each([
     lab.cluster.maxVersions.set(api.key, newest);
     const outcome = await lab.outcome(ask(), 0.05);
     expect(lab.cluster.seen(api).map(({ version }) => version)).toEqual(sent);
-    const refusal = act === 'commit' ? /^unsupported-version failed/ : /failed/;
-    expect(outcome).toMatch(sent.length > 0 ? /done/ : refusal);
+    expect(outcome).toBe(sent.length > 0 ? 'done' : 'unsupported-version failed');
   });
 });
 

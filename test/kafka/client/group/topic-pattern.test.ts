@@ -33,6 +33,7 @@ describe('a subscription by pattern', () => {
     ['(?<x>a)\\k<x>', 'refers back'],
     ['(x(a{1,2}))+', 'repeats a group'],
     ['((a)b+)+', 'repeats a group'],
+    ['a)|(b', 'is no regular expression'],
     ['(?=a)a', 'looks ahead'],
     ['(?<!a)b', 'looks ahead or behind'],
     ['a'.repeat(1025), 'is longer than 1024'],

@@ -117,6 +117,10 @@ describe('an answer about the cluster', () => {
     expect(cache.apply(about({ name: null, topicId: 'strange' }))).toBe(false);
   });
 
+  it('without any broker is no news', () => {
+    expect(knowing().apply({ ...first, brokers: [] })).toBe(false);
+  });
+
   it('with epoch 0 is older than what is known', () => {
     expect(knowing().apply(answer(1, 0))).toBe(false);
   });

@@ -432,26 +432,31 @@ export class ClassicMembership implements Membership {
     const timeoutUs = Math.min(requestTimeoutUs, Math.floor(sessionTimeoutUs / 3));
     this.#world.send(heartbeatApi, body, { timeoutUs }, (response) => {
       this.#heartbeatOut = false;
-      if (memberId !== this.#memberId || this.#phase === 'leaving') return;
+      if (this.#phase === 'leaving') return;
       const code = response?.errorCode ?? errorCode.networkException;
-      if (code === errorCode.none || code === errorCode.rebalanceInProgress) {
-        this.#vigil.heard(nowUs, this.#world.nowUs());
-        if (code !== errorCode.none && this.#phase === 'stable') this.#rejoin = true;
-      } else if (isCoordinatorError(code)) {
-        // What waits at a coordinator that is gone may wait for ever.
-        if (this.#phase === 'joining' || this.#phase === 'syncing') this.#retry();
-        else this.#world.coordinatorLost();
-      } else if (generationId === this.#generation && !isRetriable(code)) {
-        // While a join is out the group may have gone on to the generation that its answer names.
-        const joins = this.#phase === 'joining';
-        // Its first join may yet arrive, and make a member whom nobody is.
-        if (joins && code === errorCode.unknownMemberId && generationId < 0)
-          this.#sendLeave(() => {});
-        const isOld = joins && code === errorCode.illegalGeneration;
-        if (!isOld) this.#refused(code);
-      }
+      // The answer to a former id says nothing, but the next heartbeat has waited for it.
+      if (memberId === this.#memberId) this.#heartbeatAnswered(code, generationId, nowUs);
       this.#advance();
     });
+  }
+
+  #heartbeatAnswered(code: number, generationId: number, sentUs: Micros): void {
+    if (code === errorCode.none || code === errorCode.rebalanceInProgress) {
+      this.#vigil.heard(sentUs, this.#world.nowUs());
+      if (code !== errorCode.none && this.#phase === 'stable') this.#rejoin = true;
+    } else if (isCoordinatorError(code)) {
+      // What waits at a coordinator that is gone may wait for ever.
+      if (this.#phase === 'joining' || this.#phase === 'syncing') this.#retry();
+      else this.#world.coordinatorLost();
+    } else if (generationId === this.#generation && !isRetriable(code)) {
+      // While a join is out the group may have gone on to the generation that its answer names.
+      const joins = this.#phase === 'joining';
+      // Its first join may yet arrive, and make a member whom nobody is.
+      if (joins && code === errorCode.unknownMemberId && generationId < 0)
+        this.#sendLeave(() => {});
+      const isOld = joins && code === errorCode.illegalGeneration;
+      if (!isOld) this.#refused(code);
+    }
   }
 
   /** What an error says about the member; it joins again where it may. */
