@@ -14,7 +14,7 @@ import {
   type NodeConfig,
   type NodeSettings,
 } from '../../../src/kafka/config.ts';
-import type { Observation } from '../../../src/kafka/observation.ts';
+import type { Observation, Observe } from '../../../src/kafka/observation.ts';
 import { produceApi } from '../../../src/kafka/protocol/apis/00-produce.ts';
 import { fetchApi } from '../../../src/kafka/protocol/apis/01-fetch.ts';
 import { metadataApi } from '../../../src/kafka/protocol/apis/03-metadata.ts';
@@ -24,7 +24,7 @@ import type { Api, RequestInput, ResponseOf } from '../../../src/kafka/protocol/
 import { buildBatch, type NewRecord } from '../../../src/kafka/records/builder.ts';
 import { forEachBatch, readRecords } from '../../../src/kafka/records/reader.ts';
 import { openChannel } from '../../../src/kafka/rpc/channel.ts';
-import type { Channel } from '../../../src/kafka/rpc/contract.ts';
+import type { Channel, Intercept } from '../../../src/kafka/rpc/contract.ts';
 import type { PointSetting } from '../../../src/sim/points.ts';
 import { World } from '../../../src/sim/world.ts';
 
@@ -38,6 +38,9 @@ export interface ClusterOptions {
   readonly moreLogDirectories?: readonly string[];
   readonly points?: readonly PointSetting[];
   readonly rules?: Partial<NodeRules>;
+  readonly intercept?: Intercept;
+  /** Runs within the node that observes: what it throws is thrown there. */
+  readonly observe?: Observe;
 }
 
 const brokerPort = 9092;
@@ -55,6 +58,8 @@ export class TestCluster {
   readonly exits: string[] = [];
   readonly #settings: NodeSettings;
   readonly #rules: Partial<NodeRules>;
+  readonly #intercept: Intercept | null;
+  readonly #observe: Observe | undefined;
   readonly #moreLogDirectories: readonly string[];
   readonly #channels = new Map<NodeId, Channel>();
   readonly #provoked = new Map<string, Provoked>();
@@ -67,6 +72,8 @@ export class TestCluster {
     this.controllers = options.controllers ?? this.brokers;
     this.#settings = { ...defaultNodeSettings, ...options.settings };
     this.#rules = options.rules ?? {};
+    this.#intercept = options.intercept ?? null;
+    this.#observe = options.observe;
     this.#moreLogDirectories = options.moreLogDirectories ?? [];
     for (const id of new Set([...this.controllers, ...this.brokers])) {
       const machine = this.world.addMachine(`m${id}`);
@@ -103,9 +110,10 @@ export class TestCluster {
   start(id: NodeId): void {
     const observe = (observation: Observation): void => {
       this.observations.push(observation);
+      this.#observe?.(observation);
       if (observation.kind === 'request-failed') this.world.fail(observation.error);
     };
-    const program = kafkaNode(this.config(id), observe, this.#rules);
+    const program = kafkaNode(this.config(id), observe, this.#rules, this.#intercept);
     this.world.machine(`m${id}`).start((host) => program(this.#listeningTo(id, host)));
   }
 

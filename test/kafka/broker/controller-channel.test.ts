@@ -170,6 +170,63 @@ describe('requests to the active controller', () => {
     expect([asked, outcomes]).toEqual([[], ['expired']]);
   });
 
+  it('pause twice as long after each refusal, up to 640 ms, until they expire', async () => {
+    const times: number[] = [];
+    const { world, send, run, outcomes } = await aWorld((_, request) => {
+      times.push(world.now);
+      request.respond(answer(errorCode.notController));
+    });
+    send(2.3);
+    await run(10);
+    const pausesMs = times
+      .slice(1)
+      .map((time, at) => 20 * Math.floor((time - times[at]!) / 20_000));
+    expect([pausesMs, outcomes]).toEqual([[20, 40, 80, 160, 320, 640, 640], ['expired']]);
+  });
+
+  it('share a connection, and go to a new controller once and without a pause', async () => {
+    const sessions = new Set<unknown>();
+    const { send, run, asked, outcomes, elect } = await aWorld((id, request) => {
+      sessions.add(request.session);
+      if (id === 2) request.respond(answer(0));
+    });
+    elect(-1);
+    send();
+    for (const id of [1, 1, 2]) {
+      elect(id);
+      await run(0.015);
+    }
+    expect(outcomes).toEqual(['answered 0']);
+    send();
+    await run(10);
+    expect([asked, sessions.size]).toEqual([[1, 2, 2], 2]);
+  });
+
+  it('that have expired do not hold up the next on their connection', async () => {
+    const { send, run, asked, outcomes } = await aWorld((_, request) => {
+      if (asked.length > 1) request.respond(answer(0));
+    });
+    for (const seconds of [1.1, 0.1]) {
+      send(1);
+      await run(seconds);
+    }
+    await run(0.5);
+    expect([asked, outcomes]).toEqual([
+      [1, 1],
+      ['expired', 'answered 0'],
+    ]);
+  });
+
+  it('fail once, in a later event and unsent, on a channel that is closed', async () => {
+    const { channel, send, run, asked, outcomes } = await aWorld(respond);
+    channel.close();
+    send();
+    expect(outcomes).toEqual([]);
+    channel.close();
+    await run(20);
+    expect([asked, outcomes]).toEqual([[], ['closed']]);
+  });
+
   it('relay every other error', async () => {
     const { send, run, outcomes } = await aWorld((_, request) =>
       request.respond(answer(errorCode.staleBrokerEpoch)),

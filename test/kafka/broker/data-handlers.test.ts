@@ -298,6 +298,15 @@ describe('Produce', () => {
     expect(nodeEndpoints).toEqual([]);
   });
 
+  it.each([-1, 7])('tells no endpoint of leader %i, which is no broker', (leaderId) => {
+    const moved = {
+      errorCode: errorCode.notLeaderOrFollower,
+      currentLeader: { leaderId, leaderEpoch: 6 },
+    };
+    const context = answering((work) => produced(work).map((result) => ({ ...result, ...moved })));
+    expect(answerTo(context, produceApi, 10, bodyOf(1, batch())).nodeEndpoints).toEqual([]);
+  });
+
   it('tells from version 10 on who leads now, and where', () => {
     const context = answering(failing(errorCode.notLeaderOrFollower));
     const answer = answerTo(context, produceApi, 10, bodyOf(1, batch()));

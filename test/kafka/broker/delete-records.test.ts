@@ -43,7 +43,10 @@ describe('DeleteRecords', () => {
 
   it('takes −1 for all that is committed, and nothing above that', async () => {
     const { remove } = await withRecords();
-    expect(await remove(5)).toMatchObject({ errorCode: errorCode.offsetOutOfRange });
+    expect(await remove(5)).toMatchObject({
+      errorCode: errorCode.offsetOutOfRange,
+      lowWatermark: -1,
+    });
     expect(await remove(-1)).toMatchObject({ errorCode: 0, lowWatermark: 4 });
     expect(await remove(1)).toMatchObject({ errorCode: 0, lowWatermark: 4 });
   });

@@ -7,19 +7,27 @@ import {
   removeCleanShutdownMark,
   writeCleanShutdownMark,
 } from '../../../src/kafka/broker/clean-shutdown.ts';
+import { dataFiles } from '../../../src/kafka/broker/data-files.ts';
 import { heedFindings } from '../../../src/kafka/broker/former-life.ts';
 import { openIdentity, openLogDirectory } from '../../../src/kafka/broker/identity.ts';
-import { formerOfAll, foundDirectory } from '../../../src/kafka/broker/log-directories.ts';
+import {
+  formerOfAll,
+  foundDirectory,
+  openDirectories,
+} from '../../../src/kafka/broker/log-directories.ts';
 import { kafkaNode } from '../../../src/kafka/broker/node.ts';
 import { type BrokerRules, kafkaBrokerRules } from '../../../src/kafka/broker/rules.ts';
-import { writeText } from '../../../src/kafka/log/durable-file.ts';
+import { withChecksum, writeText } from '../../../src/kafka/log/durable-file.ts';
 import { observeNothing } from '../../../src/kafka/observation.ts';
 import { noElection } from '../../../src/kafka/raft/election-state.ts';
 import { QuorumStateFile } from '../../../src/kafka/raft/quorum-state-file.ts';
+import { formatMetadata } from '../../../src/kafka/replication/replica-directory.ts';
+import { noSuspects } from '../../../src/kafka/replication/replica-store.ts';
 import { World } from '../../../src/sim/world.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
-import { configOf } from './ask.ts';
+import { configOf, ordersId } from './ask.ts';
 import { TestCluster } from './cluster.ts';
+import { Files } from './damage.ts';
 
 /** Runs `procedure` in a process of machine m1 to its end; rejects as it does. */
 async function inProcess<T>(world: World, procedure: (host: Host) => Promise<T>): Promise<T> {
@@ -48,6 +56,18 @@ function aWorld(): World {
   const world = new World({ seed: 'disk' });
   world.addMachine('m1');
   return world;
+}
+
+const segment = 'orders-0/00000000000000000000.log';
+const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+/** A replica with three bytes in its segment. */
+function putReplica(world: World, directory: string): Files {
+  const files = new Files(world.machine('m1').disk);
+  const metadata = formatMetadata({ id: ordersId, index: 0, moves: 0 });
+  files.write(`${directory}/orders-0/partition.metadata`, bytesOf(metadata));
+  files.write(`${directory}/${segment}`, bytesOf('abc'));
+  return files;
 }
 
 describe('the identity of a disk', () => {
@@ -102,6 +122,19 @@ describe('the identity of a disk', () => {
       });
     expect((await openedAfter(0)).isNew).toBe(true);
     await expect(openedAfter(1)).rejects.toThrow('there is data beside it (an election)');
+  });
+
+  it.each(['', 'var/data'])('outlasts a power loss in the data directory "%s"', async (path) => {
+    const world = aWorld();
+    const config = { ...configOf(1), dataDirectory: path };
+    const first = await inProcess(world, async (host) => {
+      host.disk.makeDirectory('var');
+      await host.disk.syncDirectory('');
+      return openIdentity(host, config);
+    });
+    world.machine('m1').powerLoss();
+    const again = await inProcess(world, (host) => openIdentity(host, config));
+    expect(again).toEqual({ ...first, isNew: false });
   });
 
   it('ends a process that is not who the disk says', async () => {
@@ -231,6 +264,93 @@ describe('the mark of a clean shutdown', () => {
     expect(kafkaBrokerRules.previousBrokerEpoch(false, 7)).toBe(-1);
     const wrong = wrongRulesOf('KAFKA-18635-broker', 'broker').previousBrokerEpoch;
     expect(wrong?.(false, 7)).toBe(7);
+  });
+});
+
+describe('files that a mark names', () => {
+  async function marked() {
+    const world = aWorld();
+    const files = putReplica(world, 'data');
+    await inProcess(world, (host) => writeCleanShutdownMark(host.disk, 'data', 70));
+    const read = () => inProcess(world, async (host) => readFormerShutdown(host.disk, 'data'));
+    return { world, files, faults: world.machine('m1').disk.faults, read };
+  }
+  const path = `data/${segment}`;
+
+  it('are those that the next process relies on, and none of anybody else', async () => {
+    const { world, files } = await marked();
+    const ours = [
+      'meta.properties',
+      'replication-offset-checkpoint',
+      'recovery-point-offset-checkpoint',
+      '__cluster_metadata-0/quorum-state',
+    ];
+    const others = ['notes', 'orders-0/notes', 'backup-0/00000000000000000000.log'];
+    for (const name of [...ours, ...others]) files.write(`data/${name}`, bytesOf('x'));
+    const named = await inProcess(world, async (host) => dataFiles(host.disk, 'data'));
+    expect(named).toEqual([...ours, segment, 'orders-0/partition.metadata']);
+  });
+
+  it.each<[string, string, (given: Awaited<ReturnType<typeof marked>>) => unknown]>([
+    [segment, 'is missing (3 bytes)', ({ files }) => files.remove(path)],
+    [segment, 'has 2 bytes instead of 3', ({ files }) => files.write(path, bytesOf('ab'))],
+    [segment, 'has other bytes than before (3 of them)', ({ faults }) => faults.flip(path, 1, 4)],
+    [segment, 'cannot be read', ({ faults }) => faults.breakSector(path, 0)],
+    ['orders-0', 'is missing, with all in it', ({ files }) => files.remove('data/orders-0')],
+  ])('contradict it where %s %s', async (where, problem, damage) => {
+    const given = await marked();
+    damage(given);
+    const findings = [{ path: where, problem }];
+    expect(await given.read()).toEqual({ clean: false, brokerEpoch: 70, findings });
+  });
+
+  it('get no mark where one cannot be read', async () => {
+    const { world, faults } = await marked();
+    faults.breakSector(path, 0);
+    const writing = inProcess(world, (host) => writeCleanShutdownMark(host.disk, 'data', 71));
+    await expect(writing).rejects.toThrow('EIO');
+  });
+
+  it('prove nothing under a mark of another version', async () => {
+    const { files, read } = await marked();
+    const mark = JSON.stringify({ version: 1, brokerEpoch: 70, files: [] });
+    files.write('data/.kafka_cleanshutdown', bytesOf(withChecksum(mark)));
+    expect(await read()).toEqual(noMark);
+  });
+});
+
+describe('further log directories', () => {
+  const first = foundDirectory({ path: 'data', id: 'first' }, noMark, noSuspects);
+  const open = (world: World, moreLogDirectories: string[], rules = kafkaBrokerRules) =>
+    inProcess(world, (host) =>
+      openDirectories(host, { ...configOf(1), moreLogDirectories }, rules, first),
+    );
+
+  it('are each found as they were left, or done without where they cannot be read', async () => {
+    const world = aWorld();
+    const before = await open(world, ['marked', 'bare', 'broken']);
+    const files = putReplica(world, 'marked');
+    await inProcess(world, (host) => writeCleanShutdownMark(host.disk, 'marked', 70));
+    files.remove(`marked/${segment}`);
+    world.machine('m1').disk.faults.breakDirectory('broken');
+    await open(world, ['marked'], { ...kafkaBrokerRules, removesMarkAtStart: () => false });
+    const { found, missing } = await open(world, ['marked', 'broken', 'bare']);
+    const orders = new Set(['orders-0']);
+    expect(found.map(({ path, logs }) => [path, logs])).toEqual([
+      ['data', { cleanShutdown: false, suspects: noSuspects }],
+      ['marked', { cleanShutdown: true, suspects: { changed: orders, altered: orders } }],
+      ['bare', { cleanShutdown: false, suspects: noSuspects }],
+    ]);
+    expect(found.map(({ id }) => id)).toEqual(before.found.slice(0, 3).map(({ id }) => id));
+    expect(missing).toEqual(['broken']);
+  });
+
+  it('are refused, not done without, where they hold a replica and no identity', async () => {
+    const world = aWorld();
+    putReplica(world, 'more');
+    await expect(open(world, ['more'])).rejects.toThrow(
+      'more/meta.properties is missing, but there is data beside it (orders-0)',
+    );
   });
 });
 

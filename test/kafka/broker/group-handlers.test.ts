@@ -78,6 +78,13 @@ describe('a member of a classic group', () => {
     });
   });
 
+  it('leaves by its member id alone before version 3', async () => {
+    const { cluster } = await soleBroker();
+    const { member } = await joinAndSync(cluster);
+    expect((await cluster.call(1, leaveGroupApi, 2, member)).errorCode).toBe(0);
+    expect((await cluster.call(1, heartbeatApi, 4, member)).errorCode).toBe(unknownMemberId);
+  });
+
   it('makes no group by a request that names a member id', async () => {
     const { cluster } = await soleBroker();
     const who = { groupId: 'old', memberId: 'x', generationId: 1 };

@@ -228,6 +228,40 @@ describe("a broker's life", () => {
     expect([lifecycle.brokerEpoch, sent.length, events]).toEqual([-1, 1, []]);
   });
 
+  it('once stopped, says nothing of a heartbeat that was under way', () => {
+    const { fake, last, lifecycle } = aRunningBroker();
+    fake.advance(2000);
+    lifecycle.stop();
+    last().expire();
+    expect(fake.logged).toEqual(['info: broker 1 registered with epoch 70']);
+  });
+
+  it('keeps its pause after a failure, whatever could not wait', () => {
+    const { sent, fake, last, lifecycle } = aBroker();
+    lifecycle.readyToUnfence();
+    fake.advance(0);
+    last().expire();
+    lifecycle.directoryFailed();
+    fake.advance(100);
+    expect(sent.map(({ atMs }) => atMs)).toEqual([0, 100]);
+  });
+
+  it('counts the session of its draining from when that began, and none before', () => {
+    const { fake, last, lifecycle } = aRunningBroker();
+    fake.advance(20_000);
+    last().expire();
+    expect(lifecycle.state).toBe('running');
+    lifecycle.drain(() => {});
+    fake.advance(8999);
+    last().expire();
+    expect(lifecycle.state).toBe('draining');
+    fake.advance(200);
+    last().expire();
+    expect(fake.logged.at(-1)).toBe(
+      'warn: broker 1 goes, as no controller has answered for a session',
+    );
+  });
+
   it('drains in vain once no controller has answered for a session', () => {
     const { fake, sent, last, lifecycle, events } = aRunningBroker();
     lifecycle.drain(() => events.push('drained'));

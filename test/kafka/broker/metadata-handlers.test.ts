@@ -185,6 +185,12 @@ describe('Metadata', () => {
     });
   });
 
+  it('takes a topic with neither name nor id for one of an impossible name', () => {
+    expect(topicsOf(12, [{ name: null }, { name: '' }])).toMatchObject([
+      { name: '', errorCode: errorCode.invalidTopicException },
+    ]);
+  });
+
   it('takes dots alone and 250 letters for no name', () => {
     const topics = ['.', '..', 'a'.repeat(250), '...', 'a'.repeat(249)].map((name) => ({ name }));
     const isInvalid = topicsOf(12, topics).map(

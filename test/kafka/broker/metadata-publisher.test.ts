@@ -16,6 +16,7 @@ import { noOpRecord } from '../../../src/kafka/metadata/records/20-no-op.ts';
 import type { PartitionState } from '../../../src/kafka/metadata/state.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { MalformedError } from '../../../src/kafka/protocol/malformed.ts';
+import { smallImage } from './ask.ts';
 import { FakeHost } from './fake-host.ts';
 
 const idOf = (name: string): string => name.padEnd(21, 'a').concat('A');
@@ -95,6 +96,25 @@ describe('committed metadata', () => {
     expect(published).toEqual([['orders', 'audit']]);
   });
 
+  it('names at first every broker, partition and topic with settings of its own', () => {
+    const publisher = new MetadataPublisher(new FakeHost().host, 1, smallImage(), () => {});
+    const named: unknown[] = [];
+    publisher.subscribe((_, { brokers, configs, partitions }) =>
+      named.push([...brokers], [...configs], partitions.size),
+    );
+    publisher.start();
+    expect(named).toEqual([[1, 2, 3], ['orders'], 3]);
+  });
+
+  it('is not published where a batch holds no records', () => {
+    const { publisher, commit, published, onMetadata, fake } = aPublisher();
+    publisher.subscribe(onMetadata);
+    publisher.start();
+    commit();
+    fake.advance(0);
+    expect(published).toEqual([[]]);
+  });
+
   it('is published from then on as changes, all of one event together', () => {
     const { publisher, commit, published, onMetadata, fake } = aPublisher();
     publisher.subscribe(onMetadata);
@@ -129,6 +149,7 @@ describe('committed metadata', () => {
     publisher.start();
     commit(topic('orders'));
     publisher.stop();
+    commit(topic('audit'));
     fake.advance(0);
     expect(published).toEqual([[]]);
   });
@@ -157,6 +178,27 @@ describe('a delta of many partitions', () => {
     recovering: false,
   });
   const states = (count: number) => Array.from({ length: count }, (_, i) => state(i));
+
+  it.each([
+    [[20], [[20]]],
+    [
+      [15, 30],
+      [[15, 5], [20], [5]],
+    ],
+    [
+      [19, 0, 0],
+      [[19, 0], [0]],
+    ],
+  ])('fills each slice, a bare topic counting as one: %j go as %j', (counts, sizes) => {
+    const deletedTopics = counts.map((count) => ({
+      name: 't',
+      id: idOf('t'),
+      partitions: states(count),
+    }));
+    const slices = slicesOf({ ...emptyDelta(), deletedTopics });
+    const held = slices.map((one) => one.deletedTopics.map(({ partitions }) => partitions.length));
+    expect(held).toEqual(sizes);
+  });
 
   it('goes in slices that hold it whole, in order, removals first, none of them large', () => {
     const sizes = fc.array(fc.nat({ max: 50 }), { maxLength: 4 });

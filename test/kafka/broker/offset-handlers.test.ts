@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import type { BrokerContext } from '../../../src/kafka/broker/context.ts';
+import type { GroupCoordinator } from '../../../src/kafka/group/coordinator.ts';
+import { GroupOffsets } from '../../../src/kafka/group/group-offsets.ts';
+import type { Shard } from '../../../src/kafka/group/shard.ts';
 import { listOffsetsApi } from '../../../src/kafka/protocol/apis/02-list-offsets.ts';
 import { offsetCommitApi } from '../../../src/kafka/protocol/apis/08-offset-commit.ts';
 import { offsetFetchApi } from '../../../src/kafka/protocol/apis/09-offset-fetch.ts';
@@ -9,10 +12,11 @@ import { offsetDeleteApi } from '../../../src/kafka/protocol/apis/47-offset-dele
 import { consumerGroupHeartbeatApi } from '../../../src/kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { ListOffsetQuery } from '../../../src/kafka/replication/contract.ts';
-import { answerTo, contextWith, emptyId, smallImage } from './ask.ts';
+import { answerTo, contextWith, emptyId, ordersId, smallImage, standIn } from './ask.ts';
 import { codesOf, firstBeat, offsetAt, refusingWith, soleBroker, toldAt } from './coordinators.ts';
 
 type Replicas = BrokerContext['replicas'];
+type Group = NonNullable<ReturnType<Shard['groups']['get']>>;
 
 function contextOf(replicas: Partial<Replicas>): BrokerContext {
   return contextWith({ image: smallImage(), replicas: replicas as Replicas });
@@ -163,6 +167,52 @@ describe('OffsetFetch of a group that is coordinated elsewhere', () => {
 
   it('says so once from version 2 on', () => {
     expect(answerIn(2)).toMatchObject({ errorCode: errorCode.notCoordinator, topics: [] });
+  });
+});
+
+describe('OffsetFetch of topics that were deleted or made again', () => {
+  const offsets = new GroupOffsets();
+  for (const [topic, index, topicId] of [
+    ['orders', 0, ordersId],
+    ['orders', 1, emptyId],
+    ['orders', 2, zeroUuid],
+    ['gone', 0, emptyId],
+  ] as const) {
+    const times = { commitTimestamp: 0, expireTimestamp: -1 };
+    const value = { ...times, offset: 7, leaderEpoch: 3, metadata: '', topicId };
+    offsets.commit(offsets.apply(topic, index, value, 0), value, 0);
+  }
+  const shard = standIn<Shard>({
+    groups: new Map([['g', standIn<Group>({ offsets })]]),
+    isUnstable: (_group, _topic, index) => index === 2,
+  });
+  const groups = standIn<GroupCoordinator>({ shardOf: () => shard });
+  const context = contextWith({ image: smallImage(), groups });
+  const named = [{ name: 'orders', topicId: ordersId, partitionIndexes: [0, 1, 2] }];
+  const told = (version: number, topics: typeof named | null, requireStable = false) =>
+    answerTo(context, offsetFetchApi, version, {
+      groups: [{ groupId: 'g', topics }],
+      requireStable,
+    }).groups[0]?.topics;
+  const partitions = [toldAt(0, 7), toldAt(1), toldAt(2, 7)];
+
+  it.each([9, 10])('tells nothing of the former topic of a name, in version %i', (version) => {
+    expect(told(version, named)).toMatchObject([{ partitions }]);
+  });
+
+  it('tells of a topic that is gone by its name, but not where ids are used', () => {
+    const gone = { name: 'gone', partitions: [toldAt(0, 7)] };
+    expect(told(9, null)).toMatchObject([{ name: 'orders', partitions }, gone]);
+    expect(told(10, null)).toMatchObject([{ topicId: ordersId, partitions }]);
+  });
+
+  it('hides unstable offsets where asked to, but says first that an id is unknown', () => {
+    const unstable = { ...toldAt(2), errorCode: errorCode.unstableOffsetCommit };
+    expect(told(10, null, true)?.[0]?.partitions).toEqual(partitions.with(2, unstable));
+    const unknown = [{ name: '', topicId: 'cccccccccccccccccccccA', partitionIndexes: [2] }];
+    expect(codesOf({ topics: told(10, unknown, true) ?? [] })).toEqual([
+      [errorCode.unknownTopicId],
+    ]);
   });
 });
 

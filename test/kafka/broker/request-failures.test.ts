@@ -23,3 +23,12 @@ it('a bug that a request meets is counted and observed, its stack logged once a 
     all.map((error) => ({ kind: 'request-failed', node: 1, doing: 'Fetch', error })),
   );
 });
+
+it('stacks are logged of a hundred places, each told by its first three frames', () => {
+  const { host, logged } = new FakeHost();
+  const failed = requestFailures(host, 1, () => {});
+  const alike = ['a\nat b\nat c\nat d', 'a\nat b\nat c\nat e', 'a\nat b\nat f'];
+  const others = Array.from({ length: 99 }, (_, at) => `place ${at}`);
+  for (const place of [...alike, ...others]) failed('Fetch', thrownAt(place));
+  expect(logged.flatMap((line, at) => (line.includes('\n') ? [] : [at]))).toEqual([1, 101]);
+});
