@@ -26,7 +26,11 @@ import type {
 import type { Partition } from '../../../src/kafka/replication/partition.ts';
 import { ReplicaManager } from '../../../src/kafka/replication/replica-manager.ts';
 import { noSuspects } from '../../../src/kafka/replication/replica-store.ts';
-import type { Channel, OnResponse } from '../../../src/kafka/rpc/contract.ts';
+import {
+  kafkaReplicationRules,
+  type ReplicationRules,
+} from '../../../src/kafka/replication/rules.ts';
+import type { Channel, OnFailure, OnResponse } from '../../../src/kafka/rpc/contract.ts';
 import { ManualHost, settle } from './manual-host.ts';
 
 export const topicId = 'dG9waWMtdG9waWMtdG9waQ';
@@ -40,6 +44,7 @@ export interface Sent {
   readonly api: Api;
   // biome-ignore lint/suspicious/noExplicitAny: requests of several APIs, read by tests
   readonly body: any;
+  readonly timeoutUs: number;
   readonly answer: (body: unknown) => void;
   readonly fail: () => void;
 }
@@ -98,6 +103,8 @@ export class Bench {
       /** Paths; a partition goes where the fewest are. */
       directories?: readonly string[];
       missingDirectories?: readonly string[];
+      rules?: Partial<ReplicationRules>;
+      onFailure?: OnFailure;
     } = {},
   ) {
     this.world = options.world ?? new ManualHost();
@@ -117,6 +124,8 @@ export class Bench {
       config,
       ...(directories === undefined ? {} : { directories }),
       missingDirectories: options.missingDirectories ?? [],
+      rules: { ...kafkaReplicationRules, ...options.rules },
+      ...(options.onFailure === undefined ? {} : { onFailure: options.onFailure }),
       onDirectoryFailed: (id) => void this.failedDirectories.push(id),
       controller: {
         alterPartition: (request, done) => void this.proposals.push({ request, done }),
@@ -226,17 +235,6 @@ export class Bench {
   /** The answers so far of a fetch; by default a consumer's from the start that does not wait. */
   fetch(work: Partial<FetchWork> = {}, part: Partial<FetchPartition> = {}): FetchResult[] {
     const results: FetchResult[] = [];
-    const asked: FetchPartition = {
-      topicId,
-      topic: '',
-      index: 0,
-      currentLeaderEpoch: -1,
-      fetchOffset: 0,
-      lastFetchedEpoch: -1,
-      logStartOffset: -1,
-      maxBytes: 1_000_000,
-      ...part,
-    };
     const whole: FetchWork = {
       replicaId: -1,
       replicaEpoch: -1,
@@ -244,7 +242,7 @@ export class Bench {
       minBytes: 1,
       maxBytes: 10_000_000,
       readCommitted: false,
-      partitions: [asked],
+      partitions: [fetchPart(part)],
       ...work,
     };
     this.manager.fetch(whole, (given) => results.push(...given));
@@ -299,17 +297,11 @@ export class Bench {
       address: to,
       inFlight: 0,
       connected: true,
-      send: (
-        api: Api,
-        _version: number,
-        body: unknown,
-        _timeoutUs: number,
-        on: OnResponse<Api>,
-      ) => {
+      send: (api: Api, _version: number, body: unknown, timeoutUs: number, on: OnResponse<Api>) => {
         // Requests are encoded as they are sent, so what they say then is what counts.
         const answer = (given: unknown): void => on(given, null);
         const fail = (): void => on(null, 'disconnected');
-        this.sent.push({ to, api, body: structuredClone(body), answer, fail });
+        this.sent.push({ to, api, body: structuredClone(body), timeoutUs, answer, fail });
       },
       sendOneWay() {},
       close: () => void this.closed.push(to.host),
@@ -319,6 +311,19 @@ export class Bench {
 
 const directoriesOf = (first?: string) =>
   first === undefined ? null : [first, zeroUuid, zeroUuid];
+
+export const topicRemoval: MetadataRecord = { type: 'remove-topic', body: { topicId } };
+
+/** Of the topic `orders`. */
+export function setting(name: string, value: string): MetadataRecord {
+  return { type: 'config', body: { resourceType: 2, resourceName: 'orders', name, value } };
+}
+
+export function fetchPart(part: Partial<FetchPartition> = {}): FetchPartition {
+  const epochs = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
+  const offsets = { fetchOffset: 0, logStartOffset: -1 };
+  return { topicId, topic: '', index: 0, ...epochs, ...offsets, maxBytes: 1_000_000, ...part };
+}
 
 export function fencing(brokerId: NodeId): MetadataRecord {
   const body = { brokerId, brokerEpoch: 100 + brokerId, fenced: 1, inControlledShutdown: 0 };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { DiskError } from '../../../src/host/disk.ts';
 import type { NodeSettings } from '../../../src/kafka/config.ts';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
@@ -85,5 +86,21 @@ describe('the cleaner', () => {
     const bench = dirty({ logCleanerDedupeBufferSize: 1 });
     for (const ms of [15_000, 1, 1, 15_000, 1, 1]) expect(await compacted(bench, ms)).toEqual([]);
     expect(bench.world.logged).toEqual([expect.stringMatching(/^warn: orders-0 is not compacted/)]);
+  });
+
+  it.each([
+    ['waits for the next time where the disk is full', 'ENOSPC', null, ['orders-0']],
+    ['ends the process where the disk fails a write', 'EIO', 1, []],
+  ] as const)('%s', async (_, code, exitCode, next) => {
+    const bench = dirty();
+    await bench.run();
+    bench.world.disk.fails = (path, doing) => {
+      if (path.startsWith('data/orders-0/') && doing === 'use')
+        throw new DiskError(code, path, 'write');
+      return false;
+    };
+    expect([await compacted(bench), bench.world.exitCode]).toEqual([[], exitCode]);
+    bench.world.disk.fails = () => false;
+    expect([await compacted(bench, 14_999), await compacted(bench, 1)]).toEqual([[], next]);
   });
 });

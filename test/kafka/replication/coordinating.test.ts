@@ -99,6 +99,22 @@ describe('a coordinator', () => {
     bench.tell(bench.change({ leader: 2 }));
     expect([led.log, bench.manager.led(topic, 0, 0)]).toEqual([null, null]);
   });
+
+  it('waits without a timer, and hears when what it has read may be lost', () => {
+    const { bench, append } = leading();
+    const { timersSet } = bench.world;
+    append(0);
+    const codes: number[] = [];
+    bench.manager.led(topic, 0, 0)?.whenCommitted(1, (code) => codes.push(code));
+    expect(bench.world.timersSet).toBe(timersSet);
+    bench.tell(bench.change({ leader: 2 }));
+    expect(codes).toEqual([errorCode.notLeaderOrFollower]);
+  });
+
+  it('is given no partition that is not here, or of another epoch', () => {
+    const { manager } = leading().bench;
+    expect([manager.led(topic, 1, 0), manager.led(topic, 0, 1)]).toEqual([null, null]);
+  });
 });
 
 it('a client may not write to a topic of the cluster’s own', () => {

@@ -15,7 +15,6 @@ import {
   topicId,
 } from './bench.ts';
 import { ManualHost, settle } from './manual-host.ts';
-import type { MemoryDisk } from './memory-disk.ts';
 
 const directories = ['data', 'disk2'];
 const topic = { flushMessages: 1 };
@@ -41,35 +40,15 @@ describe('a follower that flushes what it fetches', () => {
   });
 });
 
-/** From now on files are made durable only once `release` was called. */
-function holdSyncs(disk: MemoryDisk) {
-  const open = disk.open.bind(disk);
-  let held = Promise.resolve();
-  disk.open = (path, create) => {
-    const file = open(path, create);
-    const sync = file.sync.bind(file);
-    file.sync = () => held.then(sync);
-    return file;
-  };
-  return (): (() => void) => {
-    let release = (): void => {};
-    held = new Promise((resolve) => {
-      release = resolve;
-    });
-    return release;
-  };
-}
-
 describe('a leader that flushes what it takes', () => {
   it('says of what came during a move only that it is durable once it is so in the new place', async () => {
     const bench = new Bench({ directories, topic });
-    const hold = holdSyncs(bench.world.disk);
     bench.start().create({ replicas: [1] });
     await settle();
     expect(bench.manager.moveToDirectory('orders', 0, '/disk2')).toBe(0);
     await settle();
     bench.world.advance(0);
-    const release = hold();
+    const release = bench.world.disk.holdSyncs();
     const results = bench.produce(1);
     answerAssignment(bench, true);
     for (let turn = 0; turn < 3; turn++) {
@@ -229,6 +208,27 @@ describe('a log directory that fails', () => {
     ]);
   });
 
+  it.each([
+    ['disk', 'disk', null],
+    ['disk', 'disk2', 1],
+  ])(
+    'is told from another by its whole name (%s, where %s fails)',
+    async (spare, failing, exitCode) => {
+      const bench = new Bench({ directories: ['disk2', spare] }).start().create({}, { index: 1 });
+      bench.world.disk.fails = (path) => path === failing;
+      await bench.run();
+      expect(bench.world.exitCode).toBe(exitCode);
+      expect(bench.failedDirectories).toEqual(exitCode === null ? [secondId] : []);
+    },
+  );
+
+  it('as a lost replica is made there leaves it lost for the controller', async () => {
+    const bench = new Bench({ directories }).start().create({ directory: firstId });
+    breakDirectory(bench, 'disk2');
+    await bench.create({ index: 1, directory: lostDirectory }).run();
+    expect([bench.failedDirectories, bench.assignments]).toEqual([[secondId], []]);
+  });
+
   it('ends the process where it is the first, or keeps it from starting', () => {
     const bench = twoPlaces();
     breakDirectory(bench, 'data');
@@ -253,6 +253,7 @@ describe('a log directory that fails', () => {
     [secondId, ['disk2'], errorCode.kafkaStorageError],
     [firstId, ['disk2'], errorCode.none],
     [secondId, [], errorCode.none],
+    [lostDirectory, ['disk2'], errorCode.none],
   ])('may hold a later copy than the one found (%#)', (directory, missingDirectories, code) => {
     const { world } = new Bench({ directories }).start().create({});
     const next = new Bench({ world, directories: ['data'], missingDirectories }).start(false);
@@ -260,9 +261,27 @@ describe('a log directory that fails', () => {
     expect(world.disk.exists('data/orders-0')).toBe(true);
   });
 
-  it('may hold a former copy, over which one that is made meanwhile counts', () => {
-    const bench = new Bench({ missingDirectories: ['disk2'] }).start();
-    bench.create({ replicas: [2, 3], leader: 2 }).tell(bench.change({ replicas: [1, 2, 3] }));
-    expect(bench.world.disk.text('data/orders-0/partition.metadata')).toContain('moves: 1');
-  });
+  it.each([
+    [['disk2'], 'partition: 0\nmoves: 1\n$'],
+    [[], 'partition: 0\n$'],
+  ])(
+    'may hold a former copy, over which one made meanwhile counts (%j)',
+    (missingDirectories, end) => {
+      const bench = new Bench({ missingDirectories }).start();
+      bench.create({ replicas: [2, 3], leader: 2 }).tell(bench.change({ replicas: [1, 2, 3] }));
+      expect(bench.world.disk.text('data/orders-0/partition.metadata')).toMatch(new RegExp(end));
+    },
+  );
+});
+
+it.each([
+  ['the first counts, where neither has moved', topicId, 'data'],
+  ['that of the topic of today counts', otherTopicId, 'disk2'],
+])('of two replicas of one name %s', async (_, id, place) => {
+  const { world } = new Bench().start().create({});
+  new Bench({ world, directories: ['disk2'] }).start().create({ topicId: id });
+  const next = new Bench({ world, directories }).start(false);
+  await next.create({ topicId: id }).run();
+  expect(places(next)).toEqual([place]);
+  expect(directories.filter((path) => world.disk.exists(`${path}/orders-0`))).toEqual([place]);
 });

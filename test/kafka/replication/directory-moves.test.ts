@@ -1,8 +1,17 @@
 import { describe, expect, it } from 'vitest';
+import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { highWatermarkCheckpoint } from '../../../src/kafka/replication/checkpoints.ts';
-import { answerAssignment, Bench, batchOf, directoryIds, topicId } from './bench.ts';
-import { ManualHost } from './manual-host.ts';
+import {
+  answerAssignment,
+  Bench,
+  batchOf,
+  directoryIds,
+  otherTopicId,
+  topicId,
+  topicRemoval,
+} from './bench.ts';
+import { ManualHost, settle } from './manual-host.ts';
 
 const directories = ['data', 'disk2'];
 const [first, second] = directoryIds;
@@ -107,6 +116,84 @@ describe('a move to another log directory', () => {
       await Promise.resolve();
     expect(move(bench, 'data')).toBe(errorCode.kafkaStorageError);
   });
+
+  it('copies a mebibyte an event, and tells the controller only when it has all', async () => {
+    const bench = new Bench({ directories }).start().create({ directory: first });
+    for (let i = 0; i < 3; i++) bench.produce(1, batchOf('x'.repeat(400_000)));
+    move(bench, 'disk2');
+    await settle();
+    expect([bench.manager.moveOf(bench.partition)?.log.logEndOffset, bench.assignments]).toEqual([
+      2,
+      [],
+    ]);
+    expect(await finish(bench)).toBe(second);
+    expect(bench.partition.log.logEndOffset).toBe(3);
+  });
+
+  it('waits until what was durable is so in the new place', async () => {
+    const bench = await moving();
+    await bench.partition.log.flush();
+    const release = bench.world.disk.holdSyncs();
+    await finish(bench);
+    expect(bench.partition.store.path).toBe('data');
+    release();
+    await bench.run();
+    expect(bench.partition.store.path).toBe('disk2');
+  });
+
+  it('keeps the former copy until the new is durable, then removes it for good', async () => {
+    const bench = await moving();
+    const { disk } = bench.world;
+    const release = disk.holdSyncs();
+    await finish(bench);
+    const { lastingHighWatermark, store } = bench.partition;
+    expect([store.path, lastingHighWatermark, holders(bench)]).toEqual(['disk2', 1, directories]);
+    release();
+    await bench.run();
+    expect([holders(bench), disk.synced.at(-1)]).toEqual([['disk2'], 'data']);
+    expect(disk.text('disk2/recovery-point-offset-checkpoint')).toContain('orders 0 1');
+    expect(bench.seen('high-watermark-restored')).toMatchObject([
+      { highWatermark: 0 },
+      { highWatermark: 1 },
+    ]);
+  });
+
+  it('does not remove a topic that was made anew where it came from', async () => {
+    const bench = await moving();
+    const release = bench.world.hold('checkpoint-written');
+    await finish(bench);
+    bench.tell(topicRemoval, ...bench.creation({ topicId: otherTopicId, directory: first }));
+    release();
+    await bench.run();
+    expect(bench.world.disk.text('data/orders-0/partition.metadata')).toContain(otherTopicId);
+  });
+
+  it('is called off where the replica turns out to be damaged', async () => {
+    const bench = (await moving()).damage();
+    expect(() => bench.manager.led('orders', 0, 0)?.read(0, 1000)).toThrow('CORRUPT_MESSAGE');
+    expect([await finish(bench), await finish(bench)]).toEqual([second, lostDirectory]);
+    expect(holders(bench)).toEqual(['data']);
+  });
+
+  it('that is called off before it has copied names no other place to the controller', async () => {
+    const bench = new Bench({ directories }).start().create({ directory: first });
+    for (const to of ['disk2', 'data']) move(bench, to);
+    expect([await finish(bench), bench.assignments, holders(bench)]).toEqual([first, [], ['data']]);
+  });
+
+  it('that is called off as it catches up for the last time does not take place', async () => {
+    const bench = await moving();
+    bench.produce(1);
+    answerAssignment(bench, true);
+    await settle();
+    move(bench, 'data');
+    await bench.run();
+    expect([bench.partition.store.path, holders(bench), bench.failedDirectories]).toEqual([
+      'data',
+      ['data'],
+      [],
+    ]);
+  });
 });
 
 describe('a move that the end of the process cut short', () => {
@@ -140,5 +227,16 @@ describe('a move that the end of the process cut short', () => {
     await next.run();
     expect([holders(next), next.incomplete]).toEqual([[to], []]);
     expect(disk.text(`${to}/${highWatermarkCheckpoint}`)).toBe(`0\n1\norders 0 1 ${topicId}\n`);
+  });
+
+  it('leaves only a stray of a topic that has gone, once the later copy serves', async () => {
+    const bench = await moving();
+    bench.world.disk.holdSyncs();
+    await finish(bench);
+    const next = restarted(bench).tell();
+    expect([holders(next), next.world.disk.exists(`disk2/orders-0.${topicId}-stray`)]).toEqual([
+      [],
+      true,
+    ]);
   });
 });

@@ -195,4 +195,16 @@ describe('a flush policy', () => {
     await settle();
     expect(log.flushes).toHaveLength(1);
   });
+
+  it('flushes a minute after the first of some deletions, each time', async () => {
+    const { flusher, log, world } = makeFlusher({});
+    const flushes: number[] = [];
+    for (let half = 0; half < 4; half++) {
+      flusher.afterDeletion();
+      world.advance(30_000_000);
+      await settle();
+      flushes.push(log.flushes.length);
+    }
+    expect(flushes).toEqual([0, 1, 1, 2]);
+  });
 });

@@ -193,8 +193,9 @@ describe('a follower', () => {
   it('of a topic that flushes fetches on only when its disk has what came', async () => {
     const bench = following({ flushMessages: 1 });
     bench.next().answer(fetchAnswer({ records: sentBatch(0, 0, 'a') }));
-    expect(bench.sent).toHaveLength(0);
+    expect(bench.tell().sent).toHaveLength(0);
     await settle();
+    expect(bench.sent).toHaveLength(1);
     expect(bench.next().body.topics[0].partitions[0]).toMatchObject({ fetchOffset: 1 });
   });
 
@@ -323,6 +324,61 @@ describe('a fetcher', () => {
     bench.next().fail();
     expect([bench.closed, bench.sent, bench.world.timersPending]).toEqual([['b2'], [], 0]);
   });
+
+  it('asks by the broker’s settings, and says where its log starts', () => {
+    const node = {
+      replicaFetchMaxBytes: 11,
+      replicaFetchResponseMaxBytes: 2200,
+      replicaSocketTimeoutMs: 33,
+    };
+    const bench = new Bench({ node }).start().create({ leader: 2 });
+    const records = sentBatch(0, 0, 'a', 'b', 'c');
+    bench.next().answer(fetchAnswer({ records, highWatermark: 1, logStartOffset: 2 }));
+    const asked = bench.next();
+    // It deletes nothing that it does not know to be committed.
+    const partitions = [{ partitionMaxBytes: 11, logStartOffset: 1 }];
+    expect(asked).toMatchObject({
+      timeoutUs: 33_000,
+      body: { maxBytes: 2200, topics: [{ partitions }] },
+    });
+    asked.answer(fetchAnswer({ errorCode: errorCode.offsetOutOfRange }));
+    expect(bench.next().timeoutUs).toBe(33_000);
+  });
+
+  it('names no topic of which all partitions rest, and says why they do', () => {
+    const bench = new Bench().start();
+    bench.create({ leader: 2 }, { topic: 'other', topicId: otherTopicId, leader: 2 });
+    bench.next().answer(fetchAnswer({ records: sentBatch(0, 0, 'a').fill(9, -1) }));
+    const asked = bench.next();
+    expect(asked.body.topics).toMatchObject([{ topicId: otherTopicId }]);
+    asked.fail();
+    expect(bench.world.logged).toEqual([
+      expect.stringMatching(/^warn: CORRUPT_MESSAGE/),
+      'debug: fetch from b2:9092 failed: disconnected',
+    ]);
+  });
+
+  it('rotates past partitions and topics that have left, or got no records', () => {
+    const bench = new Bench({ node: { replicaFetchResponseMaxBytes: 100 } }).start();
+    bench.create(...[0, 1, 2, 3].map((index) => ({ index, leader: 2 })));
+    bench.tell(bench.change({ index: 1, leader: 1 }));
+    const partitions = [batchOf('a'), batchOf('a'), null].flatMap(
+      (records, partitionIndex) =>
+        fetchAnswer({ partitionIndex, records }).responses[0]!.partitions,
+    );
+    const responses = [otherTopicId, topicId].map((id) => ({ topicId: id, partitions }));
+    bench.next().answer({ errorCode: 0, sessionId: 0, responses });
+    expect(indexes(bench.next())).toEqual([2, 3, 0]);
+  });
+
+  it('ends where nobody leads, and begins when its leader registers', () => {
+    const bench = following();
+    bench.next();
+    bench.tell(bench.change({ leader: -1 }));
+    expect([bench.closed, bench.partition.follower]).toEqual([['b2'], null]);
+    expect(bench.tell(gone, bench.change({ leader: 2 })).sent).toEqual([]);
+    expect(indexes(bench.tell(registration(2, 202)).next())).toEqual([0]);
+  });
 });
 
 describe('a follower that asks where its leader’s log ends and starts', () => {
@@ -371,5 +427,16 @@ describe('a follower that asks where its leader’s log ends and starts', () => 
     bench.tell(bench.change({ leader: 2 }));
     bench.next().answer(at(0));
     expect(bench.partition.log.logEndOffset).toBe(3);
+  });
+
+  it.each([
+    ['its leader has registered anew', () => registration(2, 202)],
+    ['it leads', (bench: Bench) => bench.change({ leader: 1 })],
+  ])('cuts nothing, and sets no timer, once %s', (_, news) => {
+    const bench = asking();
+    bench.next().answer(at(0));
+    const { timersSet } = bench.tell(news(bench)).world;
+    bench.next().answer(at(0));
+    expect([bench.partition.log.logEndOffset, bench.world.timersSet]).toEqual([3, timersSet]);
   });
 });

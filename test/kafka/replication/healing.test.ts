@@ -10,6 +10,7 @@ import {
   directoryIds,
   fetchAnswer,
   firstSegment,
+  topicRemoval,
 } from './bench.ts';
 import { settle } from './manual-host.ts';
 
@@ -132,6 +133,37 @@ describe('a leader that reads its records again', () => {
     await pass(bench, 0.2);
     expect(bench.assignments.map(({ request }) => request.directories[0]?.id)).toEqual(told);
     expect(bench.world.exitCode).toBeNull();
+  });
+
+  it('looks only once at a replica of which several reads fail', async () => {
+    const readsAfter = async (fetches: number): Promise<number> => {
+      const bench = leading();
+      let reads = 0;
+      bench.world.disk.fails = (_path, doing) => doing === 'read' && ++reads > 0;
+      for (let i = 0; i < fetches; i++) bench.follow(2, 0);
+      await pass(bench, 0.2);
+      return reads;
+    };
+    expect(await readsAfter(3)).toBe((await readsAfter(1)) + 2);
+  });
+
+  it('ends the process where not even the directory of a damaged one can be listed', async () => {
+    const bench = leading().damage();
+    bench.world.disk.fails = (_path, doing) => doing === 'list';
+    await pass(bench, 1.2);
+    expect([bench.world.exitCode, bench.assignments]).toEqual([1, []]);
+  });
+
+  it('reads 50 MB a second, and passes over a replica that goes meanwhile', async () => {
+    const bench = leading().create({ index: 1, directory: directoryIds[0] });
+    bench.produce(1, batchOf('x'.repeat(125_000)));
+    bench.produce(1, batchOf('x'), 0, { index: 1 });
+    await bench.run(1000);
+    await bench.run(2);
+    expect(bench.seen('records-verified')).toEqual([]);
+    bench.world.disk.fails = (_path, doing) => doing === 'read';
+    await bench.tell(topicRemoval).run(1);
+    expect([bench.seen('records-verified').length, bench.world.logged]).toEqual([1, []]);
   });
 
   it('vouches for nothing, and sets no timer, where it shuts down meanwhile', async () => {

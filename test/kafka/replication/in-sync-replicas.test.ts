@@ -245,4 +245,27 @@ describe('the ISR', () => {
       leaderRecoveryState: 0,
     });
   });
+
+  it('is looked at twice per lag time, which also ends the wait for one about to join', () => {
+    const bench = new Bench({ node: { replicaLagTimeMaxMs: 1000 } }).start();
+    bench.create({ isr: [1] }, { index: 1, leader: 2 });
+    for (const id of [2, 3]) bench.follow(id, 0);
+    const results = bench.produce(-1);
+    bench.follow(2, 1);
+    bench.world.advance(1_499_999);
+    expect(results).toEqual([]);
+    bench.world.advance(1);
+    expect(codes(results)).toEqual([0]);
+  });
+
+  it('is proposed with the next change at once where what failed was overtaken', () => {
+    const bench = proposing();
+    bench.world.advance(0);
+    bench.tell(bench.change({ isr: [1, 3] }));
+    bench.fetch({ replicaId: 2, replicaEpoch: 102 }, { index: 1 });
+    bench.proposals[0]?.done(null, 'disconnected');
+    bench.world.advance(0);
+    expect(proposed(bench)).toEqual([[0], [1]]);
+    expect(bench.world.logged).toEqual(['debug: AlterPartition failed: disconnected']);
+  });
 });

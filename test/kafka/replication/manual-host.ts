@@ -1,7 +1,7 @@
 import type { Micros } from '../../../src/base/ids.ts';
 import type { Host } from '../../../src/host/host.ts';
-import { immediatePoints } from '../../../src/host/points.ts';
 import type { Timer } from '../../../src/host/timers.ts';
+import type { KafkaPoint } from '../../../src/kafka/points.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 interface Due extends Timer {
@@ -18,6 +18,7 @@ export class ManualHost {
   /** `level: message` each. */
   readonly logged: string[] = [];
   readonly #due = new Set<Due>();
+  readonly #held = new Map<string, (() => void)[]>();
   readonly host: Host;
 
   constructor(disk = new MemoryDisk()) {
@@ -31,12 +32,24 @@ export class ManualHost {
       exit: (code: number) => {
         this.exitCode ??= code;
       },
-      points: immediatePoints,
+      points: {
+        pass: (name: string, then: () => void) => this.#held.get(name)?.push(then) ?? then(),
+      },
     } as unknown as Host;
   }
 
   get timersPending(): number {
     return this.#due.size;
+  }
+
+  /** What comes to this delay point waits there until the answer is called. */
+  hold(point: KafkaPoint): () => void {
+    const held: (() => void)[] = [];
+    this.#held.set(point, held);
+    return () => {
+      this.#held.delete(point);
+      for (const then of held) then();
+    };
   }
 
   /** Lets time pass; timers run in order. */

@@ -14,9 +14,30 @@ export class MemoryDisk implements Disk {
   /** Set to have some calls fail; `doing` is `read`, `list` or `use`. */
   fails: (path: string, doing: string) => boolean = () => false;
   syncs = 0;
+  /** Files and directories that were made durable, in order. */
+  readonly synced: string[] = [];
+  heldSyncs: Promise<void> | null = null;
+
+  /** From now on files are made durable only once the answer is called. */
+  holdSyncs(): () => void {
+    let release = (): void => {};
+    this.heldSyncs = new Promise((resolve) => {
+      release = resolve;
+    });
+    return release;
+  }
+
+  /** From now on each use of a path that begins so throws this. */
+  throws(error: Error, prefix = ''): void {
+    this.fails = (path) => {
+      if (path.startsWith(prefix)) throw error;
+      return false;
+    };
+  }
 
   open(path: string, create = false): DiskFile {
     this.check(path);
+    if (this.directories.has(path)) throw new DiskError('EISDIR', path, 'open');
     if (!this.files.has(path)) {
       if (!create) throw new DiskError('ENOENT', path, 'open');
       this.files.set(path, { bytes: new Uint8Array(0) });
@@ -36,6 +57,7 @@ export class MemoryDisk implements Disk {
 
   list(path: string): string[] {
     if (this.fails(path, 'list')) throw new DiskError('EIO', path, 'list');
+    if (this.files.has(path)) throw new DiskError('ENOTDIR', path, 'list');
     const prefix = path === '' ? '' : `${path}/`;
     const names = new Set<string>();
     for (const known of [...this.files.keys(), ...this.directories]) {
@@ -76,6 +98,7 @@ export class MemoryDisk implements Disk {
 
   async syncDirectory(path: string): Promise<void> {
     this.check(path);
+    this.synced.push(path);
   }
 
   text(path: string): string | null {
@@ -125,8 +148,10 @@ class MemoryFile implements DiskFile {
   }
 
   async sync(): Promise<void> {
+    if (this.#disk.heldSyncs !== null) await this.#disk.heldSyncs;
     this.#disk.check(this.path);
     this.#disk.syncs += 1;
+    this.#disk.synced.push(this.path);
   }
 
   close(): void {}

@@ -133,6 +133,38 @@ describe('a produce', () => {
       [0, 0],
     ]);
   });
+
+  it('is NOT_ENOUGH_REPLICAS_AFTER_APPEND where a rule lets too few commit it', () => {
+    const bench = new Bench({
+      topic: { minInsyncReplicas: 2 },
+      rules: { maximalIsr: (committed, proposed) => proposed ?? committed },
+    });
+    const waiting = bench
+      .start()
+      .create({ replicas: [1, 2] })
+      .produce(-1, batchOf('a'), 60_000);
+    bench.world.advance(45_000_000);
+    const none = { baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 };
+    const failed = [
+      { topic: 'orders', errorCode: errorCode.notEnoughReplicasAfterAppend, ...none },
+    ];
+    expect([waiting, bench.produce(-1)]).toMatchObject([failed, failed]);
+    expect(bench.produce(1)).toMatchObject([{ errorCode: 0, baseOffset: 2 }]);
+  });
+
+  it.each([
+    [{ maxMessageBytes: 10 }, errorCode.messageTooLarge],
+    [{ segmentBytes: 10 }, errorCode.recordListTooLarge],
+  ])('that is too large for %o is told why, and nothing of the log', (topic, code) => {
+    expect(new Bench({ topic }).start().create({}).produce(1)).toMatchObject([
+      {
+        errorCode: code,
+        errorMessage: expect.any(String),
+        logStartOffset: -1,
+        currentLeader: null,
+      },
+    ]);
+  });
 });
 
 function sequenced(baseSequence: number): Uint8Array {
@@ -145,7 +177,7 @@ describe('a topic that flushes every record', () => {
     const bench = new Bench({ topic: { flushMessages: 1 } }).start().create({ replicas: [1] });
     const [one, all] = [bench.produce(1), bench.produce(-1)];
     expect([one, all]).toEqual([[], []]);
-    expect(bench.partition.highWatermark).toBe(0);
+    expect([bench.partition.highWatermark, codes(bench.produce(0))]).toEqual([0, [0]]);
     await settle();
     expect([codes(one), codes(all)]).toEqual([[0], [0]]);
     expect(bench.world.disk.syncs).toBeGreaterThan(0);

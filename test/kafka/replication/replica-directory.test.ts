@@ -62,6 +62,14 @@ describe('a directory', () => {
     expect(kindOfDirectory(disk, '', name)).toEqual(kind);
   });
 
+  it('whose partition.metadata is a directory is nameless; one that cannot be read throws', () => {
+    const disk = new MemoryDisk();
+    disk.makeDirectory('a-12/partition.metadata');
+    expect(kindOfDirectory(disk, '', 'a-12')).toEqual({ kind: 'nameless' });
+    disk.failing = { kind: 'open', code: 'EIO' };
+    expect(() => kindOfDirectory(disk, '', 'a-12')).toThrow('EIO');
+  });
+
   it('says whose it is in a text that counts only when whole', () => {
     expect(formatMetadata(known)).toBe(text);
     expect(parseMetadata(text.replace('moves: 10\n', ''))).toEqual({ ...known, moves: 0 });

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { DiskError } from '../../../src/host/disk.ts';
 import { writeText } from '../../../src/kafka/log/durable-file.ts';
 import {
   highWatermarkCheckpoint,
   recoveryPointCheckpoint,
 } from '../../../src/kafka/replication/checkpoints.ts';
-import { Bench, firstSegment, otherTopicId, topicId } from './bench.ts';
+import { Bench, firstSegment, otherTopicId, topicId, topicRemoval } from './bench.ts';
 import { ManualHost } from './manual-host.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 
@@ -110,6 +111,65 @@ describe('a start', () => {
       expect(bench.world.disk.text(`data/${name}`)).not.toContain('orders 0 1');
     }
   });
+
+  it.each([
+    [true, ['orders-0']],
+    [false, []],
+  ])(
+    'doubts a log that was not closed only behind a clean shutdown (%s)',
+    (isClean, incomplete) => {
+      const bench = new Bench().start().create({});
+      bench.produce(1);
+      expect(start(bench.world.disk, isClean).incomplete).toEqual(incomplete);
+    },
+  );
+
+  it('has a replica that lacks its first segment fetched anew', async () => {
+    const bench = new Bench({ topic: { segmentBytes: 100 } }).start().create({ replicas: [1] });
+    for (let i = 0; i < 2; i++) bench.produce(1);
+    await bench.manager.shutdown();
+    const { disk } = bench.world;
+    for (const name of disk.list('data/orders-0'))
+      if (name.startsWith('0'.repeat(20))) disk.remove(`data/orders-0/${name}`);
+    const next = start(disk, false);
+    expect(next.incomplete).toEqual(['orders-0']);
+    expect(next.world.logged).toContainEqual(warning('starts at offset 1 instead of 0'));
+    expect(next.create({ leader: 2 }).partition.log.logEndOffset).toBe(0);
+    expect(disk.exists(`data/${aside}`)).toBe(true);
+  });
+
+  it.each([0, 1])(
+    'fails where try %i meets another error than an unreadable sector',
+    async (at) => {
+      const disk = await left();
+      const codes = [...Array(at).fill('EIO'), 'ENOSPC'];
+      disk.fails = (path) => {
+        if (path === firstSegment && codes.length > 0)
+          throw new DiskError(codes.shift(), path, 'open');
+        return false;
+      };
+      expect(() => start(disk)).toThrow('ENOSPC');
+      expect(disk.exists(firstSegment)).toBe(true);
+    },
+  );
+
+  it('takes no bug for a failure of a directory', async () => {
+    const disk = await left();
+    disk.throws(new Error('bug'), 'disk2');
+    expect(() => start(disk)).toThrow('bug');
+  });
+
+  it('serves a replica of which a copy lies there under another name', async () => {
+    const disk = await left();
+    disk.makeDirectory('data/saved-0');
+    await writeText(
+      disk,
+      'data/saved-0',
+      'partition.metadata',
+      disk.text('data/orders-0/partition.metadata')!,
+    );
+    expect(start(disk).create({}).fetch()).toMatchObject([{ topic: 'orders', highWatermark: 1 }]);
+  });
 });
 
 describe('what is not ours', () => {
@@ -144,10 +204,47 @@ describe('what is not ours', () => {
     bench.create({ index: 1 });
     expect([bench.world.exitCode, disk.list('data/orders-1')]).toEqual([1, ['photos']]);
   });
+
+  it('keeps a replica from being made also where it is a file', () => {
+    const bench = new Bench().start();
+    const { disk, logged } = bench.world;
+    disk.open('data/orders-0', true);
+    bench.create({}, { index: 1 });
+    expect([bench.world.exitCode, disk.list('data')]).toEqual([1, ['orders-0']]);
+    expect(logged).toEqual([expect.stringContaining('data/orders-0 (move away what is there)')]);
+  });
 });
 
 it('the metadata log gets no replica, even where a topic has its name', () => {
   expect(new Bench().start().create({ topic: '__cluster_metadata' }).manager.partitions.size).toBe(
     0,
   );
+});
+
+describe('the directory of a replica', () => {
+  const inOrder = ['data/orders-0/partition.metadata', 'data/orders-0', 'data'];
+
+  it('is made durable from the inside out, when it is made and when it is found', async () => {
+    const bench = new Bench().start().create({});
+    const { disk } = bench.world;
+    await bench.run();
+    expect(disk.synced).toEqual(inOrder);
+    await bench.manager.shutdown();
+    disk.synced.length = 0;
+    await start(disk).run();
+    expect(disk.synced).toEqual(inOrder);
+  });
+
+  it.each([
+    ['ends the process', [], 1],
+    ['is no loss where it was removed meanwhile', [topicRemoval], null],
+  ])('that cannot be made durable %s', async (_, news, exitCode) => {
+    const bench = new Bench()
+      .start()
+      .create({})
+      .tell(...news);
+    bench.world.disk.fails = (path) => path === 'data/orders-0';
+    await bench.run();
+    expect(bench.world.exitCode).toBe(exitCode);
+  });
 });

@@ -5,7 +5,7 @@ import * as batch from '../../../src/kafka/records/batch.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import { byProtocol, type ListOffsetQuery } from '../../../src/kafka/replication/contract.ts';
-import { Bench, batchOf, topicId } from './bench.ts';
+import { Bench, batchOf, fetchPart, topicId } from './bench.ts';
 
 const name = { topicId, topic: 'orders', index: 0 };
 const byName = { topicId: zeroUuid, topic: 'orders' };
@@ -104,6 +104,35 @@ describe('a fetch that may wait', () => {
     bench.tell(bench.change({ leader: 1 }));
     expect(results).toMatchObject([{ errorCode: 0 }]);
   });
+
+  it('is answered at once where it names no partition', () => {
+    const answers: unknown[] = [];
+    const limits = { maxWaitMs: 500, minBytes: 1, maxBytes: 1, readCommitted: false };
+    const work = { replicaId: -1, replicaEpoch: -1, ...limits, partitions: [] };
+    alone().manager.fetch(work, (results) => answers.push(results));
+    expect(answers).toEqual([[]]);
+  });
+
+  it('has what it commits answered before it waits', () => {
+    const bench = new Bench().start().create({ replicas: [1, 2] });
+    const results = bench.produce(-1);
+    expect([bench.follow(2, 1, 500), results]).toMatchObject([[], [{ errorCode: 0 }]]);
+  });
+
+  it.each([
+    [3.5, [2, 1]],
+    [3.6, []],
+  ])(
+    'counts for all partitions together no more than its limit (least: %d batches)',
+    (least, batches) => {
+      const size = batchOf('x').length;
+      const bench = alone().create({ index: 1, replicas: [1] });
+      for (const index of [0, 0, 1, 1]) bench.produce(1, batchOf('x'), 0, { index });
+      const partitions = [fetchPart(), fetchPart({ index: 1 })];
+      const work = { maxWaitMs: 500, minBytes: least * size, maxBytes: 3.5 * size, partitions };
+      expect(bench.fetch(work).map(({ records }) => records.length / size)).toEqual(batches);
+    },
+  );
 });
 
 describe('batches that compaction has left without records', () => {
@@ -198,7 +227,25 @@ describe('a transaction', () => {
       bench.fetch(committed, { maxBytes: 1 }),
       bench.fetch(committed, { fetchOffset: 3 }),
       bench.fetch(),
+      bench.tell(bench.change({ replicas: [1, 2] })).fetch({ ...committed, replicaId: 2 }),
     ];
-    expect(others.map(([one]) => one?.abortedTransactions)).toEqual([[], [], null]);
+    expect(others.map(([one]) => one?.abortedTransactions)).toEqual([[], [], null, null]);
   });
+});
+
+it('a fetch whose limit is used up reads no further partition', () => {
+  const bench = alone().create({ index: 1, replicas: [1] });
+  for (const index of [0, 1]) bench.produce(1, batchOf('x'), 0, { index });
+  const partitions = [fetchPart(), fetchPart({ index: 1 })];
+  expect(bench.fetch({ maxBytes: 0, partitions }).map(({ records }) => records.length > 0)).toEqual(
+    [true, false],
+  );
+  expect(bench.seen('log-read')).toMatchObject([{ partition: 'orders-0' }]);
+});
+
+it('a follower does not say where an epoch ends', () => {
+  const { manager } = new Bench().start().create({ leader: 2 });
+  expect(manager.endOffsetForEpoch('orders', 0, 0, 0).errorCode).toBe(
+    errorCode.notLeaderOrFollower,
+  );
 });

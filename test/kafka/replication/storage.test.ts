@@ -177,6 +177,18 @@ describe('a failing disk', () => {
     expect(results).toEqual([]);
   });
 
+  it.each([
+    [highWatermarkCheckpoint, 5000],
+    [recoveryPointCheckpoint, 60_000],
+  ])('ends the process as %s is due', async (name, ms) => {
+    const bench = new Bench().start().create(alone);
+    bench.world.disk.fails = (path) => path.includes(name);
+    await bench.run(ms - 1);
+    expect(bench.world.exitCode).toBeNull();
+    await bench.run(1);
+    expect(bench.world.exitCode).toBe(1);
+  });
+
   it('leaves no clean shutdown', async () => {
     const bench = new Bench().start().create(alone);
     bench.produce(1);
