@@ -9,6 +9,7 @@ import { describeConfigsApi } from '../../../../src/kafka/protocol/apis/32-descr
 import { alterReplicaLogDirsApi } from '../../../../src/kafka/protocol/apis/34-alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from '../../../../src/kafka/protocol/apis/35-describe-log-dirs.ts';
 import { createPartitionsApi } from '../../../../src/kafka/protocol/apis/37-create-partitions.ts';
+import { listPartitionReassignmentsApi } from '../../../../src/kafka/protocol/apis/46-list-partition-reassignments.ts';
 import { updateFeaturesApi } from '../../../../src/kafka/protocol/apis/57-update-features.ts';
 import { describeClusterApi } from '../../../../src/kafka/protocol/apis/60-describe-cluster.ts';
 import { describeTopicPartitionsApi } from '../../../../src/kafka/protocol/apis/75-describe-topic-partitions.ts';
@@ -234,4 +235,51 @@ describe('settings', () => {
     const ask = (admin: Admin) => admin.describeConfigs({ type: 'broker', name: '7' });
     expect(await outcome(configured(), ask)).toBe('failed invalid-argument 0');
   });
+});
+
+describe('a question to a leader', () => {
+  const t1 = { topic: 't', partition: 1 };
+  const brokers = [{ nodeId: 1, ...from }];
+  const leaderless = {
+    errorCode: 0,
+    partitionIndex: 1,
+    leaderId: -1,
+    replicaNodes: [],
+    isrNodes: [],
+  };
+  const topics = [{ errorCode: 0, name: 't', partitions: [leaderless] }];
+
+  it.each<[string, (admin: Admin) => Promise<unknown>, unknown[]]>([
+    ['listOffsets', (admin) => admin.listOffsets([{ ...t1, at: 'latest' }]), [{ offset: 0 }]],
+    ['deleteRecords', async (admin) => [await admin.deleteRecords({ ...t1, below: 6 })], [6]],
+  ])('by %s waits until metadata names one', async (_, act, expected) => {
+    const cluster = new FakeCluster(2);
+    cluster.addTopic('t', 2);
+    cluster.answer(metadataApi, 'hang up', { brokers, topics: [] }, { brokers, topics });
+    const partitions = [{ partitionIndex: 1, errorCode: 0, lowWatermark: 6 }];
+    cluster.answer(deleteRecordsApi, { topics: [{ name: 't', partitions }] });
+    expect(await outcome(cluster, act)).toMatchObject(expected);
+    expect(cluster.pausesMs(metadataApi)).toEqual([100, 200, 400]);
+  });
+
+  it('is not repeated for offsets that are found', async () => {
+    const cluster = new FakeCluster();
+    cluster.addTopic('t', 1);
+    cluster.addTopic('u', 1, 'AAAAAAAAAAAAAAAAAAAAAg');
+    const partitions = [{ partitionIndex: 0, errorCode: errorCode.offsetNotAvailable }];
+    cluster.answer(listOffsetsApi, { topics: [{ name: 't', partitions }] });
+    const queries = ['t', 'u'].map((topic) => ({ topic, partition: 0, at: 'latest' as const }));
+    await outcome(cluster, (admin) => admin.listOffsets(queries));
+    const names = ({ body }: { body: { topics: readonly { name: string | null }[] | null } }) =>
+      body.topics?.map(({ name }) => name).join();
+    expect(cluster.seen(metadataApi).map(names)).toEqual(['t,u', 't']);
+    expect(cluster.seen(listOffsetsApi).map(names)).toEqual(['t', 'u', 't']);
+  });
+});
+
+it('changes of replicas are asked for again after a lost answer or an error', async () => {
+  const answers = [errorCode.notController, 0].map((errorCode) => ({ errorCode, topics: [] }));
+  const list = (admin: Admin) => admin.listReassignments({ from });
+  const found = await exchange(listPartitionReassignmentsApi, list, ...answers);
+  expect(found).toMatchObject({ result: [], node: 1, body: { topics: null } });
 });

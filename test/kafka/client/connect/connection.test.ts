@@ -8,6 +8,7 @@ import { fetchApi } from '../../../../src/kafka/protocol/apis/01-fetch.ts';
 import { apiVersionsApi } from '../../../../src/kafka/protocol/apis/18-api-versions.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import { FakeCluster } from '../fake-cluster.ts';
+import { leftBehind, nothing } from '../left-behind.ts';
 import { broker, partsOn } from '../parts-on.ts';
 
 async function connecting(options: Partial<ClientOptions> = {}) {
@@ -74,5 +75,27 @@ describe('a connection', () => {
     await cluster.runFor(10);
     await ask();
     expect(known()).toEqual([-1, 0]);
+  });
+});
+
+describe('a negotiation', () => {
+  it('that is refused in version 0 too has failed', async () => {
+    const { cluster, ask } = await connecting();
+    const refusal = { errorCode: errorCode.unsupportedVersion, apiKeys: [] };
+    cluster.answer(apiVersionsApi, refusal, refusal);
+    expect(await ask()).toEqual(['disconnected', 'change']);
+    const versions = cluster.seen(apiVersionsApi).map(({ version }) => version);
+    expect(versions).toEqual([apiVersionsApi.maxVersion, 0]);
+  });
+
+  it('ends with its pool: who waits is told, and no connection is made any more', async () => {
+    const { cluster, pool, ask } = await connecting();
+    cluster.answer(apiVersionsApi, 'silence');
+    await ask();
+    pool.close();
+    expect(await ask(1000)).toEqual(['closed', 'closed']);
+    const told: unknown[] = [];
+    pool.get(endpointOf(broker(1))).whenReady((failure) => told.push(failure));
+    expect([told, await leftBehind(cluster)]).toEqual([['closed'], nothing]);
   });
 });

@@ -4,6 +4,7 @@ import { fetchApi } from '../../../../src/kafka/protocol/apis/01-fetch.ts';
 import { offsetForLeaderEpochApi } from '../../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import { isRequestOf } from '../../../../src/kafka/rpc/request.ts';
+import { oddBatch } from '../../records/odd-batches.ts';
 import { ConsumerLab, fromStart } from './consumer-lab.ts';
 
 describe('a pause', () => {
@@ -446,4 +447,91 @@ describe('another assignment', () => {
     expect([lab.consumer.position('t', 3), lab.consumer.consumed('t', 3)]).toEqual([null, null]);
     expect(() => lab.consumer.position('t', 2)).toThrow('t-2 is not assigned');
   });
+});
+
+describe('an application that is handed records', () => {
+  const t1 = [{ topic: 't', partition: 1 }];
+
+  it.each<[string, (consumer: Consumer) => void, string[]]>([
+    ['closes', (consumer) => consumer.close(), []],
+    ['holds the other partition', (consumer) => consumer.hold(t1), []],
+    ['gives it away', (consumer) => consumer.assign([{ topic: 't', partition: 0 }]), []],
+    ['seeks in it', (consumer) => consumer.seek('t', 1, 1), ['1@1']],
+  ])('and %s gets nothing stale from the same fetch', async (_, act, then) => {
+    const lab = new ConsumerLab(1, 2);
+    const read: string[] = [];
+    for (const partition of [0, 1]) lab.write(partition, 'a', 'b');
+    await lab.open(
+      [0, 1].map((partition) => ({ topic: 't', partition, from: 0 })),
+      {
+        onRecords: (_topic, partition, records) => {
+          if (read.push(`${partition}@${records[0]?.offset}`) === 1) act(lab.consumer);
+        },
+      },
+    );
+    await lab.cluster.runFor(1500);
+    expect(read).toEqual(['0@0', ...then]);
+  });
+
+  it.each([
+    ['stays', ['corrupt-records'], { handedOut: 1, fetched: 1, handedOutEpoch: 0 }],
+    ['seeks', [], { handedOut: 2, fetched: 2 }],
+  ])('and %s is told %o of a bad batch behind them', async (what, errors, consumed) => {
+    const lab = await ConsumerLab.aboutToFetch({
+      onRecords: () => what === 'seeks' && lab.consumer.seek('t', 0, 2),
+    });
+    lab.cluster.log('t', 0).append(oddBatch({ records: [{}], attributes: 7 }), 1);
+    await lab.cluster.runFor(100);
+    expect([lab.errors, lab.consumer.consumed('t', 0)]).toMatchObject([errors, consumed]);
+  });
+});
+
+describe('a consumer that polls', () => {
+  it('fetches nothing of a paused partition, and serves it first once it is back', async () => {
+    const { consumer, cluster } = await ConsumerLab.polling(2);
+    const t1 = [{ topic: 't', partition: 1 }];
+    consumer.poll(3);
+    consumer.seek('t', 0, 0);
+    consumer.pause(t1);
+    await cluster.runFor(100);
+    expect(cluster.seen(fetchApi)[1]?.body.topics[0]?.partitions).toMatchObject([{ partition: 0 }]);
+    consumer.resume(t1);
+    expect(consumer.poll(4).map(({ partition }) => partition)).toEqual([1, 1, 1, 0]);
+  });
+
+  it('is not woken by answers without records', async () => {
+    const lab = await ConsumerLab.polling(1);
+    lab.consumer.poll();
+    let woken = 0;
+    lab.consumer.waitForRecords(() => woken++);
+    await lab.cluster.runFor(1200);
+    expect(woken).toBe(0);
+    lab.write(0, 'd');
+    await lab.cluster.runFor(10);
+    lab.consumer.poll();
+    lab.write(0, 'e');
+    await lab.cluster.runFor(10);
+    expect(woken).toBe(1);
+  });
+
+  it('knows no epochs of a topic that was made anew', async () => {
+    const { consumer, cluster } = await ConsumerLab.polling(1);
+    consumer.poll();
+    cluster.addTopic('t', 1, 'AAAAAAAAAAAAAAAAAAAAAg');
+    cluster.log('t', 0).start = 3;
+    await cluster.runFor(1000);
+    const epochs = { handedOutEpoch: -1, fetchedEpoch: -1 };
+    expect(consumer.consumed('t', 0)).toEqual({ handedOut: 3, fetched: 3, ...epochs });
+  });
+});
+
+it('each leader is asked for its own partitions, one that comes late too', async () => {
+  const lab = new ConsumerLab(2, 2);
+  lab.cluster.partition('t', 1).leader = -1;
+  for (const partition of [0, 1]) lab.write(partition, 'a');
+  await lab.open([0, 1].map((partition) => ({ topic: 't', partition, from: 0 })));
+  await lab.cluster.runFor(300);
+  lab.cluster.moveLeader('t', 1, 1);
+  await lab.cluster.runFor(1500);
+  expect(lab.read).toEqual(['0@0=a', '1@0=a']);
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../../src/base/ids.ts';
 import { fetchApi } from '../../../../src/kafka/protocol/apis/01-fetch.ts';
 import { metadataApi } from '../../../../src/kafka/protocol/apis/03-metadata.ts';
+import { offsetForLeaderEpochApi } from '../../../../src/kafka/protocol/apis/23-offset-for-leader-epoch.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import type { ResponseInput } from '../../../../src/kafka/protocol/schema.ts';
 import { buildBatch } from '../../../../src/kafka/records/builder.ts';
@@ -177,4 +178,67 @@ describe('a replica that is near (KIP-392)', () => {
     expect(read).toEqual(['0@0=a']);
     expect(cluster.nodesAsked(fetchApi).slice(2)).toEqual([0, 0]);
   });
+});
+
+describe('pauses between failed fetches', () => {
+  const busy = fetched({ errorCode: errorCode.offsetNotAvailable });
+
+  it('grow, and begin anew after a success', async () => {
+    const { cluster } = await ConsumerLab.aboutToFetch();
+    cluster.answer(fetchApi, busy, busy, busy, fetched(), busy);
+    await cluster.runFor(1100);
+    expect(cluster.pausesMs(fetchApi).slice(0, 5)).toEqual([100, 200, 400, 0, 100]);
+  });
+
+  it.each([0, 'earliest'] as const)('end with a seek to %s', async (target) => {
+    const { cluster, consumer, read } = await ConsumerLab.aboutToFetch();
+    cluster.answer(fetchApi, busy);
+    await cluster.runFor(20);
+    consumer.seek('t', 0, target);
+    await cluster.runFor(20);
+    expect(read).toEqual(['0@0=a']);
+  });
+});
+
+describe('a fetch that is out during a seek', () => {
+  it.each([
+    ['a refusal', fetched({ errorCode: errorCode.topicAuthorizationFailed })],
+    ['an offset out of range', fetched({ errorCode: errorCode.offsetOutOfRange })],
+    ['an error of the whole', { errorCode: errorCode.unknownServerError, responses: [] }],
+  ])('is waited for, and %s in its answer does not count', async (_, answer) => {
+    const { cluster, consumer, read, errors } = await ConsumerLab.aboutToFetch();
+    cluster.answer(fetchApi, 'silence');
+    await cluster.runFor(20);
+    consumer.seek('t', 0, 0);
+    const link = cluster.world.network.link('client', 'b0');
+    const sent = link.segments;
+    await cluster.runFor(20);
+    expect(link.segments).toBe(sent);
+    cluster.seen(fetchApi)[0]?.respond(answer);
+    await cluster.runFor(20);
+    expect([read, errors]).toEqual([['0@0=a'], []]);
+  });
+});
+
+it('a fetch has its wait and the request timeout to be answered in', async () => {
+  const { cluster } = await ConsumerLab.aboutToFetch({ maxWaitMs: 400 }, { requestTimeoutMs: 300 });
+  cluster.answer(fetchApi, 'silence');
+  await cluster.runFor(900);
+  expect(cluster.pausesMs(fetchApi)[0]).toBe(800);
+});
+
+it('a record whose checksum is wrong is given where checksums are not looked at', async () => {
+  const { cluster, read, errors } = await ConsumerLab.aboutToFetch({ checkCrcs: false });
+  const { bytes } = cluster.log('t', 0).batches[0]!;
+  bytes[bytes.lastIndexOf('a'.charCodeAt(0))]!++;
+  await cluster.runFor(100);
+  expect([read, errors]).toEqual([['0@0=b'], []]);
+});
+
+it('a leader that is not to be reached is soon found replaced', async () => {
+  const { cluster, read } = await ConsumerLab.aboutToFetch();
+  cluster.world.machine('b0').crash();
+  cluster.moveLeader('t', 0, 1);
+  await cluster.runFor(1000);
+  expect([read, cluster.seen(offsetForLeaderEpochApi)]).toEqual([['0@0=a'], []]);
 });

@@ -82,3 +82,76 @@ describe('a position that is proved at a new leader', () => {
     expect(lab.cluster.seen(offsetForLeaderEpochApi)).toHaveLength(1);
   });
 });
+
+describe('a question to a new leader', () => {
+  it.each([
+    ['an answer that leaves it out', { topics: [{ topic: 't', partitions: [] }] }],
+    ['a broken connection', 'hang up' as const],
+  ])('is repeated after %s, and nothing is read before', async (_, answer) => {
+    const lab = await ConsumerLab.aboutToFetch();
+    const { cluster } = lab;
+    await cluster.runFor(200);
+    cluster.answer(offsetForLeaderEpochApi, answer);
+    cluster.moveLeader('t', 0, 1);
+    lab.write(0, 'b');
+    await cluster.runFor(50);
+    expect(lab.read).toEqual(['0@0=a']);
+    await cluster.runFor(200);
+    expect([lab.read, lab.truncations]).toEqual([['0@0=a', '0@1=b'], []]);
+    const partitions = [{ partition: 0, currentLeaderEpoch: 1, leaderEpoch: 0 }];
+    const body = { replicaId: -1, topics: [{ topic: 't', partitions }] };
+    expect(cluster.seen(offsetForLeaderEpochApi).map(({ body }) => body)).toEqual([body, body]);
+  });
+
+  it('is one for all its partitions, each of which takes its own answer', async () => {
+    const lab = new ConsumerLab(1, 2);
+    lab.cluster.addTopic('u', 1, 'AAAAAAAAAAAAAAAAAAAAAg');
+    lab.write(0, 'a', 'b');
+    lab.write(1, 'c');
+    const places = [0, 1].map((partition) => ({ topic: 't', partition }));
+    places.push({ topic: 'u', partition: 0 });
+    await lab.open(places.map((place) => ({ ...place, waits: true })));
+    await lab.cluster.runFor(300);
+    for (const { topic, partition } of places) lab.consumer.seek(topic, partition, 2, 0);
+    await lab.cluster.runFor(100);
+    expect(lab.truncations).toMatchObject([
+      { topic: 't', partition: 1, divergentOffset: 1 },
+      { topic: 'u', partition: 0, divergentOffset: -1 },
+    ]);
+    expect(lab.cluster.seen(offsetForLeaderEpochApi)).toHaveLength(1);
+  });
+
+  it('that is behind the position is asked 30 times more before it is believed', async () => {
+    const lab = await ConsumerLab.aboutToFetch({}, { retryBackoffMaxMs: 100 });
+    lab.consumer.seek('t', 0, 2, 1);
+    await lab.cluster.runFor(5000);
+    expect(lab.cluster.seen(offsetForLeaderEpochApi)).toHaveLength(31);
+    expect([lab.truncations.length, lab.consumer.position('t', 0)]).toEqual([1, 1]);
+  });
+});
+
+describe('a look-up that is out', () => {
+  it('does not undo a seek', async () => {
+    const { cluster, consumer, read } = await ConsumerLab.aboutToFetch();
+    cluster.answer(listOffsetsApi, 'silence');
+    consumer.seek('t', 0, 'earliest');
+    await cluster.runFor(20);
+    consumer.seek('t', 0, 1);
+    cluster.seen(listOffsetsApi)[0]?.respond(listed(0, 0, 0));
+    await cluster.runFor(1000);
+    expect([read, consumer.position('t', 0)]).toEqual([[], 1]);
+  });
+
+  it('is not waited for when another leader is known', async () => {
+    const options = { metadataMaxAgeMs: 100 };
+    const { cluster, consumer, read } = await ConsumerLab.aboutToFetch({}, options);
+    consumer.seek('t', 0, 'earliest');
+    // It hangs at node 1, so that metadata still comes from node 0.
+    cluster.intercept = ({ api }, node) => api === listOffsetsApi && node === 1;
+    cluster.moveLeader('t', 0, 1);
+    await cluster.runFor(500);
+    cluster.moveLeader('t', 0, 0);
+    await cluster.runFor(300);
+    expect([read, cluster.nodesAsked(listOffsetsApi).slice(-2)]).toEqual([['0@0=a'], [1, 0]]);
+  });
+});

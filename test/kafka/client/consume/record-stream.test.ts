@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RecordStream, scan } from '../../../../src/kafka/client/consume/record-stream.ts';
-import { setBaseOffset } from '../../../../src/kafka/records/batch.ts';
+import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { setBaseOffset, setLeaderEpoch } from '../../../../src/kafka/records/batch.ts';
 import { buildBatch } from '../../../../src/kafka/records/builder.ts';
 import { buildEndMarker } from '../../../../src/kafka/records/control.ts';
 
@@ -57,6 +58,17 @@ describe('a stream of fetched records', () => {
     expect(offsets(bytes, aborted)).toEqual([1, 3, 5]);
   });
 
+  it('hides only the transactions of an aborted producer, and only up to an abort', () => {
+    const outside = buildBatch({ records: [record], producerId: 1, producerEpoch: 0 });
+    const [commit, abort] = [marker(1, 'commit'), marker(2, 'abort')];
+    const bytes = log(transactional(1), outside, commit, abort, transactional(1), plain());
+    expect(offsets(bytes, [{ producerId: 1, firstOffset: 0 }])).toEqual([1, 5]);
+  });
+
+  it('gives no offset twice, though a batch comes twice', () => {
+    expect(offsets(Uint8Array.of(...plain(), ...log(plain(), plain())), null)).toEqual([0, 1]);
+  });
+
   it('shows all but markers with read_uncommitted', () => {
     const bytes = log(transactional(1), marker(1, 'abort'), plain());
     expect(offsets(bytes, null)).toEqual([0, 2]);
@@ -74,5 +86,40 @@ describe('a stream of fetched records', () => {
       nextOffset: 1,
     });
     expect(scan(bytes.subarray(0, 30), 0, true).bad?.what).toBe('not one whole batch');
+  });
+});
+
+describe('a scan of fetched bytes', () => {
+  /** Offsets 4 to 6, of epoch 2. */
+  function three(): Uint8Array {
+    const bytes = buildBatch({ records: [record, record, record] });
+    setBaseOffset(bytes, 0, 4);
+    setLeaderEpoch(bytes, 0, 2);
+    return bytes;
+  }
+
+  it.each([
+    [5, 7, [5, 6]],
+    [6, 7, [6]],
+    [7, 7, []],
+    [9, 9, []],
+  ])('from %i goes on at %i, and its stream gives %o', (from, nextOffset, given) => {
+    const bytes = three();
+    const end = bytes.length;
+    expect(scan(bytes, from, true)).toEqual({ bad: null, nextOffset, lastEpoch: 2, end });
+    const records = new RecordStream(bytes, end, from, null).rest();
+    expect(records.map(({ offset }) => offset)).toEqual(given);
+  });
+
+  it.each([
+    ['checksum', 62, 5, 7],
+    ['checksum', 62, 9, 10],
+    ['magic', 16, 5, 6],
+  ])('with a wrong %s (byte %i) at %i says to go on at %i', (wrong, at, offset, nextOffset) => {
+    const bytes = three();
+    bytes[at]! ^= 1;
+    const what = `a batch with a wrong ${wrong}`;
+    const bad = { offset, nextOffset, what, code: errorCode.corruptMessage };
+    expect(scan(bytes, offset, true)).toEqual({ bad, nextOffset: offset, lastEpoch: -1, end: 0 });
   });
 });

@@ -141,3 +141,12 @@ describe('an answer about the cluster', () => {
     expect(cache.noteAll(about({ name: 'a' }), [])).toBe(true);
   });
 });
+
+it('a leader is neither known nor taken for a partition that is not known', () => {
+  const cache = new MetadataCache(clientRules);
+  cache.apply(answer(2, 5));
+  for (const [topic, index] of [['u', 0] as const, ['t', 1] as const]) {
+    expect(cache.noteLeader(topic, 'one', index, 1, 6, [])).toBe(false);
+    expect(cache.leaderOf(topic, index) ?? cache.partition(topic, index)).toBeUndefined();
+  }
+});

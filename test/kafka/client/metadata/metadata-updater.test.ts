@@ -66,3 +66,50 @@ describe('metadata', () => {
     expect([pauses.length, pauses[0], pauses.at(-1), told]).toEqual([3, 200, 1600, before]);
   });
 });
+
+describe('an updater', () => {
+  it.each(['is down', 'speaks no Metadata'])('waits out a broker that %s', async (what) => {
+    const { cluster, updater, cache, asked } = await updating();
+    const machine = cluster.world.machine('b0');
+    if (what === 'is down') machine.crash();
+    else cluster.maxVersions.set(metadataApi.key, -1);
+    let failures = 0;
+    updater.listen(() => failures++);
+    updater.addTopic('t');
+    await cluster.runFor(900);
+    expect([failures, asked()]).toEqual([3, []]);
+    cluster.maxVersions.clear();
+    machine.restart();
+    await cluster.runFor(3000);
+    expect([asked(), cache.topic('t')?.name]).toEqual([[['t']], 't']);
+  });
+
+  it('asks once more for a topic that is wanted while a request is out', async () => {
+    const { cluster, updater, asked } = await updating();
+    updater.addTopic('t');
+    await cluster.world.runWhile(() => asked().length === 0, 1e6);
+    updater.addTopic('u');
+    await cluster.runFor(5000);
+    expect(asked()).toEqual([['t'], ['t', 'u']]);
+  });
+
+  it.each([
+    ['while it connects', 1, 0, 0],
+    ['while its request is out', 5, 1, 0],
+    ['after an answer', 50, 1, 1],
+    ['by a listener', null, 1, 1],
+  ])('that is closed %s asks and learns no more', async (_, ms, requests, answers) => {
+    const { cluster, updater, cache, asked } = await updating();
+    let told = 0;
+    updater.listen(() => {
+      told++;
+      if (ms === null) updater.close();
+    });
+    updater.addTopic('t');
+    await cluster.runFor(ms ?? 50);
+    if (ms !== null) updater.close();
+    updater.request();
+    await cluster.runFor(400_000);
+    expect([asked().length, told, cache.brokers.size]).toEqual([requests, answers, answers]);
+  });
+});

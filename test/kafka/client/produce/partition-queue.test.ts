@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { PartitionQueue } from '../../../../src/kafka/client/produce/partition-queue.ts';
 import { ProducerBatch } from '../../../../src/kafka/client/produce/producer-batch.ts';
 import type { Identity } from '../../../../src/kafka/client/produce/producer-identity.ts';
-import { resolveProducerSettings } from '../../../../src/kafka/client/produce/producer-types.ts';
+import {
+  type ProducerOptions,
+  resolveProducerSettings,
+} from '../../../../src/kafka/client/produce/producer-types.ts';
 import { type ClientRules, clientRules } from '../../../../src/kafka/client/rules.ts';
 import { notTimed } from '../../../../src/kafka/client/wake-timer.ts';
 import { estimateRecordSize } from '../../../../src/kafka/records/builder.ts';
@@ -13,16 +16,17 @@ class QueueLab {
   readonly identity = {
     current: { id: 7, epoch: 0 } as Identity | null,
     ensure() {},
-    admits: () => true,
+    admits: (): boolean => true,
     renew,
   };
   readonly queue: PartitionQueue;
   #order = 0;
 
-  constructor(wrong: Partial<ClientRules> = {}) {
-    const settings = resolveProducerSettings({ lingerMs: 0 });
+  constructor(wrong: Partial<ClientRules> = {}, options: ProducerOptions = {}) {
+    const settings = resolveProducerSettings({ lingerMs: 0, ...options });
     const rules = { ...clientRules, ...wrong };
-    this.queue = new PartitionQueue('t', 0, settings, rules, this.identity);
+    const identity = settings.idempotent ? this.identity : null;
+    this.queue = new PartitionQueue('t', 0, settings, rules, identity);
   }
 
   /** A lab whose producer the leader knows: its sequence 0 is acknowledged. */
@@ -303,4 +307,118 @@ it('sequences begin again at 0 behind 2^31 − 1', () => {
   expect(clientRules.sequenceAfter(2_147_483_646, 5)).toBe(3);
   const wrong = wrongRulesOf('sequence-without-end', 'client');
   expect(wrong.sequenceAfter?.(2_147_483_647, 1)).toBe(2_147_483_648);
+});
+
+describe('a partition is due', () => {
+  it('when its batch has lingered, is full, is flushed or has another behind it', () => {
+    const lab = new QueueLab({}, { lingerMs: 5 });
+    const dueUs = (flushUpTo: number) => lab.queue.dueUs(7, 0, flushUpTo);
+    expect(dueUs(9)).toBe(notTimed);
+    lab.add();
+    expect([dueUs(0), dueUs(1)]).toEqual([5000, 7]);
+    lab.add();
+    expect(dueUs(0)).toBe(7);
+    lab.acknowledge(lab.queue.take(0));
+    lab.queue.open!.full = true;
+    expect([dueUs(0), lab.queue.open]).toEqual([7, null]);
+  });
+
+  it('for a retry after its backoff, or at once under a later leader', () => {
+    const lab = new QueueLab();
+    lab.add();
+    const batch = lab.queue.take(3);
+    lab.queue.returned(batch);
+    batch.notBeforeUs = 900;
+    expect([2, 3, 4].map((epoch) => lab.queue.dueUs(7, epoch, 0))).toEqual([900, 900, 7]);
+  });
+
+  it.each([
+    [1, false],
+    [2, true],
+  ])('with maxInFlight %i while a request is out: %s', (maxInFlight, due) => {
+    const lab = new QueueLab({}, { maxInFlight, idempotent: false });
+    lab.send();
+    lab.add();
+    expect(lab.due()).toBe(due);
+  });
+
+  it('for any retry where batches have no numbers, nor do their pieces get any', () => {
+    const lab = new QueueLab({}, { idempotent: false });
+    const [, second] = [lab.send(), lab.send(2)];
+    lab.queue.returned(second);
+    lab.queue.replace(second, second.split());
+    expect(lab.due()).toBe(true);
+    expect(lab.queue.underWay.map(({ baseSequence }) => baseSequence)).toEqual([-1, -1, -1]);
+  });
+
+  it('only when its producer admits it', () => {
+    const lab = new QueueLab();
+    lab.identity.admits = () => false;
+    lab.add();
+    expect(lab.due()).toBe(false);
+  });
+
+  it('across a gap for a batch in doubt, which keeps its numbers anyway', () => {
+    const lab = QueueLab.known();
+    const [lost, doubtful] = [lab.send(), lab.send(), lab.send()];
+    lab.queue.returned(doubtful);
+    doubtful.doubt();
+    lab.queue.givenUp(lost);
+    expect([lab.due(), numbersOf(lab.queue.take(0))]).toEqual([true, [0, 2]]);
+  });
+});
+
+describe.each([
+  { id: 7, epoch: 1 },
+  { id: 8, epoch: 0 },
+])('a partition whose producer has become %o', (identity) => {
+  it('begins at 0 when all that it sent before has ended', () => {
+    const lab = QueueLab.known();
+    const former = lab.send();
+    lab.identity.current = identity;
+    lab.add();
+    expect(lab.due()).toBe(false);
+    lab.acknowledge(former);
+    expect(lab.due()).toBe(true);
+    expect(lab.queue.take(0)).toMatchObject({ producerId: identity.id, baseSequence: 0 });
+  });
+});
+
+describe('a leader that misses what stands before a batch', () => {
+  it('shows no gap unless that is the first under way', () => {
+    const lab = QueueLab.known();
+    const batches = [lab.send(), lab.send()];
+    for (const batch of batches) lab.queue.returned(batch);
+    expect(lab.queue.missingBefore(batches[1]!)).toBe('wait');
+    lab.queue.resolveGap();
+    expect(batches.map(({ producerEpoch }) => producerEpoch)).toEqual([0, 0]);
+  });
+
+  it('has overtaken it where a later one was given up in its request', () => {
+    const lab = QueueLab.known();
+    const [first, second, third] = [lab.send(), lab.send(), lab.send()];
+    lab.queue.givenUp(third);
+    lab.acknowledge(first);
+    expect(lab.queue.missingBefore(second)).toBe('overtaken');
+  });
+
+  it('has not overtaken a piece by taking the piece before it', () => {
+    const lab = QueueLab.known();
+    const large = lab.send(2);
+    lab.queue.returned(large);
+    lab.queue.replace(large, large.split());
+    lab.acknowledge(lab.queue.take(0));
+    expect(lab.queue.missingBefore(lab.queue.peek())).toBe('wait');
+  });
+
+  it('strands none for what was given up under a former epoch', () => {
+    const lab = new QueueLab();
+    const lost = lab.send();
+    lab.queue.returned(lost);
+    lab.queue.givenUp(lost);
+    lab.acknowledge(lab.send());
+    const doubtful = lab.send();
+    doubtful.doubt();
+    expect(lab.queue.missingBefore(doubtful)).toBe('wait');
+  });
 });

@@ -49,3 +49,21 @@ describe('a record that names no partition', () => {
     expect(new Set(lab.partitions).size).toBeGreaterThan(1);
   });
 });
+
+describe('the partition that records stick to', () => {
+  it('stays while no other has a leader, and is left when the topic no longer has it', () => {
+    const partitioner = new Partitioner('sticky', random);
+    const never = () => false;
+    expect(partitioner.choose('t', null, 4, always, (each) => each === 3)).toBe(3);
+    expect(partitioner.choose('t', null, 4, always, never)).toBe(3);
+    expect(partitioner.choose('t', null, 3, never, never)).toBe(1);
+  });
+
+  it('is one whose leader the producer knows', async () => {
+    const lab = await ProducerLab.open({ batchBytes: 0 }, { partitions: 4 });
+    for (const index of [0, 1, 3]) lab.cluster.partition('t', index).leader = -1;
+    for (let i = 0; i < 4; i++) lab.send('v');
+    await lab.cluster.runFor(100);
+    expect(lab.partitions).toEqual([2, 2, 2, 2]);
+  });
+});

@@ -50,3 +50,49 @@ describe('a producer id', () => {
     expect(lab.outcomes).toEqual([told, told]);
   });
 });
+
+describe('asking for a producer id', () => {
+  async function asking() {
+    const cluster = new FakeCluster();
+    const { settings, control } = await partsOn(cluster);
+    const told: unknown[] = [];
+    const identity = new ProducerIdentity(settings, control, () => told.push(identity.current));
+    identity.ensure();
+    return { cluster, identity, told };
+  }
+
+  it('goes on until a broker is there, and ends with the answer', async () => {
+    const { cluster, identity, told } = await asking();
+    cluster.world.machine('b0').crash();
+    await cluster.runFor(500);
+    cluster.world.machine('b0').restart();
+    for (let i = 0; i < 2; i++) {
+      await cluster.runFor(2000);
+      identity.ensure();
+    }
+    expect(told).toEqual([{ id: 1000, epoch: 0 }]);
+    expect(cluster.seen(initProducerIdApi)).toMatchObject([{ body: { transactionalId: null } }]);
+  });
+
+  it('ends for good with a refusal', async () => {
+    const { cluster, identity, told } = await asking();
+    cluster.answer(initProducerIdApi, given(errorCode.clusterAuthorizationFailed));
+    await cluster.runFor(100);
+    identity.ensure();
+    await cluster.runFor(1000);
+    expect(told).toEqual([null]);
+  });
+
+  it.each([
+    ['while it connects', 1, 0],
+    ['while its request is out', 5, 1],
+    ['between attempts', 50, 1],
+  ])('ends with a close %s', async (_, ms, requests) => {
+    const { cluster, identity, told } = await asking();
+    cluster.answer(initProducerIdApi, given(ms === 50 ? errorCode.coordinatorLoadInProgress : 0));
+    await cluster.runFor(ms);
+    identity.close();
+    await cluster.runFor(2000);
+    expect([told, cluster.seen(initProducerIdApi).length]).toEqual([[], requests]);
+  });
+});

@@ -6,6 +6,7 @@ import { baseSequence, producerEpoch, recordCount } from '../../../../src/kafka/
 import type { Request } from '../../../../src/kafka/rpc/contract.ts';
 import { isRequestOf } from '../../../../src/kafka/rpc/request.ts';
 import type { FakeCluster } from '../fake-cluster.ts';
+import { leftBehind } from '../left-behind.ts';
 import { ProducerLab } from './producer-lab.ts';
 
 type Produce = Request<typeof produceApi>;
@@ -526,6 +527,32 @@ describe('closing', () => {
     });
     await lab.cluster.runFor(100);
     expect(ended).toEqual(['first: ok 0', 'second: ok 0']);
+  });
+
+  it('takes no more records from its start on, and leaves only the client running', async () => {
+    const lab = await ProducerLab.open({});
+    await lab.warmUp();
+    const ended: string[] = [];
+    lab.producer.close(() => ended.push('first'));
+    lab.send('late');
+    await lab.cluster.runFor(10);
+    lab.producer.close(() => ended.push('again'));
+    expect(ended).toEqual(['first']);
+    const { connections } = await leftBehind(lab.cluster);
+    expect([ended, lab.outcomes[1], connections]).toEqual([['first', 'again'], 'failed closed', 1]);
+  });
+
+  it('by force ends the flushes and closes that wait, and takes no more records', async () => {
+    const lab = await ProducerLab.open({});
+    const ended: string[] = [];
+    lab.send('a');
+    lab.producer.flush(() => ended.push(`flush: ${lab.outcomes[0]}`));
+    lab.producer.close(() => ended.push('close'));
+    lab.producer.abort();
+    expect(ended).toEqual(['flush: failed closed', 'close']);
+    lab.send('b');
+    await lab.cluster.runFor(100);
+    expect([lab.outcomes[1], lab.producer.bufferedBytes]).toEqual(['failed closed', 0]);
   });
 
   it('by force tells what may have been written', async () => {

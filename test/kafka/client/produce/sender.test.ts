@@ -3,6 +3,7 @@ import { zeroUuid } from '../../../../src/base/ids.ts';
 import type { ProducerOptions } from '../../../../src/kafka/client/produce/producer-types.ts';
 import { produceApi } from '../../../../src/kafka/protocol/apis/00-produce.ts';
 import { metadataApi } from '../../../../src/kafka/protocol/apis/03-metadata.ts';
+import { initProducerIdApi } from '../../../../src/kafka/protocol/apis/22-init-producer-id.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import type { ResponseInput } from '../../../../src/kafka/protocol/schema.ts';
 import { isTransactional } from '../../../../src/kafka/records/batch.ts';
@@ -56,6 +57,14 @@ describe('a record', () => {
     for (const length of [11, 10]) lab.send('x'.repeat(length));
     await lab.cluster.runFor(100);
     expect(lab.outcomes).toEqual([refusal, 'ok 0']);
+  });
+
+  it.each([-1, 0.5, Number.NaN])('for partition %d is refused, in a later event', async (at) => {
+    const lab = await ProducerLab.open({});
+    lab.send('a', { partition: at });
+    expect(lab.outcomes).toEqual(['pending']);
+    await lab.cluster.runFor(1);
+    expect(lab.outcomes).toEqual(['failed invalid-argument']);
   });
 
   it.each(['its topic', 'a leader'])('is sent when %s has come', async (what) => {
@@ -174,4 +183,130 @@ describe('an attempt that fails', () => {
       expect([lab.outcomes[1], lab.cluster.seen(metadataApi)]).toEqual(['ok 1', []]);
     },
   );
+});
+
+describe('a batch', () => {
+  const tenBytes = 'x'.repeat(10);
+  const sentTo = ({ cluster }: ProducerLab) =>
+    cluster.seen(produceApi).map(({ body }) => body.topicData[0]?.partitionData[0]?.index);
+
+  it('that is larger than a request may be travels alone', async () => {
+    const lab = await warm({ maxRequestBytes: 100 }, 2);
+    for (const partition of [0, 0, 1]) lab.send(tenBytes, { partition });
+    await lab.cluster.runFor(100);
+    expect(sentTo(lab)).toEqual([0, 1]);
+    expect(lab.outcomes.slice(1)).toEqual(['ok 1', 'ok 2', 'ok 0']);
+  });
+
+  it.each([
+    [121, ['ok 1', 'ok 2']],
+    [122, ['pending', 'pending']],
+    [120, ['ok 1', 'pending']],
+  ])('of at most %i bytes leaves as soon as it is full', async (batchBytes, outcomes) => {
+    const lab = await warm({ batchBytes, lingerMs: 500 });
+    for (let i = 0; i < 2; i++) {
+      lab.send(tenBytes);
+      await lab.cluster.runFor(10);
+    }
+    expect(lab.outcomes.slice(1)).toEqual(outcomes);
+  });
+
+  it('lingers from its own first record on', async () => {
+    const lab = await warm({ lingerMs: 100 }, 3);
+    for (const partition of [2, 0, 1]) {
+      lab.send('a', { partition });
+      await lab.cluster.runFor(30);
+    }
+    for (const sent of [[2], [2, 0], [2, 0, 1]]) {
+      await lab.cluster.runFor(30);
+      expect(sentTo(lab)).toEqual(sent);
+    }
+  });
+
+  it('expires at its own deadline, though nothing else happens', async () => {
+    const options = { deliveryTimeoutMs: 1000, requestTimeoutMs: 500 };
+    const lab = await ProducerLab.open(options, { partitions: 2 });
+    lab.cluster.answer(initProducerIdApi, 'silence');
+    for (const partition of [0, 1]) {
+      lab.send('a', { partition });
+      await lab.cluster.runFor(495);
+    }
+    for (const first of ['pending', 'failed timeout']) {
+      expect(lab.outcomes).toEqual([first, 'pending']);
+      await lab.cluster.runFor(255);
+    }
+    expect(lab.outcomes[1]).toBe('failed timeout');
+  });
+
+  it.each<[string, Answer, string, string]>([
+    ['is refused', produced({ errorCode: 87 }), 'failed', ' (INVALID_RECORD)'],
+    [
+      'is refused with a reason',
+      produced({ errorCode: 87, errorMessage: 'no key' }),
+      'failed',
+      ': no key (INVALID_RECORD)',
+    ],
+    [
+      'is left out',
+      produced({ index: 1 }),
+      'unknown',
+      ': the answer leaves it out (UNKNOWN_SERVER_ERROR)',
+    ],
+  ])('that %s says so', async (_, answer, outcome, detail) => {
+    const { cluster, producer } = await warm();
+    cluster.answer(produceApi, answer);
+    const error = producer.sendAsync({ topic: 't', value: null }).catch((error) => error);
+    await cluster.runFor(1000);
+    const message = `batch of 1 records to t-0 was rejected${detail}`;
+    expect(await error).toMatchObject({ name: 'ClientError', kind: 'broker', outcome, message });
+  });
+
+  it.each([
+    ['success', 0, 'ok 3'],
+    ['an error that may pass', errorCode.notEnoughReplicas, 'ok 1'],
+    ['a wish for smaller ones', errorCode.messageTooLarge, 'ok 1'],
+    ['a refusal', errorCode.invalidRecord, 'ok 1'],
+    ['a broken connection', null, 'ok 1'],
+  ])('that was given up in its request stays unknown after %s', async (_, code, next) => {
+    const lab = await warm({ retries: 1 });
+    const { cluster, producer } = lab;
+    cluster.answer(produceApi, 'silence');
+    for (const value of ['a', 'b']) lab.send(value);
+    await cluster.runFor(10);
+    producer.giveUp('aborted', 'no longer wanted');
+    lab.send('c');
+    const request = cluster.seen(produceApi)[0]!;
+    if (code === null) request.disconnect();
+    else if (code === 0) cluster.produce(request, 0);
+    else cluster.refuse(request, code);
+    await cluster.runFor(1000);
+    expect(lab.outcomes.slice(1)).toEqual(['unknown aborted', 'unknown aborted', next]);
+    expect([producer.bufferedBytes, cluster.seen(produceApi).length]).toEqual([0, 2]);
+  });
+
+  it('whose last attempt loses its connection names the error before', async () => {
+    const lab = await warm({ retries: 1 });
+    lab.cluster.answer(produceApi, produced({ errorCode: errorCode.notEnoughReplicas }), 'hang up');
+    lab.send('a');
+    await lab.cluster.runFor(1000);
+    expect(lab.outcomes[1]).toBe('unknown disconnected NOT_ENOUGH_REPLICAS');
+    expect(lab.cluster.seen(metadataApi)).toHaveLength(1);
+  });
+
+  it('finds the next leader when its own is not to be reached', async () => {
+    const lab = await warm();
+    lab.cluster.world.machine('b0').crash();
+    lab.cluster.moveLeader('t', 0, 1);
+    lab.send('a');
+    await lab.cluster.runFor(1000);
+    expect([lab.outcomes[1], lab.cluster.nodesAsked(produceApi)]).toEqual(['ok 1', [1]]);
+  });
+
+  it('with acks=0 fails where no version will do', async () => {
+    const lab = await ProducerLab.open({ acks: 0 });
+    lab.cluster.maxVersions.set(produceApi.key, 2);
+    lab.send('a');
+    await lab.cluster.runFor(100);
+    expect([lab.outcomes, lab.producer.bufferedBytes]).toEqual([['failed unsupported-version'], 0]);
+  });
 });

@@ -57,3 +57,23 @@ describe('records whose topic is not known yet', () => {
     expect(ended.map((outcomes) => outcomes.slice(0, 3))).toEqual([['ok 0', refused, 'pending']]);
   });
 });
+
+it('a record for a topic that cannot be fails at once, and frees its memory', async () => {
+  const lab = await ProducerLab.open({});
+  tellOfBoth(lab.cluster);
+  for (const topic of ['b@d', 't']) lab.send('a', { topic });
+  await lab.cluster.runFor(500);
+  expect(lab.outcomes).toEqual(['failed broker INVALID_TOPIC_EXCEPTION', 'ok 0']);
+  expect(lab.producer.bufferedBytes).toBe(0);
+});
+
+it('a flush hurries the waiting records before it, and not those behind it', async () => {
+  const lab = await ProducerLab.open({ lingerMs: 5000 }, { partitions: 2 });
+  const ended: string[][] = [];
+  lab.send('a', { partition: 0 });
+  lab.producer.flush(() => ended.push([...lab.outcomes]));
+  lab.send('b', { partition: 1 });
+  await lab.cluster.runFor(1000);
+  expect(ended).toEqual([['ok 0', 'pending']]);
+  expect(lab.outcomes[1]).toBe('pending');
+});
