@@ -3,7 +3,9 @@ import { assignors } from '../../../../src/kafka/client/group/assign/assignors.t
 import {
   decodeAssignment,
   encodeAssignment,
+  encodeSubscription,
 } from '../../../../src/kafka/client/group/consumer-protocol.ts';
+import { leadershipOf } from '../../../../src/kafka/client/group/member/leading.ts';
 import { clientRules } from '../../../../src/kafka/client/rules.ts';
 import type { ClassicInput } from '../../../../src/kafka/group/classic/contract.ts';
 import { ClassicGroup } from '../../../../src/kafka/group/classic/group.ts';
@@ -482,5 +484,95 @@ describe('a classic leader', () => {
     lab.script.done();
     expect(lab.script.waiting('DescribeGroups').body.groups).toEqual(['g']);
     expect(lab.script.upon(() => lab.script.answer('DescribeGroups', answer))).toEqual(acts);
+  });
+
+  it.each([
+    ['i', [true, true], 1],
+    ['i', [false, true], 0],
+    [null, [true], 0],
+  ])(
+    'of instance %s, leading in %j, asks %i times what was shared out',
+    (instanceId, leads, asks) => {
+      const lab = new Lab('cooperative-sticky', { instanceId });
+      lab.script.returnsAtOnce = true;
+      lab.subscribe('t');
+      for (const isLeader of leads) {
+        if (isLeader) lab.leads();
+        else lab.joined();
+        lab.synced(0);
+        lab.heartbeat(errorCode.rebalanceInProgress);
+      }
+      expect(lab.script.sent.filter(({ api }) => api === 'DescribeGroups')).toHaveLength(asks);
+    },
+  );
+
+  it.each(['before', 'after'])('that has become a follower drops shares told %s that', (when) => {
+    const lab = new Lab('cooperative-sticky', { instanceId: 'i' });
+    lab.script.returnsAtOnce = true;
+    lab.subscribe('t');
+    lab.leads();
+    lab.synced(0);
+    lab.heartbeat(errorCode.rebalanceInProgress);
+    lab.script.take();
+    lab.script.counts.set('t', 5);
+    if (when === 'before') lab.shared(0);
+    lab.joined();
+    lab.synced(0);
+    if (when === 'after') lab.shared(0);
+    expect(lab.script.take()).toEqual(['send SyncGroup', 'assign –']);
+  });
+
+  it('shares nothing out for a generation that it has given up', () => {
+    const lab = new Lab();
+    lab.subscribe('t');
+    lab.leads(['u']);
+    lab.heartbeat(errorCode.illegalGeneration);
+    lab.script.counts.set('u', 1);
+    expect(lab.script.upon(() => lab.member.metadataChanged())).toEqual([]);
+  });
+
+  it('tells its assignor who each member is and what it claims, and hides no bug of it', () => {
+    const ownedPartitions = [{ topic: 't', partitions: [1] }];
+    const claim = { topics: ['t', 'u'], ownedPartitions, generation: 4 };
+    const metadata = [
+      subscriptionOf('t'),
+      encodeSubscription({ ...claim, userData: null, rack: null }),
+    ];
+    const members = metadata.map((metadata, at) => ({
+      memberId: `m${at}`,
+      groupInstanceId: `i${at}`,
+      metadata,
+    }));
+    const group = {
+      generationId: 5,
+      protocolType: null,
+      protocolName: null,
+      leader: 'm0',
+      members,
+    };
+    const answer = {
+      ...group,
+      throttleTimeMs: 0,
+      errorCode: 0,
+      memberId: 'm0',
+      skipAssignment: false,
+    };
+    const assignor = assignors['cooperative-sticky'];
+    expect(leadershipOf(assignor, answer)).toEqual({
+      assignor,
+      topics: ['t', 'u'],
+      members: [
+        { memberId: 'm0', instanceId: 'i0', topics: ['t'], owned: [], generation: -1 },
+        {
+          memberId: 'm1',
+          instanceId: 'i1',
+          topics: ['t', 'u'],
+          owned: [{ topic: 't', partition: 1 }],
+          generation: 4,
+        },
+      ],
+    });
+    const claimOf = () => expect.unreachable('a bug');
+    expect(() => leadershipOf({ ...assignor, claimOf }, answer)).toThrow('a bug');
   });
 });

@@ -18,10 +18,10 @@ describe.each(['classic', 'consumer'] as const)('a consumer of protocol %s', (pr
 });
 
 describe('a consumer that has read a record', () => {
-  async function reading(options = {}) {
+  async function reading(options = {}, clientOptions = {}) {
     const lab = new GroupLab(1);
     lab.write(0, 1);
-    const app = await lab.app(options);
+    const app = await lab.app(options, {}, clientOptions);
     app.run();
     await lab.pass(1);
     return { lab, app, consumer: app.consumer };
@@ -46,6 +46,42 @@ describe('a consumer that has read a record', () => {
     expect(() => consumer.waitForRecords(() => {})).toThrow('closed');
     expect(await lab.outcome(closed, 29.9)).toBe('open');
     expect(await lab.outcome(closed, 0.2)).toBe('done');
+  });
+
+  it.each(['close', 'unsubscribe'] as const)(
+    'is not brought back by metadata that come during its %s',
+    async (act) => {
+      const ends: (() => void)[] = [];
+      const onRevoked = () => new Promise<void>((resolve) => ends.push(resolve));
+      const { lab, consumer } = await reading({ onRevoked }, { metadataMaxAgeMs: 1000 });
+      void consumer[act]();
+      await lab.pass(3);
+      ends[0]?.();
+      await lab.pass(1);
+      expect(lab.group.members.size).toBe(0);
+    },
+  );
+
+  it('closes only when the commit that its listener has begun has an outcome', async () => {
+    const outcomes: unknown[] = [];
+    const onRevoked = (): void =>
+      consumer.commitAsync(undefined, (error) => outcomes.push(error?.kind));
+    const options = { enableAutoCommit: false, defaultApiTimeoutMs: 2000, onRevoked };
+    const { lab, app, consumer } = await reading(options);
+    lab.upset(offsetCommitApi, 'silence');
+    const closed = app.close();
+    expect([await lab.outcome(closed, 1.9), lab.group.members.size]).toEqual(['open', 0]);
+    expect([await lab.outcome(closed, 0.2), outcomes]).toEqual(['done', ['timeout']]);
+  });
+
+  it('tells no listener that waits for the last commit when it is ended', async () => {
+    const { lab, app, consumer } = await reading();
+    lab.upset(offsetCommitApi, 'silence');
+    consumer.unsubscribe();
+    await lab.pass(0.1);
+    consumer.abort();
+    await lab.pass(1);
+    expect(app.told).toEqual(['assigned t0']);
   });
 
   it('answers a commit of nothing in its turn, also where it is ended meanwhile', async () => {

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { Committer } from '../../../../src/kafka/client/group/committer.ts';
 import { CoordinatorLink } from '../../../../src/kafka/client/group/coordinator-link.ts';
 import {
+  commitError,
   fetchedOffsets,
   fetchRequest,
+  takesSome,
 } from '../../../../src/kafka/client/group/offset-requests.ts';
 import { offsetCommitApi } from '../../../../src/kafka/protocol/apis/08-offset-commit.ts';
 import { offsetFetchApi } from '../../../../src/kafka/protocol/apis/09-offset-fetch.ts';
@@ -56,6 +58,12 @@ describe.each([
     lab.upset(api, ...mishaps);
     expect([await lab.outcome(ask()), lab.count(api), lab.count(findCoordinatorApi)]).toEqual(all);
     expect(refused).toEqual([]);
+  });
+
+  it('that finds no coordinator has certainly failed', async () => {
+    const { lab, [act]: ask } = await committing();
+    lab.upset(findCoordinatorApi, ...fourTimes('coordinatorNotAvailable'));
+    expect(await lab.outcome(ask())).toBe('timeout failed NETWORK_EXCEPTION');
   });
 
   it.each([
@@ -131,7 +139,85 @@ describe('a commit', () => {
   });
 });
 
+describe('an abandoned commit', () => {
+  it.each([
+    ['that is on its way', [{ ...t0, offset: 9 }], ['none'], 'fenced unknown'],
+    ['of nothing', [], [], 'done'],
+  ] as const)('%s does not answer for the next', async (_, offsets, answers, outcome) => {
+    const { lab, committer, commit } = await committing();
+    lab.upset(offsetCommitApi, ...answers, 'invalidRequest');
+    const abandoned = commit([...offsets]);
+    committer.abandon('lost');
+    const next = commit();
+    expect(await lab.outcome(abandoned, 0)).toBe(outcome);
+    expect(await lab.outcome(next)).toBe('broker failed INVALID_REQUEST');
+  });
+
+  it('does not cut short the pause of the next', async () => {
+    const { lab, committer, commit } = await committing();
+    await lab.outcome(commit());
+    lab.upset(offsetCommitApi, 'requestTimedOut', 'requestTimedOut');
+    await lab.outcome(commit(), 0.07);
+    committer.abandon('lost');
+    const next = commit();
+    expect([await lab.outcome(next, 0.07), await lab.outcome(next)]).toEqual(['open', 'done']);
+  });
+});
+
+it('a committer is idle when no commit waits, not even one made when it was idle', async () => {
+  const { lab, committer, commit } = await committing();
+  const commitsWhenIdle: number[] = [];
+  const note = () => commitsWhenIdle.push(lab.group.commits.length);
+  committer.whenIdle(note);
+  const both = Promise.all([commit(), commit()]);
+  for (const callback of [note, commit, note]) committer.whenIdle(callback);
+  await lab.outcome(both);
+  const abandoned = commit();
+  committer.whenIdle(note);
+  committer.abandon('lost');
+  expect(commitsWhenIdle).toEqual([0, 2, 3, 3]);
+  await lab.outcome(abandoned);
+});
+
+it.each([
+  [[[0], [0, 3, 29]], 3, true],
+  [[[29], [3, 0]], 29, true],
+  [[[29], [3]], 29, false],
+])(
+  'an answer to a commit with the codes %j has the error %i, and takes some: %s',
+  (codes, ...all) => {
+    const topics = codes.map((ofTopic, at) => ({
+      name: `t${at}`,
+      topicId: '',
+      partitions: ofTopic.map((errorCode, partitionIndex) => ({ partitionIndex, errorCode })),
+    }));
+    const answer = { throttleTimeMs: 0, topics };
+    expect([commitError(answer), takesSome(answer)]).toEqual(all);
+  },
+);
+
 describe('a question for offsets', () => {
+  it('outlasts a rebalance, of which the member is told', async () => {
+    const { lab, refused, fetch } = await committing();
+    lab.upset(offsetFetchApi, 'rebalanceInProgress');
+    expect([await lab.outcome(fetch()), refused]).toEqual([
+      'done',
+      [errorCode.rebalanceInProgress],
+    ]);
+  });
+
+  it('is answered once, though the committer is closed before or after', async () => {
+    const { lab, committer } = await committing();
+    const heard: unknown[] = [];
+    for (const seconds of [1, 0]) {
+      committer.fetch([t0], 1_000_000, (_, error) => heard.push(error?.kind));
+      await lab.pass(seconds);
+    }
+    committer.close();
+    await lab.pass(1);
+    expect(heard).toEqual([undefined, 'closed']);
+  });
+
   it.each([
     [0, 'm'],
     [-1, null],

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ConsumerMembership } from '../../../../src/kafka/client/group/member/consumer-membership.ts';
+import { newMemberId } from '../../../../src/kafka/client/group/member/member-id.ts';
 import type { MemberSettings } from '../../../../src/kafka/client/group/member/membership.ts';
 import { clientRules } from '../../../../src/kafka/client/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
@@ -7,6 +8,8 @@ import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
 import { memberSettings, ScriptedWorld, textOf } from './scripted-world.ts';
 
 const api = 'ConsumerGroupHeartbeat';
+const send = `send ${api}`;
+const topics = { topics: ['t'], pattern: null };
 
 class Lab {
   readonly script = new ScriptedWorld();
@@ -289,9 +292,6 @@ describe('a member of KIP-848', () => {
 });
 
 describe('the heartbeats of KIP-848', () => {
-  const send = `send ${api}`;
-  const topics = { topics: ['t'], pattern: null };
-
   it('come as often as the coordinator last said, counted from when one was sent', () => {
     const lab = new Lab({ rack: 'r' }).stable(0);
     const { script } = lab;
@@ -408,4 +408,100 @@ describe('the heartbeats of KIP-848', () => {
     expect([script.upon(leave), script.upon(leave)]).toEqual([[send], []]);
     expect(script.upon(() => script.answer(api, null))).toEqual(['gone', 'gone']);
   });
+});
+
+describe('the next life of a member of KIP-848', () => {
+  it('is not let go on by a listener of the former, and takes only what it is assigned', () => {
+    const lab = new Lab().stable(0, 1);
+    const { script, member } = lab;
+    lab.beat([1]);
+    member.commitRefused(member.identity, errorCode.fencedMemberEpoch);
+    expect(script.upon(() => lab.answer())).toEqual([]);
+    lab.beat([0]);
+    expect([script.upon(script.overtaken[0]!), textOf(member.owned)]).toEqual([[], 't0']);
+  });
+
+  it.each([
+    ['refused', { errorCode: errorCode.unknownMemberId }, null],
+    ['not answered', null, ['t']],
+  ])('goes on where a heartbeat of the former is %s, and then says %j', (_, answer, names) => {
+    const lab = new Lab().stable(0);
+    const { script, member } = lab;
+    script.pass(5);
+    member.commitRefused(member.identity, errorCode.fencedMemberEpoch);
+    lab.answer([]);
+    expect(script.upon(() => script.answer(api, answer))).toEqual([]);
+    script.pass(5);
+    expect(lab.body).toMatchObject({ memberEpoch: 1, subscribedTopicNames: names });
+  });
+
+  it('is not begun by the answer to a join that it has taken back', () => {
+    const lab = new Lab();
+    const { script, member } = lab;
+    member.subscribe(topics);
+    member.leave(() => script.lines.push('gone'));
+    expect(script.waiting(api).options).toEqual({ timeoutUs: 30_000_000 });
+    expect(script.upon(() => script.answer(api, null))).toEqual(['gone']);
+    expect([script.upon(() => lab.answer([0])), member.identity.epoch]).toEqual([[], -1]);
+  });
+
+  it('begins when the listener of the loss has returned, with what that has asked for', () => {
+    const lab = new Lab().stable(0);
+    lab.script.onLost = () => lab.member.subscribe({ topics: ['u'], pattern: null });
+    lab.script.pass(45);
+    expect(lab.body).toMatchObject({ memberEpoch: 0, subscribedTopicNames: ['u'] });
+  });
+
+  it('has a session from when its join was sent, and none before', () => {
+    const lab = new Lab();
+    const { script, member } = lab;
+    member.subscribe(topics);
+    expect(script.upon(() => script.pass(40))).toEqual([]);
+    lab.answer([]);
+    expect(script.upon(() => script.pass(4.75))).toEqual([]);
+    expect(script.upon(() => script.pass(0.25))).toEqual(['coordinator lost', send]);
+    expect(script.upon(() => script.pass(1000))).toEqual([]);
+  });
+
+  it('begins as soon as the application waits, and lasts while it polls', () => {
+    const lab = new Lab({ maxPollIntervalUs: 2_000_000 }).stable(0);
+    const { script, member } = lab;
+    script.pass(1.5);
+    member.polled();
+    expect(script.upon(() => script.pass(1.75))).toEqual([]);
+    expect(script.upon(() => script.pass(0.25))).toEqual([send, 'lose t0']);
+    expect(script.upon(() => member.waits(true))).toEqual([send]);
+  });
+});
+
+describe('an assignment of KIP-848', () => {
+  it('is taken as far as its names are known, and reported by topic', () => {
+    const lab = new Lab().stable(0);
+    const { script, member } = lab;
+    script.returnsAtOnce = true;
+    expect(script.upon(() => lab.beat({ T: [0, 1], U: [0] }))).toEqual([send, 'assign t1', send]);
+    lab.answer();
+    script.names.set('U', 'u');
+    expect(script.upon(() => member.metadataChanged())).toEqual(['assign u0', send]);
+    expect(lab.body.topicPartitions).toEqual([
+      { topicId: 'T', partitions: [0, 1] },
+      { topicId: 'U', partitions: [0] },
+    ]);
+  });
+
+  it('of a topic that was made anew is another, though its name is the same', () => {
+    const lab = new Lab().stable(0);
+    lab.script.names.set('U', 't');
+    lab.beat({ U: [0] });
+    lab.script.done();
+    expect(lab.script.take()).toEqual([send, 'revoke t0', 'assign t0', send]);
+  });
+});
+
+it.each([
+  [0x00, '00000000 0000 4000 8000 000000000000'],
+  [0xff, 'ffffffff ffff 4fff bfff ffffffffffff'],
+])('a member names itself by a uuid of version 4: of bytes %i it is %s', (byte, hex) => {
+  const id = newMemberId({ next: () => 0, int: (bound) => byte % bound });
+  expect(id).toBe(Buffer.from(hex.replaceAll(' ', ''), 'hex').toString('base64url'));
 });

@@ -33,6 +33,13 @@ describe('the link to a coordinator', () => {
     ['there is none', (lab) => lab.upset(findCoordinatorApi, 'coordinatorNotAvailable')],
     ['the look-up is not answered', (lab) => lab.upset(findCoordinatorApi, 'silence')],
     ['no broker can look it up', (lab) => lab.cluster.maxVersions.set(findCoordinatorApi.key, -1)],
+    [
+      'the coordinator is down',
+      (lab) => {
+        lab.group.coordinator = 1;
+        lab.cluster.world.machine('b1').crash();
+      },
+    ],
     ['no broker is up', (lab) => lab.cluster.world.machine('b0').crash()],
   ])('has certainly sent nothing where %s', async (_, arrange) => {
     const { lab, heard, send } = await linked();
@@ -40,6 +47,18 @@ describe('the link to a coordinator', () => {
     send();
     await lab.pass(11);
     expect([heard, lab.count(heartbeatApi)]).toEqual([['offsets not-sent'], 0]);
+  });
+
+  it.each([
+    ['it looks', findCoordinatorApi, 0],
+    ['it waits for an answer', heartbeatApi, 1],
+  ])('that is closed while %s tells and sends nothing more', async (_, api, sent) => {
+    const { lab, link, heard, send } = await linked();
+    send();
+    while (lab.count(api) === 0) await lab.pass(0.0005);
+    link.close();
+    await lab.pass(1);
+    expect([heard, lab.count(heartbeatApi), link.version(heartbeatApi)]).toEqual([[], sent, -1]);
   });
 
   it('knows versions and features only while it is connected, and sends nothing late', async () => {

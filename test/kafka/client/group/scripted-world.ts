@@ -41,6 +41,11 @@ export class ScriptedWorld {
   readonly names = new Map<string, string>();
   /** The attempts for which a pause was asked. */
   readonly backoffs: number[] = [];
+  /** The ends of listeners that a loss has overtaken. */
+  readonly overtaken: (() => void)[] = [];
+  /** Listeners return from within the call, without waiting for `done`. */
+  returnsAtOnce = false;
+  onLost: () => void = () => {};
   #done: (() => void) | null = null;
   #wakeUs = Number.POSITIVE_INFINITY;
   #ids = 0;
@@ -76,8 +81,10 @@ export class ScriptedWorld {
     revoke: (partitions, done) => this.#listen('revoke', partitions, done),
     assign: (partitions, done) => this.#listen('assign', partitions, done),
     lose: (partitions) => {
+      if (this.#done !== null) this.overtaken.push(this.#done);
       this.#done = null;
       this.lines.push(`lose ${textOf(partitions)}`);
+      this.onLost();
     },
     fail: (error) => this.lines.push(`fail ${error.message}`),
   };
@@ -134,6 +141,7 @@ export class ScriptedWorld {
     if (this.#done !== null) throw new Error('two listeners at work');
     this.#done = done;
     this.lines.push(`${what} ${textOf(partitions)}`);
+    if (this.returnsAtOnce) this.done();
   }
 }
 

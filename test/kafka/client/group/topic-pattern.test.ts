@@ -17,6 +17,10 @@ describe('a subscription by pattern', () => {
     ['a+(b)+', 'abb', true],
     ['([a+*]\\+)+', 'a+', true],
     ['(?<name>a)', 'a', true],
+    ['(a+)(b)+', 'abb', true],
+    ['(a+)?b', 'b', true],
+    ['([\\]+]a)+', '+a', true],
+    ['\\p{Ll}+', 'ab', true],
     ['a'.repeat(1024), 'a', false],
   ])('%s and %s: %s', (pattern, topic, expected) => {
     const made = new TopicPattern(pattern);
@@ -33,6 +37,10 @@ describe('a subscription by pattern', () => {
     ['(?<x>a)\\k<x>', 'refers back'],
     ['(x(a{1,2}))+', 'repeats a group'],
     ['((a)b+)+', 'repeats a group'],
+    ['(a(b(c+)))*', 'repeats a group'],
+    ['([ab]+[cd]){10,20}', 'repeats a group'],
+    ['(?!a)b', 'looks ahead'],
+    ['(?<=a)b', 'looks ahead or behind'],
     ['a)|(b', 'is no regular expression'],
     ['(?=a)a', 'looks ahead'],
     ['(?<!a)b', 'looks ahead or behind'],

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { CoordinatorLink } from '../../../../src/kafka/client/group/coordinator-link.ts';
+import { CoordinatorCalls } from '../../../../src/kafka/client/transact/coordinator-call.ts';
 import type { TransactionalProducerOptions } from '../../../../src/kafka/client/transact/transactional-producer.ts';
 import { produceApi } from '../../../../src/kafka/protocol/apis/00-produce.ts';
 import { findCoordinatorApi } from '../../../../src/kafka/protocol/apis/10-find-coordinator.ts';
@@ -7,7 +9,7 @@ import { addPartitionsToTxnApi } from '../../../../src/kafka/protocol/apis/24-ad
 import { addOffsetsToTxnApi } from '../../../../src/kafka/protocol/apis/25-add-offsets-to-txn.ts';
 import { endTxnApi } from '../../../../src/kafka/protocol/apis/26-end-txn.ts';
 import { txnOffsetCommitApi } from '../../../../src/kafka/protocol/apis/28-txn-offset-commit.ts';
-import type { Mishap } from '../group/group-lab.ts';
+import { type Mishap, verdictOf } from '../group/group-lab.ts';
 import { TransactionLab } from './transaction-lab.ts';
 
 const group = { groupId: 'g', member: { memberId: 'm', epoch: 3, instanceId: 'i' } };
@@ -144,7 +146,97 @@ describe('the commit of a transaction', () => {
   );
 });
 
+describe('the abort of a transaction', () => {
+  it.each([
+    ['nothing', 'invalidTxnState', 'done'],
+    ['nothing', 'producerFenced', 'broker failed PRODUCER_FENCED'],
+    ['send', 'invalidTxnState', 'broker failed INVALID_TXN_STATE'],
+    ['sendOffsets', 'invalidTxnState', 'broker failed INVALID_TXN_STATE'],
+  ] as const)('to which %s was added, answered with %s, is %s', async (added, code, outcome) => {
+    const { lab, producer, ...acts } = await begun(1);
+    await lab.outcome(Promise.all([acts.send(), producer.commitTransaction()]));
+    producer.beginTransaction();
+    if (added === 'nothing') lab.upset(addPartitionsToTxnApi, 'topicAuthorizationFailed');
+    await lab.outcome(added === 'sendOffsets' ? acts.sendOffsets() : acts.send());
+    lab.upset(endTxnApi, code);
+    expect(await lab.outcome(producer.abortTransaction())).toBe(outcome);
+    expect([producer.isReady, producer.identity?.epoch]).toEqual(
+      outcome === 'done' ? [true, 1] : [false, 0],
+    );
+  });
+
+  it.each([
+    [1, []],
+    [2, ['EndTxn 5']],
+  ])(
+    'whose record has not left yet drops it, and by protocol %i sends %j',
+    async (level, asked) => {
+      const { lab, producer, send } = await begun(level);
+      const [sent, aborted] = [send(), producer.abortTransaction()];
+      expect([await lab.outcome(sent), await lab.outcome(aborted)]).toEqual([
+        'aborted failed',
+        'done',
+      ]);
+      expect(lab.asked()).toEqual(asked);
+    },
+  );
+
+  it('is the end of a producer that is refused its next epoch', async () => {
+    const { lab, producer, send } = await begun(1);
+    await lab.outcome(send());
+    lab.upset(initProducerIdApi, 'producerFenced');
+    const aborted = producer.abortTransaction();
+    expect([producer.isOpen, producer.isReady, producer.isOver]).toEqual([false, false, false]);
+    expect([await lab.outcome(aborted), producer.isOver]).toEqual([
+      'broker failed PRODUCER_FENCED',
+      true,
+    ]);
+  });
+
+  it('ends a commit that waited, which does not open the next commit to records', async () => {
+    const { lab, producer, send, sendOffsets } = await begun(2);
+    lab.upset(txnOffsetCommitApi, 'concurrentTransactions');
+    lab.upset(produceApi, 'notEnoughReplicas', 'notEnoughReplicas');
+    const first = Promise.allSettled([sendOffsets(), producer.commitTransaction()]);
+    await lab.pass(0.03);
+    await lab.outcome(producer.abortTransaction(), 0.02);
+    producer.beginTransaction();
+    const second = Promise.all([send(), producer.commitTransaction()]);
+    await lab.pass(0.15);
+    expect((await first)[1]).toMatchObject({ reason: { kind: 'aborted', outcome: 'failed' } });
+    expect(await lab.outcome(send(1), 0.01)).toBe('invalid-argument failed');
+    expect(await lab.outcome(second)).toBe('done');
+  });
+});
+
 describe('a transaction', () => {
+  it('is not committed from the moment a record fails, and keeps that first reason', async () => {
+    const { lab, producer, send, sendOffsets } = await begun(2);
+    lab.upset(produceApi, 'invalidRecord');
+    lab.upset(txnOffsetCommitApi, 'silence', 'producerFenced');
+    const filled = Promise.allSettled([send(), sendOffsets()]);
+    const reason = 'aborted failed INVALID_RECORD';
+    expect(await lab.outcome(producer.commitTransaction(), 0.1)).toBe(reason);
+    await lab.outcome(filled);
+    expect([await lab.outcome(producer.commitTransaction()), producer.isOpen]).toEqual([
+      reason,
+      true,
+    ]);
+  });
+
+  it('takes no partition for added of which the coordinator says nothing', async () => {
+    const { lab, producer, send } = await begun(1);
+    const resultsByTopic = [{ name: 't', resultsByPartition: [] }];
+    lab.cluster.answer(addPartitionsToTxnApi, { resultsByTopic: [] }, { resultsByTopic });
+    for (let i = 0; i < 2; i++) {
+      void send().catch(() => {});
+      const outcome = await lab.outcome(producer.commitTransaction());
+      expect([outcome, lab.count(produceApi)]).toEqual(['aborted failed UNKNOWN_SERVER_ERROR', 0]);
+      await lab.outcome(producer.abortTransaction());
+      producer.beginTransaction();
+    }
+  });
+
   it.each([
     ['Produce', 'invalidRecord', produceApi, false],
     ['Produce', 'invalidTxnState', produceApi, false],
@@ -198,6 +290,29 @@ describe('a transactional producer', () => {
       expect(await lab.outcome(act())).toBe(refused);
   });
 
+  it('has no identity until it is granted one, for which it may ask again', async () => {
+    const lab = new TransactionLab(2);
+    const producer = await lab.producer({ maxBlockMs: 100 });
+    lab.upset(initProducerIdApi, 'silence');
+    const outcome = await lab.outcome(producer.initTransactions(), 0.15);
+    expect([outcome, producer.identity]).toEqual(['timeout unknown NETWORK_EXCEPTION', null]);
+    expect(() => producer.beginTransaction()).toThrow('while the producer is new');
+    await lab.pass(1);
+    expect([await lab.outcome(producer.initTransactions()), producer.isReady]).toEqual([
+      'done',
+      true,
+    ]);
+  });
+
+  it('that is ended sends nothing of what it has not sent yet', async () => {
+    const { lab, producer, send, sendOffsets } = await begun(2);
+    const outcomes = [send(), sendOffsets()].map((each) => each.catch(verdictOf));
+    producer.abort();
+    await lab.pass(1);
+    expect(await Promise.all(outcomes)).toEqual(['closed failed', 'closed unknown']);
+    expect(lab.asked()).toEqual([]);
+  });
+
   it('needs an id, and a coordinator that speaks its language', async () => {
     await expect(new TransactionLab(2).producer({ transactionalId: '' })).rejects.toThrow('empty');
     const lab = new TransactionLab(2);
@@ -205,4 +320,20 @@ describe('a transactional producer', () => {
     const producer = await lab.producer();
     expect(await lab.outcome(producer.initTransactions(), 0.05)).toBe('unsupported-version failed');
   });
+});
+
+it('a call to a coordinator that is made after the close has certainly failed', async () => {
+  const lab = new TransactionLab(2);
+  const client = await lab.parts();
+  const calls = new CoordinatorCalls(client.settings);
+  calls.close();
+  const called = calls.call({
+    link: new CoordinatorLink(client, 'x', 'transaction'),
+    api: initProducerIdApi,
+    body: { transactionalId: 'x', transactionTimeoutMs: 1 },
+    codeOf: () => 0,
+    what: 'the producer id',
+    withinUs: 1_000_000,
+  });
+  expect([await lab.outcome(called), lab.asked()]).toEqual(['closed failed', []]);
 });

@@ -4,6 +4,7 @@ import {
   Transformer,
   type TransformerOptions,
 } from '../../../../src/kafka/client/transact/transformer.ts';
+import { produceApi } from '../../../../src/kafka/protocol/apis/00-produce.ts';
 import { offsetFetchApi } from '../../../../src/kafka/protocol/apis/09-offset-fetch.ts';
 import { initProducerIdApi } from '../../../../src/kafka/protocol/apis/22-init-producer-id.ts';
 import { endTxnApi } from '../../../../src/kafka/protocol/apis/26-end-txn.ts';
@@ -58,7 +59,7 @@ describe('a transformer of three records, two at a time', () => {
       onSent: ({ offset }, at) => seen.push(`${at} at ${offset}`),
     });
     const step = () => lab.outcome(transformer.step().then((count) => seen.push(`did ${count}`)));
-    return { lab, transformer, seen, step };
+    return { lab, consumer, transformer, seen, step };
   }
 
   it('commits with the results the offset behind what it read, as who read it', async () => {
@@ -95,6 +96,38 @@ describe('a transformer of three records, two at a time', () => {
     for (let i = 0; i < 4; i++) expect(await step()).toBe('done');
     const read = seen.filter((each) => each.startsWith('t0'));
     expect([lab.count(initProducerIdApi), read]).toEqual(expected);
+  });
+
+  it('tells of no failed result, and of the first failure if the abort fails too', async () => {
+    const { lab, seen, step } = await transforming();
+    lab.upset(produceApi, 'invalidRecord');
+    lab.upset(endTxnApi, 'producerFenced');
+    expect([await step(), seen]).toEqual(['aborted failed INVALID_RECORD', ['t0@0 t0@1']]);
+  });
+
+  it('goes back once, to a commit of 0 too, though nothing waits then', async () => {
+    const { lab, consumer, step } = await transforming();
+    await step();
+    lab.upset(txnOffsetCommitApi, 'illegalGeneration');
+    await step();
+    lab.group.offsets.set('t:0', 0);
+    consumer.pause(consumer.assignment());
+    for (let i = 0; i < 2; i++) await step();
+    expect([consumer.position('t', 0), lab.count(offsetFetchApi)]).toEqual([0, 2]);
+  });
+
+  it.each([
+    ['before', 0],
+    ['while', 1],
+  ])('does not go back in what it gives up %s it asks for the commits', async (when, asked) => {
+    const { lab, consumer, transformer, step } = await transforming();
+    lab.upset(txnOffsetCommitApi, 'illegalGeneration');
+    await step();
+    const giveUp = () => [consumer.unsubscribe(), consumer.poll()];
+    if (when === 'before') giveUp();
+    const stepped = transformer.step();
+    if (when === 'while') giveUp();
+    expect([await lab.outcome(stepped), lab.count(offsetFetchApi) - 1]).toEqual(['done', asked]);
   });
 
   it('ends what is under way when it is closed, and makes no new producer', async () => {
