@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { TopicSettings } from '../../../src/kafka/config.ts';
 import {
   emptied,
   filterBatch,
@@ -7,64 +6,27 @@ import {
   placeholder,
 } from '../../../src/kafka/log/compaction/filter.ts';
 import { NewestOffsets } from '../../../src/kafka/log/compaction/newest.ts';
-import type { Pace } from '../../../src/kafka/log/compaction/pass.ts';
 import { Transactions } from '../../../src/kafka/log/compaction/transactions.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
 import { kafkaLogRules, type LogRules } from '../../../src/kafka/log/rules.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
 import { type BatchOptions, buildBatch } from '../../../src/kafka/records/builder.ts';
-import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import { readRecords } from '../../../src/kafka/records/reader.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
 import {
-  contents,
-  fileOf,
-  filesOf,
-  joined,
-  openLog,
-  replica,
-  startMs,
-  type TestOptions,
-} from './logs.ts';
+  atOnce,
+  compact,
+  filled,
+  keyed,
+  nine,
+  open,
+  utf8,
+  values,
+  written,
+} from './compacted-logs.ts';
+import { contents, fileOf, filesOf, joined, replica, startMs } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
-
-const utf8 = new TextEncoder();
-
-/** `a=1`: a record of key a; `a=`: a mark of its deletion. */
-function keyed(texts: readonly string[], options: Partial<BatchOptions> = {}): Uint8Array {
-  const records = texts.map((text) => {
-    const [key = '', value = ''] = text.split('=');
-    const bytes = value === '' ? null : utf8.encode(text);
-    return { timestamp: startMs, key: utf8.encode(key), value: bytes, headers: [] };
-  });
-  return buildBatch({ records, ...options });
-}
-
-const atOnce: Pace = { keyBytes: 1e6, pieceBytes: 1e6, pause: () => Promise.resolve() };
-
-const compacted: Partial<TopicSettings> = {
-  cleanupPolicy: 'compact',
-  segmentBytes: 300,
-  minCleanableDirtyRatio: 0,
-};
-
-function open(disk: MemoryDisk, options: TestOptions = {}): Log {
-  return openLog(disk, { ...options, settings: { ...compacted, ...options.settings } });
-}
-
-async function compact(log: Log, highWatermark = log.logEndOffset, pace = atOnce): Promise<string> {
-  const dirt = log.findDirt(highWatermark);
-  if (dirt === null) return 'clean';
-  return (await log.compact(dirt, pace)).outcome;
-}
-
-/** Of a log whose last segment takes no part: one more record than is looked at. */
-const values = (log: Log): string[] => contents(log).map((text) => text.replace(/:\d+:/, ':'));
-
-function filled(log: Log, texts: readonly string[], options: Partial<BatchOptions> = {}): void {
-  for (const text of texts) log.append(keyed([text], options), 0);
-}
 
 describe('compaction', () => {
   it('keeps the newest record of each key at its offset, and the last segment as it is', async () => {
@@ -282,27 +244,6 @@ describe('compaction', () => {
 });
 
 describe('a compaction of what transactions wrote', () => {
-  /** Each batch in a segment of its own, by producer 7; `!` commits, `-` aborts. */
-  function written(texts: readonly string[], options: TestOptions = {}): Log {
-    const log = open(new MemoryDisk(), {
-      ...options,
-      settings: { segmentIndexBytes: 4, deleteRetentionMs: 0 },
-    });
-    let baseSequence = 0;
-    for (const text of texts) {
-      const isMarker = text === '!' || text === '-';
-      const type = text === '!' ? 'commit' : 'abort';
-      const bytes = isMarker
-        ? buildEndMarker(7, 0, { type, coordinatorEpoch: 0, timestamp: startMs })
-        : keyed([text], { producerId: 7, producerEpoch: 0, baseSequence, transactional: true });
-      if (!isMarker) baseSequence += 1;
-      batch.setBaseOffset(bytes, 0, log.logEndOffset);
-      batch.setLeaderEpoch(bytes, 0, 0);
-      log.appendAsFollower(bytes);
-    }
-    return log;
-  }
-
   it('takes away what was aborted, which replaces nothing', async () => {
     const log = written(['a=1', '!', 'a=2', 'b=2', '-', 'c=1', '!', 'd=1']);
     await compact(log);
@@ -403,16 +344,6 @@ it('the table of newest offsets tells long keys apart by any byte', () => {
 });
 
 describe('a pass', () => {
-  /** Two segments of four batches, of 72 bytes each, and one more that grows. */
-  async function nine(options: TestOptions = {}) {
-    const disk = new MemoryDisk();
-    const log = open(disk, options);
-    for (const [at, key] of [...'aaaabbcaz'].entries())
-      log.append(keyed([`${key}=${at}`]), at < 2 ? 1 : 2);
-    await log.flush();
-    return { disk, log };
-  }
-
   it('tells what it replaces, and leaves only the new files', async () => {
     const observations: LogObservation[] = [];
     const { disk, log } = await nine({ observations });
@@ -529,6 +460,17 @@ describe('a batch that is filtered', () => {
       expect([batch.lastOffset(left), batch.lastSequence(left)]).toEqual([12, 7]);
     },
   );
+
+  it('to all its records is not copied, unless it lacks its horizon', () => {
+    const bytes = buildBatch({ records, ...header });
+    const marked = keeping(bytes, 10, 11, 12);
+    expect(readRecords(marked)).toEqual(readRecords(bytes));
+    expect(keeping(marked, 10, 11, 12).buffer).toBe(marked.buffer);
+    const plain = keyed(['a=1']);
+    expect(keeping(plain, 0).buffer).toBe(plain.buffer);
+    const atHorizon = buildBatch({ records: [{ ...records[2]!, timestamp: 5000 }] });
+    expect(batch.deleteHorizon(keeping(atHorizon, 0))).toBe(5000);
+  });
 
   it('to nothing keeps its kind and its time, but no codec', () => {
     const left = emptied(buildBatch({ records, transactional: true, compression: 'lz4' }), 0);

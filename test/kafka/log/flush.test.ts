@@ -1,9 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { DiskError } from '../../../src/host/disk.ts';
+import { defaultTopicSettings } from '../../../src/kafka/config.ts';
+import type { Log } from '../../../src/kafka/log/log.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
-import { batchOf, contents, directory, fileOf, filesOf, openLog, shortened } from './logs.ts';
+import {
+  batchOf,
+  contents,
+  directory,
+  fileOf,
+  filesOf,
+  openLog,
+  settled,
+  shortened,
+} from './logs.ts';
 import { MemoryDisk, pickFrom } from './memory-disk.ts';
 
 /** What is left when the disk loses all that it may lose. */
@@ -77,7 +88,7 @@ describe('flushing', () => {
     const disk = new MemoryDisk();
     const log = openLog(disk, { settings: { segmentBytes: 150 } });
     for (const value of ['a', 'b', 'c']) log.append(batchOf([value]), 1);
-    for (let turn = 0; turn < 50; turn++) await Promise.resolve();
+    await settled();
     expect(log.recoveryPoint).toBeGreaterThanOrEqual(2);
     expect(contents(openLog(disk.powerLoss(loseAll))).length).toBeGreaterThanOrEqual(2);
   });
@@ -200,7 +211,7 @@ describe('a flush', () => {
     log.advanceLogStart(2);
     log.deleteOldSegments(4);
     expect(filesOf(disk, /log|index|start/)).toBe('0.index 0.log 1.start 2.log 2.start');
-    for (let turn = 0; turn < 50; turn++) await Promise.resolve();
+    await settled();
     expect([filesOf(disk, /log|index|start/), disk.openFiles]).toEqual(['2.log 2.start', 1]);
     expect(openLog(disk.powerLoss(loseAll)).logStartOffset).toBe(2);
   });
@@ -252,5 +263,88 @@ describe('a flush', () => {
     await Promise.all([log.flush(), log.close()]);
     expect(() => log.append(batchOf(['e']), 1)).toThrow('a closed log takes no appends');
     expect(disk.openFiles).toBe(0);
+  });
+
+  it('is not begun by a retention that finds nothing to delete', async () => {
+    const { disk, log } = await flushed();
+    log.updateSettings(defaultTopicSettings);
+    log.append(batchOf(['e']), 1);
+    expect(log.deleteOldSegments(5)).toBe(0);
+    await settled();
+    expect(disk.synced).toEqual([]);
+  });
+
+  it('writes the index of a segment that was cut, which has none until then', async () => {
+    const { disk, log } = await flushed();
+    log.truncateTo(1);
+    expect(filesOf(disk, /log|index/)).toBe('0.log 1.log');
+    await log.flush();
+    const after = disk.powerLoss(loseAll);
+    expect(filesOf(after, /log|index/)).toBe('0.index 0.log 1.log');
+    expect([after.bytes(fileOf(0)).length, disk.openFiles]).toEqual([69, 2]);
+  });
+
+  it('removes the mark of an earlier start; that of a later one goes at once', async () => {
+    const { disk, log } = await flushed();
+    const marks: string[] = [];
+    for (const start of [5, 9, 9, 7]) {
+      log.truncateFullyAndStartAt(start);
+      const before = filesOf(disk, /start/);
+      await log.flush();
+      marks.push(`${before} > ${filesOf(disk, /start/)}`.replaceAll('.start', ''));
+    }
+    expect(marks).toEqual(['5 > 5', '5 9 > 9', '9 > 9', '7 > 7']);
+  });
+
+  it.each<[string, 'open' | 'sync', (log: Log) => unknown]>([
+    ['a new start', 'open', (log) => log.advanceLogStart(1)],
+    ['a cut', 'open', (log) => log.truncateTo(1)],
+    ['a new segment', 'open', (log) => log.append(batchOf(['e']), 1)],
+    ['a close', 'sync', (log) => log.close()],
+  ])('or close after %s has failed rejects with that failure', async (_, kind, act) => {
+    const { disk, log } = await flushed();
+    disk.failing = { kind, code: 'ENOSPC' };
+    await expect(async () => act(log)).rejects.toThrow('ENOSPC');
+    expect(log.hasFailed).toBe(true);
+    disk.failing = { kind: 'open', code: 'EIO' };
+    disk.writes = 0;
+    // A second failure does not take the place of the first.
+    expect(() => log.advanceLogStart(log.logEndOffset)).toThrow();
+    disk.failing = null;
+    await expect(log.flush()).rejects.toThrow('ENOSPC');
+    await expect(log.close()).rejects.toThrow('ENOSPC');
+    expect([disk.writes, disk.openFiles]).toEqual([0, 0]);
+  });
+});
+
+describe('the flush of a full segment that is held at its delay point', () => {
+  async function held() {
+    const disk = new MemoryDisk();
+    const waiting = new Map<string, () => void>();
+    const points = { pass: (name: string, then: () => void) => void waiting.set(name, then) };
+    const log = openLog(disk, { settings: { segmentBytes: 100 }, points });
+    for (const value of 'ab') log.append(batchOf([value]), 1);
+    await settled();
+    const release = () => {
+      waiting.get('segment-closed')!();
+      return settled();
+    };
+    return { disk, log, release };
+  }
+
+  it('begins when it is let go; appends go on meanwhile', async () => {
+    const { disk, log, release } = await held();
+    expect([log.logEndOffset, log.recoveryPoint, disk.synced]).toEqual([2, 0, []]);
+    await release();
+    expect(log.recoveryPoint).toBe(2);
+  });
+
+  it.each(['close', 'abandon', 'delete'] as const)('does nothing after %s', async (end) => {
+    const { disk, log, release } = await held();
+    await log[end]();
+    const look = () => [filesOf(disk), disk.synced.length, log.hasFailed];
+    const before = look();
+    await release();
+    expect(look()).toEqual(before);
   });
 });

@@ -121,6 +121,24 @@ describe('a segment that is old enough', () => {
     expect(rollsAfter(0)).toBe(1001);
     expect(rollsAfter(299)).toBe(801);
   });
+
+  it.each([
+    [0, []],
+    [300, [300]],
+    [5000, [1000]],
+  ])('draws for a jitter of %i below %j: never more than its age', (segmentJitterMs, expected) => {
+    const bounds: number[] = [];
+    const settings = { segmentMs: 1000, segmentJitterMs };
+    const log = openLog(new MemoryDisk(), { settings, draw: (below) => bounds.push(below) });
+    log.truncateFullyAndStartAt(5);
+    expect(bounds).toEqual(expected);
+  });
+
+  it('is closed at its full age where nobody draws', () => {
+    const log = openLog(new MemoryDisk(), { settings: { segmentMs: 1000, segmentJitterMs: 300 } });
+    for (const ms of [0, 1001, 2001, 2002]) log.append(at(ms), 0);
+    expect(log.segments.map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 3]);
+  });
 });
 
 describe('a follower appends', () => {
@@ -255,6 +273,7 @@ describe('reading', () => {
     expect(codeOf(() => log.read(1, 100, 6))).toBe(1);
     expect(codeOf(() => log.read(7, 100, 6))).toBe(1);
     expect(codeOf(() => log.read(6, 100, 6))).toBeNull();
+    expect(() => log.read(7, 100, 6)).toThrow('offset 7 is not in orders-0, 2 to 6');
   });
 
   it('reads once per look at the end, however long the log is', () => {
@@ -317,6 +336,13 @@ describe('a follower that is sent the batch of offsets 2 and 3', () => {
     const log = openLog(new MemoryDisk());
     log.truncateFullyAndStartAt(start);
     expect([codeOf(() => log.appendAsFollower(bytes)), log.logStartOffset]).toEqual([code, start]);
+  });
+
+  it('starts anew where it is empty and stands at the last offset of it', () => {
+    const log = openLog(new MemoryDisk());
+    log.truncateFullyAndStartAt(3);
+    log.appendAsFollower(sent());
+    expect(contents(log)).toEqual(['2:1:c', '3:1:d']);
   });
 
   it('takes nothing of a part, or of too new an epoch, and all of the epoch allowed', () => {

@@ -107,3 +107,8 @@ export const filesOf = (disk: MemoryDisk, named = /./): string =>
       .filter((name) => named.test(name))
       .join(' '),
   );
+
+/** Lets what a log does in the background come to its end. */
+export async function settled(): Promise<void> {
+  for (let turn = 0; turn < 100; turn++) await Promise.resolve();
+}

@@ -6,7 +6,7 @@ import { errorCode, KafkaError } from '../../../src/kafka/protocol/errors.ts';
 import { maxSequence } from '../../../src/kafka/records/batch.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
-import { batchOf, contents, fileOf, filesOf, openLog, startMs } from './logs.ts';
+import { batchOf, contents, fileOf, filesOf, ofTimes, openLog, startMs } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 const { outOfOrderSequenceNumber, invalidProducerEpoch, invalidTxnState } = errorCode;
@@ -389,4 +389,79 @@ it('a retry has both sequences of a former batch; a refusal says what was due', 
   expect(() => log.append(sent(['a']), 0)).toThrow('producer 7: epoch 1 sequence 0 after 1/2');
   const retry = { baseOffset: 0, lastOffset: 2, appendTimeMs: startMs, duplicate: true };
   expect(log.append(sent(['a', 'b', 'c']), 0)).toEqual(retry);
+});
+
+describe('a producer is forgotten', () => {
+  const dayMs = 86_400_000;
+  const writeAt = (time: number) => (log: Log) =>
+    log.append(ofTimes([time], { producerId: 7, producerEpoch: 0, baseSequence: 0 }), 0);
+
+  it.each<[string, (log: Log) => unknown, number, number]>([
+    ['a day after a batch of time 0', writeAt(0), dayMs, 0],
+    ['a day after a marker of time 0', (log) => end(log, 7, 'abort', 0), dayMs, 0],
+    ['a day after a marker without time', (log) => end(log, 7, 'abort', -1), startMs + dayMs, 0],
+    ['at no time while its transaction is open', (log) => begin(log, 7, 0), 2 * startMs, 1],
+  ])('%s', (_, write, atMs, left) => {
+    let nowMs = startMs;
+    const log = openLog(new MemoryDisk(), { wallMs: () => nowMs });
+    write(log);
+    const known = [atMs - 1, atMs].map((ms) => {
+      nowMs = ms;
+      log.expireProducers();
+      return log.activeProducers().length;
+    });
+    expect(known).toEqual([1, left]);
+  });
+
+  it('with its transactions, open or ended, when the log starts over', () => {
+    const log = openLog(new MemoryDisk());
+    for (const producerId of [7, 8]) begin(log, producerId, 0);
+    end(log, 7, 'commit');
+    log.truncateFullyAndStartAt(0);
+    log.append(batchOf(['a', 'b']), 0);
+    expect(log.lastStableOffset(2)).toBe(2);
+  });
+});
+
+describe('producer state is restored', () => {
+  /** Three segments of two batches of 69 bytes; those from offset 2 on are of a later epoch. */
+  function six(producerId: number) {
+    const disk = new MemoryDisk();
+    const log = openLog(disk, { settings: { segmentBytes: 150 } });
+    for (let baseSequence = 0; baseSequence < 6; baseSequence++) {
+      const bytes = batchOf(['a'], { producerId, producerEpoch: 0, baseSequence });
+      log.append(bytes, baseSequence < 2 ? 1 : 2);
+    }
+    return { disk, log };
+  }
+
+  it.each([
+    ['not at all in a log that knew nobody', -1, 1],
+    ['from the newest snapshot, though that is not written yet', 7, 2],
+  ])('after a cut %s', (_, producerId, batchesRead) => {
+    const { disk, log } = six(producerId);
+    // The cut itself reads the one batch that is left of its segment.
+    log.truncateTo(5);
+    expect(disk.bytesRead).toBe(batchesRead * 69);
+  });
+
+  it('from the snapshot before a damaged one, where the next epoch begins', async () => {
+    const { disk, log } = six(7);
+    await log.close();
+    disk.bytes(fileOf(6, 'snapshot')).fill(0);
+    disk.remove(fileOf(4, 'snapshot'));
+    const again = openLog(disk, { cleanShutdown: true });
+    expect(again.activeProducers()).toEqual(log.activeProducers());
+    expect(filesOf(disk, /snapshot/)).toBe('2.snapshot');
+  });
+});
+
+it('a control batch that is no marker says nothing of its producer', () => {
+  const log = openLog(new MemoryDisk());
+  begin(log, 7, 0);
+  for (const producerId of [7, 8]) {
+    const bytes = batchOf(['c'], { producerId, producerEpoch: 1, control: true });
+    log.append(bytes, 0, { origin: 'coordinator' });
+  }
+  expect(log.activeProducers()).toMatchObject([{ producerEpoch: 0, transactionStart: 0 }]);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { encodeCheckpoint } from '../../../src/kafka/log/checkpoint.ts';
 import { findDamage } from '../../../src/kafka/log/damage.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
@@ -10,6 +11,7 @@ import {
   filesOf,
   openLog,
   replicated,
+  settled,
   shortened,
   type TestOptions,
 } from './logs.ts';
@@ -257,6 +259,9 @@ describe('an opening', () => {
   type Spoil = (disk: MemoryDisk) => unknown;
   const without = (path: string) => (disk: MemoryDisk) => disk.remove(path);
   const adding = (path: string) => (disk: MemoryDisk) => disk.open(path, true).close();
+  const both =
+    (first: Spoil, second: Spoil): Spoil =>
+    (disk) => [first(disk), second(disk)];
   const spoilOffset5: Spoil = (disk) => disk.bytes(fileOf(4)).fill(9, 139, 140);
   const checkpoint = `${directory}/leader-epoch-checkpoint`;
   const clean = { cleanShutdown: true };
@@ -337,7 +342,7 @@ describe('an opening', () => {
   });
 
   it('ends a segment where the next starts, whatever its index says', async () => {
-    const undoCut: Spoil = (disk) => [without(fileOf(8))(disk), adding(fileOf(5))(disk)];
+    const undoCut = both(without(fileOf(8)), adding(fileOf(5)));
     await leaves(undoCut, { recoveryPoint: 5 }, '0-5 in 0.log 4.log 5.log', anew(4), cut);
   });
 
@@ -356,7 +361,7 @@ describe('an opening', () => {
 
   it('makes a cut durable unasked, with the index of what is left', async () => {
     const { disk } = await reopened(spoilOffset5, {});
-    for (let turn = 0; turn < 100; turn++) await Promise.resolve();
+    await settled();
     const after = disk.powerLoss(() => 0);
     expect(filesOf(after, /log|index/)).toBe('0.index 0.log 4.index 4.log 5.log');
     const again = openLog(after, { settings, recoveryPoint: 5, report: expect.unreachable });
@@ -380,5 +385,75 @@ describe('an opening', () => {
     expect(log.recoveryPoint).toBe(9);
     await log.flush();
     expect(disk.synced.filter((path) => path.endsWith('.log'))).toEqual([fileOf(8)]);
+  });
+
+  const saying =
+    (epochs: string): Spoil =>
+    (disk) => {
+      const rows = epochs.split(' ').map((entry) => entry.split('@').map(Number));
+      disk.remove(checkpoint);
+      disk.open(checkpoint, true).write(0, encodeCheckpoint(rows));
+    };
+
+  it.each<[string, TestOptions, boolean]>([
+    ['1@0 2@5 3@10 9@12', clean, false],
+    ['1@0 2@5 9@8', { recoveryPoint: 8 }, false],
+    ['2@5 3@10', { recoveryPoint: 3 }, false],
+    ['2@5 3@10', { recoveryPoint: 4 }, true],
+    ['2@0 1@5', { ...clean, recoveryPoint: 12 }, true],
+  ])('has the epochs of its records from a checkpoint of %s, by %j', async (rows, how, tells) => {
+    const { log, findings } = await reopened(saying(rows), how);
+    expect(contents(log)).toEqual(upTo(12));
+    expect([log.epochAt(0), log.latestEpoch, findings.length > 0]).toEqual([1, 3, tells]);
+  });
+
+  it('believes a checkpoint that reaches its start, and any after a clean stop', async () => {
+    const flushed = { recoveryPoint: 12 };
+    await leaves(saying('0@0 2@5 3@10'), flushed, all);
+    await leaves(saying('2@5 3@10'), { ...clean, ...flushed }, `${all}, intact`);
+    const rest = '-12 in 4.log 8.log';
+    await leaves(both(saying('2@5 3@10'), adding(fileOf(5, 'start'))), flushed, `5${rest}`);
+    const lost = both(saying('1@4 2@5 3@10'), without(fileOf(0)));
+    await leaves(lost, flushed, `4${rest}, lacks start`, late);
+  });
+
+  it('learns from a segment that is read anew the epochs that its checkpoint lacks', async () => {
+    const { log } = await reopened(both(saying('1@0 2@5'), without(fileOf(8, 'index'))), clean);
+    expect(log.endOffsetForEpoch(2)).toEqual({ leaderEpoch: 2, endOffset: 10 });
+  });
+
+  it.each<[string, number, TestOptions, number]>([
+    ['an epoch older than the segment before', 15, { recoveryPoint: 8 }, 8],
+    ['another offset', 70 + 7, {}, 9],
+    ['another offset than a clean stop left', 210 + 7, clean, 11],
+  ])('ends in front of a batch with %s', async (_, at, options, end) => {
+    const { log } = await reopened((disk) => disk.bytes(fileOf(8)).fill(1, at, at + 1), options);
+    expect(contents(log)).toEqual(upTo(end));
+  });
+
+  it('keeps the segments behind one that has only junk to lose', async () => {
+    const junk = '4.log does not go on at byte 280 of 300: the log is cut there, at offset 8';
+    await leaves((disk) => disk.open(fileOf(4)).truncate(300), {}, `${all} 12.log`, junk);
+  });
+
+  it('puts aside each byte at its place, however far behind the damage', async () => {
+    const far: Spoil = (disk) => disk.open(fileOf(4)).write(1_100_070, Uint8Array.of(7, 8));
+    const { disk } = await reopened(both(spoilOffset5, far), { keepsAll: true });
+    expect([...disk.bytes(fileOf(4, 'log.aside')).subarray(1_099_999)]).toEqual([0, 7, 8]);
+  });
+
+  it('that cuts nothing syncs nothing unasked, and gives the last segment no index', async () => {
+    const { disk, log } = await reopened(without(fileOf(8, 'index')), {});
+    disk.synced.length = 0;
+    await settled();
+    expect(disk.synced).toEqual([]);
+    await log.flush();
+    expect(filesOf(disk, /index/)).toBe('0.index 4.index');
+  });
+
+  it('that is left with a gap by a clean stop reads on behind it, up to the bound', async () => {
+    const { log } = await reopened(without(fileOf(4)), clean);
+    expect(log.read(5, 1, 9)).toEqual(replicated(8, 2, ['v8']));
+    expect(log.read(5, 1, 8)).toHaveLength(0);
   });
 });

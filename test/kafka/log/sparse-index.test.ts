@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { crc32c } from '../../../src/base/crc32c.ts';
 import type { AbortedTransaction } from '../../../src/kafka/log/aborted-transactions.ts';
 import { SparseIndex } from '../../../src/kafka/log/sparse-index.ts';
+import { joined } from './logs.ts';
 
 const summary = { size: 400, endOffset: 40, maxTimestamp: 9000, firstTimestamp: 500 };
 
@@ -38,6 +40,18 @@ describe('a sparse index', () => {
       expect(new SparseIndex().load(bytes.with(at, byte ^ 1), 400)).toBeNull();
     }
     expect(new SparseIndex().load(new SparseIndex().encode(summary), 400)).toEqual(summary);
+  });
+
+  it.each<[string, (bytes: Uint8Array) => Uint8Array]>([
+    ['of another version', (bytes) => bytes.with(0, 0x40)],
+    ['that ends inside a number', (bytes) => bytes.slice(0, -1)],
+    ['that ends inside an aborted transaction', (bytes) => bytes.slice(0, -8)],
+    ['that ends inside its entries', (bytes) => bytes.slice(0, -16 * 8)],
+  ])('is not believed from a file %s, though its checksum is right', (_, change) => {
+    const body = change(three().encode(summary).slice(0, -4));
+    const bytes = joined(body, new Uint8Array(4));
+    new DataView(bytes.buffer).setUint32(body.length, crc32c(body));
+    expect(new SparseIndex().load(bytes, 400)).toBeNull();
   });
 
   it.each([

@@ -109,6 +109,24 @@ describe('aborted transactions', () => {
     expect(abortedIn(log)).toEqual(['2: 1-3', '1: 0-5']);
   });
 
+  it('reach back to their first batch, also from a later segment than is read', () => {
+    const log = openLog(new MemoryDisk(), { settings: { segmentBytes: 100 } });
+    fill(log);
+    expect(abortedIn(log, 0, 1)).toEqual(['1: 0-5']);
+    send(log, 2, 0, 2);
+    end(log, 2, 'abort');
+    expect(abortedIn(log, 9)).toEqual(['2: 7-10']);
+  });
+
+  it('are none where a marker commits or ends nothing, and the bound is not asked for', () => {
+    const log = openLog(new MemoryDisk());
+    send(log, 1);
+    end(log, 1, 'commit');
+    end(log, 1, 'abort');
+    expect(log.abortedTransactions(0, () => expect.unreachable())).toEqual([]);
+    expect(log.lastStableOffset(2)).toBe(2);
+  });
+
   it('do not keep a segment from being closed, however many they are', () => {
     const index = new SparseIndex();
     for (let at = 0; at < 70_000; at += 2) {

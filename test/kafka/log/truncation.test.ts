@@ -10,6 +10,7 @@ import {
   ofTimes,
   openLog,
   replicated,
+  startMs,
 } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
@@ -71,6 +72,12 @@ describe('truncating', () => {
     expect([log.logStartOffset, log.logEndOffset, log.latestEpoch]).toEqual([50, 50, -1]);
     log.append(batchOf(['b']), 2);
     expect(contents(log)).toEqual(['50:2:b']);
+  });
+
+  it('forgets all epochs when it starts over behind its end', () => {
+    const { log } = three();
+    log.truncateFullyAndStartAt(10);
+    expect([log.latestEpoch, log.epochAt(10)]).toEqual([-1, -1]);
   });
 
   it('takes the log start back with it', () => {
@@ -321,5 +328,53 @@ describe('a search by time', () => {
     const { disk, log } = timed();
     disk.bytes(fileOf(0))[61] = 0;
     expect(codeOf(() => log.offsetForTimestamp(20, 13))).toBe(2);
+  });
+
+  it('opens no batch whose header says enough, and none behind the bound', () => {
+    const { disk, log } = timed();
+    // The records of [15], behind the 75 bytes of [10, 20].
+    disk.bytes(fileOf(0))[75 + 61] = 0;
+    expect(log.maxTimestampOffset(2)).toMatchObject({ offset: 1 });
+    expect(log.maxTimestampOffset(5)).toMatchObject({ offset: 3 });
+    log.advanceLogStart(2);
+    expect(log.maxTimestampOffset(6)).toMatchObject({ offset: 3 });
+    expect(log.offsetForTimestamp(16, 6)).toMatchObject({ offset: 3 });
+    expect(log.offsetForTimestamp(0, 2)).toBeNull();
+  });
+
+  it('goes by the broker’s time where the topic has that', () => {
+    const log = openLog(new MemoryDisk(), { settings: { messageTimestampType: 'LogAppendTime' } });
+    log.append(ofTimes([10, 20]), 3);
+    expect(log.offsetForTimestamp(15, 2)).toEqual({
+      offset: 0,
+      timestamp: startMs,
+      leaderEpoch: 3,
+    });
+  });
+
+  it.each([1, 2])('finds the first of %i records without a time as the latest', (upTo) => {
+    const log = openLog(new MemoryDisk());
+    log.append(ofTimes([-1, -1]), 3);
+    expect(log.maxTimestampOffset(upTo)).toEqual({ offset: 0, timestamp: -1, leaderEpoch: 3 });
+  });
+
+  it.each<[number | 'the largest', number, number, number]>([
+    [150, 0, 30, 7],
+    [151, 0, 30, 4],
+    [291, 0, 30, 0],
+    [150, 0, 10, 0],
+    [0, 10, 30, 10],
+    ['the largest', 0, 30, 1],
+    ['the largest', 10, 20, 1],
+    ['the largest', 17, 30, 4],
+  ])('for %s in [%i, %i) reads at most %i batches', (time, start, upTo, most) => {
+    const disk = new MemoryDisk();
+    // Ten batches to a segment, of which each third is in the index.
+    const log = openLog(disk, { settings: { segmentBytes: 680, indexIntervalBytes: 204 } });
+    for (let offset = 0; offset < 30; offset++) log.append(ofTimes([offset * 10]), 3);
+    log.advanceLogStart(start);
+    if (time === 'the largest') log.maxTimestampOffset(upTo);
+    else log.offsetForTimestamp(time, upTo);
+    expect(disk.bytesRead / 68).toBeLessThanOrEqual(most);
   });
 });
