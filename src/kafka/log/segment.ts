@@ -304,7 +304,8 @@ export class Segment implements SegmentSummary {
     let at = start;
     let wanted = chunkBytes;
     while (at < end) {
-      const bytes = this.#file.read(at, Math.min(wanted, end - at));
+      const length = Math.min(wanted, end - at);
+      const bytes = this.#file.read(at, length);
       let position = 0;
       let problem: batch.BatchProblem | null = null;
       while (position < bytes.length && problem === null) {
@@ -321,7 +322,7 @@ export class Segment implements SegmentSummary {
         const header = this.#file.read(at, batch.batchHeaderSize);
         if (header.length < batch.batchHeaderSize) return at;
         wanted = batch.sizeInBytes(header, 0);
-        if (wanted <= bytes.length || wanted > end - at) return at;
+        if (wanted <= length || wanted > end - at) return at;
       }
     }
     return at;

@@ -80,6 +80,7 @@ describe('a scan', () => {
   it.each<[string, (disk: MemoryDisk) => unknown, number]>([
     ['a wrong magic', (disk) => disk.bytes(fileOf(10)).fill(9, 152, 153), 1],
     ['a length beyond the end', (disk) => disk.bytes(fileOf(10)).fill(9, 146, 147), 3],
+    ['half a batch', (disk) => disk.open(fileOf(10)).truncate(200), 3],
     ['half a header', (disk) => disk.open(fileOf(10)).truncate(166), 3],
   ])('stops in front of %s', (_, spoil, reads) => {
     const { disk, segment } = five();

@@ -201,7 +201,10 @@ export class GroupAdmin {
   }
 
   async #coordinator(call: AdminCall, groupId: string): Promise<Endpoint | null> {
+    const { maybeDone } = call;
     const { response } = await call.ask(findCoordinatorApi, coordinatorQuery(groupId));
+    // A look-up does nothing, answered or not.
+    call.maybeDone = maybeDone;
     if (response === null) return null;
     const { errorCode: code, host, port } = coordinatorIn(response);
     if (code === errorCode.none) return endpointOf({ host, port });

@@ -2,8 +2,7 @@
 import type { Uuid } from '../../../base/ids.ts';
 import type { DescribeGroupsResponse } from '../../protocol/apis/15-describe-groups.ts';
 import type { ConsumerGroupDescribeResponse } from '../../protocol/apis/69-consumer-group-describe.ts';
-import { MalformedError } from '../../protocol/malformed.ts';
-import { decodeAssignment } from '../group/consumer-protocol.ts';
+import { assignedIn } from '../group/consumer-protocol.ts';
 import { type TopicPartition, ungrouped } from '../group/topic-partition.ts';
 
 export interface MemberDescription {
@@ -37,7 +36,7 @@ export function describedClassic(
     assignor: group.protocolData,
     epoch: -1,
     members: group.members.map((member) => {
-      const assignment = assignmentIn(member.memberAssignment);
+      const assignment = assignedIn(member.memberAssignment);
       return {
         memberId: member.memberId,
         instanceId: member.groupInstanceId,
@@ -49,16 +48,6 @@ export function describedClassic(
       };
     }),
   };
-}
-
-/** What a leader wrote that nobody can read counts as nothing. */
-function assignmentIn(bytes: Uint8Array): TopicPartition[] {
-  try {
-    return ungrouped(decodeAssignment(bytes).partitions);
-  } catch (error) {
-    if (error instanceof MalformedError) return [];
-    throw error;
-  }
 }
 
 export function describedNew(

@@ -364,6 +364,8 @@ export class Consumer {
       return;
     }
     for (const target of valid) {
+      // Who was told of an error of one before may have sought in this one.
+      if (!isValid(target)) continue;
       const answer = answerFor(target, response);
       if (answer === undefined && goesOn) target.partition.succeeded();
       else this.#handler.accept(target.partition, answer, response.nodeEndpoints);

@@ -9,7 +9,7 @@
  */
 import { BoundsError, ByteReader, ByteWriter } from '../../../base/bytes.ts';
 import { MalformedError } from '../../protocol/malformed.ts';
-import type { TopicPartitions } from './topic-partition.ts';
+import { type TopicPartition, type TopicPartitions, ungrouped } from './topic-partition.ts';
 
 export const newestConsumerProtocol = 3;
 
@@ -71,6 +71,16 @@ export function decodeAssignment(bytes: Uint8Array): GroupAssignment {
     partitions: readTopics(reader),
     userData: readBytes(reader),
   }));
+}
+
+/** The partitions of another's assignment; none where it cannot be read. */
+export function assignedIn(bytes: Uint8Array): TopicPartition[] {
+  try {
+    return ungrouped(decodeAssignment(bytes).partitions);
+  } catch (error) {
+    if (error instanceof MalformedError) return [];
+    throw error;
+  }
 }
 
 export function writeTopics(writer: ByteWriter, topics: readonly TopicPartitions[]): void {

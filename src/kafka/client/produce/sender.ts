@@ -329,6 +329,8 @@ export class Sender {
   }
 
   #fail(batch: ProducerBatch, error: ClientError): void {
+    // The callback of one before it may have ended them all.
+    if (batch.finished) return;
     batch.queue.givenUp(batch);
     this.#parts.accumulator.finish(batch);
     // Before the gap that it leaves, for it is the reason for that.

@@ -273,7 +273,7 @@ export class TransactionalProducer {
 
   /** No partition has been added yet, and the coordinator knows of nothing that it could abort. */
   #isNothing(committed: boolean, code: number): boolean {
-    return !committed && !this.#isAdded && code === errorCode.invalidTxnState;
+    return !committed && !this.#isSecond && !this.#isAdded && code === errorCode.invalidTxnState;
   }
 
   /** Resolves when all records stand in their logs; rejects as soon as one cannot. */

@@ -112,6 +112,12 @@ describe('a coordinator', () => {
     expect(await outcome(refusing, remove)).toBe('failed broker 30');
   });
 
+  it('that was looked for in vain at first has not deleted a group that it misses', async () => {
+    const cluster = deleting(errorCode.groupIdNotFound);
+    cluster.answer(findCoordinatorApi, 'hang up');
+    expect(await outcome(cluster, remove)).toBe('failed broker 69');
+  });
+
   it('that fails on its way may have deleted the group', async () => {
     expect(await outcome(deleting(errorCode.unknownServerError), remove)).toBe('unknown broker -1');
   });

@@ -486,6 +486,17 @@ describe('an application that is handed records', () => {
   });
 });
 
+it('a seek upon an error holds for another partition of the same fetch', async () => {
+  const lab = new ConsumerLab(1, 2);
+  lab.write(1, 'a', 'b', 'c');
+  await lab.open(
+    [9, 2].map((from, partition) => ({ topic: 't', partition, from })),
+    { autoOffsetReset: 'none', onError: () => lab.consumer.seek('t', 1, 0) },
+  );
+  await lab.cluster.runFor(1000);
+  expect(lab.read).toEqual(['1@0=a', '1@1=b', '1@2=c']);
+});
+
 describe('a consumer that polls', () => {
   it('fetches nothing of a paused partition, and serves it first once it is back', async () => {
     const { consumer, cluster } = await ConsumerLab.polling(2);

@@ -475,6 +475,11 @@ describe('a classic leader', () => {
   it.each([
     ['stays where the shares add up', { groups: [{ members: whole }] }, []],
     ['joins again where it is told of no group', { groups: [] }, ['revoke t0']],
+    [
+      'joins again where it cannot read a share',
+      { groups: [{ members: [{ memberAssignment: Uint8Array.of(0, 0, 9) }] }] },
+      ['revoke t0'],
+    ],
     ['joins again where it is told nothing', null, ['revoke t0']],
   ])('that came back %s', (_, answer, acts) => {
     const lab = new Lab('range', { instanceId: 'i' });

@@ -267,6 +267,13 @@ describe('the listeners of a classic member', () => {
     expect(script.upon(() => script.done())).toEqual([join]);
   });
 
+  it('do not bring back a member that is refused for good', () => {
+    const lab = new Lab().stable(0);
+    lab.script.onLost = () => lab.member.wake();
+    lab.heartbeat(errorCode.fencedInstanceId);
+    expect(lab.script.take()).toEqual([beat, 'lose t0', refused]);
+  });
+
   it('have returned before what they ask for is done', () => {
     const lab = new Lab().stable(0);
     lab.script.onLost = () => {

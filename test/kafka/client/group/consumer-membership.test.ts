@@ -452,6 +452,17 @@ describe('the next life of a member of KIP-848', () => {
     expect(lab.body).toMatchObject({ memberEpoch: 0, subscribedTopicNames: ['u'] });
   });
 
+  it.each([
+    ['fencedMemberEpoch', [0]],
+    ['groupAuthorizationFailed', []],
+  ] as const)('after %s begins with the epochs %j, whoever wakes it', (code, epochs) => {
+    const { script, member } = new Lab().stable(0);
+    script.onLost = () => member.wake();
+    script.pass(5);
+    script.refuse(api, errorCode[code]);
+    expect(script.sent.map(({ body }) => body.memberEpoch)).toEqual(epochs);
+  });
+
   it('has a session from when its join was sent, and none before', () => {
     const lab = new Lab();
     const { script, member } = lab;

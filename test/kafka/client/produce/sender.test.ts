@@ -284,6 +284,15 @@ describe('a batch', () => {
     expect([producer.bufferedBytes, cluster.seen(produceApi).length]).toEqual([0, 2]);
   });
 
+  it('is told once, though the callback of the one before ends the producer', async () => {
+    const { producer } = await warm({ batchBytes: 0 });
+    const told: unknown[] = [];
+    producer.send({ topic: 't', value: null }, () => producer.abort());
+    producer.send({ topic: 't', value: null }, (error) => told.push(error?.kind));
+    producer.giveUp('aborted', 'no longer wanted');
+    expect([told, producer.bufferedBytes]).toEqual([['closed'], 0]);
+  });
+
   it('whose last attempt loses its connection names the error before', async () => {
     const lab = await warm({ retries: 1 });
     lab.cluster.answer(produceApi, produced({ errorCode: errorCode.notEnoughReplicas }), 'hang up');

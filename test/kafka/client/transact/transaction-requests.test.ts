@@ -181,6 +181,13 @@ describe('the abort of a transaction', () => {
     },
   );
 
+  it('of the second protocol is never taken for one of nothing', async () => {
+    const { lab, producer, send } = await begun(2);
+    await lab.outcome(send());
+    lab.upset(endTxnApi, 'invalidTxnState');
+    expect(await lab.outcome(producer.abortTransaction())).toBe('broker failed INVALID_TXN_STATE');
+  });
+
   it('is the end of a producer that is refused its next epoch', async () => {
     const { lab, producer, send } = await begun(1);
     await lab.outcome(send());

@@ -15,7 +15,7 @@ import { MalformedError } from '../../../protocol/malformed.ts';
 import { ClientError } from '../../errors.ts';
 import { notTimed } from '../../wake-timer.ts';
 import { type Assignor, type Claim, noClaim, type RebalanceProtocol } from '../assign/assignor.ts';
-import { decodeAssignment, encodeSubscription } from '../consumer-protocol.ts';
+import { assignedIn, decodeAssignment, encodeSubscription } from '../consumer-protocol.ts';
 import { isCoordinatorError } from '../coordinator-errors.ts';
 import {
   groupedByTopic,
@@ -339,9 +339,8 @@ export class ClassicMembership implements Membership {
       if (generation !== this.#generation || this.#phase !== 'stable') return;
       const counts = new Map(topics.map((topic) => [topic, 0]));
       for (const { memberAssignment } of response?.groups[0]?.members ?? []) {
-        if (memberAssignment.length === 0) continue;
-        for (const { topic, partitions } of decodeAssignment(memberAssignment).partitions)
-          counts.set(topic, (counts.get(topic) ?? 0) + partitions.length);
+        for (const { topic } of assignedIn(memberAssignment))
+          counts.set(topic, (counts.get(topic) ?? 0) + 1);
       }
       this.#assignedFor = counts;
       this.metadataChanged();
@@ -496,10 +495,10 @@ export class ClassicMembership implements Membership {
   #toOut(): void {
     this.#attempt++;
     this.#toAssign = null;
-    if (this.#phase !== 'leaving') this.#phase = 'out';
+    if (this.#phase !== 'leaving' && this.#phase !== 'failed') this.#phase = 'out';
   }
 
-  /** All that is owned is lost, at once. */
+  /** All that is owned is lost, at once. Its listener may call back: all else is set before. */
   #lose(keepMemberId: boolean): void {
     const lost = this.#owned;
     this.#owned = [];
@@ -512,8 +511,8 @@ export class ClassicMembership implements Membership {
   }
 
   #fail(what: string, code: number): void {
-    this.#lose(false);
     this.#phase = 'failed';
+    this.#lose(false);
     this.#world.fail(new ClientError('broker', what, 'failed', code));
   }
 

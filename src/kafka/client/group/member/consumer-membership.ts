@@ -336,10 +336,11 @@ export class ConsumerMembership implements Membership {
 
   /** The coordinator has given its partitions away, or may have: it loses all and joins anew. */
   #fenced(): void {
-    this.#lose();
     this.#epoch = this.#settings.rules.epochAfterFencing(this.#epoch);
+    this.#lose();
   }
 
+  /** Its listener may call back: all else is set before. */
   #lose(): void {
     const lost = this.#owned;
     this.#owned = [];
@@ -352,16 +353,16 @@ export class ConsumerMembership implements Membership {
   }
 
   #fail(what: string, code: number): void {
-    this.#lose();
     this.#phase = 'failed';
+    this.#lose();
     this.#world.fail(new ClientError('broker', what, 'failed', code));
   }
 
   #pollExpired(): void {
     this.#vigil.expirePoll();
     this.#sendLeave(() => {});
-    this.#lose();
     this.#epoch = 0;
+    this.#lose();
   }
 
   /** Who subscribes again before the answer comes begins anew, and owns nothing until then. */
