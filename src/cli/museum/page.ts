@@ -11,6 +11,8 @@ export interface MutationScore {
   readonly seed: string;
   readonly sample: number;
   readonly huntBudgetMs: number;
+  /** Edits without meaning that were drawn, and others in their place. */
+  readonly setAside?: number;
   readonly unit: Share;
   readonly hunt: Share;
   readonly either: Share;
@@ -53,6 +55,9 @@ This page is written by \`ordeal bugs --hunt --trials ${trials} --seed ${seed} -
 hunt, which learns from one trial for the next. Both searches run under the right rules, so that no
 exhibit guides them; each trial runs again under every exhibit that would have *decided* something
 otherwise in it. Times are those of one worker of the machine it was written on.
+
+Faults and checkers have been added after reading what earlier searches had missed. So these shares
+are higher than those of bugs that nobody has seen: small wrong edits measure these.
 
 ${summary(open, trials)}${head}${open.map((one) => row(one, facts)).join('')}${coveredSection(covered, facts)}${shrunkSection(facts.shrunk)}
 ## Not to be seen in a trial
@@ -155,9 +160,10 @@ function proof({ id, until, sentence, coveredBy, unseen }: Exhibit): string {
 function mutationSection(score: MutationScore | null): string {
   if (score === null) return '';
   const told = ({ noticed, of }: Share): string => `${noticed} of ${of}${percent(noticed, of)}`;
-  const { seed, sample, huntBudgetMs } = score;
+  const { seed, sample, huntBudgetMs, setAside = 0 } = score;
   const budget = `${Math.round(huntBudgetMs / 1000)}s`;
   const flags = `--seed ${seed} --sample ${sample} --hunt-budget ${budget}`;
+  const aside = `${setAside} more have no meaning; \`test/mutation/set-aside.json\` says why.\n`;
   return `
 ## Small wrong edits
 
@@ -166,5 +172,5 @@ makes ${sample} small wrong edits, one at a time, in the code of log, replicatio
 controller, broker, client and records. Noticed by the room's unit tests: ${told(score.unit)};
 by a blind hunt of ${secondsOf(huntBudgetMs)}: ${told(score.hunt)};
 by either: ${told(score.either)}.
-`;
+${setAside === 0 ? '' : aside}`;
 }

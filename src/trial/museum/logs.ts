@@ -33,7 +33,9 @@ export const kafka10778: Exhibit = {
   promise: 'an acknowledged record stays',
   rules: { log: { acceptsAppend: () => true } },
   unseen: {
-    why: 'a broker ends itself in the event in which its disk fails, and appends nothing after it',
+    why:
+      'a broker ends itself, or lets go of that log directory, in the event in which its disk ' +
+      'fails, and appends nothing after it',
     test: 'test/kafka/log/flush.test.ts',
   },
 };

@@ -7,10 +7,6 @@ export const kafka13773: Exhibit = {
   sentence: 'A disk that fails in recovery still leaves the mark of a clean shutdown.',
   promise: 'an unclean shutdown is known as one',
   rules: { broker: { mayMarkCleanShutdown: () => true }, log: { closesCleanly: () => true } },
-  unseen: {
-    why: 'what the disk refuses ends the process at once, and it never comes to writing a mark',
-    test: 'test/kafka/broker/disk.test.ts',
-  },
 };
 
 export const redpanda9711Mark: Exhibit = {

@@ -104,5 +104,8 @@ describe('the page of the museum', () => {
     const told = museumPage([], { ...facts, mutation });
     expect(told).toContain('--seed 11 --sample 24 --hunt-budget 60s');
     expect(told).toMatch(/tests: 18 of 24 \(75 %\);\nby a blind hunt of 60 s: 6 of 24 \(25 %\);/);
+    expect(told).not.toContain('no meaning');
+    const aside = museumPage([], { ...facts, mutation: { ...mutation, setAside: 3 } });
+    expect(aside).toContain('3 more have no meaning');
   });
 });
