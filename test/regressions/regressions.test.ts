@@ -141,6 +141,16 @@ const takenAtOnce: Sight = () => {
   };
 };
 
+/** A replica begins with a marker in its log that it does not know to be committed. */
+const opensWithMarker: Sight = () => {
+  const markers = new Map<string, number>();
+  return (seen) => {
+    if (seen.kind === 'marker-appended') markers.set(`${seen.node} ${seen.partition}`, seen.offset);
+    if (seen.kind !== 'high-watermark-restored') return false;
+    return (markers.get(`${seen.node} ${seen.partition}`) ?? -1) >= seen.highWatermark;
+  };
+};
+
 const regressions: readonly Regression[] = [
   {
     plan: 'heartbeat-held-over-an-election',
@@ -346,6 +356,12 @@ const regressions: readonly Regression[] = [
     scenario: swarm,
     cause: 'sends waited behind a backlog from chaos, every batch of which had to be split',
     recurs: 'batch-split',
+  },
+  {
+    plan: 'marker-found-at-opening',
+    scenario: swarm,
+    cause: 'a marker that a leader finds in its log decides, though it is not committed',
+    recurs: opensWithMarker,
   },
 ];
 

@@ -12,6 +12,10 @@ describe('the options of a producer', () => {
     expect(resolveProducerSettings(options).idempotent).toBe(idempotent);
   });
 
+  it('place a record by its key unless they say otherwise', () => {
+    expect(resolveProducerSettings({}).partitioner).toBe('default');
+  });
+
   it.each<[ProducerOptions, string]>([
     [{ maxInFlight: 0 }, 'at least 1'],
     [{ batchBytes: -1 }, 'negative'],
