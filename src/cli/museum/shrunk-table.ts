@@ -11,7 +11,7 @@ export function shrunkSection(shrunk: readonly ShrunkFailure[]): string {
   return `
 ## What is left of them
 
-Each failure above, and each of a stock scenario that breaks something by design, went through
+A failure of each of these, found by this search or by an earlier one, went through
 \`ordeal shrink\`: of at most ${mostRuns} plans the smallest that still breaks the same property in the same way. The median has
 ${counted(faults, 'fault')} and took ${seconds.toFixed(0)} s.
 
