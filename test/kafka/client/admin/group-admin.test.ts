@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../../src/base/ids.ts';
 import type { GroupAdmin } from '../../../../src/kafka/client/admin/group-admin.ts';
-import type { ClientError } from '../../../../src/kafka/client/errors.ts';
 import { encodeAssignment } from '../../../../src/kafka/client/group/consumer-protocol.ts';
 import { offsetCommitApi } from '../../../../src/kafka/protocol/apis/08-offset-commit.ts';
 import { findCoordinatorApi } from '../../../../src/kafka/protocol/apis/10-find-coordinator.ts';
@@ -16,21 +15,7 @@ import { isRequestOf } from '../../../../src/kafka/rpc/request.ts';
 import { FakeCluster } from '../fake-cluster.ts';
 import { FakeGroup } from '../group/fake-group.ts';
 import { broker } from '../parts-on.ts';
-
-async function outcome(
-  cluster: FakeCluster,
-  act: (admin: GroupAdmin) => Promise<unknown>,
-): Promise<unknown> {
-  let result: unknown = 'pending';
-  await cluster.client((client) => {
-    act(client.groupAdmin()).then(
-      (value) => (result = value ?? 'done'),
-      (error: ClientError) => (result = `${error.outcome} ${error.kind} ${error.code}`),
-    );
-  });
-  await cluster.runFor(70_000);
-  return result;
-}
+import { groupOutcome as outcome } from './outcome.ts';
 
 /** DeleteGroups is answered with these codes in turn; null breaks the connection instead. */
 function deleting(...codes: (number | null)[]): FakeCluster {
