@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import kafkajs, { type Kafka } from 'kafkajs';
+import kafkajs, { type EachMessageHandler, type Kafka } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { segmentFileName } from '../../src/kafka/log/names.ts';
 import { compression, compressions } from '../../src/kafka/records/batch.ts';
@@ -36,8 +36,12 @@ async function readByKafkajs(topic: string, count: number): Promise<string[]> {
   const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 });
   await consumer.subscribe({ topic, fromBeginning: true });
   const read: string[] = [];
-  await consumer.run({ eachMessage: async ({ message }) => void read.push(`${message.value}`) });
-  await expect.poll(() => read.length).toBeGreaterThanOrEqual(count);
+  await new Promise<void>((done, fail) => {
+    const eachMessage: EachMessageHandler = async ({ message }) => {
+      if (read.push(`${message.value}`) === count) done();
+    };
+    consumer.run({ eachMessage }).catch(fail);
+  });
   await consumer.disconnect();
   return read;
 }
