@@ -363,6 +363,12 @@ const regressions: readonly Regression[] = [
     cause: 'a marker that a leader finds in its log decides, though it is not committed',
     recurs: opensWithMarker,
   },
+  {
+    plan: 'damaged-twice-in-one-epoch',
+    scenario: swarm,
+    cause: 'a replica was emptied twice in one epoch, and a late fetch brought it into the ISR',
+    recurs: 'damaged-while-lost',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

@@ -11,7 +11,7 @@
 
 import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
-import { defaultDirectory, directoryOf, isOnline, lostReplicas } from '../metadata/directories.ts';
+import { defaultDirectory, directoryOf, isOnline, lostDirectory } from '../metadata/directories.ts';
 import { topicSettings } from '../metadata/image.ts';
 import { noLeaderChange, recoveryState } from '../metadata/record-states.ts';
 import type { PartitionChangeRecord } from '../metadata/records/05-partition-change.ts';
@@ -111,7 +111,7 @@ export function changePartition(
   const directories = directoriesAfter(context, partition, end.replicas, change);
   const outcome = { ...end, directories, elr, lastKnownElr, leader, recovering };
   markReassignment(partition, outcome);
-  return recordOf(partition, outcome, change.raisesEpoch === true);
+  return recordOf(partition, outcome, change);
 }
 
 /** Who may lead, and has its replica where the broker can use it. */
@@ -188,12 +188,13 @@ type Outcome = Assignment &
 function recordOf(
   partition: PartitionState,
   outcome: Outcome,
-  raisesEpoch: boolean,
+  { directory, raisesEpoch = false }: PartitionChange,
 ): MetadataRecord | null {
-  const lost = lostReplicas(partition);
+  // A new leader epoch fences what a replica that goes has fetched. One that counts as lost may have
+  // been fetched anew since, and be lost again.
   const loses =
     partition.replicas.some((replica) => !outcome.replicas.includes(replica)) ||
-    lostReplicas(outcome).some((replica) => !lost.includes(replica));
+    directory?.id === lostDirectory;
   const leaderSame = outcome.leader === partition.leader && !loses;
   const recoverySame = outcome.recovering === partition.recovering;
   const body: PartitionChangeRecord = {

@@ -95,8 +95,8 @@ export class ReplicaRoles {
 
   /**
    * Records of this replica are not what they were. Where others have them it is given up: once the
-   * controller counts it as lost, and another leads, it is fetched anew from that one. False where
-   * it cannot be spared.
+   * controller counts it as lost, and another leads in a new epoch, it is fetched anew from that
+   * one. False where it cannot be spared.
    */
   heal(partition: Partition): boolean {
     const { index, state, topicId } = partition;
@@ -105,20 +105,13 @@ export class ReplicaRoles {
     // The controller knows better, until something changes.
     if (this.#refused.get(partition) === state.partitionEpoch) return false;
     mark('replica-damaged');
+    if (directoryOf(state, this.#node) === lostDirectory) mark('damaged-while-lost');
     this.moves.cancel(partition);
     this.#damaged.add(partition);
     this.#options.assignments.want(topicId, index, lostDirectory, (isTaken) => {
       // It may have been let go meanwhile, with its directory.
-      if (!this.#damaged.has(partition)) return;
-      const known = partition.state ?? state;
-      if (!isTaken) {
-        this.#damaged.delete(partition);
+      if (!isTaken && this.#damaged.delete(partition))
         this.#refused.set(partition, state.partitionEpoch);
-      } else if (directoryOf(known, this.#node) === lostDirectory) {
-        mark('damaged-while-lost');
-        // No metadata will say so again.
-        this.#change(() => this.#attempt(() => this.#assign(known, false)));
-      }
     });
     return true;
   }
@@ -256,7 +249,9 @@ export class ReplicaRoles {
       return null;
     }
     const isLost = directoryOf(state, this.#node) === lostDirectory;
-    if (!this.#damaged.has(partition) || !isLost || !isOthers) return partition;
+    // In an epoch in which it has fetched, a late fetch of it could bring an empty one into the ISR.
+    const isFenced = state.leaderEpoch > (partition.state?.leaderEpoch ?? -1);
+    if (!this.#damaged.has(partition) || !isLost || !isOthers || !isFenced) return partition;
     this.#remove(partition);
     const fresh = this.#create(state, true);
     if (fresh === null) return null;

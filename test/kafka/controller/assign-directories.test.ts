@@ -58,6 +58,12 @@ describe('a replica that is assigned to a directory', () => {
     ],
     ['that is lost is not eligible', lostDirectory, { isr: [1, 2] }, { isr: [2], elr: [] }],
     ['that is lost raises the epoch', lostDirectory, { leader: 2 }, { leader: 2, leaderEpoch: 6 }],
+    [
+      'that is lost again raises it again',
+      lostDirectory,
+      { leader: 2, isr: [2, 3], directories: [lostDirectory, a, a] },
+      { leader: 2, leaderEpoch: 6 },
+    ],
   ])('%s', (_, id, before, after) => {
     const { codes, partition } = assign(id, { partitions: [before] });
     expect([codes, partition.directories[0]]).toEqual([[0], id]);

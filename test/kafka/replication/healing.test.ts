@@ -34,8 +34,7 @@ async function pass(bench: Bench, seconds: number): Promise<void> {
   }
 }
 
-const lost = (bench: Bench, leader = -2) =>
-  bench.change({ isr: [2, 3], leader, directory: lostDirectory });
+const lost = (bench: Bench) => bench.change({ isr: [2, 3], leader: 2, directory: lostDirectory });
 
 it('a damaged replica is fetched anew as soon as the controller counts it as lost', async () => {
   const bench = damaged();
@@ -46,7 +45,7 @@ it('a damaged replica is fetched anew as soon as the controller counts it as los
   expect(bench.partition.log.logEndOffset).toBe(0);
 });
 
-it('what came in its place is fetched anew too, damaged before it counts again', async () => {
+it('what came in its place and is damaged too goes in an epoch in which it has not fetched', async () => {
   const bench = damaged();
   await pass(bench, 1.5);
   answerAssignment(bench, true);
@@ -57,9 +56,10 @@ it('what came in its place is fetched anew too, damaged before it counts again',
   await pass(bench, 1.5);
   expect(answerAssignment(bench, false)).toBe(zeroUuid);
   await pass(bench, 1);
-  // For the controller nothing changes, and no metadata come.
   expect(answerAssignment(bench, true)).toBe(lostDirectory);
-  expect(bench.partition.log.logEndOffset).toBe(0);
+  // Metadata that still has it lost may be behind a controller that has heard of its recovery.
+  expect(bench.tell(bench.change({ isr: [2] })).partition.log.logEndOffset).toBe(2);
+  expect(bench.tell(lost(bench)).partition.log.logEndOffset).toBe(0);
 });
 
 describe('a leader that reads its records again', () => {
@@ -101,7 +101,7 @@ describe('a leader that reads its records again', () => {
     for (const change of [{ leader: 2 }, { leader: -1, directory: lostDirectory }, { leader: 1 }]) {
       expect(bench.tell(bench.change(change)).partition.log.logEndOffset).toBe(1);
     }
-    expect(bench.tell(lost(bench, 2)).partition.log.logEndOffset).toBe(0);
+    expect(bench.tell(lost(bench)).partition.log.logEndOffset).toBe(0);
     const move = () => bench.manager.moveToDirectory('orders', 0, '/data');
     bench.sent.at(-1)!.answer(fetchAnswer({ highWatermark: 1 }));
     await bench.run();
