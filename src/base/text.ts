@@ -41,9 +41,19 @@ export function decodeText(bytes: Uint8Array, at: number, length: number): strin
   const slot = (hash ^ (hash >>> 10)) & (slots - 1);
   const candidate = remembered[slot]!;
   if (candidate.length === length && sameText(candidate, bytes, at)) return candidate;
-  const text = decodeAscii(bytes, at, end);
+  const text = interned(decodeAscii(bytes, at, end));
   remembered[slot] = text;
   return text;
+}
+
+/**
+ * The same text as engines keep the name of a property: once, so that two such are compared, and
+ * found in a map, by their place and not letter by letter.
+ */
+export function interned(text: string): string {
+  const names: Record<string, null> = Object.create(null);
+  names[text] = null;
+  return Object.keys(names)[0]!;
 }
 
 function sameText(text: string, bytes: Uint8Array, at: number): boolean {

@@ -4,7 +4,8 @@
  * bytes.
  */
 import { assert } from './assert.ts';
-import type { Uuid } from './ids.ts';
+import { type Uuid, zeroUuid } from './ids.ts';
+import { interned } from './text.ts';
 
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 export const uuidBytes = 16;
@@ -22,7 +23,7 @@ interface RememberedUuid {
   readonly text: Uuid;
 }
 const slots = 1024;
-const zero: RememberedUuid = { a: 0, b: 0, c: 0, d: 0, text: 'A'.repeat(uuidTextLength) };
+const zero: RememberedUuid = { a: 0, b: 0, c: 0, d: 0, text: zeroUuid };
 const remembered: RememberedUuid[] = new Array<RememberedUuid>(slots).fill(zero);
 
 const word = (bytes: Uint8Array, at: number): number =>
@@ -38,7 +39,7 @@ export function decodeUuid(bytes: Uint8Array, at: number): Uuid {
   const slot = (mixed ^ (mixed >>> 16)) & (slots - 1);
   const found = remembered[slot]!;
   if (found.a === a && found.b === b && found.c === c && found.d === d) return found.text;
-  const text = uuidToText(bytes, at);
+  const text = interned(uuidToText(bytes, at));
   remembered[slot] = { a, b, c, d, text };
   return text;
 }

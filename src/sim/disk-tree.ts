@@ -55,7 +55,8 @@ export class DiskTree {
 
   createFile(path: string, time: Micros): FileContent {
     const file = new FileContent();
-    this.#change([{ ...this.parent(path, 'open'), node: file }], time);
+    const { directory, name } = this.parent(path, 'open');
+    this.#change([{ directory, name, node: file }], time);
     return file;
   }
 
@@ -86,8 +87,8 @@ export class DiskTree {
     const into = target.directory === source.directory ? [] : this.#directoriesAbove(to);
     this.#change(
       [
-        { ...source, node: null },
-        { ...target, node },
+        { directory: source.directory, name: source.name, node: null },
+        { directory: target.directory, name: target.name, node },
       ],
       time,
       into,

@@ -1,4 +1,4 @@
-import { assert } from '../base/assert.ts';
+import { AssertionError, assert } from '../base/assert.ts';
 import type { Micros } from '../base/ids.ts';
 import type { Timer } from '../host/timers.ts';
 import { type EventKind, Kernel, type KernelEvent } from './kernel.ts';
@@ -97,7 +97,7 @@ export class World {
 
   machine(name: string): Machine {
     const machine = this.#machines.get(name);
-    assert(machine !== undefined, `there is a machine ${name}`);
+    if (machine === undefined) throw new AssertionError(`there is a machine ${name}`);
     return machine;
   }
 

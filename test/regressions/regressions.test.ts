@@ -369,6 +369,12 @@ const regressions: readonly Regression[] = [
     cause: 'a replica was emptied twice in one epoch, and a late fetch brought it into the ISR',
     recurs: 'damaged-while-lost',
   },
+  {
+    plan: 'wipe-beside-a-late-registration',
+    scenario: swarm,
+    cause: 'the budget counted on a broker that a late registration of a dead process put out',
+    recurs: 'registration-replaced',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

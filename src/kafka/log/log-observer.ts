@@ -34,18 +34,28 @@ export class LogObserver {
     const lastOffset = batch.lastOffset(records, position);
     const crc = batch.crc(records, position);
     const kind = 'batch-appended' as const;
-    const appended = { kind, node, topicId, partition, baseOffset, lastOffset, leaderEpoch, crc };
     const inTransaction = partInTransaction(records, position);
-    if (inTransaction === null) this.#observe(appended);
-    else {
-      const producerId = batch.producerId(records, position);
-      this.#observe({ ...appended, producerId, inTransaction });
+    if (inTransaction === null) {
+      this.#observe({ kind, node, topicId, partition, baseOffset, lastOffset, leaderEpoch, crc });
+      return;
     }
-    if (batch.isControl(records, position)) this.#marker(records, position, baseOffset);
+    const producerId = batch.producerId(records, position);
+    this.#observe({
+      kind,
+      node,
+      topicId,
+      partition,
+      baseOffset,
+      lastOffset,
+      leaderEpoch,
+      crc,
+      producerId,
+      inTransaction,
+    });
+    if (inTransaction !== 'records') this.#marker(records, position, baseOffset);
   }
 
   #marker(records: Uint8Array, position: number, offset: Offset): void {
-    if (!batch.isTransactional(records, position)) return;
     const { node, topicId, partition } = this.#replica;
     const producerId = batch.producerId(records, position);
     const producerEpoch = batch.producerEpoch(records, position);

@@ -209,14 +209,19 @@ export function fetchResponse(
     logStartOffset,
     currentLeader: { leaderId, leaderEpoch: epoch },
     records,
-    ...(diverging && {
-      divergingEpoch: { epoch: diverging.leaderEpoch, endOffset: diverging.endOffset },
-    }),
+    divergingEpoch: diverging
+      ? { epoch: diverging.leaderEpoch, endOffset: diverging.endOffset }
+      : undefined,
   };
   return {
     errorCode: errorCode.none,
     responses: [{ topic: metadataTopic, topicId: metadataTopicId, partitions: [partition] }],
-    nodeEndpoints: endpoints(sender, leaderId).map((endpoint) => ({ ...endpoint, rack: null })),
+    nodeEndpoints: endpoints(sender, leaderId).map(({ nodeId, host, port }) => ({
+      nodeId,
+      host,
+      port,
+      rack: null,
+    })),
   };
 }
 

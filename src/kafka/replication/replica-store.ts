@@ -321,8 +321,8 @@ export class ReplicaStore {
     for (const { topicId, topic, index, log, offset: highWatermark } of entries) {
       // It says nothing of a replica that has taken this one's place meanwhile.
       if (this.#removed.has(log)) continue;
-      const replica = { node: this.#node, topicId, partition: `${topic}-${index}` };
-      this.#observe({ kind: 'high-watermark-stored', ...replica, highWatermark });
+      const [node, partition] = [this.#node, `${topic}-${index}`];
+      this.#observe({ kind: 'high-watermark-stored', node, topicId, partition, highWatermark });
     }
   }
 

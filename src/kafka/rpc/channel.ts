@@ -39,6 +39,7 @@ export function openChannel(host: Host, address: Address, options: ChannelOption
 
 class ConnectionChannel implements Channel {
   readonly address: Address;
+  readonly peer: string;
   readonly #host: Host;
   readonly #options: ChannelOptions;
   #link: Link | null = null;
@@ -53,15 +54,12 @@ class ConnectionChannel implements Channel {
   constructor(host: Host, address: Address, options: ChannelOptions) {
     this.#host = host;
     this.address = address;
+    this.peer = `${address.host}:${address.port}`;
     this.#options = options;
   }
 
   get machine(): string {
     return this.#host.machine;
-  }
-
-  get peer(): string {
-    return `${this.address.host}:${this.address.port}`;
   }
 
   get inFlight(): number {

@@ -14,11 +14,11 @@ export interface WantedPartition {
   readonly logStartOffset?: Offset;
 }
 
-export interface WantedTopic {
+export interface WantedTopic<Partition extends WantedPartition> {
   /** Either of them, as the version of the request has it; the same for all. */
-  readonly topic?: string;
+  readonly topic?: string | undefined;
   readonly topicId: Uuid;
-  readonly partitions: readonly WantedPartition[];
+  readonly partitions: readonly Partition[];
 }
 
 /** What the broker keeps of a partition. */
@@ -70,21 +70,24 @@ export class FetchSession {
   }
 
   /** The next request, for all that is wanted. */
-  next<Topic extends WantedTopic>(
-    wanted: readonly Topic[],
+  next<Partition extends WantedPartition>(
+    wanted: readonly WantedTopic<Partition>[],
     usesTopicIds = true,
-  ): SessionPart<Topic> {
+  ): SessionPart<WantedTopic<Partition>> {
     if (usesTopicIds !== this.#usesTopicIds) this.failed();
     this.#usesTopicIds = usesTopicIds;
     this.#requests += 1;
     const isFull = this.#epoch === initialEpoch;
     if (isFull) this.#forgetAll();
-    let changed: Topic[] | null = null;
+    let changed: WantedTopic<Partition>[] | null = null;
     let count = 0;
     for (const topic of wanted) {
       count += topic.partitions.length;
       const news = this.#takeNews(topic);
-      if (news !== null) changed = [...(changed ?? []), { ...topic, partitions: news }];
+      if (news === null) continue;
+      const one = { topic: topic.topic, topicId: topic.topicId, partitions: news };
+      if (changed === null) changed = [one];
+      else changed.push(one);
     }
     return {
       sessionId: this.#id,
@@ -112,14 +115,14 @@ export class FetchSession {
   }
 
   /** Partitions that are new or have changed; null for none. They are told from now on. */
-  #takeNews(topic: WantedTopic): WantedPartition[] | null {
+  #takeNews<Partition extends WantedPartition>(topic: WantedTopic<Partition>): Partition[] | null {
     const key = this.#usesTopicIds ? topic.topicId : (topic.topic ?? '');
     let told = this.#told.get(key);
     if (told === undefined) {
       told = { topic: topic.topic ?? '', topicId: topic.topicId, partitions: new Map() };
       this.#told.set(key, told);
     }
-    let news: WantedPartition[] | null = null;
+    let news: Partition[] | null = null;
     for (const one of topic.partitions) {
       const known = told.partitions.get(one.partition);
       if (known !== undefined) known.wantedIn = this.#requests;
@@ -127,8 +130,9 @@ export class FetchSession {
       const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = one;
       if (known === undefined) {
         this.#count += 1;
-        const now = { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset };
-        told.partitions.set(one.partition, { ...now, wantedIn: this.#requests });
+        const wantedIn = this.#requests;
+        const now = { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset, wantedIn };
+        told.partitions.set(one.partition, now);
       } else {
         known.currentLeaderEpoch = currentLeaderEpoch;
         known.fetchOffset = fetchOffset;

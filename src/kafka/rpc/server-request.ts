@@ -3,7 +3,7 @@
  * it had guarded, and whatever an answer holds that cannot be encoded, fails this request alone: it
  * is reported, and answered UNKNOWN_SERVER_ERROR in the API's own shape, or its connection closes.
  */
-import { assert } from '../../base/assert.ts';
+import { AssertionError } from '../../base/assert.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { Encoded } from '../protocol/frame-writer.ts';
 import { encodeResponse, encodeUncopied } from '../protocol/message.ts';
@@ -109,7 +109,7 @@ export class ServerRequest implements Request {
   }
 
   #answerOnce(): void {
-    assert(!this.#answered, `${this.api.name} is answered once`);
+    if (this.#answered) throw new AssertionError(`${this.api.name} is answered once`);
     this.#answered = true;
   }
 }

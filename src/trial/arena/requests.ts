@@ -68,4 +68,4 @@ export function takeUp(arrival: Arrival, isHungUp: boolean): void {
 }
 
 /** `p1` of `p1:40001`. */
-export const machineOfPeer = (peer: string): string => peer.split(':', 1)[0]!;
+export const machineOfPeer = (peer: string): string => peer.slice(0, peer.indexOf(':'));

@@ -25,6 +25,8 @@ export class Budget {
   readonly #inForce = new Map<Fault, readonly string[]>();
   /** Machines whose data was destroyed, and that have not caught up since. */
   readonly #bereft = new Set<string>();
+  /** Faults in force by which brokers' registrations come late. */
+  readonly #lateRegistrations = new Set<Fault>();
 
   /** `kinds`: those that the scenario brings. */
   constructor(
@@ -39,7 +41,9 @@ export class Budget {
 
   struck(fault: Fault, machines: readonly string[]): void {
     if (!this.#concerns(machines)) return;
-    const { harm } = kindOf(fault, this.#kinds);
+    const { harm, onRequests } = kindOf(fault, this.#kinds);
+    if (delays(onRequests) && 'api' in fault && fault.api === 'BrokerRegistration')
+      this.#lateRegistrations.add(fault);
     if (harm !== 'nothing') this.#inForce.set(fault, machines);
     if (destroysData(harm)) for (const machine of machines) this.#bereft.add(machine);
     if (takesVote(harm)) for (const machine of machines) this.#replaced.add(machine);
@@ -47,6 +51,7 @@ export class Budget {
 
   ended(fault: Fault): void {
     this.#inForce.delete(fault);
+    this.#lateRegistrations.delete(fault);
   }
 
   /** Why the budget does not allow this fault now; null when it does. */
@@ -61,6 +66,8 @@ export class Budget {
         return 'beyond the budget while so many other voters have new disks';
     }
     if (needs === 'nothing' || (needs === 'recovered' && this.#hasRecovered())) return null;
+    // That of a dead process counts as an unclean return, and costs the living one its eligibility.
+    if (this.#lateRegistrations.size > 0) return 'beyond the budget while registrations come late';
     if (needs !== 'whole') return this.#missingCopy(machines);
     const threat = this.#threat(destroysData) ?? this.#threat((harm) => harm === 'ends-process');
     const obstacle = threat === null ? this.#wholeness.obstacle() : `${threat.kind} is in force`;
@@ -119,5 +126,8 @@ export class Budget {
     return null;
   }
 }
+
+const delays = (onRequests: AnyFaultKind['onRequests']): boolean =>
+  onRequests === 'holds' || onRequests === 'scatters';
 
 const takesVote = (harm: Harm): boolean => harm === 'replaces-disk' || harm === 'destroys-disk';

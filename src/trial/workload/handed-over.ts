@@ -21,5 +21,7 @@ export function handedOver(
     const part = shape && changedPart(record, history.sends[value]!, shape);
     if (part) history.changed.push({ poll, offset: record.offset, value, part });
   }
-  history.poll({ ...poll, offsets, values });
+  // Written out: with a spread V8 gives each poll a shape of its own, and all who read them pay.
+  const { consumer, stay, session, phase, partition, atUs } = poll;
+  history.poll({ consumer, stay, session, phase, partition, atUs, offsets, values });
 }

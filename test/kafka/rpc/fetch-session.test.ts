@@ -3,7 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
 import { FetchSessions } from '../../../src/kafka/broker/fetch-sessions.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { FetchSession, type SessionPart } from '../../../src/kafka/rpc/fetch-session.ts';
+import {
+  FetchSession,
+  type SessionPart,
+  type WantedPartition,
+  type WantedTopic,
+} from '../../../src/kafka/rpc/fetch-session.ts';
 
 interface Wanted {
   readonly topic: string;
@@ -19,7 +24,7 @@ const orders = (...offsets: (number | null)[]): Wanted => ({
   ),
 });
 
-const named = ({ topics }: SessionPart<Wanted>): number[] =>
+const named = ({ topics }: SessionPart<WantedTopic<WantedPartition>>): number[] =>
   topics.flatMap(({ partitions }) => partitions.map(({ partition }) => partition));
 
 describe('the session in which a reader fetches', () => {
@@ -109,7 +114,12 @@ const quiet = {
   currentLeader: null,
 };
 
-function requestOf({ sessionId, sessionEpoch, topics, forgottenTopicsData }: SessionPart<Wanted>) {
+function requestOf({
+  sessionId,
+  sessionEpoch,
+  topics,
+  forgottenTopicsData,
+}: SessionPart<WantedTopic<WantedPartition>>) {
   return {
     sessionId,
     sessionEpoch,

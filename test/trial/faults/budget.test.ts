@@ -3,16 +3,35 @@ import type { Arena } from '../../../src/trial/arena/arena.ts';
 import { Budget } from '../../../src/trial/faults/budget.ts';
 import type { Fault } from '../../../src/trial/faults/registry.ts';
 
-/** Why b1 may not be wiped, while it and b2 are in sync for one partition. */
-function whyNot(adding: number[], removing: number[]): string | null {
+const wipe = { kind: 'wipe', needs: 'copy' } as Fault;
+
+/** While b1 and b2 are in sync for one partition. */
+function budgetWhile(adding: number[], removing: number[]): Budget {
   const state = { partition: 'orders-0', replicas: [1, 2, 3], isr: [1, 2], adding, removing };
   const arena = {
     wholeness: { isPresent: () => true },
     view: { partitions: new Map([['orders-0', state]]) },
     roster: { nodes: ['b1', 'b2', 'b3'], machineOf: (node: number) => `b${node}` },
   } as unknown as Arena;
-  return new Budget(arena).unmetNeed({ kind: 'wipe', needs: 'copy' } as Fault, ['b1']);
+  return new Budget(arena);
 }
+
+const whyNot = (adding: number[], removing: number[]): string | null =>
+  budgetWhile(adding, removing).unmetNeed(wipe, ['b1']);
+
+it.each([
+  ['late-request', 'BrokerRegistration', 'beyond the budget while registrations come late'],
+  ['stragglers', 'BrokerRegistration', 'beyond the budget while registrations come late'],
+  ['lost-answer', 'BrokerRegistration', null],
+  ['late-request', 'Produce', null],
+])('the budget, for a wipe during %s of %s: %s', (kind, api, why) => {
+  const budget = budgetWhile([], []);
+  const fault = { kind, api } as Fault;
+  budget.struck(fault, ['b3']);
+  expect(budget.unmetNeed(wipe, ['b1'])).toBe(why);
+  budget.ended(fault);
+  expect(budget.unmetNeed(wipe, ['b1'])).toBeNull();
+});
 
 describe('during a reassignment the budget', () => {
   it('counts on a copy that stays', () => {
