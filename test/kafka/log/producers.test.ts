@@ -123,6 +123,16 @@ describe('producer state', () => {
     expect(send(again, 9)).toBe('at 9');
   });
 
+  it('survives reopening where all its records are deleted, by the snapshot at the start', async () => {
+    const disk = new MemoryDisk();
+    const log = openLog(disk);
+    for (let sequence = 0; sequence < 3; sequence++) send(log, sequence);
+    log.advanceLogStart(3);
+    expect(log.deleteOldSegments(3)).toBe(1);
+    await log.close();
+    expect(send(openLog(disk, { cleanShutdown: true }), 2)).toBe('duplicate of 2');
+  });
+
   it('goes back with a truncation', () => {
     const log = openLog(new MemoryDisk(), { settings: { segmentBytes: 200 } });
     for (let sequence = 0; sequence < 9; sequence++) send(log, sequence);

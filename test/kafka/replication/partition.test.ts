@@ -62,6 +62,14 @@ describe('a replica', () => {
     expect(bench.world.disk.list('data')).toEqual(['orders-0']);
   });
 
+  it('takes new settings of its topic, though the image has lost that topic since', () => {
+    const bench = new Bench().start().create({});
+    const { image, manager } = bench;
+    image.apply(topicRemoval, image.appliedOffset + 1);
+    manager.onMetadata(image, { ...emptyDelta(), configs: new Set(['orders']) });
+    expect([[...manager.partitions].length, bench.world.logged]).toEqual([1, []]);
+  });
+
   it('that is deleted leaves no flush behind, and nothing to tell the controller', async () => {
     const bench = new Bench({ directories: ['data'], topic: { flushMs: 50 } }).start();
     const { timersPending } = bench.world;

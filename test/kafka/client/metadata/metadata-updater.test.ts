@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ClientOptions } from '../../../../src/kafka/client/settings.ts';
 import { metadataApi } from '../../../../src/kafka/protocol/apis/03-metadata.ts';
+import { apiVersionsApi } from '../../../../src/kafka/protocol/apis/18-api-versions.ts';
 import { FakeCluster } from '../fake-cluster.ts';
 import { partsOn } from '../parts-on.ts';
 
@@ -91,6 +92,14 @@ describe('an updater', () => {
     updater.addTopic('u');
     await cluster.runFor(5000);
     expect(asked()).toEqual([['t'], ['t', 'u']]);
+  });
+
+  it('that is closed connects to nobody, whoever asks for metadata', async () => {
+    const { cluster, updater } = await updating();
+    updater.close();
+    updater.request();
+    await cluster.runFor(1000);
+    expect(cluster.seen(apiVersionsApi)).toEqual([]);
   });
 
   it.each([
