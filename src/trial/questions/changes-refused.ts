@@ -7,7 +7,6 @@ import { zeroUuid } from '../../base/ids.ts';
 import { createTopicsApi } from '../../kafka/protocol/apis/19-create-topics.ts';
 import { deleteTopicsApi } from '../../kafka/protocol/apis/20-delete-topics.ts';
 import { createPartitionsApi } from '../../kafka/protocol/apis/37-create-partitions.ts';
-import { incrementalAlterConfigsApi } from '../../kafka/protocol/apis/44-incremental-alter-configs.ts';
 import { alterPartitionReassignmentsApi } from '../../kafka/protocol/apis/45-alter-partition-reassignments.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import { type Asker, differences, ordinaryTopic, type Question } from './question.ts';
@@ -42,7 +41,6 @@ export const whichChangesAreRefused: Question = async (asker, { view }) => {
       ...(await newTopics(asker, broker, topic.name)),
       ...(await deletions(asker, broker)),
       ...(await morePartitions(asker, broker, topic)),
-      ...(await settings(asker, broker, topic.name)),
       ...(await otherReplicas(asker, broker, topic.name)),
     ];
     const told = answered.map(([what, code]) => [what, errorName(code ?? -1)] as const);
@@ -124,27 +122,6 @@ async function morePartitions(
     const body = { topics, timeoutMs, validateOnly: true };
     const { results } = await ask(broker, createPartitionsApi, body);
     answered.push([`${count} partitions for ${topic}`, results[0]?.errorCode, due]);
-  }
-  return answered;
-}
-
-async function settings({ ask }: Asker, broker: NodeId, topic: string): Promise<Answered> {
-  const [ofTopic, ofBroker] = [2, 4];
-  const answered: Answered[number][] = [];
-  for (const [due, resourceType, resourceName, name, value] of [
-    [none, ofTopic, topic, 'retention.ms', '86400000'],
-    [invalidConfig, ofTopic, topic, 'no.such.setting', '1'],
-    [invalidConfig, ofTopic, topic, 'retention.ms', 'a while'],
-    [unknownTopicOrPartition, ofTopic, notThere, 'retention.ms', '1000'],
-    [invalidRequest, ofTopic, '', 'retention.ms', '1000'],
-    [invalidRequest, ofBroker, String(nobody), 'log.retention.ms', '1000'],
-    [invalidRequest, ofBroker, 'somebody', 'log.retention.ms', '1000'],
-  ] as const) {
-    const configs = [{ name, configOperation: 0, value }];
-    const body = { resources: [{ resourceType, resourceName, configs }], validateOnly: true };
-    const { responses } = await ask(broker, incrementalAlterConfigsApi, body);
-    const what = `${name}=${value} for ${resourceName || 'any topic'}`;
-    answered.push([what, responses[0]?.errorCode, due]);
   }
   return answered;
 }

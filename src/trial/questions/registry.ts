@@ -12,6 +12,7 @@ import {
 } from './requests-refused.ts';
 import { whatSessionsRead } from './sessions.ts';
 import { whichSettingsHold } from './settings.ts';
+import { whichSettingsAreTaken } from './settings-judged.ts';
 import { whichTopicsAreUnknown, whoLeads, whoLeadsForOlderClients, whoMayLead } from './topics.ts';
 import {
   howTransactionsEnded,
@@ -25,6 +26,7 @@ export const ofGroups: readonly Question[] = [whoIsInGroups, whoMayNotActForGrou
 /** When nobody writes or reads any more. What is refused comes first: it must leave no trace. */
 export const ofAllElse: readonly Question[] = [
   whichChangesAreRefused,
+  whichSettingsAreTaken,
   whichReadsAreRefused,
   whichWritesAreRefused,
   whoMayNotActForProducers,

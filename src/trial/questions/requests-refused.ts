@@ -96,11 +96,16 @@ function wrongWrites() {
   const sound = buildBatch({ records });
   const spoilt = sound.slice();
   spoilt[spoilt.length - 1]! ^= 1;
+  const withByte = (at: number, byte: number) => sound.map((own, i) => (i === at ? byte : own));
+  const [lengthAt, magicAt] = [11, 16];
   const unnumbered = buildBatch({ records, producerId: 1 << 30, producerEpoch: 0 });
   const { corruptMessage, invalidRecord, invalidRequiredAcks } = errorCode;
   return [
     ['with two acknowledgements', 2, sound, invalidRequiredAcks],
     ['of spoilt records', -1, spoilt, corruptMessage],
+    ['that is shorter than any batch', -1, withByte(lengthAt, 1), corruptMessage],
+    ['of a format to come', -1, withByte(magicAt, 3), corruptMessage],
+    ['of a former format', -1, withByte(magicAt, 1), invalidRecord],
     ['of half a batch', -1, sound.subarray(0, sound.length >> 1), invalidRecord],
     ['of two batches', -1, Uint8Array.of(...sound, ...sound), invalidRecord],
     ['that names its offset', -1, buildBatch({ records, baseOffset: 7 }), invalidRecord],

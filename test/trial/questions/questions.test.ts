@@ -33,6 +33,7 @@ import {
 } from '../../../src/trial/questions/requests-refused.ts';
 import { whatSessionsRead } from '../../../src/trial/questions/sessions.ts';
 import { whichSettingsHold } from '../../../src/trial/questions/settings.ts';
+import { whichSettingsAreTaken } from '../../../src/trial/questions/settings-judged.ts';
 import {
   whichTopicsAreUnknown,
   whoLeads,
@@ -464,6 +465,7 @@ describe('what is refused', () => {
       DeleteTopics: { responses: [] },
       CreatePartitions: { results: [done] },
       IncrementalAlterConfigs: { responses: [done] },
+      AlterConfigs: { responses: [done] },
       AlterPartitionReassignments: { responses: [done] },
       Fetch: { responses: [done] },
       ListOffsets: { topics: [done] },
@@ -474,10 +476,13 @@ describe('what is refused', () => {
       EndTxn: done,
     };
     expect(await wrong(whichChangesAreRefused, answers)).toContain("creating topic 'with spaces'");
+    expect(await wrong(whichSettingsAreTaken, answers)).toContain(
+      "set retention.ms a while for topic 'orders', in place of all",
+    );
     expect(await wrong(whichReadsAreRefused, answers)).toContain(
       'a read of orders-0, behind its end',
     );
-    expect(await wrong(whichWritesAreRefused, answers)).toHaveLength(7);
+    expect(await wrong(whichWritesAreRefused, answers)).toHaveLength(10);
     expect(await wrong(whoMayNotActForProducers, answers)).toHaveLength(4);
     expect(await wrong(whoMayNotActForGroups, answers)).toHaveLength(2);
   });
