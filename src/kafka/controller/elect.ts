@@ -190,8 +190,8 @@ function recordOf(
   outcome: Outcome,
   { directory, raisesEpoch = false }: PartitionChange,
 ): MetadataRecord | null {
-  // A new leader epoch fences what a replica that goes has fetched. One that counts as lost may have
-  // been fetched anew since, and be lost again.
+  // A new leader epoch fences what a replica that goes has fetched. One that counts as lost may
+  // have been fetched anew since, and be lost again.
   const loses =
     partition.replicas.some((replica) => !outcome.replicas.includes(replica)) ||
     directory?.id === lostDirectory;

@@ -249,7 +249,7 @@ export class ReplicaRoles {
       return null;
     }
     const isLost = directoryOf(state, this.#node) === lostDirectory;
-    // In an epoch in which it has fetched, a late fetch of it could bring an empty one into the ISR.
+    // Else a late fetch of this one could bring the empty one into the ISR.
     const isFenced = state.leaderEpoch > (partition.state?.leaderEpoch ?? -1);
     if (!this.#damaged.has(partition) || !isLost || !isOthers || !isFenced) return partition;
     this.#remove(partition);

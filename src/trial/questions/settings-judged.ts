@@ -1,4 +1,4 @@
-/** Changes of settings that are only to be looked at: good ones are taken, each other one is not. */
+/** Changes of settings that are only to be looked at: good ones are taken, and no others. */
 import { configResource } from '../../kafka/metadata/config-def.ts';
 import { alterConfigsApi } from '../../kafka/protocol/apis/33-alter-configs.ts';
 import { incrementalAlterConfigsApi } from '../../kafka/protocol/apis/44-incremental-alter-configs.ts';
