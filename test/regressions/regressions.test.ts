@@ -375,6 +375,12 @@ const regressions: readonly Regression[] = [
     cause: 'the budget counted on a broker that a late registration of a dead process put out',
     recurs: 'registration-replaced',
   },
+  {
+    plan: 'two-owners-of-a-topic-made-again',
+    scenario: swarm,
+    cause: 'a member read a topic that was made again before it was told who owns that',
+    recurs: 'topic-recreated',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

@@ -2,7 +2,6 @@ import type { Micros, Offset } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { readsFromStart } from '../guarantees/guarantees.ts';
 import type { Stay } from '../history/groups.ts';
-import type { History } from '../history/history.ts';
 import { processedAtLeastOnce, processedOnce } from '../properties/processing.ts';
 import type { Case, Checker, Report } from './contract.ts';
 import { memberEvidence, readEvidence } from './evidence.ts';
@@ -30,7 +29,8 @@ interface Line {
 /**
  * `processed-once`: no record is processed twice in one group. `processed-at-least-once`: of all
  * records below what a group has committed, from where it began to read, each was processed. Which
- * of the two an application is promised depends on when it commits.
+ * of the two an application is promised depends on when it commits. Neither is in a topic that was
+ * made again: the owner of an old partition reads and commits the new one of its name.
  */
 export const checkProcessing: Checker = (given, report) => {
   for (const line of linesOf(given, report).values()) {
@@ -42,7 +42,8 @@ export const checkProcessing: Checker = (given, report) => {
   }
 };
 
-function linesOf({ history, guarantees }: Case, report: Report): ReadonlyMap<string, Line> {
+function linesOf(given: Case, report: Report): ReadonlyMap<string, Line> {
+  const { history, guarantees } = given;
   const lines = new Map<string, Line>();
   const lineOf = ({ group }: Stay, partition: string): Line => {
     const key = `${group}/${partition}`;
@@ -63,7 +64,7 @@ function linesOf({ history, guarantees }: Case, report: Report): ReadonlyMap<str
     for (const { partition, offset } of offsets)
       noteCommit(lineOf(stays[stay]!, partition), offset, { atUs, by });
   }
-  noteProcessed(history, lineOf, report);
+  noteProcessed(given, lineOf, report);
   return lines;
 }
 
@@ -73,11 +74,13 @@ function noteCommit(line: Line, offset: Offset, deed: Deed): void {
 }
 
 function noteProcessed(
-  { groups }: History,
+  given: Case,
   lineOf: (stay: Stay, partition: string) => Line,
   report: Report,
 ): void {
+  const { groups } = given.history;
   for (const { stay, atUs, partition, offsets } of groups.processed) {
+    if (isUnclear(given, partition)) continue;
     const { by } = groups.stays[stay]!;
     const line = lineOf(groups.stays[stay]!, partition);
     for (const offset of offsets) {

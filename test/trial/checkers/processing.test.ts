@@ -138,6 +138,16 @@ describe('processed-at-least-once', () => {
 });
 
 describe('processed-once', () => {
+  it.each([
+    ['orders-0', ['processed-once']],
+    ['orders-0#2', []],
+  ])('is not owed of a topic that was made again: %s', (name, broken) => {
+    const scene = new GroupScene();
+    for (const { id: stay } of [scene.stay('m1'), scene.stay('m2')])
+      scene.history.groups.process({ stay, atUs: 2, partition: name, offsets: [0] });
+    expect(propertiesOf(scene.judge({ commits: 'before' }))).toEqual(broken);
+  });
+
   it('two members processed one record', () => {
     const scene = new GroupScene();
     const [first, second] = [scene.stay(), scene.stay('m2')];
