@@ -56,6 +56,17 @@ const backFromRemoval: Sight = () => {
   };
 };
 
+/** A node appends records, and has not told yet that it lost the quorum to another one. */
+const deposedUntold: Sight = () => {
+  const leadsIn = new Map<number, number>();
+  return (seen) => {
+    if (seen.kind === 'quorum-state')
+      leadsIn.set(seen.node, seen.role === 'leader' ? seen.epoch : -1);
+    const own = seen.kind === 'batch-appended' ? (leadsIn.get(seen.node) ?? -1) : -1;
+    return own >= 0 && own < Math.max(...leadsIn.values());
+  };
+};
+
 /** A leader starts of which a later epoch is committed already. */
 const lateLeader: Sight = () => {
   const newest = new Map<string, number>();
@@ -380,6 +391,12 @@ const regressions: readonly Regression[] = [
     scenario: swarm,
     cause: 'a member read a topic that was made again before it was told who owns that',
     recurs: 'topic-recreated',
+  },
+  {
+    plan: 'deposed-while-its-election-is-held',
+    scenario: swarm,
+    cause: 'the checker took what a broker appended for a deed of the controller beside it',
+    recurs: deposedUntold,
   },
 ];
 

@@ -384,7 +384,10 @@ describe('what controllers answer about elections', () => {
     // Twice in a row.
     expect(judged([lead, heartbeat(2_500), heartbeat(5_000)])).toEqual([]);
     const appends = goesOn.map(({ atMs }, offset) => ({ ...appended(2, offset, 4), atMs: atMs! }));
-    expect(judged([lead, ...appends])).toEqual(['leads-with-majority']);
+    expect(judged([lead, ...appends])).toEqual([]);
+    const ofMetadata = { topicId: zeroUuid, partition: '__cluster_metadata-0' };
+    const decides = appends.map((one) => ({ ...one, ...ofMetadata }));
+    expect(judged([lead, ...decides])).toEqual(['leads-with-majority']);
     const observer = { replicaState: { replicaId: 7 }, topics: [] };
     const serves = goesOn.map(({ atMs }) => ({ ...fetched(atMs!), request: observer }));
     expect(judged([lead, ...serves])).toEqual(['leads-with-majority']);

@@ -1,4 +1,4 @@
-import type { LeaderEpoch, Micros, NodeId } from '../../../base/ids.ts';
+import { type LeaderEpoch, type Micros, type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { beginQuorumEpochApi } from '../../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
@@ -92,7 +92,9 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         }
       },
       // A sign of life of who answers nobody: whatever it committed would have to come first.
+      // Its broker may write on while it stores a later election, of which it tells only then.
       'batch-appended': (seen) => {
+        if (seen.observation.topicId !== zeroUuid) return;
         const tenure = tenures.get(seen.observation.node);
         if (tenure !== undefined)
           checkTenure(tenure, seen.atUs, timing, report, () => seenEvidence(seen));
