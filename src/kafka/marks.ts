@@ -284,6 +284,9 @@ const groups = {
   'member-gives-up-first': { means: 'a member has to give up something before it is given more' },
   'member-gives-up-more': { means: 'it has given up something, and has to give up more' },
   'partition-not-free': { means: 'a member waits for what another has not given up yet' },
+  'upgrade-refused': {
+    means: 'a classic group cannot be taken over, and refuses a member of KIP-848',
+  },
   'group-upgraded': { means: 'a classic group is taken over by KIP-848' },
   'group-downgraded': { means: 'a group of KIP-848 becomes a classic one' },
   'offset-expired': { means: 'a committed offset has grown too old' },

@@ -398,6 +398,12 @@ const regressions: readonly Regression[] = [
     cause: 'the checker took what a broker appended for a deed of the controller beside it',
     recurs: deposedUntold,
   },
+  {
+    plan: 'members-refused-again-and-again',
+    scenario: swarm,
+    cause: 'the last look missed members in a group that refuses them for their protocol',
+    recurs: 'upgrade-refused',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

@@ -3,6 +3,7 @@ import type { NodeId, Offset } from '../../base/ids.ts';
 import type { TopicPartition } from '../../kafka/client/group/topic-partition.ts';
 import { Beliefs } from '../checkers/groups/beliefs.ts';
 import { liveStays } from '../checkers/groups/converging.ts';
+import type { GroupHistory, Stay } from '../history/groups.ts';
 import { topicOf } from '../history/incarnations.ts';
 import { type Difference, differences, type Question, type Truth } from './question.ts';
 
@@ -52,11 +53,18 @@ export const whoIsInGroups: Question = async ({ groupAdmin }, truth) => {
         partitionsInWords(assignment.map(nameOf)),
       ]),
     ]);
+    // Who was refused tries again each second, and may be so again: where the group is of the other
+    // protocol, and cannot change.
+    const isIn = (stay: Stay): boolean =>
+      owned.has(stay.by) ||
+      members.some(({ clientId }) => clientId === stay.by) ||
+      !followsRefusal(stay, history.groups);
     const is = new Map([
       [`group ${groupId}`, 'Stable'],
       [`group ${groupId} in the list`, 'Stable'],
       ...live
         .get(groupId)!
+        .filter(isIn)
         .map(({ by }): [string, string] => [
           `what ${by} has in group ${groupId}`,
           partitionsInWords(owned.get(by) ?? []),
@@ -65,6 +73,9 @@ export const whoIsInGroups: Question = async ({ groupAdmin }, truth) => {
     return differences(broker, told, is);
   });
 };
+
+const followsRefusal = ({ by, id }: Stay, { stays }: GroupHistory): boolean =>
+  stays.findLast((before) => before.by === by && before.id < id)?.ended === 'failed';
 
 /** Who has gone without a word is put out, by whoever coordinates its group by then. */
 export const whoHasVanished: Question = async ({ groupAdmin }, truth) => {

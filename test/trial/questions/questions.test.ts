@@ -413,6 +413,20 @@ describe('of groups and transactions', () => {
     ]);
   });
 
+  it.each([
+    ['closed', ['what m2 has in group readers']],
+    ['failed', []],
+  ] as const)('of a consumer that lives, unless it was just refused: %s', async (ended, missed) => {
+    const is = truth();
+    const { groups } = is.history;
+    const { id: _, ...like } = groups.stays[0]!;
+    const begin = () => groups.begin({ ...like, by: 'm2' }, like.subscriptions[0]);
+    begin().ended = ended;
+    begin();
+    const found = await whoIsInGroups(askerWith({ listed, described: [group] }), is);
+    expect(found.map(({ what }) => what)).toEqual(missed);
+  });
+
   it('what is committed', async () => {
     const offsets = (offset: number) => ({ offsets: [{ topic: 'orders', partition: 0, offset }] });
     expect(await wrong(whatGroupsCommitted, offsets(2))).toEqual([]);

@@ -65,7 +65,8 @@ export class ConsumerGroup {
     const { settings, topics } = this.#core.context;
     const isSmall = snapshot.members.length <= settings.maxSize;
     const seed = settings.mayUpgrade && isSmall ? upgraded(snapshot, topics) : null;
-    if (seed !== null) this.#core.seed = seed;
+    if (seed === null) mark('upgrade-refused');
+    else this.#core.seed = seed;
     return seed !== null;
   }
 
