@@ -404,6 +404,12 @@ const regressions: readonly Regression[] = [
     cause: 'the last look missed members in a group that refuses them for their protocol',
     recurs: 'upgrade-refused',
   },
+  {
+    plan: 'rack-with-a-damaged-broker',
+    scenario: swarm,
+    cause: 'the budget let a good broker be killed together with a damaged one that was in sync',
+    recurs: 'replica-damaged',
+  },
 ];
 
 /** Counts what a trial reaches, and waits for what must recur. */

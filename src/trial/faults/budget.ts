@@ -83,19 +83,22 @@ export class Budget {
    * Each partition of these machines must have other replicas in sync, all of which are there and
    * stopped by no fault in force. One that is not there stands in the ISR by virtue of what it was,
    * until it registers again: if the good one were fenced meanwhile, those that lost all would be
-   * left as the ISR. One of them must stay, whether a reassignment ends or is taken back.
+   * left as the ISR. So no good one is struck together with such a one either. One of the others
+   * must stay, whether a reassignment ends or is taken back.
    */
   #missingCopy(machines: readonly string[]): string | null {
     const { machineOf } = this.#roster;
     const endangered = new Set(machines);
     for (const strike of this.#inForce.values()) for (const name of strike) endangered.add(name);
-    const isSafe = (node: NodeId): boolean =>
-      !endangered.has(machineOf(node)) && this.#wholeness.isPresent(node);
+    const isPresent = (node: NodeId): boolean => this.#wholeness.isPresent(node);
+    const isSafe = (node: NodeId): boolean => !endangered.has(machineOf(node)) && isPresent(node);
     for (const { partition, replicas, isr, adding, removing } of this.#view.partitions.values()) {
       if (!replicas.some((node) => machines.includes(machineOf(node)))) continue;
       const others = isr.filter((node) => !machines.includes(machineOf(node)));
       const stays = (node: NodeId): boolean => !adding.includes(node) && !removing.includes(node);
-      if (!others.some(stays) || !others.every(isSafe))
+      const struck = isr.filter((node) => !others.includes(node));
+      const takesGoodOne = struck.length > 1 && !struck.every(isPresent);
+      if (!others.some(stays) || !others.every(isSafe) || takesGoodOne)
         return `beyond the budget while others may lack ${partition}`;
     }
     return null;

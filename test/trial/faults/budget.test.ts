@@ -8,8 +8,12 @@ const wipe = { kind: 'wipe', needs: 'copy' } as Fault;
 /** While b1 and b2 are in sync for one partition. */
 function budgetWhile(adding: number[], removing: number[]): Budget {
   const state = { partition: 'orders-0', replicas: [1, 2, 3], isr: [1, 2], adding, removing };
+  return budgetOf(state, () => true);
+}
+
+function budgetOf(state: object, isPresent: (node: number) => boolean): Budget {
   const arena = {
-    wholeness: { isPresent: () => true },
+    wholeness: { isPresent },
     view: { partitions: new Map([['orders-0', state]]) },
     roster: { nodes: ['b1', 'b2', 'b3'], machineOf: (node: number) => `b${node}` },
   } as unknown as Arena;
@@ -31,6 +35,16 @@ it.each([
   expect(budget.unmetNeed(wipe, ['b1'])).toBe(why);
   budget.ended(fault);
   expect(budget.unmetNeed(wipe, ['b1'])).toBeNull();
+});
+
+it.each([
+  [['b1', 'b3'], 'beyond the budget while others may lack orders-0'],
+  [['b3'], null],
+])('while b3 is damaged and in sync the budget says of %s: %s', (machines, why) => {
+  const replicas = [1, 2, 3];
+  const state = { partition: 'orders-0', replicas, isr: replicas, adding: [], removing: [] };
+  const budget = budgetOf(state, (node) => node !== 3);
+  expect(budget.unmetNeed(wipe, machines)).toBe(why);
 });
 
 describe('during a reassignment the budget', () => {

@@ -91,14 +91,7 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
           tenures.set(node, { node, epoch, heard: new Map(), ...began });
         }
       },
-      // A sign of life of who answers nobody: whatever it committed would have to come first.
-      // Its broker may write on while it stores a later election, of which it tells only then.
-      'batch-appended': (seen) => {
-        if (seen.observation.topicId !== zeroUuid) return;
-        const tenure = tenures.get(seen.observation.node);
-        if (tenure !== undefined)
-          checkTenure(tenure, seen.atUs, timing, report, () => seenEvidence(seen));
-      },
+      'batch-appended': (seen) => checkAppend(tenures, seen, timing, report),
     },
     demands: { BeginQuorumEpoch: (demand) => checkClaim(tenures, demand, timing, report) },
     statements: {
@@ -223,6 +216,21 @@ function checkTenure(
     partition: null,
     evidence: [evidence(tenure)],
   });
+}
+
+/**
+ * A sign of life of who answers nobody: whatever it committed would have to come first. What its
+ * broker appends is none: that writes on while the node stores a later election, not yet told.
+ */
+function checkAppend(
+  tenures: ReadonlyMap<NodeId, Tenure>,
+  seen: SeenOf<'batch-appended'>,
+  timing: QuorumTiming,
+  report: Report,
+): void {
+  const { node, topicId } = seen.observation;
+  if (topicId === zeroUuid)
+    checkTenure(tenures.get(node), seen.atUs, timing, report, () => seenEvidence(seen));
 }
 
 /** Who is cut off from everybody answers nobody, and goes on telling the voters that it leads. */
