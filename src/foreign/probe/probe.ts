@@ -1,0 +1,70 @@
+/**
+ * What a replay can learn about the user's code: which line wrote to a socket, threw, or waits.
+ * User code is every file outside `node_modules`. A probe observes one program; it never changes
+ * the digest, and it reports the same sites on Node, Deno and Bun.
+ */
+
+/** A position in the original source, after source maps. Lines and columns start at 1. */
+export interface SourceSite {
+  /** Absolute path. */
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  /** That source line, trimmed, at most 200 characters. */
+  readonly text: string;
+}
+
+export interface ProbedConnection {
+  /** Unique within one process. */
+  readonly id: number;
+  readonly remoteHost: string;
+  readonly remotePort: number;
+  readonly localPort: number;
+}
+
+/** Something that keeps a process from exiting, with the user's call that led to it. */
+export interface LiveHandle {
+  /** `operation` is a pending file, DNS or crypto call. */
+  readonly kind: 'timer' | 'immediate' | 'socket' | 'server' | 'operation';
+  readonly site: SourceSite | null;
+}
+
+export interface ProbedProcess {
+  /** Oldest first; empty after the process has exited. */
+  keptAliveBy(): LiveHandle[];
+}
+
+/** Every method is optional. Sites are interned: one position is always the same object. */
+export interface CodeProbe {
+  /** A process starts. Later calls belong to it, until `started` is called again. */
+  started?(process: ProbedProcess): void;
+  /** Bytes given to `socket.write()`, in order, with the user's call that led to them. */
+  wrote?(connection: ProbedConnection, bytes: Uint8Array, site: SourceSite | null): void;
+  /** User code is about to call or construct something; its arguments are evaluated. */
+  called?(site: SourceSite): void;
+  /** An exception left a user function. Once per error object, with the innermost user line. */
+  threw?(error: { name: string; message: string }, site: SourceSite): void;
+  /** User code begins an `await`. The returned function is called when it resumes or rejects. */
+  awaits?(site: SourceSite): () => void;
+  /** A signal is delivered. `handlers` are the user's calls that registered its listeners. */
+  onSignal?(signal: string, listeners: { handlers: SourceSite[] }): void;
+}
+
+/** The uncaught exception or unhandled rejection that ended a process. */
+export interface Crash {
+  readonly name: string;
+  /** The engine words its own errors, so this text can differ between runtimes. */
+  readonly message: string;
+  /** The innermost user frame of the error's stack. */
+  readonly site: SourceSite | null;
+}
+
+/** Options of `nodeProgram` that report on the user's code. */
+export interface CodeObservers {
+  /** Instruments user code. Without it, nothing is instrumented. */
+  readonly probe?: CodeProbe;
+  /** Called just before the process exits because of an error. Needs no probe. */
+  readonly onCrash?: (crash: Crash) => void;
+  /** Called when the program calls `process.exit`. Needs no probe. */
+  readonly onExitCall?: (code: number, site: SourceSite | null) => void;
+}
