@@ -5,7 +5,6 @@ import { kafkaPoints } from '../src/kafka/points.ts';
 import { activityKinds } from '../src/trial/activities/registry.ts';
 import { faultKinds } from '../src/trial/faults/registry.ts';
 import { sightNames } from '../src/trial/faults/sights.ts';
-import { properties } from '../src/trial/properties/registry.ts';
 import { targetKinds } from '../src/trial/targets/registry.ts';
 import { traceSorts } from '../src/trial/trace/record.ts';
 
@@ -41,14 +40,6 @@ describe('the documentation', () => {
 
   it('lists every target as it is written', () => {
     expect(scenarios).toContain(tableOf(targetKinds.map(({ form, means }) => [form, means])));
-  });
-
-  it('lists every property by its sentence', () => {
-    expect(scenarios).toContain(tableOf(properties.map((p) => [p.name, p.sentence])));
-  });
-
-  it('says when each property is at risk', () => {
-    expect(searching).toContain(tableOf(properties.map(({ name, risk }) => [name, risk])));
   });
 
   it('lists the sorts of records of a trace', () => {

@@ -23,12 +23,15 @@ import { exitCode, UsageError } from './exit.ts';
 import { reporterNames } from './reporter-names.ts';
 import type { RunFlags } from './sweep/settings.ts';
 
-function program(done: Done): Command {
+/** The command tree. The CLI reference is generated from it. */
+export function program(done: Done): Command {
   const ordeal = new Command('ordeal')
     .description(
-      'Puts a Kafka-compatible cluster on trial: seeded faults, checked guarantees, exact replays.',
+      'Deterministic simulation testing for Kafka services: seeded faults, checks and exact ' +
+        'replays.',
     )
     .version(packageVersion())
+    .addHelpText('after', afterHelp)
     .exitOverride();
   addTrials(ordeal, done);
   addShrink(ordeal, done);
@@ -42,31 +45,55 @@ function program(done: Done): Command {
   return ordeal;
 }
 
+const afterHelp = `
+A scenario describes a cluster, your services, load and faults. A trial runs it with one seed,
+and the same seed always gives the same run. Start with: ordeal init
+
+Exit codes: 0 pass, 1 property violated, 2 inconclusive, 3 not deterministic, 64 usage error,
+70 internal error, 130 interrupted.`;
+
 type Done = (code: number) => void;
 
-const outputDir = (): Option => single('--output-dir <directory>', 'where results are kept');
+const reporterHelp = `output format, optionally to a file; can be repeated: ${reporterNames.join(', ')}`;
+
+const outputDir = (): Option =>
+  single('--output-dir <directory>', 'directory for results (default: reports)');
 
 function addTrials(ordeal: Command, done: Done): void {
   ordeal
     .command('run')
-    .description('run scenarios (all, if none is named) over seeds and judge them')
-    .argument('[scenario...]', 'names of stock scenarios or paths of scenario files')
-    .option('--seed <seed>', 'one seed; repeatable', collect)
-    .addOption(single('--seeds <first..last>', 'a range of seeds'))
-    .addOption(single('--runs <count>', 'seeds 1 to count'))
-    .addOption(single('--budget <amount>', 'how long: 10m, 90s or 500t (trials)'))
-    .addOption(single('--shard <i/n>', 'of n machines the part of the i-th, from 1'))
-    .option('--last-failed', 'what did not pass in the newest sweep')
-    .option('--resume', 'go on with a sweep that was cut off')
-    .option('--watch', 'run again whenever a file of the folder changes')
-    .addOption(single('-j, --workers <count>', 'processes to run in (default: one a core)'))
-    .addOption(single('--bail <count>', 'stop after so many failures'))
-    .option('--verify', 'run each seed again in another process and compare')
-    .option('--coverage', 'tell what the sweep has reached, and what it never did')
-    .addOption(single('--keep <which>', 'files of all, failed (default) or none of the trials'))
-    .option('--no-shrink', 'leave new failures as they are')
-    .addOption(single('--queue <address>', 'have `ordeal worker` run them: redis://host:6379'))
-    .option('--reporter <name[=file]>', `${reporterNames.join(', ')}; repeatable`, collect)
+    .description('run scenarios on one or more seeds and check the results')
+    .argument(
+      '[scenario...]',
+      'scenario files or built-in scenario names (default: all built-in scenarios)',
+    )
+    .option('--seed <seed>', 'run this seed; can be repeated (default: 1)', collect)
+    .addOption(single('--seeds <first..last>', 'run a range of seeds, such as 1..100'))
+    .addOption(single('--runs <count>', 'run seeds 1 to <count>'))
+    .addOption(
+      single('--budget <amount>', 'stop after a time (10m, 90s) or a number of trials (500t)'),
+    )
+    .addOption(single('--shard <i/n>', 'run shard i of n (i starts at 1)'))
+    .option('--last-failed', 'rerun the seeds that did not pass in the last run')
+    .option('--resume', 'continue an interrupted run')
+    .option('--watch', 'rerun when a file in the current directory changes')
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
+    .addOption(single('--bail <count>', 'stop after <count> failures'))
+    .option('--verify', 'check determinism: run each seed again in another process and compare')
+    .option('--coverage', 'print which properties, faults and code paths the run exercised')
+    .addOption(
+      single('--keep <which>', 'which trials keep their files: all, failed (default) or none'),
+    )
+    .option('--no-shrink', 'do not minimize the plans of new failures')
+    .addOption(
+      single(
+        '--queue <address>',
+        'distribute trials to `ordeal worker` processes through Redis, such as redis://host:6379',
+      ),
+    )
+    .option('--reporter <name[=file]>', reporterHelp, collect)
     .addOption(outputDir())
     .action(async (names: string[], flags: RunFlags) => {
       const { run } = await import('./commands/run.ts');
@@ -75,9 +102,13 @@ function addTrials(ordeal: Command, done: Done): void {
 
   ordeal
     .command('worker')
-    .description('run trials that sweeps on other machines hand out, until interrupted')
-    .addOption(single('--queue <address>', 'such as redis://host:6379').makeOptionMandatory())
-    .addOption(single('-j, --workers <count>', 'processes to run in (default: one a core)'))
+    .description('run trials from a Redis queue that `ordeal run --queue` fills, until interrupted')
+    .addOption(
+      single('--queue <address>', 'Redis address, such as redis://host:6379').makeOptionMandatory(),
+    )
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
     .action(async (flags: WorkerFlags) => {
       const { worker } = await import('./commands/worker.ts');
       done(await worker(flags));
@@ -85,16 +116,24 @@ function addTrials(ordeal: Command, done: Done): void {
 
   ordeal
     .command('replay')
-    .description('run one seed again, traced')
-    .argument('<scenario>', 'name of a stock scenario or path of a scenario file')
-    .addOption(single('--seed <seed>', 'the seed').makeOptionMandatory())
-    .addOption(single('--plan <file>', "a saved or edited plan instead of the seed's own"))
-    .addOption(single('--trace <file>', 'write all that happens to this file'))
-    .option('--verify', 'run it once more, untraced, in another process and compare')
-    .option('--inspect', 'tell the state of the cluster: at the end, or where --until says')
-    .option('--step', 'walk through the trace event by event: from the start, or --until')
-    .addOption(single('--until <seconds>', 'the virtual time that is inspected'))
-    .addOption(single('--bug <id>', 'decide as an exhibit of the museum does'))
+    .description('rerun one seed with tracing and write its report')
+    .argument('<scenario>', 'scenario file or built-in scenario name')
+    .addOption(single('--seed <seed>', 'seed to run').makeOptionMandatory())
+    .addOption(
+      single(
+        '--plan <file>',
+        'use this plan (faults and workload as JSON) instead of generating one from the seed',
+      ),
+    )
+    .addOption(single('--trace <file>', 'write the event trace to this file'))
+    .option(
+      '--verify',
+      'check determinism: run again without tracing in another process and compare',
+    )
+    .option('--inspect', 'print the cluster state at the end, or at --until')
+    .option('--step', 'step through the trace one event at a time, from the start or from --until')
+    .addOption(single('--until <seconds>', 'virtual time for --inspect and --step'))
+    .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
     .addOption(outputDir())
     .action(async (name: string, flags: ReplayFlags) => {
       const { replay } = await import('./commands/replay.ts');
@@ -105,14 +144,16 @@ function addTrials(ordeal: Command, done: Done): void {
 function addShrink(ordeal: Command, done: Done): void {
   ordeal
     .command('shrink')
-    .description('find the smallest plan that still fails in the same way')
-    .argument('<scenario>', 'name of a stock scenario or path of a scenario file')
-    .addOption(single('--seed <seed>', 'the seed that fails'))
-    .addOption(single('--plan <file>', "a saved plan instead of the seed's own"))
-    .addOption(single('--bug <id>', 'decide as an exhibit of the museum does'))
-    .addOption(single('-j, --workers <count>', 'processes to run in (default: one a core)'))
-    .addOption(single('--runs <count>', 'try at most so many plans').default('1000'))
-    .addOption(single('--budget <time>', 'for at most so long').default('2m'))
+    .description('minimize a failure: find the smallest plan that fails in the same way')
+    .argument('<scenario>', 'result directory of a failed trial, or a scenario with --seed')
+    .addOption(single('--seed <seed>', 'failing seed'))
+    .addOption(single('--plan <file>', "start from this plan file instead of the seed's plan"))
+    .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
+    .addOption(single('--runs <count>', 'maximum number of plans to try').default('1000'))
+    .addOption(single('--budget <time>', 'time limit, such as 90s or 10m').default('2m'))
     .addOption(outputDir())
     .action(async (name: string, flags: ShrinkFlags) => {
       const { shrink } = await import('./commands/shrink.ts');
@@ -123,10 +164,10 @@ function addShrink(ordeal: Command, done: Done): void {
 function addTriage(ordeal: Command, done: Done): void {
   ordeal
     .command('triage')
-    .description('list the failures that are known, or mute some')
-    .argument('[failure...]', 'some of them, by their names')
-    .addOption(single('--mute <reason>', 'let them fail no run'))
-    .option('--unmute', 'let them count again')
+    .description('list, mute or unmute the failures that earlier runs found')
+    .argument('[failure...]', 'failure ids (default: all)')
+    .addOption(single('--mute <reason>', 'mute these failures, so that they no longer fail a run'))
+    .option('--unmute', 'unmute these failures')
     .addOption(outputDir())
     .action(async (ids: string[], flags: TriageFlags) => {
       const { triage } = await import('./commands/triage.ts');
@@ -137,10 +178,10 @@ function addTriage(ordeal: Command, done: Done): void {
 function addPlay(ordeal: Command, done: Done): void {
   ordeal
     .command('play')
-    .description('watch a cluster live in a browser, and strike it by hand')
-    .argument('[scenario]', 'name of a stock scenario or path of a scenario file', 'steady')
-    .addOption(single('--seed <seed>', 'the seed').default('1'))
-    .addOption(single('--port <port>', 'on loopback; 0 for any that is free').default('0'))
+    .description('watch a simulated cluster in a browser and inject faults manually')
+    .argument('[scenario]', 'scenario file or built-in scenario name', 'steady')
+    .addOption(single('--seed <seed>', 'seed to run').default('1'))
+    .addOption(single('--port <port>', 'port on 127.0.0.1; 0 picks a free port').default('0'))
     .addOption(outputDir())
     .action(async (name: string, flags: PlayFlags) => {
       const { play } = await import('./commands/play.ts');
@@ -151,12 +192,20 @@ function addPlay(ordeal: Command, done: Done): void {
 function addExplain(ordeal: Command, done: Done): void {
   ordeal
     .command('explain')
-    .description('say what a failure needs, and since when it could not be helped')
-    .argument('<result>', 'folder of a trial that broke something, or a scenario with --seed')
-    .addOption(single('--seed <seed>', 'the seed, of a scenario'))
-    .addOption(single('--bug <id>', 'decide as an exhibit of the museum does'))
-    .addOption(single('--futures <count>', 'other futures tried from each moment').default('8'))
-    .addOption(single('-j, --workers <count>', 'processes to run in (default: one a core)'))
+    .description(
+      'find which faults and settings a failure depends on, and when it became inevitable',
+    )
+    .argument('<result>', 'result directory of a failed trial, or a scenario with --seed')
+    .addOption(single('--seed <seed>', 'failing seed, when <result> is a scenario'))
+    .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
+    .addOption(
+      single('--futures <count>', 'random continuations to try from each point in time').default(
+        '8',
+      ),
+    )
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
     .addOption(outputDir())
     .action(async (asked: string, flags: ExplainFlags) => {
       const { explain } = await import('./commands/explain.ts');
@@ -167,11 +216,20 @@ function addExplain(ordeal: Command, done: Done): void {
 function addTrace(ordeal: Command, done: Done): void {
   ordeal
     .command('report')
-    .description('write pages that tell why trials failed, and one of the whole sweep')
-    .argument('[directory]', 'where results are kept: those of a sweep, or of one trial', 'reports')
-    .addOption(single('--pages <count>', 'trials that get a page at most').default('20'))
-    .addOption(single('--merge <directory>', 'tell the blobs that lie there as one sweep instead'))
-    .option('--reporter <name[=file]>', 'of --merge: as those of run; repeatable', collect)
+    .description('write an HTML report for each failed trial and a summary page')
+    .argument('[directory]', 'result directory of a run or of one trial', 'reports')
+    .addOption(single('--pages <count>', 'maximum number of trials that get a page').default('20'))
+    .addOption(
+      single(
+        '--merge <directory>',
+        'merge the shard results (blob reporter files) in this directory',
+      ),
+    )
+    .option(
+      '--reporter <name[=file]>',
+      'with --merge: a reporter, as for `ordeal run`; can be repeated',
+      collect,
+    )
     .addOption(outputDir())
     .action(async (directory: string, { merge: blobs, ...flags }: ReportFlags & MergeFlags) => {
       const { report } = await import('./commands/report.ts');
@@ -181,14 +239,19 @@ function addTrace(ordeal: Command, done: Done): void {
 
   ordeal
     .command('trace')
-    .description('tell a trace in words, a line for each record')
-    .argument('<file>', 'what a replay has written: trace.jsonl, or history.jsonl.gz')
-    .addOption(single('--only <sorts>', `some of ${Object.keys(traceSorts).join(', ')}`))
-    .addOption(single('--machine <name>', 'what concerns this machine'))
-    .addOption(single('--from <seconds>', 'from this virtual time on'))
-    .addOption(single('--until <seconds>', 'up to this virtual time'))
+    .description('print, filter or export a trace')
+    .argument('<file>', 'trace.jsonl or history.jsonl.gz from a result directory')
     .addOption(
-      single('--to <format>', 'as other tools read it: perfetto, shiviz; of a history json, edn'),
+      single(
+        '--only <kinds>',
+        `print only these kinds of event, separated by commas: ${Object.keys(traceSorts).join(', ')}`,
+      ),
+    )
+    .addOption(single('--machine <name>', 'print only events that involve this machine'))
+    .addOption(single('--from <seconds>', 'start at this virtual time'))
+    .addOption(single('--until <seconds>', 'stop at this virtual time'))
+    .addOption(
+      single('--to <format>', 'export a trace as perfetto or shiviz, or a history as json or edn'),
     )
     .action(async (file: string, flags: TraceFlags) => {
       const { trace } = await import('./commands/trace.ts');
@@ -199,20 +262,25 @@ function addTrace(ordeal: Command, done: Done): void {
 function addSearches(ordeal: Command, done: Done): void {
   ordeal
     .command('hunt')
-    .description('search for failures: vary the plans that reached something new')
-    .argument(
-      '[scenario...]',
-      'names of stock scenarios or paths of scenario files; swarm, if none',
+    .description('search for failures by mutating plans that reached new coverage')
+    .argument('[scenario...]', 'scenario files or built-in scenario names (default: swarm)')
+    .addOption(
+      single(
+        '--budget <amount>',
+        'stop after a time (10m, 90s) or a number of trials (500t)',
+      ).default('10m'),
     )
-    .addOption(single('--budget <amount>', 'how long: 10m, 90s or 500t (trials)').default('10m'))
-    .addOption(single('--seed <seed>', 'another search for each'))
-    .addOption(single('-j, --workers <count>', 'processes to run in (default: one a core)'))
-    .option('--coverage', 'tell what the search has reached, and what it never did')
-    .option('--no-shrink', 'leave new failures as they are')
+    .addOption(single('--seed <seed>', 'seed of the search'))
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
+    .option('--coverage', 'print which properties, faults and code paths the search exercised')
+    .option('--no-shrink', 'do not minimize the plans of new failures')
     .addOption(
       single(
         '--corpus <dir>',
-        'begin with the plans kept there, and keep those of this hunt (default: the stock ones)',
+        'load starting plans from this directory and save new ones there (default: start from ' +
+          'the built-in corpus)',
       ),
     )
     .addOption(outputDir())
@@ -223,14 +291,18 @@ function addSearches(ordeal: Command, done: Done): void {
 
   ordeal
     .command('bugs')
-    .description('list the museum of historical bugs, or search for them')
-    .argument('[id...]', 'exhibits; all, if none is named')
-    .option('--hunt', 'search for each, blind: by plain drawing and by hunting')
-    .addOption(single('--trials <count>', 'at most so many for each and each way').default('300'))
-    .addOption(single('--seed <seed>', 'another search for each'))
-    .addOption(single('-j, --workers <count>', 'processes to run in (default: one a core)'))
-    .option('--no-shrink', 'leave what is found as it is')
-    .addOption(single('--page <file>', 'write what was found into this Markdown file'))
+    .description('list the historical Kafka bugs that can be injected, or search for them')
+    .argument('[id...]', 'bug ids (default: all)')
+    .option('--hunt', 'inject each bug and search for it, with random seeds and with guided search')
+    .addOption(
+      single('--trials <count>', 'maximum trials per bug and search method').default('300'),
+    )
+    .addOption(single('--seed <seed>', 'seed of the search'))
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
+    .option('--no-shrink', 'do not minimize the failing plans')
+    .addOption(single('--page <file>', 'write the results to this Markdown file'))
     .addOption(outputDir())
     .action(async (ids: string[], flags: BugsFlags) => {
       const { bugs } = await import('./commands/bugs.ts');
@@ -241,7 +313,7 @@ function addSearches(ordeal: Command, done: Done): void {
 function addCluster(ordeal: Command, done: Done): void {
   ordeal
     .command('list')
-    .description('list the stock scenarios')
+    .description('list the built-in scenarios')
     .action(async () => {
       const { list } = await import('./commands/list.ts');
       process.stdout.write(await list());
@@ -250,20 +322,20 @@ function addCluster(ordeal: Command, done: Done): void {
 
   ordeal
     .command('serve')
-    .description('run a real cluster on loopback until interrupted')
-    .addOption(single('--brokers <count>', 'how many nodes').default('3'))
+    .description('run a Kafka-compatible cluster on real sockets (127.0.0.1) until interrupted')
+    .addOption(single('--brokers <count>', 'number of brokers').default('3'))
     .addOption(
-      single('--port <port>', 'port of the first broker; the others follow it').default('9092'),
+      single('--port <port>', 'port of the first broker; the others use the next ports').default(
+        '9092',
+      ),
     )
-    .addOption(
-      single('--data <directory>', 'where the nodes keep their files').default('ordeal-data'),
-    )
-    .addOption(single('--log-dirs <count>', 'log directories of each node, as disks of their own'))
-    .addOption(single('--node <id>', 'start this node of the cluster alone'))
+    .addOption(single('--data <directory>', 'data directory').default('ordeal-data'))
+    .addOption(single('--log-dirs <count>', 'log directories per broker (JBOD)'))
+    .addOption(single('--node <id>', 'start only this broker'))
     .addOption(
       single(
         '--control <port>',
-        'listen there, on loopback, for faults to strike (0: a free port)',
+        'serve the HTTP API for fault injection on this port (0 picks a free port)',
       ),
     )
     .addOption(new Option('--under-control').hideHelp())
@@ -280,14 +352,14 @@ function addFirstSteps(ordeal: Command, done: Done): void {
   };
   ordeal
     .command('init')
-    .description('write a scenario, a test and a CI workflow into a project; overwrites nothing')
-    .argument('[folder]', 'the project', '.')
+    .description('add a scenario, a test and a CI workflow to a project; never overwrites a file')
+    .argument('[folder]', 'project directory', '.')
     .action((folder: string) => say(init(folder)));
 
   ordeal
     .command('docs')
-    .description('print a page of the documentation, or list the pages')
-    .argument('[page]', 'its name')
+    .description('print a page of the manual, or list the pages')
+    .argument('[page]', 'page name')
     .action((page: string | undefined) => say(docs(page)));
 }
 
@@ -295,7 +367,7 @@ function addFirstSteps(ordeal: Command, done: Done): void {
 function single(flags: string, description: string): Option {
   let isGiven = false;
   return new Option(flags, description).argParser((value: string) => {
-    if (isGiven) throw new InvalidArgumentError('It is given twice: give one of them.');
+    if (isGiven) throw new InvalidArgumentError('This option can be given only once.');
     isGiven = true;
     return value;
   });

@@ -5,6 +5,7 @@ import {
   evidenceInWords,
   faultInWords,
   propertyInWords,
+  propertyLabel,
   timeOf,
   violationInWords,
 } from '../trial/words.ts';
@@ -38,12 +39,15 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       );
     },
     replayed: (known) =>
-      `known failures, run again:\n${known.map((one) => `  ${replayedLine(one)}\n`).join('')}`,
+      `replayed known failures:\n${known.map((one) => `  ${replayedLine(one)}\n`).join('')}`,
     record(record, like) {
       if (record.verdict === 'pass') return options.verbose ? `${passLine(record)}\n` : '';
       const again = options.reproduce(record);
       if (like === null || options.verbose) return describeFailure(record, again);
-      return `${mark(record)} ${record.scenario}  seed ${record.seed}  as seed ${like}: ${again}\n`;
+      return (
+        `${mark(record)} ${record.scenario}  seed ${record.seed}  same failure as seed ` +
+        `${like}: ${again}\n`
+      );
     },
     end(end) {
       const coverage = end.coverage === null ? '' : `${coverageTables(end.coverage)}\n`;
@@ -77,9 +81,13 @@ function describeProperty(record: TrialResult, property: ViolationReport['proper
   const others =
     more.length === 0
       ? ''
-      : `    and ${more.length} more, for instance: ${violationInWords(more.at(-1)!)}\n`;
+      : `    and ${more.length} more, for example: ${violationInWords(more.at(-1)!)}\n`;
+  const label = propertyLabel(property);
+  const isAllowed = record.verdict === 'pass';
+  const prefix = property === record.expected ? 'expected' : isAllowed ? 'allowed' : null;
+  const title = prefix === null ? label : `${prefix} violation: ${label}`;
   return (
-    `${mark(record)} ${property}  ${record.scenario}  seed ${record.seed}  ` +
+    `${mark(record)} ${title}  ${record.scenario}  seed ${record.seed}  ` +
     `(${atSecond(violation.at)})\n  ${propertyInWords(violation)}:\n` +
     `  ${violationInWords(violation)}\n${timeline.join('')}${others}`
   );
@@ -100,7 +108,9 @@ function timelineOf(record: TrialResult, { at, evidence, brokeWith }: ViolationR
   const lines = [...faults, ...proof]
     .sort((a, b) => (a.ms === b.ms ? 0 : a.ms - b.ms))
     .map(({ ms, text }) => (ms === Infinity ? text : `${atSecond(ms)}  ${text}`));
-  return brokeWith.length === 0 ? lines : [...lines, `with it broke: ${brokeWith.join(', ')}`];
+  return brokeWith.length === 0
+    ? lines
+    : [...lines, `also violated as a consequence: ${brokeWith.map(propertyLabel).join(', ')}`];
 }
 
 function timeInMs(evidence: ViolationReport['evidence'][number]): number | null {
@@ -119,7 +129,8 @@ function mark(record: TrialResult): string {
 }
 
 function passLine(record: RunRecord): string {
-  const broke = record.expected === null ? '' : `, broke ${record.expected} as it must`;
+  const broke =
+    record.expected === null ? '' : `, expected violation: ${propertyLabel(record.expected)}`;
   return `✓ ${record.scenario}  seed ${record.seed}  ${record.digest}  ${duration(record.wallMs)}${broke}`;
 }
 
@@ -131,7 +142,7 @@ function replayedLine({ outcome, muted, id, scenario, reproduce }: Replayed): st
 
 /** A line for each distinct failure, with the command that replays the smallest plan below it. */
 export function failureTable(failures: readonly DistinctFailure[]): string {
-  const header = ['failure', '', 'seeds', 'first', 'smallest plan', 'since'];
+  const header = ['failure', 'status', 'seeds', 'first seed', 'smallest plan', 'since'];
   const rows = failures.map((one) => [
     one.id,
     one.status,
@@ -200,7 +211,7 @@ function verdictOf(runs: readonly RunRecord[]): string {
   if (failed > 0) return `FAIL ${failed} of ${runs.length}`;
   if (inconclusive > 0) return `inconclusive ${inconclusive} of ${runs.length}`;
   const expected = runs[0]!.expected;
-  return expected === null ? 'pass' : `pass: breaks ${expected}`;
+  return expected === null ? 'pass' : `pass (expected violation: ${propertyLabel(expected)})`;
 }
 
 /** Two runs of a seed that were not the same. */
@@ -213,10 +224,10 @@ function closing(end: SweepEnd, planned: number | null): string {
   const verified =
     end.differences === null
       ? ''
-      : `every seed twice: ${counted(end.differences.length, 'difference')}\n`;
+      : `each seed ran twice: ${counted(end.differences.length, 'difference')}\n`;
   const all = planned === null ? '' : ` of ${planned}`;
   const cut = end.cut === null ? '' : `${end.cut}: ${end.records.length}${all} runs done; `;
-  const idle = end.idle.map((kind) => `? no fault of kind ${kind} ever took effect\n`);
+  const idle = end.idle.map((kind) => `? no ${kind} fault took effect in any trial\n`);
   const counts = `${passed} passed, ${end.records.length - passed} did not`;
   return (
     `${differing.join('')}${idle.join('')}${verified}${cut}${counts}, in ${duration(end.wallMs)}; ` +

@@ -17,7 +17,7 @@ export function seenInWords(seen: Facts, who: string, nameOf = nodeName): string
 /** What a node answered: `b2 votes for b3 in epoch 4`. */
 export function answerInWords(api: string, says: Facts, who: string, nameOf = nodeName): string {
   const told = answers[api]?.(says, nameOf);
-  return `${who} ${told ?? `answers ${api}: ${factsInWords(says)}`}`;
+  return `${who} ${told ?? `responds to ${api}: ${factsInWords(says)}`}`;
 }
 
 const nodeName = (node: number): string => (node < 0 ? 'nobody' : `node ${node}`);
@@ -33,31 +33,31 @@ const listed = (nodes: unknown, nameOf: (node: number) => string): string =>
 
 const sentences: Readonly<Record<string, Sentence>> = {
   'log-opened': ({ partition, end, clean }) =>
-    `opens its log of ${partition} after ${clean === true ? 'a clean' : 'an unclean'} end: ` +
-    `it reaches to offset ${end}`,
+    `opens its log of ${partition} after ${clean === true ? 'a clean' : 'an unclean'} ` +
+    `shutdown: the log end offset is ${end}`,
   'log-truncated': ({ partition, to, highWatermark }) =>
-    `cuts its log of ${partition} at offset ${to}, ` +
+    `truncates its log of ${partition} to offset ${to}, ` +
     (to === highWatermark ? 'its own high watermark' : `with high watermark ${highWatermark}`),
   'batch-appended': ({ partition, baseOffset, lastOffset, leaderEpoch }) =>
-    `writes offsets ${baseOffset} to ${lastOffset} of ${partition}, of epoch ${leaderEpoch}`,
-  'log-read': ({ partition, from }) => `hands out ${partition} from offset ${from} on`,
+    `appends offsets ${baseOffset} to ${lastOffset} of ${partition} in epoch ${leaderEpoch}`,
+  'log-read': ({ partition, from }) => `serves ${partition} from offset ${from}`,
   'log-start-moved': ({ partition, start }) => `deletes ${partition} below offset ${start}`,
   'log-deleted': ({ partition }) => `deletes its log of ${partition}`,
   'leader-started': ({ partition, leaderEpoch, epochStart }) =>
-    `leads ${partition} in epoch ${leaderEpoch}, from offset ${epochStart} on`,
+    `becomes leader of ${partition} in epoch ${leaderEpoch}, starting at offset ${epochStart}`,
   'follower-started': ({ partition, leaderEpoch, leader }, nameOf) =>
     `follows ${nameOf(leader as number)} in epoch ${leaderEpoch} of ${partition}`,
   'high-watermark': ({ partition, highWatermark, role }) =>
-    `counts ${partition} as committed below offset ${highWatermark}, as its ${role}`,
+    `sets the high watermark of ${partition} to ${highWatermark} as ${role}`,
   'isr-changed': ({ partition, committedIsr }, nameOf) =>
-    `sees in sync for ${partition}: ${listed(committedIsr, nameOf)}`,
+    `has the ISR of ${partition} as ${listed(committedIsr, nameOf)}`,
   'partition-committed': ({ partition, leader, leaderEpoch, isr }, nameOf) =>
-    `hears that ${nameOf(leader as number)} leads ${partition} in epoch ${leaderEpoch}, ` +
-    `in sync: ${listed(isr, nameOf)}`,
+    `learns that ${nameOf(leader as number)} leads ${partition} in epoch ${leaderEpoch}, ` +
+    `ISR: ${listed(isr, nameOf)}`,
   'group-generation': ({ group, generation, members }) =>
     (members as string[]).length === 0
-      ? `sees group ${group} without members, in generation ${generation}`
-      : `shares out what group ${group} reads, in generation ${generation}`,
+      ? `finds group ${group} empty in generation ${generation}`
+      : `completes the rebalance of group ${group} in generation ${generation}`,
   'offset-committed': ({ group, partition, offset }) =>
     `stores offset ${offset} of ${partition} for group ${group}`,
   'quorum-state': ({ role, epoch }) =>
@@ -67,12 +67,12 @@ const sentences: Readonly<Record<string, Sentence>> = {
   'vote-granted': ({ candidate, epoch }, nameOf) =>
     `votes for ${nameOf(candidate as number)} in epoch ${epoch}`,
   'quorum-high-watermark': ({ highWatermark, epoch, role }) =>
-    `counts metadata as committed below offset ${highWatermark}, as ${role} of epoch ${epoch}`,
+    `sets the metadata high watermark to ${highWatermark} as ${role} in epoch ${epoch}`,
 };
 
 const answers: Readonly<Record<string, Sentence>> = {
   Vote: ({ epoch, candidate, preVote }, nameOf) => {
-    const does = preVote === true ? 'says that it would vote' : 'votes';
+    const does = preVote === true ? 'grants a pre-vote' : 'votes';
     return `${does} for ${nameOf(candidate as number)} in epoch ${epoch}`;
   },
   Produce: ({ partition, offset }) => `acknowledges offset ${offset} of ${partition}`,
@@ -81,12 +81,13 @@ const answers: Readonly<Record<string, Sentence>> = {
     nameOf,
   ) => {
     if (replicaId !== undefined)
-      return `heeds a fetch of ${nameOf(replicaId as number)} from its former life ${replicaEpoch}`;
-    if (upTo !== undefined) return `says that all of ${partition} below offset ${upTo} is decided`;
-    const mark = `that ${partition} is committed below offset ${highWatermark}`;
-    if (askedInEpoch !== undefined) return `says ${mark}, to who asked in epoch ${askedInEpoch}`;
+      return `accepts a fetch from ${nameOf(replicaId as number)} with stale broker epoch ${replicaEpoch}`;
+    if (upTo !== undefined) return `reports last stable offset ${upTo} for ${partition}`;
+    const mark = `high watermark ${highWatermark} for ${partition}`;
+    if (askedInEpoch !== undefined)
+      return `reports ${mark} to a request with leader epoch ${askedInEpoch}`;
     return (offset as number) < 0
-      ? `says ${mark}`
-      : `gives a consumer offset ${offset} of ${partition}, and says ${mark}`;
+      ? `reports ${mark}`
+      : `returns offset ${offset} of ${partition} to a consumer and reports ${mark}`;
   },
 };

@@ -12,6 +12,8 @@ import { propertyOf } from './properties/registry.ts';
 import type { ViolationReport } from './runner/result.ts';
 import { answerInWords, seenInWords } from './seen-words.ts';
 
+export { propertyLabel } from './properties/names.ts';
+
 /** `words` are those of a scenario's own property. */
 type Named = Pick<ViolationReport, 'property' | 'words'>;
 
@@ -44,7 +46,7 @@ export function faultInWords(fault: FaultReport): string {
 /** `b1 is cut off`: what one sees when a fault strikes. */
 export function strikeInWords(kind: FaultReport['kind'], machines: readonly string[]): string {
   const number = machines.length > 1 ? '$2' : '$1';
-  const seen = kindOf({ kind }).seen ?? `${kind} strikes % for ~`;
+  const seen = kindOf({ kind }).seen ?? `${kind} is injected on % for ~`;
   return seen.replaceAll(/(\w+)\|(\w+)/g, number).replace('%', listInWords(machines));
 }
 
@@ -61,7 +63,7 @@ export function targetInWords({ target, struck }: FaultReport): string {
   return machines === '' || machines === target ? target : `${target} (${machines})`;
 }
 
-/** `none: …` where it touched nothing or was withheld. */
+/** `no effect: …` if the fault affected nothing or was skipped. */
 export function faultEffectInWords(fault: FaultReport): string {
   const kind = fault.words === undefined ? kindOf(fault) : { words: fault.words };
   const effects = fault.struck
@@ -69,7 +71,7 @@ export function faultEffectInWords(fault: FaultReport): string {
     .filter(({ text }) => text !== '')
     .map(({ machine, text }) => (fault.struck.length > 1 ? `${machine}: ${text}` : text));
   if (effects.length > 0) return effects.join('; ');
-  return `none: ${fault.withheld ?? 'it touched nothing'}`;
+  return `no effect: ${fault.withheld ?? 'nothing was affected'}`;
 }
 
 /** When it happened, virtual microseconds; null for what has no time. */
@@ -119,13 +121,13 @@ export function evidenceInWords(evidence: Evidence): string {
     case 'answer':
       return answerInWords(evidence.api, evidence.says, `node ${evidence.node}`);
     case 'request':
-      return `${evidence.machine} asked ${evidence.api}: ${factsInWords(evidence.says)}`;
+      return `${evidence.machine} sent ${evidence.api}: ${factsInWords(evidence.says)}`;
     case 'report': {
       const { by, kind, facts } = evidence;
       return `${by}: ${[kind, factsInWords(facts)].filter((told) => told !== '').join(', ')}`;
     }
     case 'told':
-      return `broker ${evidence.broker} told of ${evidence.what}: ${evidence.told}`;
+      return `broker ${evidence.broker} reported ${evidence.what}: ${evidence.told}`;
     case 'member': {
       const { group, by, does, partition, offset } = evidence;
       const what = partition === '' ? 'its consumer' : partition;
@@ -135,10 +137,10 @@ export function evidenceInWords(evidence: Evidence): string {
     case 'record': {
       const { partition, offset, key, value } = evidence;
       const content = `${key === null ? '' : `${key}: `}${value ?? 'no value'}`;
-      return `${partition} offset ${offset} says ${cutAt(content, mostOfARecord)}`;
+      return `${partition} offset ${offset} contains ${cutAt(content, mostOfARecord)}`;
     }
     case 'highest-read':
-      return `the highest offset read of ${evidence.partition} is ${evidence.offset}`;
+      return `the highest offset read from ${evidence.partition} is ${evidence.offset}`;
   }
 }
 

@@ -103,7 +103,7 @@ describe('ordeal run', () => {
       /; the first event that differs is number \d+; in a third run that is$/m,
     );
     expect(stdout).toMatch(/^ +\d+\t\d+\.\d{6}\t\w+\t.+$/m);
-    expect(stdout).toContain('every seed twice: 2 differences\n');
+    expect(stdout).toContain('each seed ran twice: 2 differences\n');
   });
 
   it('names the line of a module that asks the outside while it is loaded', async () => {
@@ -148,7 +148,7 @@ describe('ordeal run', () => {
     const words = ['run', ...files, '-j', '1', '--verify'];
     const { code, stdout, stderr } = await folder.ordeal(...words);
     expect(stderr).not.toContain('ordeal:');
-    expect(stdout).toContain('every seed twice: 0 differences');
+    expect(stdout).toContain('each seed ran twice: 0 differences');
     expect(code).toBe(0);
   });
 });

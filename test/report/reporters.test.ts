@@ -43,13 +43,13 @@ describe('the default reporter', () => {
     expect(linesOf(reporter.record(failed, null))).toEqual([
       '',
       '✗ lost-write  chaos  seed 7  (t=6.500 s)',
-      '  an acknowledged value below the highest offset read was never read:',
-      '  offset 3 of 100% "<x>" & more was acknowledged (acks=all) for value 9, which nobody ever read',
+      '  an acknowledged value was never read, although later offsets were:',
+      '  offset 3 of 100% "<x>" & more was acknowledged (acks=all) for value 9, which was never read',
       '    t=3.900 s  p1 sent value 9, acknowledged at t=3.950 s as 100% "<x>" & more offset 3',
       '    t=4.000 s  crash leader of orders-0 (b2): killed the process, reset 9 connections',
       '    t=6.500 s  consumer 2 read value 11 at 100% "<x>" & more offset 3',
-      '    with it broke: unseen',
-      '    and 1 more, for instance: offset 4 of orders-0 was acknowledged (acks=all) for value 10, which nobody ever read',
+      '    also violated as a consequence: unseen',
+      '    and 1 more, for example: offset 4 of orders-0 was acknowledged (acks=all) for value 10, which was never read',
       '  plan: 2 faults, 1 took effect   digest a0a1a2a3a4a5a6a7',
       '  reproduce: again chaos 7',
     ]);
@@ -64,7 +64,9 @@ describe('the default reporter', () => {
   });
 
   it('has one line for what failed as an earlier seed did', () => {
-    expect(reporter.record(failed, '3')).toBe('✗ chaos  seed 7  as seed 3: again chaos 7\n');
+    expect(reporter.record(failed, '3')).toBe(
+      '✗ chaos  seed 7  same failure as seed 3: again chaos 7\n',
+    );
   });
 
   it('tells why a run is inconclusive', () => {
@@ -80,11 +82,11 @@ describe('the default reporter', () => {
   it('ends with a table and where the results lie', () => {
     expect(linesOf(reporter.end(end))).toEqual([
       '',
-      'scenario  seeds  verdict                  virtual time  wall time  speed-up  acknowledged  faults that took effect',
-      '────────  ─────  ───────────────────────  ────────────  ─────────  ────────  ────────────  ───────────────────────',
-      'steady        2  inconclusive 1 of 2              3:01      0.5 s      362×         8 500                      0/0',
-      'chaos         1  FAIL 1 of 1                      2:00      1.0 s      120×         4 250                      1/2',
-      'acks-one      1  pass: breaks lost-write          2:00      1.0 s      120×         4 250                      1/2',
+      'scenario  seeds  verdict                                virtual time  wall time  speed-up  acknowledged  faults that took effect',
+      '────────  ─────  ─────────────────────────────────────  ────────────  ─────────  ────────  ────────────  ───────────────────────',
+      'steady        2  inconclusive 1 of 2                            3:01      0.5 s      362×         8 500                      0/0',
+      'chaos         1  FAIL 1 of 1                                    2:00      1.0 s      120×         4 250                      1/2',
+      'acks-one      1  pass (expected violation: lost-write)          2:00      1.0 s      120×         4 250                      1/2',
       '',
       '2 passed, 2 did not, in 1:01; results in reports',
     ]);
@@ -112,7 +114,7 @@ describe('the default reporter', () => {
       { ...one, outcome: 'still fails', muted: 'ticket 7' },
     ] as const;
     expect(linesOf(reporter.replayed!(known))).toEqual([
-      'known failures, run again:',
+      'replayed known failures:',
       '  still fails  x-1  chaos: again',
       '  fixed  x-1  chaos',
       '  still fails  x-1  chaos (muted: ticket 7)',
@@ -121,16 +123,16 @@ describe('the default reporter', () => {
 
   it('names kinds of fault that never did anything', () => {
     expect(reporter.end({ ...end, idle: ['clog'] })).toContain(
-      '? no fault of kind clog ever took effect\n',
+      '? no clog fault took effect in any trial\n',
     );
   });
 
   it('says that nothing differed, or what did', () => {
     expect(reporter.end({ ...end, differences: [] })).toContain(
-      'every seed twice: 0 differences\n',
+      'each seed ran twice: 0 differences\n',
     );
     expect(reporter.end({ ...end, differences: [difference] })).toContain(
-      '✗ not deterministic: steady seed 1: event 5 differs, it does\nevery seed twice: 1 difference\n',
+      '✗ not deterministic: steady seed 1: event 5 differs, it does\neach seed ran twice: 1 difference\n',
     );
   });
 
@@ -138,7 +140,7 @@ describe('the default reporter', () => {
     const verbose = terminalReporter({ verbose: true, reproduce });
     expect(verbose.record(passed, null)).toBe('✓ steady  seed 1  00112233445566ff  0.3 s\n');
     expect(verbose.record(beyond, null)).toBe(
-      '✓ acks-one  seed 7  a0a1a2a3a4a5a6a7  1.0 s, broke lost-write as it must\n',
+      '✓ acks-one  seed 7  a0a1a2a3a4a5a6a7  1.0 s, expected violation: lost-write\n',
     );
   });
 });
@@ -221,7 +223,7 @@ describe('the JUnit reporter', () => {
       '  <testcase classname="steady" name="seed 1" time="0.250"/>',
       '  <testcase classname="steady" name="seed 2" time="0.250"><skipped message="nothing was acknowledged"/></testcase>',
       '  <testcase classname="chaos" name="seed 7" time="1.000">',
-      '    <failure message="lost-write: offset 3 of 100% &quot;&lt;x&gt;&quot; &amp; more was acknowledged (acks=all) for value 9, which nobody ever read">lost-write: offset 3 of 100% &quot;&lt;x&gt;&quot; &amp; more was acknowledged (acks=all) for value 9, which nobody ever read&#10;t=3.900 s  p1 sent value 9, acknowledged at t=3.950 s as 100% &quot;&lt;x&gt;&quot; &amp; more offset 3&#10;t=6.500 s  consumer 2 read value 11 at 100% &quot;&lt;x&gt;&quot; &amp; more offset 3&#10;lost-write: offset 4 of orders-0 was acknowledged (acks=all) for value 10, which nobody ever read&#10;reproduce: again chaos 7</failure>',
+      '    <failure message="lost-write: offset 3 of 100% &quot;&lt;x&gt;&quot; &amp; more was acknowledged (acks=all) for value 9, which was never read">lost-write: offset 3 of 100% &quot;&lt;x&gt;&quot; &amp; more was acknowledged (acks=all) for value 9, which was never read&#10;t=3.900 s  p1 sent value 9, acknowledged at t=3.950 s as 100% &quot;&lt;x&gt;&quot; &amp; more offset 3&#10;t=6.500 s  consumer 2 read value 11 at 100% &quot;&lt;x&gt;&quot; &amp; more offset 3&#10;lost-write: offset 4 of orders-0 was acknowledged (acks=all) for value 10, which was never read&#10;reproduce: again chaos 7</failure>',
       '  </testcase>',
       '  <testcase classname="acks-one" name="seed 7" time="1.000"/>',
       '</testsuite>',
@@ -251,7 +253,7 @@ describe('the GitHub reporter', () => {
 
   it('annotates each property that broke, escaped as a workflow command wants it', () => {
     expect(linesOf(reporter.record(failed, null))).toEqual([
-      '::error title=lost-write (chaos%2C seed 7)::offset 3 of 100%25 "<x>" & more was acknowledged (acks=all) for value 9, which nobody ever read%0At=3.900 s  p1 sent value 9, acknowledged at t=3.950 s as 100%25 "<x>" & more offset 3%0At=6.500 s  consumer 2 read value 11 at 100%25 "<x>" & more offset 3%0Areproduce: again chaos 7',
+      '::error title=lost-write (chaos%2C seed 7)::offset 3 of 100%25 "<x>" & more was acknowledged (acks=all) for value 9, which was never read%0At=3.900 s  p1 sent value 9, acknowledged at t=3.950 s as 100%25 "<x>" & more offset 3%0At=6.500 s  consumer 2 read value 11 at 100%25 "<x>" & more offset 3%0Areproduce: again chaos 7',
     ]);
   });
 

@@ -4,41 +4,40 @@ import { fromLoss, property } from './property.ts';
 export const adminDurable = property({
   name: 'admin-durable',
   headline: 'An administrative change is lost',
-  sentence:
-    'at the end a broker does not tell of an acknowledged administrative change that is in force',
-  risk: 'a broker is asked at the end, and an administrative change was acknowledged before',
+  sentence: 'at the end of the trial, a broker did not report an acknowledged admin change',
+  risk: 'a broker is queried at the end, after an acknowledged admin change',
   pledge: 'always',
   say: (c: { broker: number; what: string; told: string; owed: string }) =>
-    `broker ${c.broker} tells of ${c.what}: ${c.told}, but acknowledged is: ${c.owed}`,
+    `broker ${c.broker} reports ${c.what} as ${c.told}, but the acknowledged state is ${c.owed}`,
 });
 
 export const metadataMadeUp = property({
   name: 'metadata-made-up',
-  headline: 'A broker tells of what nobody made',
-  sentence: 'a broker told of a topic, of partitions or of a setting that nobody asked for',
-  risk: 'a broker is asked what there is, after an administrative change was asked for',
+  headline: 'A broker reports metadata that nobody created',
+  sentence: 'a broker reported a topic, partitions or a setting that no client requested',
+  risk: 'a broker is queried after an admin change was requested',
   pledge: 'always',
   say: (c: { broker: number; what: string; told: string }) =>
-    `broker ${c.broker} told of ${c.what}: ${c.told}, which nobody asked for`,
+    `broker ${c.broker} reported ${c.what} as ${c.told}, which no client requested`,
 });
 
 export const tellsWhatIs = property({
   name: 'tells-what-is',
-  headline: 'A broker tells of what is not so',
+  headline: 'A broker reports the wrong cluster state',
   sentence:
-    'when all was at rest a broker went on telling of the cluster (brokers, quorum, partitions, ' +
-    'logs, groups, producers, transactions) what is not so',
-  risk: 'an operator looks at a cluster at rest',
+    "on an idle cluster, a broker's admin responses kept differing from the real state " +
+    '(brokers, quorum, partitions, logs, groups, producers, transactions)',
+  risk: 'the final audit queries an idle cluster',
   pledge: 'always',
   say: (c: { broker: number; what: string; told: string; is: string }) =>
-    `broker ${c.broker} tells of ${c.what}: ${c.told}, but it is: ${c.is}`,
+    `broker ${c.broker} reports ${c.what} as ${c.told}, but the real state is ${c.is}`,
 });
 
 export const deletedReturns = property({
   name: 'deleted-returns',
-  headline: 'A deleted record is back',
-  sentence: 'a record acknowledged in a topic stands in a later one of that name',
-  risk: 'a record was acknowledged in a topic that is gone, and a later one of its name is read',
+  headline: 'A deleted record reappears',
+  sentence: 'a record acknowledged in a deleted topic appeared in a new topic of the same name',
+  risk: 'a topic with acknowledged records is deleted, recreated and read',
   pledge: 'always',
   say: (c: { value: number; acknowledged: string; found: string; offset: number }) =>
     `value ${c.value} was acknowledged in ${c.acknowledged} and read at offset ${c.offset} of ` +
@@ -47,10 +46,9 @@ export const deletedReturns = property({
 
 export const timeLookUp = property({
   name: 'time-look-up',
-  headline: 'A look-up by time finds the wrong record',
-  sentence:
-    'a look-up by time found a record that is too old, or left out an earlier one that is not',
-  risk: 'a look-up by time is answered in a partition in which a record was acknowledged',
+  headline: 'A timestamp lookup returns the wrong offset',
+  sentence: 'a timestamp lookup returned a record that is too old, or skipped an earlier match',
+  risk: 'a timestamp lookup succeeds in a partition with acknowledged records',
   pledge: 'acknowledged-stays',
   follows: fromLoss,
   say: (c: {
@@ -61,7 +59,8 @@ export const timeLookUp = property({
     missed: number;
     missedTimestamp: number;
   }) =>
-    `asked for the first record of ${c.partition} from time ${c.asked} on, its leader named ` +
-    (c.offset < 0 ? 'none' : `offset ${c.offset} with time ${c.timestamp}`) +
-    (c.missed < 0 ? '' : `, though offset ${c.missed} has time ${c.missedTimestamp}`),
+    `for the first record of ${c.partition} at or after timestamp ${c.asked}, the leader ` +
+    'returned ' +
+    (c.offset < 0 ? 'none' : `offset ${c.offset} with timestamp ${c.timestamp}`) +
+    (c.missed < 0 ? '' : `, although offset ${c.missed} has timestamp ${c.missedTimestamp}`),
 });

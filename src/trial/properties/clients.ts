@@ -3,26 +3,26 @@ import { fromLoss, property } from './property.ts';
 
 export const inconsistentOffsets = property({
   name: 'inconsistent-offsets',
-  headline: 'An acknowledgement names the wrong offset',
-  sentence: 'an acknowledgement names an offset at which another value stands',
-  risk: 'an acknowledged value was read in a partition that more than one leader wrote',
+  headline: 'An acknowledgement has the wrong offset',
+  sentence: 'a send was acknowledged with an offset that holds a different value',
+  risk: 'an acknowledged value is read from a partition that had several leaders',
   pledge: 'acknowledged-stays',
   follows: [...fromLoss, 'duplicate'],
   say: (c: { value: number; partition: string; offset: number; standing: number }) =>
-    `value ${c.value} was acknowledged at offset ${c.offset} of ${c.partition}, ` +
-    `where value ${c.standing} stands`,
+    `value ${c.value} was acknowledged at offset ${c.offset} of ${c.partition}, but that ` +
+    `offset holds value ${c.standing}`,
 });
 
 export const duplicate = property({
   name: 'duplicate',
-  headline: 'A record is there twice',
-  sentence: 'one value stands at two offsets',
-  risk: 'a producer sends a batch again that its leader may have',
+  headline: 'A record is duplicated',
+  sentence: 'one value was stored at two offsets',
+  risk: 'a producer retries a batch that the leader may already have',
   riskMark: 'batch-sent-again',
   pledge: 'idempotence',
   follows: fromLoss,
   say: (c: { value: number; first: string; firstOffset: number; second: string; offset: number }) =>
-    `value ${c.value} stands at offset ${c.firstOffset} of ${c.first} and at offset ` +
+    `value ${c.value} is at offset ${c.firstOffset} of ${c.first} and at offset ` +
     `${c.offset} of ${c.second}`,
 });
 
@@ -30,13 +30,13 @@ type Unread = { value: number; partition: string; offset: number; acks: string; 
 
 const unread = (c: Unread): string =>
   `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) for value ` +
-  `${c.value}, which nobody ever read`;
+  `${c.value}, which was never read`;
 
 export const lostWrite = property({
   name: 'lost-write',
   headline: 'An acknowledged write is lost',
-  sentence: 'an acknowledged value below the highest offset read was never read',
-  risk: 'a fault strikes a replica of a partition in which a record was acknowledged',
+  sentence: 'an acknowledged value was never read, although later offsets were',
+  risk: 'a fault affects a replica of a partition with acknowledged records',
   pledge: 'acknowledged-stays',
   follows: ['acked-not-lost'],
   say: unread,
@@ -44,9 +44,9 @@ export const lostWrite = property({
 
 export const unseen = property({
   name: 'unseen',
-  headline: 'An acknowledged write was never seen',
-  sentence: 'an acknowledged value was never read by the end, once everything healed',
-  risk: 'a fault strikes a replica of a partition in which a record was acknowledged',
+  headline: 'An acknowledged write is never read',
+  sentence: 'an acknowledged value was still unread at the end, after all faults had healed',
+  risk: 'a fault affects a replica of a partition with acknowledged records',
   pledge: 'acknowledged-stays',
   follows: fromLoss,
   say: unread,
@@ -54,20 +54,20 @@ export const unseen = property({
 
 export const failedRead = property({
   name: 'failed-read',
-  headline: 'A record is there that was never written',
-  sentence: 'a value was read whose send had certainly failed, or that nobody sent',
-  risk: 'a send has failed for certain',
+  headline: 'A failed write is read',
+  sentence: 'a consumer read a value whose send had definitely failed, or that was never sent',
+  risk: 'a send definitely fails',
   pledge: 'always',
   say: (c: { value: number; partition: string; offset: number; sent: boolean }) =>
-    `value ${c.value} was read at offset ${c.offset} of ${c.partition}, though ` +
-    `${c.sent ? 'its send failed' : 'nobody sent it'}`,
+    `value ${c.value} was read at offset ${c.offset} of ${c.partition}, although ` +
+    `${c.sent ? 'its send failed' : 'it was never sent'}`,
 });
 
 export const pollSkip = property({
   name: 'poll-skip',
   headline: 'A consumer skips a record',
-  sentence: 'successive polls of one consumer skip a record that somebody read',
-  risk: 'a consumer reads on in a partition whose leader has changed',
+  sentence: 'consecutive polls of one consumer skipped a record that exists',
+  risk: 'a consumer keeps reading a partition after a leader change',
   pledge: 'committed-stays',
   follows: [...fromLoss, 'aborted-read', 'precommitted-read'],
   say: (c: {
@@ -77,15 +77,15 @@ export const pollSkip = property({
     next: number;
     skipped: number;
   }) =>
-    `consumer ${c.consumer} read offset ${c.before} of ${c.partition}, then offset ${c.next}, ` +
-    `and so never offset ${c.skipped}`,
+    `consumer ${c.consumer} read offset ${c.before} of ${c.partition}, then offset ` +
+    `${c.next}, and skipped offset ${c.skipped}`,
 });
 
 export const nonmonotonicPoll = property({
   name: 'nonmonotonic-poll',
-  headline: 'A consumer goes back',
-  sentence: 'successive polls of one consumer step back',
-  risk: 'a consumer reads on in a partition whose leader has changed',
+  headline: "A consumer's position moves backward",
+  sentence: 'consecutive polls of one consumer returned decreasing offsets',
+  risk: 'a consumer keeps reading a partition after a leader change',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: { consumer: number; partition: string; before: number; next: number }) =>
@@ -94,9 +94,9 @@ export const nonmonotonicPoll = property({
 
 export const nonmonotonicSend = property({
   name: 'nonmonotonic-send',
-  headline: "A producer's offsets go back",
-  sentence: "one producer's acknowledged sends to a partition go backward",
-  risk: 'two sends of one producer to one partition are under way at once',
+  headline: "A producer's offsets move backward",
+  sentence: "one producer's sends to a partition were acknowledged at decreasing offsets",
+  risk: 'a producer has two sends to one partition in flight',
   pledge: 'idempotence',
   follows: [...fromLoss, 'record-order'],
   say: (c: {
@@ -113,9 +113,9 @@ export const nonmonotonicSend = property({
 
 export const recordOrder = property({
   name: 'record-order',
-  headline: 'Records stand in the wrong order',
-  sentence: 'records of one producer and one key do not stand in the order they were sent',
-  risk: 'two sends of one producer with one key are under way at once',
+  headline: 'Records are out of order',
+  sentence: 'records with the same producer and key were not stored in the order they were sent',
+  risk: 'a producer has two sends with the same key in flight',
   pledge: 'idempotence',
   follows: fromLoss,
   say: (c: {
@@ -126,14 +126,14 @@ export const recordOrder = property({
     key: string | null;
     offset: number;
   }) =>
-    `p${c.producer} sent value ${c.first} before value ${c.second} with key ${c.key}, but in ` +
-    `${c.partition} it stands behind it, at offset ${c.offset}`,
+    `p${c.producer} sent value ${c.first} before value ${c.second} with key ${c.key}, but ` +
+    `${c.partition} has it later, at offset ${c.offset}`,
 });
 
 export const consistentRead = property({
   name: 'consistent-read',
   headline: 'A record changed after it was read',
-  sentence: 'a record once consumed changed',
+  sentence: 'two reads of the same offset returned different records',
   risk: 'an offset is read a second time',
   pledge: 'committed-stays',
   follows: fromLoss,
@@ -143,43 +143,43 @@ export const consistentRead = property({
 
 export const readAsSent = property({
   name: 'read-as-sent',
-  headline: 'A record is not what was sent',
-  sentence: 'a record was read with another key, value or headers than it was sent with',
+  headline: 'A record differs from what was sent',
+  sentence: 'a record was read with a different key, value or headers than it was sent with',
   risk: 'a record is read',
   pledge: 'always',
   say: (c: { value: number; partition: string; offset: number; part: string }) =>
-    `value ${c.value} was read at offset ${c.offset} of ${c.partition}, and its ${c.part} is not ` +
-    'what was sent',
+    `value ${c.value} was read at offset ${c.offset} of ${c.partition}, and its ${c.part} ` +
+    'differs from what was sent',
 });
 
 export const sendsComplete = property({
   name: 'sends-complete',
-  headline: 'A send gets no answer',
-  sentence: 'after healing a send was not answered within its delivery timeout',
+  headline: 'A send never completes',
+  sentence: 'after healing, a send did not complete within its delivery timeout',
   risk: 'a send is not acknowledged within a second',
   pledge: 'always',
   say: (c: { producer: number; value: number }) =>
-    `value ${c.value} was sent by p${c.producer} and never answered`,
+    `value ${c.value} was sent by p${c.producer} and the send never completed`,
 });
 
 export const servesWhenCalm = property({
   name: 'serves-when-calm',
-  headline: 'Sends fail though nothing is amiss',
-  sentence: 'while all was well a send or a transaction failed, and not for what was in it',
+  headline: 'Sends fail on a healthy cluster',
+  sentence: 'a valid send or transaction failed while the cluster was healthy',
   risk: 'records are sent after the cluster has healed',
   pledge: 'always',
   say: (c: { by: string; value: number; topic: string; cause: string }) =>
-    `value ${c.value}, sent by ${c.by} to ${c.topic} when all was well, failed: ${c.cause}`,
+    `value ${c.value}, sent by ${c.by} to ${c.topic} on a healthy cluster, failed: ${c.cause}`,
 });
 
 export const promptWhenCalm = property({
   name: 'prompt-when-calm',
-  headline: 'Sends wait for time-outs though nothing is amiss',
+  headline: 'Sends are slow on a healthy cluster',
   sentence:
-    'while all was well half of the sends with acks=all took longer than linger and replication ' +
-    'need: somebody waited for a time-out',
-  risk: 'records are sent while all is well, and followers wait long for new ones',
+    'on a healthy cluster, half of the acks=all sends took longer than linger and ' +
+    'replication require, which points to a wait for a timeout',
+  risk: 'records are sent on a healthy cluster whose followers use long fetch waits',
   pledge: 'always',
   say: (c: { count: number; tookMs: number; withinMs: number }) =>
-    `half of ${c.count} sends took ${c.tookMs} ms or more; ${c.withinMs} ms are enough`,
+    `half of ${c.count} sends took ${c.tookMs} ms or more; the limit is ${c.withinMs} ms`,
 });

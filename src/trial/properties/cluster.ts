@@ -4,8 +4,8 @@ import { property } from './property.ts';
 export const singleLeader = property({
   name: 'single-leader',
   headline: 'Two nodes lead at once',
-  sentence: 'two leaders in one epoch of a partition or of the quorum',
-  risk: 'leadership goes from one node to another',
+  sentence: 'a partition or the quorum had two leaders in one epoch',
+  risk: 'leadership moves to another node',
   pledge: 'always',
   say: (c: { what: string; epoch: number; first: number; second: number }) =>
     `nodes ${c.first} and ${c.second} both lead ${c.what} in epoch ${c.epoch}`,
@@ -14,8 +14,8 @@ export const singleLeader = property({
 export const singleVote = property({
   name: 'single-vote',
   headline: 'A voter votes twice',
-  sentence: 'one voter granted two candidates its vote in one epoch',
-  risk: 'a voter that has voted is asked again in the same epoch',
+  sentence: 'a voter voted for two candidates in one epoch',
+  risk: 'a voter gets a second vote request in the same epoch',
   riskMark: 'vote-asked-again',
   pledge: 'always',
   say: (c: { node: number; epoch: number; first: number; second: number }) =>
@@ -24,9 +24,9 @@ export const singleVote = property({
 
 export const monotonicEpoch = property({
   name: 'monotonic-epoch',
-  headline: 'An epoch falls',
-  sentence: 'a leader epoch, partition epoch or quorum epoch fell',
-  risk: 'an epoch rises',
+  headline: 'An epoch decreases',
+  sentence: 'a leader epoch, partition epoch or quorum epoch decreased',
+  risk: 'an epoch increases',
   pledge: 'always',
   say: (c: { what: string; before: number; now: number }) =>
     `the ${c.what} went from ${c.before} to ${c.now}`,
@@ -35,8 +35,9 @@ export const monotonicEpoch = property({
 export const inSyncLives = property({
   name: 'in-sync-lives',
   sentence:
-    'a broker that is fenced is in an ISR or leads, or one that shuts down comes into one or is elected',
-  risk: 'a broker comes into an ISR, or is elected',
+    'a fenced broker was leader or in an ISR, or a broker in controlled shutdown joined an ' +
+    'ISR or was elected',
+  risk: 'a broker joins an ISR or is elected',
   pledge: 'always',
   say: (c: { partition: string; node: number; is: string; leads: boolean }) =>
     `node ${c.node} ${c.leads ? 'leads' : 'is in the ISR of'} ${c.partition}, and is ${c.is}`,
@@ -45,32 +46,33 @@ export const inSyncLives = property({
 export const uncleanReturnNoticed = property({
   name: 'unclean-return-noticed',
   sentence:
-    'a broker that registered after it had stopped without closing its logs still counts as in ' +
-    'sync, or as eligible to lead',
-  risk: 'a broker returns from such a stop',
+    'a broker that registered after an unclean shutdown still counted as in sync or as an ' +
+    'eligible leader',
+  risk: 'a broker restarts after an unclean shutdown',
   pledge: 'always',
   say: (c: { partition: string; node: number }) =>
-    `node ${c.node} returned from an unclean stop, and may be elected leader of ${c.partition}`,
+    `node ${c.node} restarted after an unclean shutdown but can still be elected leader of ` +
+    `${c.partition}`,
 });
 
 export const failsOverInTime = property({
   name: 'fails-over-in-time',
   headline: 'A partition stays without a leader',
-  sentence: 'after healing a partition had no living leader within the bound of its time-outs',
-  risk: 'a partition has no living leader when the faults end',
+  sentence: 'after healing, a partition had no live leader within the time that its timeouts allow',
+  risk: 'a partition has no live leader when the faults end',
   pledge: 'always',
   say: (c: { partition: string; leader: number; boundMs: number }) =>
     `${c.boundMs} ms after healing ${c.partition} is ` +
-    (c.leader < 0 ? 'led by nobody' : `led by node ${c.leader}, which is not up`),
+    (c.leader < 0 ? 'without a leader' : `led by node ${c.leader}, which is down`),
 });
 
 export const servesWithout = property({
   name: 'serves-without',
-  headline: 'The cluster does not serve with machines down that it can spare',
+  headline: 'The cluster is unavailable during an outage that it should tolerate',
   sentence:
-    'with no more machines down than the configuration spares, and nothing else amiss, a send was ' +
-    'not acknowledged within the bound of the time-outs',
-  risk: 'machines that the configuration spares are held down',
+    'with no more machines down than the configuration tolerates and no other fault, a ' +
+    'send was not acknowledged in time',
+  risk: 'as many machines as the configuration tolerates are kept down',
   pledge: 'always',
   say: (c: {
     producer: number;
@@ -86,19 +88,17 @@ export const servesWithout = property({
 export const converges = property({
   name: 'converges',
   headline: 'The cluster does not recover',
-  sentence: 'after healing the cluster did not become whole within its bound',
-  risk: 'the cluster is not whole when the faults end',
+  sentence: 'after healing, the cluster did not become healthy within the time limit',
+  risk: 'the cluster is unhealthy when the faults end',
   pledge: 'always',
   say: (c: { obstacle: string }) => c.obstacle,
 });
 
 export const quietAtRest = property({
   name: 'quiet-at-rest',
-  headline: 'A process asks without end',
-  sentence:
-    'when nobody wrote or changed anything a process asked another one far more often than its ' +
-    'time-outs have it',
-  risk: 'a cluster is at rest',
+  headline: 'A process floods an idle cluster with requests',
+  sentence: 'on an idle cluster, a process sent far more requests than its timeouts explain',
+  risk: 'the cluster is idle',
   pledge: 'always',
   say: (c: {
     machine: string;
@@ -108,26 +108,26 @@ export const quietAtRest = property({
     most: number;
     ms: number;
   }) =>
-    `${c.machine} sent ${c.count} requests ${c.api} to ${c.peer} in ${c.ms} ms, and ${c.most} are ` +
-    'more than enough',
+    `${c.machine} sent ${c.count} ${c.api} requests to ${c.peer} in ${c.ms} ms; the limit ` +
+    `is ${c.most}`,
 });
 
 export const choresDone = property({
   name: 'chores-done',
-  headline: 'A broker neglects what nobody asks for',
+  headline: "A broker's background task is overdue",
   sentence:
-    'when all was at rest a preferred replica did not lead again, records stayed that were older ' +
-    'than their topic keeps them, or were not synced by flush.ms, long after that was due',
-  risk: 'at the end a leader is not the preferred one, or records are soon to go or to be synced',
+    'on an idle cluster, preferred leader election, retention or a flush.ms flush was long ' +
+    'overdue',
+  risk: 'at the end, a preferred leader election, a retention deletion or a flush is due',
   pledge: 'always',
   say: (c: { node: number; partition: string; what: string; ms: number }) =>
-    `node ${c.node} had to ${c.what} (${c.partition}), and has not within ${c.ms} ms`,
+    `node ${c.node} had to ${c.what} (${c.partition}) and did not within ${c.ms} ms`,
 });
 
 export const unhandledException = property({
   name: 'unhandled-exception',
-  headline: 'Code throws an exception that nobody handles',
-  sentence: 'code of a node or a client threw an exception that nobody handled',
+  headline: 'An exception is not handled',
+  sentence: 'a node or a client threw an exception that was not handled',
   risk: 'a fault takes effect',
   pledge: 'always',
   say: (c: { machine: string; message: string }) => `${c.machine} threw: ${c.message}`,
@@ -137,9 +137,9 @@ export const metadataAsLogged = property({
   name: 'metadata-as-logged',
   headline: 'Nodes disagree about the metadata',
   sentence:
-    'at the end what a node makes of the metadata (brokers, topics, partitions, settings, ' +
-    'features, producer ids) is not what the metadata log says',
-  risk: 'a node is up at the end whose metadata can be compared',
+    "at the end, a node's metadata (brokers, topics, partitions, settings, features, " +
+    'producer ids) differed from the metadata log',
+  risk: 'a node with comparable metadata is up at the end',
   pledge: 'always',
   say: (c: { node: number; offset: number; has: string; lacks: string }) =>
     `node ${c.node} has applied the metadata log up to ${c.offset}, and ` +
@@ -149,10 +149,10 @@ export const metadataAsLogged = property({
 
 export const settingsAsCommitted = property({
   name: 'settings-as-committed',
-  headline: 'A replica works by the wrong setting',
+  headline: 'A replica uses the wrong setting',
   sentence:
-    'at the end a replica works by another setting than the metadata log and the file of its ' +
-    'node say',
+    'at the end, a replica used a setting that differs from the metadata log and its ' +
+    "node's configuration",
   risk: 'a replica is up at the end and settings were committed',
   pledge: 'always',
   say: (c: {
@@ -163,6 +163,6 @@ export const settingsAsCommitted = property({
     used: string;
     committed: string;
   }) =>
-    `the ${c.by} of ${c.partition} on node ${c.node} works by ${c.setting}=${c.used}, not ` +
-    `by ${c.committed}`,
+    `the ${c.by} of ${c.partition} on node ${c.node} uses ${c.setting}=${c.used} instead ` +
+    `of ${c.committed}`,
 });

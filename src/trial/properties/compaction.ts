@@ -6,9 +6,9 @@ type At = { partition: string; node: number; offset: number; problem: string };
 export const compactionSafe = property({
   name: 'compaction-safe',
   sentence:
-    'a compaction took away what was not committed or too young, the last value of a key, or the ' +
-    'mark of its deletion before the time was up; or it changed a record',
-  risk: 'a compaction takes a committed record away',
+    'compaction changed a record, or removed an uncommitted or too recent record, the ' +
+    'latest value of a key, or an unexpired tombstone',
+  risk: 'compaction removes a committed record',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: At) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
@@ -16,8 +16,8 @@ export const compactionSafe = property({
 
 export const compactionComplete = property({
   name: 'compaction-complete',
-  sentence: 'a compaction left a record or an empty batch that has no reason to stay',
-  risk: 'a compaction leaves a record',
+  sentence: 'compaction kept a record or an empty batch that it should have removed',
+  risk: 'compaction keeps a record',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: At) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,

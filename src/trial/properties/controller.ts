@@ -3,11 +3,11 @@ import { property } from './property.ts';
 
 export const fencedBySession = property({
   name: 'fenced-by-session',
-  headline: "A controller is wrong about a broker's session",
+  headline: 'A controller fences a broker too early or too late',
   sentence:
-    'a controller left a broker unfenced that had been silent for two sessions, or fenced one that ' +
-    'it had heard within half a session',
-  risk: 'a broker is fenced that has not asked for it',
+    'a controller did not fence a broker after two session timeouts of silence, or fenced ' +
+    'one within half a session timeout of a heartbeat',
+  risk: 'a broker is fenced without requesting it',
   say: (c: {
     node: number;
     broker: number;
@@ -15,25 +15,26 @@ export const fencedBySession = property({
     silentMs: number;
     sessionMs: number;
   }) =>
-    `controller ${c.node} has ${c.fenced ? '' : 'not '}fenced broker ${c.broker}, which it had not ` +
-    `heard for ${c.silentMs} ms; a session lasts ${c.sessionMs} ms`,
+    `controller ${c.node} has ${c.fenced ? '' : 'not '}fenced broker ${c.broker} after ` +
+    `${c.silentMs} ms without a heartbeat; the session timeout is ${c.sessionMs} ms`,
 });
 
 export const decidesOnCommitted = property({
   name: 'decides-on-committed',
-  headline: 'A controller answers from what may be lost',
-  sentence: 'a controller answered a request before what it had decided earlier was committed',
-  risk: 'the answer to a heartbeat waits for the quorum',
+  headline: 'A controller responds from uncommitted state',
+  sentence: 'a controller responded to a request before its earlier decisions were committed',
+  risk: 'a heartbeat response waits for the quorum',
   say: (c: { node: number; offset: number }) =>
-    `controller ${c.node} answered a heartbeat while its record at offset ${c.offset} of the ` +
-    'metadata log, which it went by, was not committed',
+    `controller ${c.node} responded to a heartbeat based on the uncommitted record at ` +
+    `offset ${c.offset} of the metadata log`,
 });
 
 export const producerIdsDiffer = property({
   name: 'producer-ids-differ',
-  headline: 'Two producers have one id',
-  sentence: 'a producer id was handed out that another producer had been given before',
-  risk: 'a second producer asks for its id',
+  headline: 'Two producers have the same id',
+  sentence: 'a producer id was assigned to two producers',
+  risk: 'a second producer requests an id',
   say: (c: { node: number; producerId: number; first: number }) =>
-    `node ${c.node} handed out producer id ${c.producerId}, which node ${c.first} had given to another`,
+    `node ${c.node} assigned producer id ${c.producerId}, which node ${c.first} had ` +
+    'already assigned',
 });

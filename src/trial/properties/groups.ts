@@ -15,8 +15,8 @@ export const committedOffsetDurable = property({
   name: 'committed-offset-durable',
   headline: 'A committed offset is lost',
   sentence:
-    'a committed offset was lost or went back, and no later commit, expiry or deletion did it',
-  risk: 'a coordinator loads a committed offset, or a member is told of one',
+    'a committed offset was lost or moved backward without a later commit, expiry or deletion',
+  risk: 'a coordinator loads a committed offset, or a member fetches one',
   pledge: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { owed: number; told: number; how: string }) =>
@@ -27,7 +27,8 @@ export const committedOffsetDurable = property({
 export const offsetExpiresDue = property({
   name: 'offset-expires-due',
   headline: 'A committed offset expires too early',
-  sentence: 'a committed offset expired before its time, or while somebody may come back for it',
+  sentence:
+    'a committed offset expired before its retention time, or while the group could still need it',
   risk: 'an offset expires',
   pledge: 'always',
   say: (c: OffsetCase & { why: string; ageMs: number; retentionMs: number }) =>
@@ -37,46 +38,47 @@ export const offsetExpiresDue = property({
 
 export const deletedGroupGone = property({
   name: 'deleted-group-gone',
-  headline: 'A deleted group is still there',
-  sentence: 'an offset of a group is kept though the deletion of the group was acknowledged',
-  risk: 'the deletion of a group that had committed something is acknowledged',
+  headline: 'A deleted group still has offsets',
+  sentence: "a group's offset survived the acknowledged deletion of the group",
+  risk: 'a group with committed offsets is deleted',
   pledge: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { offset: number }) =>
-    `group ${c.group} was deleted, and its coordinators keep offset ${c.offset} of ${c.partition}`,
+    `group ${c.group} was deleted, but its coordinator still has offset ${c.offset} of ` +
+    `${c.partition}`,
 });
 
 export const noStaleCommit = property({
   name: 'no-stale-commit',
-  headline: 'A commit of a former member is accepted',
-  sentence: 'a commit of a fenced member or of an old generation was accepted',
-  risk: 'a member commits in a group that has had an earlier generation',
+  headline: 'A stale commit is accepted',
+  sentence: 'a commit from a fenced member or an old generation was accepted',
+  risk: "a member commits after the group's first generation",
   pledge: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { memberId: string; signed: number; current: number; why: string }) =>
-    `group ${c.group} took a commit of ${c.partition} that ${c.memberId} signed as of epoch ` +
-    `${c.signed}, though ${c.why}${c.current < 0 ? '' : ` (epoch ${c.current})`}`,
+    `group ${c.group} accepted a commit for ${c.partition} from ${c.memberId} with epoch ` +
+    `${c.signed}, although ${c.why}${c.current < 0 ? '' : ` (epoch ${c.current})`}`,
 });
 
 export const noCommitPastRead = property({
   name: 'no-commit-past-read',
-  headline: 'A member commits what it never read',
-  sentence: 'a member committed beyond a record that it was not given',
+  headline: 'A member commits past records that it never received',
+  sentence: 'a member committed past a record that it never received',
   risk: 'a member commits',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: OffsetCase & { by: string; offset: number; missed: number }) =>
-    `${c.by} of group ${c.group} committed offset ${c.offset} of ${c.partition}, and was never ` +
-    `given offset ${c.missed}`,
+    `${c.by} of group ${c.group} committed offset ${c.offset} of ${c.partition} but never ` +
+    `received offset ${c.missed}`,
 });
 
 export const givesUpCommitted = property({
   name: 'gives-up-committed',
-  headline: 'A member leaves what it did to be done again',
+  headline: 'A member gives up a partition without committing',
   sentence:
-    'a member that commits by itself gave a partition up in good order, and had not committed all ' +
-    'that it was handed',
-  risk: 'a member that commits by itself gives a partition up of which it was handed records',
+    'an auto-committing member gave up a partition in a normal revocation without ' +
+    'committing all records it had received',
+  risk: 'an auto-committing member gives up a partition from which it received records',
   // Behind an unclean election a reader goes back to where the log was cut, and commits that.
   pledge: 'committed-stays',
   say: (c: OffsetCase & { by: string; committed: number; behind: number }) =>
@@ -86,21 +88,21 @@ export const givesUpCommitted = property({
 
 export const noReprocessingPastCommit = property({
   name: 'no-reprocessing-past-commit',
-  headline: 'A member does not begin where its group had committed',
-  sentence: 'a new owner of a partition did not begin to read where its group had committed',
-  risk: 'a member begins to read a partition of which an offset is committed',
+  headline: 'A member does not start at the committed offset',
+  sentence: "the new owner of a partition did not start at the group's committed offset",
+  risk: 'a member starts to read a partition with a committed offset',
   pledge: 'groups-stay',
   follows: fromLoss,
   say: (c: OffsetCase & { by: string; committed: number; began: number }) =>
-    `${c.by} of group ${c.group} began ${c.partition} at offset ${c.began}, where offset ` +
-    `${c.committed} is committed`,
+    `${c.by} of group ${c.group} started ${c.partition} at offset ${c.began}, but the ` +
+    `committed offset is ${c.committed}`,
 });
 
 export const exclusiveOwnership = property({
   name: 'exclusive-ownership',
   headline: 'Two members own one partition',
-  sentence: 'two members of one group owned one partition at one time',
-  risk: 'a partition goes from one member of a group to another',
+  sentence: 'two members of a group owned the same partition at the same time',
+  risk: 'a partition moves between members of a group',
   pledge: 'groups-stay',
   follows: fromLostLog,
   say: (c: OffsetCase & { first: string; second: string }) =>
@@ -109,20 +111,21 @@ export const exclusiveOwnership = property({
 
 export const legalAssignment = property({
   name: 'legal-assignment',
-  headline: 'Partitions are shared out wrongly',
-  sentence: 'an assignment gives a partition twice, or to a member that did not subscribe to it',
-  risk: 'partitions of a group are shared out',
+  headline: 'An assignment is invalid',
+  sentence:
+    'an assignment gave a partition to two members, or to a member that is not subscribed to it',
+  risk: "a group's partitions are assigned",
   pledge: 'always',
   say: (c: OffsetCase & { epoch: number; first: string; second: string }) =>
-    `in epoch ${c.epoch} of group ${c.group} ${c.partition} is given to ${c.first}` +
-    (c.second === '' ? ', which did not subscribe to it' : ` and to ${c.second}`),
+    `in epoch ${c.epoch} of group ${c.group}, ${c.partition} is assigned to ${c.first}` +
+    (c.second === '' ? ', which is not subscribed to it' : ` and to ${c.second}`),
 });
 
 export const memberEpochMonotonic = property({
   name: 'member-epoch-monotonic',
-  headline: "A group's epoch falls",
-  sentence: "a group's generation, its epoch or the epoch of a member fell",
-  risk: 'a generation or an epoch of a group is replicated that is not its first',
+  headline: "A group's epoch decreases",
+  sentence: "a group's generation, a group epoch or a member epoch decreased",
+  risk: "a group's second or later generation or epoch is replicated",
   pledge: 'groups-stay',
   follows: fromLostLog,
   say: (c: { group: string; whose: string; before: number; now: number }) =>
@@ -131,55 +134,56 @@ export const memberEpochMonotonic = property({
 
 export const balanced = property({
   name: 'balanced',
-  headline: 'Partitions are shared out unevenly',
-  sentence: 'shares of members differ by more than one, where their assignor promises otherwise',
-  risk: 'partitions are shared out among several members with one subscription',
+  headline: 'An assignment is unbalanced',
+  sentence:
+    "members' partition counts differed by more than one, although the assignor guarantees " +
+    'balance',
+  risk: 'partitions are assigned to several members with the same subscription',
   pledge: 'always',
   say: (c: { group: string; epoch: number; assignor: string; most: number; least: number }) =>
-    `in epoch ${c.epoch} of group ${c.group} ${c.assignor} gives one member ${c.most} ` +
-    `partitions, and another ${c.least}`,
+    `in epoch ${c.epoch} of group ${c.group}, ${c.assignor} assigns ${c.most} partitions ` +
+    `to one member and ${c.least} to another`,
 });
 
 export const sticky = property({
   name: 'sticky',
-  headline: 'Partitions move without need',
-  sentence: 'more partitions moved than had to, where the assignor promises otherwise',
-  risk: 'partitions are shared out among members that have some, by an assignor that is sticky',
+  headline: 'Partitions move unnecessarily',
+  sentence: 'a sticky assignor moved more partitions than necessary',
+  risk: 'a sticky assignor reassigns partitions among members that already own some',
   pledge: 'always',
   say: (c: { group: string; epoch: number; assignor: string; kept: number; mightKeep: number }) =>
-    `in epoch ${c.epoch} of group ${c.group} ${c.assignor} lets members keep ${c.kept} ` +
-    `partitions, where they might keep ${c.mightKeep}`,
+    `in epoch ${c.epoch} of group ${c.group}, ${c.assignor} leaves ${c.kept} partitions in ` +
+    `place, although ${c.mightKeep} could stay`,
 });
 
 export const groupConverges = property({
   name: 'group-converges',
-  headline: 'A group does not come to rest',
-  sentence: 'after healing a group did not come to rest within its bound',
-  risk: 'members of a group live when the cluster is whole again, and not all is owned',
+  headline: 'A group does not stabilize',
+  sentence: 'after healing, a group did not stabilize within the time limit',
+  risk: 'a group has live members and unowned partitions when the cluster becomes healthy',
   pledge: 'always',
   say: (c: { group: string; obstacle: string; withinMs: number }) =>
-    `${c.withinMs} ms after the cluster was whole again, in group ${c.group}: ${c.obstacle}`,
+    `${c.withinMs} ms after the cluster became healthy, in group ${c.group}: ${c.obstacle}`,
 });
 
 export const closeReturns = property({
   name: 'close-returns',
   headline: 'A consumer does not close',
-  sentence: "a consumer's close did not return within its time",
+  sentence: "a consumer's close() did not return within its timeout",
   risk: 'a consumer is closed',
   pledge: 'always',
   say: (c: { by: string; group: string; withinMs: number; tookMs: number }) =>
-    `${c.by} closed its consumer of group ${c.group}, which promised to be back within ` +
-    `${c.withinMs} ms` +
-    (c.tookMs < 0 ? ' and is not' : ` and took ${c.tookMs} ms`),
+    `${c.by} closed its consumer of group ${c.group} with a timeout of ${c.withinMs} ms` +
+    (c.tookMs < 0 ? ', and the call never returned' : `, and the call took ${c.tookMs} ms`),
 });
 
 export const noSilentZombie = property({
   name: 'no-silent-zombie',
-  headline: 'A member does not learn that it is out',
-  sentence: 'a member went on long after its group had put it out, and had not learned of it',
-  risk: 'a member is put out of its group while it owns something',
+  headline: 'An evicted member keeps consuming',
+  sentence: 'a member kept consuming long after its group had evicted it',
+  risk: 'a member is evicted while it owns partitions',
   pledge: 'always',
   say: (c: OffsetCase & { by: string; sinceMs: number; withinMs: number }) =>
-    `${c.by} was put out of group ${c.group} and read ${c.partition} ${c.sinceMs} ms later; it ` +
-    `had to know after ${c.withinMs} ms`,
+    `${c.by} was evicted from group ${c.group} and read ${c.partition} ${c.sinceMs} ms ` +
+    `later; it should have noticed within ${c.withinMs} ms`,
 });

@@ -3,9 +3,9 @@ import { property } from './property.ts';
 
 export const neverSpins = property({
   name: 'never-spins',
-  sentence: 'a loop of a process turned without end, and nothing else of it ever ran again',
-  risk: 'a process is code for Node, as npm or the scenario has it',
+  sentence: 'a process ran an endless loop that blocked all its other work',
+  risk: 'a process runs Node code from the scenario or from npm',
   pledge: 'always',
   say: (c: { machine: string }) =>
-    `${c.machine} turned in a loop in which nothing that it waits for takes time`,
+    `${c.machine} is in a busy loop: nothing that the loop awaits takes any time`,
 });

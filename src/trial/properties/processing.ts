@@ -6,20 +6,20 @@ type Case = { group: string; partition: string; offset: number; by: string };
 export const processedAtLeastOnce = property({
   name: 'processed-at-least-once',
   headline: 'A group skips a record',
-  sentence: 'a group committed an offset behind a record that none of its applications processed',
-  risk: 'a partition has several owners in its group, one after the other',
+  sentence: 'a group committed past a record that none of its members processed',
+  risk: 'a partition changes owner within a group',
   pledge: 'processes-all',
   follows: fromLoss,
   say: (c: Case & { committed: number }) =>
-    `${c.by} of group ${c.group} committed offset ${c.committed} of ${c.partition}, and nobody in ` +
-    `it ever processed offset ${c.offset}`,
+    `${c.by} of group ${c.group} committed offset ${c.committed} of ${c.partition}, but no ` +
+    `member processed offset ${c.offset}`,
 });
 
 export const processedOnce = property({
   name: 'processed-once',
   headline: 'A group processes a record twice',
-  sentence: 'applications of a group processed a record twice',
-  risk: 'a partition has several owners in its group, one after the other',
+  sentence: 'members of a group processed the same record twice',
+  risk: 'a partition changes owner within a group',
   pledge: 'processes-once',
   follows: fromLoss,
   say: (c: Case & { before: string }) =>

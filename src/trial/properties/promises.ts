@@ -3,20 +3,20 @@ import { property } from './property.ts';
 
 export const latencyPromised = property({
   name: 'latency-promised',
-  sentence: 'while all was well, operations took longer than the scenario promises',
-  risk: 'a scenario promises a latency',
+  sentence: "on a healthy cluster, operations exceeded the scenario's latency bound",
+  risk: 'the scenario sets a latency bound',
   pledge: 'always',
   say: (c: { of: string; percentile: number; withinMs: number; tookMs: number; count: number }) =>
-    `${c.percentile} % of ${c.count} operations (${c.of}) took up to ${c.tookMs} ms, and ` +
-    `${c.withinMs} ms are promised`,
+    `${c.percentile} % of ${c.count} operations (${c.of}) took up to ${c.tookMs} ms; the ` +
+    `bound is ${c.withinMs} ms`,
 });
 
 export const availabilityPromised = property({
   name: 'availability-promised',
-  sentence: 'nobody got an operation done for longer than the scenario promises',
-  risk: 'a scenario promises availability',
+  sentence: "no operation completed for longer than the scenario's availability bound",
+  risk: 'the scenario sets an availability bound',
   pledge: 'always',
   say: (c: { of: string; withinMs: number; silentMs: number }) =>
-    `for ${c.silentMs} ms no operation (${c.of}) was done, though some were under way; ` +
-    `${c.withinMs} ms are promised`,
+    `no operation (${c.of}) completed for ${c.silentMs} ms although some were pending; the ` +
+    `bound is ${c.withinMs} ms`,
 });

@@ -3,9 +3,9 @@ import { fromLoss, property } from './property.ts';
 
 export const monotonicHighWatermark = property({
   name: 'monotonic-high-watermark',
-  headline: 'A high watermark falls',
-  sentence: 'a high watermark fell under one leader, or on one node of the quorum',
-  risk: 'a high watermark moves in another epoch than the first',
+  headline: 'A high watermark decreases',
+  sentence: 'a high watermark decreased under one leader, or on one node of the quorum',
+  risk: 'a high watermark advances after the first epoch',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; before: number; now: number }) =>
@@ -14,10 +14,11 @@ export const monotonicHighWatermark = property({
 
 export const highWatermarkReplicated = property({
   name: 'high-watermark-replicated',
-  headline: 'A committed record is missing on a replica that counts as in sync',
+  headline: 'An in-sync replica lacks a committed record',
   sentence:
-    'a record below the high watermark is missing on a member of the ISR (quorum: on a majority)',
-  risk: 'a high watermark moves while a replica lags behind it',
+    'a record below the high watermark was missing on an ISR member (for the quorum: on a ' +
+    'majority)',
+  risk: 'a high watermark advances while a replica lags behind it',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: {
@@ -27,7 +28,7 @@ export const highWatermarkReplicated = property({
     ends: readonly number[];
     counted: readonly number[];
   }) =>
-    `the high watermark of ${c.partition} became ${c.highWatermark}, counted on nodes ` +
+    `the high watermark of ${c.partition} advanced to ${c.highWatermark} based on nodes ` +
     `${c.counted.join(', ')}, but node ${c.lacking.join(', ')} ends at ${c.ends.join(', ')}`,
 });
 
@@ -36,9 +37,9 @@ const differs = (c: { partition: string; node: number; offset: number }): string
 
 export const logMatching = property({
   name: 'log-matching',
-  headline: 'A replica differs from what is committed',
-  sentence: 'a replica differs from the committed log below its own high watermark',
-  risk: 'a replica has cut its log',
+  headline: 'A replica diverges from the committed log',
+  sentence: 'a replica differed from the committed log below its own high watermark',
+  risk: 'a replica truncates its log',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: differs,
@@ -47,29 +48,32 @@ export const logMatching = property({
 export const copiesItsLeader = property({
   name: 'copies-its-leader',
   sentence:
-    'a replica appended what its leader does not have there, or has behind another record than it',
-  risk: 'a replica begins to copy records of another leader epoch than its last',
+    'a follower appended records that its leader does not have at that offset, or has ' +
+    'after a different record',
+  risk: 'a follower starts to copy records of a new leader epoch',
   pledge: 'always',
   follows: fromLoss,
   say: (c: { partition: string; node: number; leader: number; offset: number }) =>
-    `node ${c.node} copies ${c.partition} from node ${c.leader}, and differs from it at ${c.offset}`,
+    `node ${c.node} replicates ${c.partition} from node ${c.leader} but differs from it at ` +
+    `offset ${c.offset}`,
 });
 
 export const cutsWhatDiffers = property({
   name: 'cuts-what-differs',
-  sentence: 'a replica cut off records that its leader has in the same place',
-  risk: 'a replica cuts records of its log',
+  sentence: 'a follower truncated records that its leader has at the same offsets',
+  risk: 'a replica truncates records',
   pledge: 'always',
   follows: fromLoss,
   say: (c: { partition: string; node: number; leader: number; to: number }) =>
-    `node ${c.node} cut ${c.partition} to ${c.to}, though node ${c.leader}, its leader, has the same`,
+    `node ${c.node} truncated ${c.partition} to ${c.to}, although its leader, node ` +
+    `${c.leader}, has the same records`,
 });
 
 export const metadataLogMatching = property({
   name: 'metadata-log-matching',
-  headline: "A node's metadata differs from what is committed",
-  sentence: 'a node differs from the committed metadata log below its own high watermark',
-  risk: 'a node has cut its metadata log',
+  headline: 'A node diverges from the committed metadata log',
+  sentence: 'a node differed from the committed metadata log below its own high watermark',
+  risk: 'a node truncates its metadata log',
   pledge: 'always',
   say: differs,
 });
@@ -78,9 +82,8 @@ export const ackedByMinIsr = property({
   name: 'acked-by-min-isr',
   headline: 'A write is acknowledged with too few copies',
   sentence:
-    'the high watermark, by which acks=all is answered, passed records that fewer replicas hold ' +
-    'than min.insync.replicas says',
-  risk: 'records are committed while the ISR is as small as it may be',
+    'the high watermark advanced past records held by fewer than min.insync.replicas replicas',
+  risk: 'records are committed while the ISR is at its minimum size',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: {
@@ -90,21 +93,22 @@ export const ackedByMinIsr = property({
     holding: readonly number[];
     minimum: number;
   }) =>
-    `leader ${c.node} of ${c.partition} moved the high watermark to ${c.highWatermark} with ` +
-    `${c.holding.length} of at least ${c.minimum} replicas holding it: [${c.holding.join(', ')}]`,
+    `leader ${c.node} of ${c.partition} advanced the high watermark to ${c.highWatermark} ` +
+    `with ${c.holding.length} of the required ${c.minimum} replicas: ` +
+    `[${c.holding.join(', ')}]`,
 });
 
 export const retentionSafe = property({
   name: 'retention-safe',
   headline: 'Records are deleted too early',
   sentence:
-    'records were deleted that are not committed, or that nobody wanted deleted and that were ' +
-    'neither too old nor too much for their topic',
-  risk: 'the beginning of a log is deleted',
+    'a replica deleted uncommitted records, or records that neither a DeleteRecords ' +
+    'request nor retention allowed it to delete',
+  risk: 'the log start offset advances',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; start: number; though: string }) =>
-    `node ${c.node} deleted ${c.partition} below ${c.start}, though ${c.though}`,
+    `node ${c.node} deleted ${c.partition} below ${c.start}, although ${c.though}`,
 });
 
 type Lacking = { partition: string; node: number; end: number; committed: number };
@@ -112,43 +116,44 @@ type Lacking = { partition: string; node: number; end: number; committed: number
 export const leaderCompleteness = property({
   name: 'leader-completeness',
   headline: 'A new leader lacks a committed record',
-  sentence: 'a new leader lacks a committed record',
+  sentence: 'a new leader lacked a committed record',
   risk: 'a leader starts while another replica lacks committed records',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: Lacking & { epoch: number }) =>
-    `node ${c.node} leads ${c.partition} from epoch ${c.epoch} on and ends at ${c.end}, but ` +
-    `all below ${c.committed} was committed before`,
+    `node ${c.node} became leader of ${c.partition} in epoch ${c.epoch} with log end ` +
+    `offset ${c.end}, but offsets below ${c.committed} were already committed`,
 });
 
 export const candidateCompleteness = property({
   name: 'candidate-completeness',
-  headline: 'A replica that may lead lacks a committed record',
-  sentence: 'a live member of the ISR or ELR lacks a committed record',
-  risk: 'an ISR is committed while a replica outside lacks committed records',
+  headline: 'An electable replica lacks a committed record',
+  sentence: 'a live member of the ISR or ELR lacked a committed record',
+  risk: 'an ISR is committed while a replica outside it lacks committed records',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: Lacking) =>
-    `node ${c.node} may be elected leader of ${c.partition} and ends at ${c.end}, but all ` +
-    `below ${c.committed} was committed`,
+    `node ${c.node} can be elected leader of ${c.partition} with log end offset ${c.end}, ` +
+    `but offsets below ${c.committed} were committed`,
 });
 
 export const noTruncationBelowHighWatermark = property({
   name: 'no-truncation-below-hw',
-  headline: 'A replica cuts off committed records',
+  headline: 'A replica truncates committed records',
   sentence: 'a replica truncated below its own high watermark',
-  risk: 'a replica with a high watermark cuts its log',
+  risk: 'a replica with a high watermark truncates its log',
   pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: { partition: string; node: number; to: number; highWatermark: number }) =>
-    `node ${c.node} cut ${c.partition} to ${c.to}, below its high watermark ${c.highWatermark}`,
+    `node ${c.node} truncated ${c.partition} to ${c.to}, below its high watermark ` +
+    `${c.highWatermark}`,
 });
 
 export const isrSuperset = property({
   name: 'isr-superset',
-  headline: 'A leader counts on too few replicas',
-  sentence: "the leader counts on fewer replicas than the controller's ISR has",
-  risk: 'a leader counts on others than the controller has confirmed',
+  headline: 'A leader waits for too few replicas',
+  sentence: "the leader waited for fewer replicas than the controller's ISR contains",
+  risk: "a leader's ISR differs from the one that the controller confirmed",
   pledge: 'always',
   say: (c: {
     partition: string;
@@ -157,15 +162,15 @@ export const isrSuperset = property({
     isr: readonly number[];
     missing: readonly number[];
   }) =>
-    `leader ${c.leader} of ${c.partition} counts on [${c.counted.join(', ')}], but the ` +
-    `controller's ISR [${c.isr.join(', ')}] has node ${c.missing.join(', ')} too`,
+    `leader ${c.leader} of ${c.partition} waits for [${c.counted.join(', ')}], but the ` +
+    `controller's ISR [${c.isr.join(', ')}] also has node ${c.missing.join(', ')}`,
 });
 
 export const ackedNotLost = property({
   name: 'acked-not-lost',
   headline: 'An acknowledged write is lost',
-  sentence: 'an acknowledged record is on no live replica at the end',
-  risk: 'a fault strikes a replica of a partition in which a record was acknowledged',
+  sentence: 'at the end, no live replica had an acknowledged record',
+  risk: 'a fault affects a replica of a partition with acknowledged records',
   pledge: 'acknowledged-stays',
   say: (c: { partition: string; offset: number; acks: string }) =>
     `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) but is on no live replica`,
@@ -173,10 +178,10 @@ export const ackedNotLost = property({
 
 export const moveKeepsCopies = property({
   name: 'move-keeps-copies',
-  headline: 'A reassignment gives copies up too early',
-  sentence: 'a reassignment took replicas away that were in sync, while one that stays was not',
-  risk: 'a reassignment takes a replica away that is in sync',
+  headline: 'A reassignment removes replicas too early',
+  sentence: 'a reassignment removed in-sync replicas while a target replica was out of sync',
+  risk: 'a reassignment removes an in-sync replica',
   say: (c: { partition: string; gone: readonly number[]; behind: readonly number[] }) =>
-    `${c.partition} lost its replicas on node ${c.gone.join(', ')}, while node ` +
-    `${c.behind.join(', ')} is not in sync`,
+    `${c.partition} lost its replicas on node ${c.gone.join(', ')} while node ` +
+    `${c.behind.join(', ')} was out of sync`,
 });

@@ -5,33 +5,33 @@ type At = { partition: string; node: number; offset: number };
 
 export const flushedSurvives = property({
   name: 'flushed-survives',
-  headline: 'A restart loses what was synced',
+  headline: 'A restart loses synced records',
   sentence:
-    'a restart cost a replica what it had synced, or, where its machine kept its power, anything ' +
-    'that it had appended',
-  risk: 'a replica that had something to lose starts again',
+    'a replica lost synced records in a restart, or lost appended records in a restart ' +
+    'without power loss',
+  risk: 'a replica with records restarts',
   pledge: 'always',
   say: (c: At & { owed: number; end: number; power: boolean }) =>
     `${c.partition} on node ${c.node} lacks offset ${c.offset} after a restart and ends at ` +
-    `${c.end}, though all below ${c.owed} was ` +
-    (c.power ? 'synced before' : 'appended before, and only the process died'),
+    `${c.end}, although offsets below ${c.owed} were ` +
+    (c.power ? 'synced before' : 'appended before, and only the process crashed'),
 });
 
 export const flushedIsDurable = property({
   name: 'flushed-is-durable',
   headline: 'A flush leaves records unsynced',
-  sentence: 'a replica counted records as synced that a power loss at that moment could have taken',
-  risk: 'a log that is not empty is flushed or compacted',
+  sentence: 'a replica counted records as synced that a power loss could still have destroyed',
+  risk: 'a non-empty log is flushed or compacted',
   say: (c: At & { flushed: number; file: string; what: string }) =>
-    `node ${c.node} counts ${c.partition} as synced below ${c.flushed}, but its disk has yet to ` +
-    `sync the ${c.what} of ${c.file}, from offset ${c.offset} on`,
+    `node ${c.node} counts ${c.partition} as synced below ${c.flushed}, but the ${c.what} ` +
+    `of ${c.file} is unsynced from offset ${c.offset}`,
 });
 
 export const flushesAsSet = property({
   name: 'flushes-as-set',
-  headline: 'A leader flushes less often than it is set to',
-  sentence: 'a leader committed as many records as flush.messages, or more, that it had not synced',
-  risk: 'a high watermark moves while flush.messages is set',
+  headline: 'A leader flushes less often than configured',
+  sentence: 'a leader committed at least flush.messages records without syncing them',
+  risk: 'a high watermark advances while flush.messages is set',
   pledge: 'committed-stays',
   follows: ['synced-when-acknowledged'],
   say: (c: { partition: string; node: number; unsynced: number; flushMessages: number }) =>
@@ -41,23 +41,22 @@ export const flushesAsSet = property({
 
 export const recoveredAsWritten = property({
   name: 'recovered-as-written',
-  headline: 'A log on disk is not what was written',
+  headline: 'A log on disk differs from what was written',
   sentence:
-    'what stands in the files of a replica (read after a start, after a cut, and at the end) is ' +
-    'not what was appended to it',
-  risk: 'a log that is not empty is opened',
+    "a replica's files differed from what was appended (checked after a start, after a " +
+    'truncation and at the end)',
+  risk: 'a non-empty log is opened',
   pledge: 'always',
   say: (c: At & { problem: string }) =>
-    `the files of ${c.partition} on node ${c.node} are not as they were written at offset ` +
+    `the files of ${c.partition} on node ${c.node} differ from what was written at offset ` +
     `${c.offset}: ${c.problem}`,
 });
 
 export const epochsAsWritten = property({
   name: 'epochs-as-written',
-  headline: 'A log forgets its epochs',
-  sentence:
-    'the leader epochs that a log knows after a start or a cut are not those of its batches',
-  risk: 'a log that is not empty is opened or cut',
+  headline: 'A log has the wrong leader epochs',
+  sentence: "after a start or a truncation, a log's leader epoch cache did not match its batches",
+  risk: 'a non-empty log is opened or truncated',
   pledge: 'always',
   follows: ['recovered-as-written'],
   say: (c: {
@@ -66,55 +65,54 @@ export const epochsAsWritten = property({
     known: readonly string[];
     written: readonly string[];
   }) =>
-    `${c.partition} on node ${c.node} knows the epochs [${c.known.join(', ')}], its batches are ` +
-    `of [${c.written.join(', ')}]`,
+    `${c.partition} on node ${c.node} has epochs [${c.known.join(', ')}] in its cache and ` +
+    `[${c.written.join(', ')}] in its batches`,
 });
 
 export const producersAsWritten = property({
   name: 'producers-as-written',
-  headline: 'A log forgets its producers',
-  sentence:
-    'what a log knows of its producers after a start or a cut is not what its batches say of them',
-  risk: 'a log that is not empty is opened or cut',
+  headline: 'A log has the wrong producer state',
+  sentence: "after a start or a truncation, a log's producer state did not match its batches",
+  risk: 'a non-empty log is opened or truncated',
   pledge: 'always',
   follows: ['recovered-as-written'],
   say: (c: { partition: string; node: number; producer: number; known: string; written: string }) =>
-    `${c.partition} on node ${c.node} has ${c.known} for producer ${c.producer}, its batches ` +
-    `${c.written}`,
+    `${c.partition} on node ${c.node} has ${c.known} for producer ${c.producer}, but its ` +
+    `batches have ${c.written}`,
 });
 
 export const transactionsAsWritten = property({
   name: 'transactions-as-written',
-  headline: 'A log is wrong about its transactions',
+  headline: 'A log has the wrong transaction state',
   sentence:
-    'which transactions a log takes for open or aborted after a start or a cut is not what its ' +
-    'batches say',
-  risk: 'a log with transactions is opened or cut',
+    "after a start or a truncation, a log's open and aborted transactions did not match " +
+    'its batches',
+  risk: 'a log with transactions is opened or truncated',
   follows: ['recovered-as-written'],
   say: (c: At & { known: string; written: string }) =>
-    `${c.partition} on node ${c.node} takes offset ${c.offset} for ${c.known}; by its batches it ` +
-    `is ${c.written}`,
+    `${c.partition} on node ${c.node} treats offset ${c.offset} as ${c.known}, but ` +
+    `according to its batches it is ${c.written}`,
 });
 
 export const readAsWritten = property({
   name: 'read-as-written',
-  headline: 'A read gives the wrong records',
-  sentence: 'a replica read from its log another batch than stands at the offset asked for',
+  headline: 'A read returns the wrong records',
+  sentence: 'a log read returned a batch other than the one at the requested offset',
   risk: 'a log is read',
   pledge: 'always',
   follows: ['recovered-as-written', 'flushed-survives'],
   say: (c: At & { standing: number; found: number }) =>
-    `node ${c.node} read ${c.partition} from offset ${c.offset} and found the batch at ` +
-    `${c.found}; the one that stands there begins at ${c.standing}`,
+    `node ${c.node} read ${c.partition} from offset ${c.offset} and got the batch at ` +
+    `${c.found}; the correct batch starts at ${c.standing}`,
 });
 
 export const highWatermarkRestarts = property({
   name: 'high-watermark-restarts',
   headline: 'A high watermark restarts too low',
   sentence:
-    'a high watermark restarted below its last durable checkpoint, outside its log, or, after a ' +
-    'clean shutdown, elsewhere than it was',
-  risk: 'a replica starts again that has a checkpoint of its high watermark',
+    'after a restart, a high watermark was below its last durable checkpoint, outside its ' +
+    'log, or changed despite a clean shutdown',
+  risk: 'a replica with a high watermark checkpoint restarts',
   pledge: 'always',
   follows: ['flushed-survives'],
   say: (c: {
@@ -131,21 +129,22 @@ export const highWatermarkRestarts = property({
 export const checkpointsInTime = property({
   name: 'checkpoints-in-time',
   headline: 'A broker has stopped writing its checkpoints',
-  sentence: 'at the end the high watermark of a replica was not stored for several intervals',
-  risk: 'a replica is up at the end that has stored its high watermark',
+  sentence:
+    "at the end, a replica's high watermark had not been checkpointed for several intervals",
+  risk: 'a replica that has checkpointed its high watermark is up at the end',
   pledge: 'always',
   say: (c: { partition: string; node: number; ms: number; intervalMs: number }) =>
-    `node ${c.node} stored the high watermark of ${c.partition} last ${c.ms} ms ago, and does so ` +
-    `every ${c.intervalMs} ms`,
+    `node ${c.node} last checkpointed the high watermark of ${c.partition} ${c.ms} ms ago; ` +
+    `the interval is ${c.intervalMs} ms`,
 });
 
 export const syncedWhenAcknowledged = property({
   name: 'synced-when-acknowledged',
   headline: 'A write is acknowledged before it is synced',
   sentence:
-    'the high watermark, by which acks=all is answered, passed records that a replica it counted ' +
-    'on had not synced, though every append is (flush.messages=1; the quorum: a majority)',
-  risk: 'a high watermark moves where every append is synced first',
+    'the high watermark advanced past records that a counted replica had not synced, ' +
+    'although every append must be synced (flush.messages=1, or a majority of the quorum)',
+  risk: 'a high watermark advances in a log that syncs every append',
   pledge: 'synced-first',
   say: (c: {
     partition: string;
@@ -154,6 +153,6 @@ export const syncedWhenAcknowledged = property({
     lacking: readonly number[];
     synced: readonly number[];
   }) =>
-    `leader ${c.node} of ${c.partition} moved the high watermark to ${c.highWatermark}, but node ` +
-    `${c.lacking.join(', ')} had synced up to ${c.synced.join(', ')}`,
+    `leader ${c.node} of ${c.partition} advanced the high watermark to ${c.highWatermark}, ` +
+    `but node ${c.lacking.join(', ')} had synced only up to ${c.synced.join(', ')}`,
 });

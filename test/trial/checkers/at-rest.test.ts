@@ -93,7 +93,7 @@ describe('settings-as-committed', () => {
     expect(propertiesOf(judged({ partition: stale }))).toEqual(['settings-as-committed']);
     const ofLog = judged({ log: { segmentBytes: 5_000 } });
     expect(ofLog.map(violationInWords)).toEqual([
-      `the log of ${partition} on node 1 works by segment.bytes=5000, not by 1073741824`,
+      `the log of ${partition} on node 1 uses segment.bytes=5000 instead of 1073741824`,
     ]);
   });
 
@@ -151,7 +151,7 @@ it('checkpoints-in-time: a broker stores its high watermarks as often as it is t
   expect(judged({ before: [opened, removed, stored], endUs: 14_000_000 })).toEqual([]);
   const stopped = judged({ before, endUs: 14_000_000 });
   expect(stopped.map(violationInWords)).toEqual([
-    `node 1 stored the high watermark of ${partition} last 13999 ms ago, and does so every 5000 ms`,
+    `node 1 last checkpointed the high watermark of ${partition} 13999 ms ago; the interval is 5000 ms`,
   ]);
 });
 

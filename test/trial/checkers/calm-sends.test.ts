@@ -32,7 +32,7 @@ function judged(history: History): string[] {
 describe('serves-when-calm', () => {
   it('a send fails once the cluster has healed', () => {
     expect(told('orders', calmUs, 'timeout')).toEqual([
-      'value 0, sent by p1 to orders when all was well, failed: timeout',
+      'value 0, sent by p1 to orders on a healthy cluster, failed: timeout',
     ]);
   });
 

@@ -89,7 +89,7 @@ describe('processed-at-least-once', () => {
     expect(rest).toEqual([]);
     expect(violation).toMatchObject({ property: 'processed-at-least-once', partition });
     expect(violationInWords(violation!)).toBe(
-      'm1 of group billing committed offset 4 of orders-0, and nobody in it ever processed offset 2',
+      'm1 of group billing committed offset 4 of orders-0, but no member processed offset 2',
     );
     expect(violation!.evidence.map(evidenceLine)[1]).toContain(
       'm1 of group billing committed offset 4 of orders-0',

@@ -27,7 +27,7 @@ function told(tookMs: number, stuckMs = tookMs): string[] {
 describe('prompt-when-calm', () => {
   it('half of the sends wait for a time-out while all is well', () => {
     expect(told(20)).toEqual([]);
-    expect(told(250)).toEqual(['half of 27 sends took 250 ms or more; 50 ms are enough']);
+    expect(told(250)).toEqual(['half of 27 sends took 250 ms or more; the limit is 50 ms']);
   });
 
   it('who still waits for an answer from before says nothing', () => {

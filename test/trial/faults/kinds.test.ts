@@ -111,7 +111,7 @@ describe('faults', () => {
     const first: FaultInput = { kind: 'crash', atMs: 1_000, target: 'b2', durationMs: 5_000 };
     const { result } = await runTrial(oneFault(first, second), '1');
     expect(result.faults.map((fault) => fault.tookEffect)).toEqual([true, false]);
-    expect(faultEffectInWords(result.faults[1]!)).toBe('none: it touched nothing');
+    expect(faultEffectInWords(result.faults[1]!)).toBe('no effect: nothing was affected');
   });
 
   it('a fault that needs a whole cluster is withheld while it is not', async () => {
@@ -125,7 +125,7 @@ describe('faults', () => {
     };
     const { result } = await runTrial(oneFault(first, second), '1');
     expect(faultEffectInWords(result.faults[1]!)).toBe(
-      'none: beyond the budget while crash is in force',
+      'no effect: beyond the budget while crash is in force',
     );
   });
 
