@@ -15,11 +15,12 @@ export {
   readEvidence,
   recordEvidence,
   reportEvidence,
+  seenEvidence as eventEvidence,
   seenEvidence,
   sendEvidence,
 } from './trial/checkers/evidence.ts';
 export type { History, OwnRecord, Poll, Send } from './trial/history/history.ts';
 export type { Operation } from './trial/history/operations.ts';
 export type { ProcessEnd, ProcessReport } from './trial/history/processes.ts';
-export type { Seen } from './trial/history/seen.ts';
+export type { Seen as ClusterEvent, Seen } from './trial/history/seen.ts';
 export { type Property, property } from './trial/properties/property.ts';

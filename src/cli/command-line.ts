@@ -33,7 +33,9 @@ export function program(done: Done): Command {
     .version(packageVersion())
     .addHelpText('after', afterHelp)
     .exitOverride();
+  addFirstSteps(ordeal, done);
   addTrials(ordeal, done);
+  addReplay(ordeal, done);
   addShrink(ordeal, done);
   addTriage(ordeal, done);
   addPlay(ordeal, done);
@@ -41,7 +43,7 @@ export function program(done: Done): Command {
   addTrace(ordeal, done);
   addSearches(ordeal, done);
   addCluster(ordeal, done);
-  addFirstSteps(ordeal, done);
+  addWorker(ordeal, done);
   return ordeal;
 }
 
@@ -99,7 +101,9 @@ function addTrials(ordeal: Command, done: Done): void {
       const { run } = await import('./commands/run.ts');
       done(await run(names, flags));
     });
+}
 
+function addWorker(ordeal: Command, done: Done): void {
   ordeal
     .command('worker')
     .description('run trials from a Redis queue that `ordeal run --queue` fills, until interrupted')
@@ -113,7 +117,9 @@ function addTrials(ordeal: Command, done: Done): void {
       const { worker } = await import('./commands/worker.ts');
       done(await worker(flags));
     });
+}
 
+function addReplay(ordeal: Command, done: Done): void {
   ordeal
     .command('replay')
     .description('rerun one seed with tracing and write its report')

@@ -45,11 +45,19 @@ export interface Finding<Case extends About> {
 
 export type Report = <Case extends About>(property: Property<Case>, finding: Finding<Case>) => void;
 
-/** At least one of these is there. */
+/** Checks cluster events, requests and responses as they happen. Define at least one handler. */
 export interface Invariant {
-  /** The same for answers of nodes, and for requests. */
+  /** Handlers by API name, called when a node sends a response. */
+  readonly onResponse?: StatementHandlers;
+  /** Handlers by API name, called when a machine sends a request. */
+  readonly onRequest?: DemandHandlers;
+  /** Handlers by API name, called when a node starts to process a request. */
+  readonly onReceive?: ReceiptHandlers;
+  /** Alias of `onResponse`. */
   readonly statements?: StatementHandlers;
+  /** Alias of `onRequest`. */
   readonly demands?: DemandHandlers;
+  /** Alias of `onReceive`. */
   readonly receipts?: ReceiptHandlers;
   /** One function for each kind of observation that it looks at: few concern an invariant. */
   readonly on?: Handlers;

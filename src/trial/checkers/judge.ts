@@ -218,17 +218,17 @@ export class Judge {
 
   /** Who is shown the answers of an API, by its name. */
   get statements(): ReadonlyMap<string, (statement: Statement) => void> {
-    return handlersByName(this.#invariants.map(({ statements }) => statements));
+    return handlersByName(this.#invariants.flatMap((one) => [one.statements, one.onResponse]));
   }
 
   /** The same of its requests. */
   get demands(): ReadonlyMap<string, (demand: Demand) => void> {
-    return handlersByName(this.#invariants.map(({ demands }) => demands));
+    return handlersByName(this.#invariants.flatMap((one) => [one.demands, one.onRequest]));
   }
 
   /** And of its requests as they are taken up. */
   get receipts(): ReadonlyMap<string, (receipt: Receipt) => void> {
-    return handlersByName(this.#invariants.map(({ receipts }) => receipts));
+    return handlersByName(this.#invariants.flatMap((one) => [one.receipts, one.onReceive]));
   }
 
   /** How the cluster stands, in this partition or as a whole. */

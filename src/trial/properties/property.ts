@@ -33,11 +33,22 @@ export interface Property<Case extends About = About, Name extends string = stri
 
 type Optional = 'risk' | 'pledge';
 
-/** Without a pledge it is owed always. */
+/** The argument of `property()`. */
+export type PropertyDefinition<Case extends About, Name extends string> = Omit<
+  Property<Case, Name>,
+  Optional
+> &
+  Partial<Pick<Property, Optional>> & {
+    /** The guarantee that the configuration must give for the property to be checked. */
+    readonly appliesWhen?: Pledge;
+  };
+
+/** Defines a property. It applies to every configuration unless `appliesWhen` names a guarantee. */
 export function property<const Name extends string, Case extends About>(
-  one: Omit<Property<Case, Name>, Optional> & Partial<Pick<Property, Optional>>,
+  definition: PropertyDefinition<Case, Name>,
 ): Property<Case, Name> {
-  return { risk: 'a trial runs', pledge: 'always', ...one };
+  const { appliesWhen = 'always', ...rest } = definition;
+  return { risk: 'a trial runs', pledge: appliesWhen, ...rest };
 }
 
 /** Of a scenario's own, whatever the facts of its cases. */

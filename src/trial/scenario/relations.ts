@@ -9,6 +9,7 @@ import { type Fault, faultKindNames, ownFaultProblems } from '../faults/registry
 import { groupsOf } from '../groups/group.ts';
 import { groupProblems } from '../groups/problems.ts';
 import { machineProblems } from '../processes/own-machines.ts';
+import { propertyLabel } from '../properties/names.ts';
 import { propertyNames } from '../properties/registry.ts';
 import { nodeSettings, type SettingsOverrides } from '../settings/settings.ts';
 import { activityProblems, drawnActivityProblems, loadOf } from './activity-relations.ts';
@@ -250,14 +251,16 @@ function judgeProblems({ judge, breaks, mayBreak }: Scenario): string[] {
   const twice = own.flatMap((name, index) =>
     known.indexOf(name) === propertyNames.length + index
       ? []
-      : [`judge.properties.${index}: "${name}" is there twice: give another name`],
+      : [`checks.properties.${index}: "${name}" is already defined: choose another name`],
   );
   const named = [
     ...(breaks === undefined ? [] : [['breaks', breaks] as const]),
     ...mayBreak.map((name, index) => [`mayBreak.${index}`, name] as const),
   ];
   const unknown = named.flatMap(([field, name]) =>
-    known.includes(name) ? [] : [`${field}: "${name}" is none of ${known.join(', ')}`],
+    known.includes(name)
+      ? []
+      : [`${field}: "${name}" is not one of ${known.map(propertyLabel).join(', ')}`],
   );
   return [...twice, ...unknown];
 }

@@ -15,6 +15,7 @@ import { isProperty, type OwnProperty } from '../properties/property.ts';
 import type { PropertyName } from '../properties/registry.ts';
 import { issueInWords } from '../settings/issue.ts';
 import { settingsSchema } from '../settings/settings.ts';
+import { randomOrNone, resolveAliases } from './aliases.ts';
 import { relationProblems } from './relations.ts';
 import { sometimesSchema } from './sometimes.ts';
 import { type Workload, workloadSchema } from './workload.ts';
@@ -103,7 +104,7 @@ const faultsSchema = z.strictObject({
     })
     .optional(),
   /** Whether the seed draws delay points beside random faults. */
-  points: z.enum(['drawn', 'none']).default('drawn'),
+  points: randomOrNone.default('drawn'),
 });
 
 const activitiesSchema = z.strictObject({
@@ -162,7 +163,7 @@ export const scenarioSchema = z.strictObject({
    * Whether the seed draws machines that are held down once the cluster is whole again, as many as
    * it must serve without. None on a network with more than 5 ms of latency and jitter.
    */
-  limp: z.enum(['drawn', 'none']).default('none'),
+  limp: randomOrNone.default('none'),
   /**
    * Each seed draws the configuration too: cluster, topics, settings, clients, load and network,
    * from the ranges of the documentation. What the scenario says of them counts for nothing.
@@ -170,7 +171,9 @@ export const scenarioSchema = z.strictObject({
   swarm: z.boolean().default(false),
   /** What some trial of a sweep should reach; `--coverage` tells what none did. */
   sometimes: sometimesSchema.default([]),
-  /** What its trials are judged by beside all that every trial is judged by. */
+  /** Custom properties, checkers and invariants. They run in addition to the built-in ones. */
+  checks: judgeSchema.optional(),
+  /** Alias of `checks`. */
   judge: judgeSchema.prefault({}),
   /**
    * A regression: each of its trials runs this plan, whatever the seed, as `plan.json` has it. It
@@ -200,6 +203,7 @@ export class InvalidInputError extends Error {
  */
 export function scenario(input: ScenarioInput): Scenario {
   const parsed = scenarioSchema.safeParse(input);
+  if (parsed.success) parsed.data = resolveAliases(parsed.data);
   const problems = parsed.success
     ? relationProblems(parsed.data)
     : explain(parsed.error, input).split('; ');
