@@ -8,9 +8,10 @@ import { entryPath } from './loader/resolve.ts';
 import { assemble } from './process/assemble.ts';
 import { receiveSignal } from './process/process-object.ts';
 import { type Output, Realm } from './process/realm.ts';
+import { mapStacks } from './source/stacks.ts';
 
 export interface NodeProgramOptions {
-  /** The file to run: CommonJS or an ECMAScript module, as its package says. */
+  /** The file to run: JavaScript or TypeScript, CommonJS or an ECMAScript module. */
   readonly entry: string | URL;
   /** `process.argv` behind the entry. */
   readonly args?: readonly string[];
@@ -26,6 +27,7 @@ export function nodeProgram(options: NodeProgramOptions): Program {
   const entry = entryPath(options.entry);
   const { args = [], env = {}, provide = {}, onOutput } = options;
   return (host) => {
+    mapStacks();
     const realm = new Realm({
       host,
       onOutput: (stream, text) => onOutput?.(stream, text, host),

@@ -32,6 +32,8 @@ type Target = Record<string, unknown>;
 
 const here = pathOf(import.meta.url);
 const runtime = /^(node|bun|ext|deno|internal|native):|^\[native/;
+/** The TypeScript compiler runs inside an event when a program loads its sources. */
+const compiler = '/@ts-morph/common/dist/typescript.js:';
 const library = /\/node_modules\//;
 /**
  * Wings whose task it is to touch the outside, and the files of others that do: the pump, and what
@@ -126,7 +128,7 @@ function check(call: string, isFiles: boolean): void {
   const simulating = inSimulation();
   if (isFiles && phase === 'loading' && !simulating) return;
   const site = nearestCaller();
-  if (site === null || runtime.test(site)) return;
+  if (site === null || runtime.test(site) || site.includes(compiler)) return;
   if (!simulating && library.test(site)) return;
   if (facingOutside.some((wing) => site.startsWith(wing))) return;
   throw new EscapeError(call, site);
@@ -139,7 +141,7 @@ function nearestCaller(): string | null {
   const stack = new Error('where').stack ?? '';
   Error.stackTraceLimit = limit;
   for (const line of stack.split('\n')) {
-    const found = /(?:\(|@|at )(?:async )?([^()@]*:\d+:\d+)\)?$/.exec(line.trim())?.[1];
+    const found = /(?:\(|at )(?:async )?([^()]*:\d+:\d+)\)?$/.exec(line.trim())?.[1];
     if (found === undefined) continue;
     const site = pathOf(found);
     if (!site.includes(here)) return site;

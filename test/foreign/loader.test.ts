@@ -173,7 +173,7 @@ describe('an ECMAScript module', () => {
 
   it('keeps its line numbers', () => {
     const source = `import {\n  a,\n} from 'a';\nexport const b = a;\nthrow b;\n`;
-    const lines = moduleBody(source).code.split('\n');
+    const lines = moduleBody(source).edits.toString().split('\n');
     expect(lines[4]).toMatch(/throw b/);
   });
 

@@ -4,9 +4,13 @@
  * globals of the simulated machine are parameters of an outer function, hence they stand in for
  * those of the runtime, and a module may still declare a name of theirs as its own.
  */
+import { parse } from 'acorn';
+import MagicString from 'magic-string';
+import { readSource, type Source } from '../source/source.ts';
+import { registerScript } from '../source/stacks.ts';
+import { syntaxErrorAt } from '../source/syntax-error.ts';
 import { freeNames, type ModuleBody, moduleBody, rewrittenScript } from './module-syntax.ts';
-import { readText } from './package-files.ts';
-import { type Format, formatOf } from './resolve.ts';
+import type { Format } from './resolve.ts';
 
 export interface CompiledScript {
   readonly format: 'commonjs';
@@ -15,7 +19,7 @@ export interface CompiledScript {
   readonly globals: readonly string[];
 }
 
-export interface CompiledModule extends Omit<ModuleBody, 'code'> {
+export interface CompiledModule extends Omit<ModuleBody, 'edits'> {
   readonly format: 'module';
   readonly make: (...globals: unknown[]) => ModuleFunction;
   readonly globals: readonly string[];
@@ -62,17 +66,28 @@ export function compile(path: string, shadowed: Shadowed): Compiled {
 }
 
 function compileFile(path: string, shadowed: Shadowed): Compiled {
-  const source = readText(path);
-  const format = formatOf(path);
-  if (format === 'json') return { format, text: source };
+  const { source, format: declared } = readSource(path);
+  if (declared === 'json') return { format: declared, text: source.code };
+  const format = declared === 'unsaid' ? formatByTrial(source.code) : declared;
   try {
-    return (format === 'unsaid' ? formatByTrial(source) : format) === 'module'
-      ? compileModule(path, source, shadowed)
-      : compileScript(path, source, shadowed);
+    return format === 'module' ? compileModule(source, shadowed) : compileScript(source, shadowed);
   } catch (error) {
-    if (error instanceof SyntaxError) error.message += ` (in ${path})`;
-    throw error;
+    throw error instanceof SyntaxError ? located(error, source, format) : error;
   }
+}
+
+/** Engines do not say where evaluated code fails to parse, so the parser is asked. */
+function located(error: SyntaxError, source: Source, format: Format): Error {
+  try {
+    const sourceType = format === 'module' ? 'module' : 'commonjs';
+    parse(source.code, { ecmaVersion: 'latest', sourceType, allowHashBang: true });
+  } catch (found) {
+    const { message, loc } = found as Error & { loc?: { line: number; column: number } };
+    const at = loc && source.original(loc.line, loc.column + 1);
+    if (at) return syntaxErrorAt(message.replace(/ \(\d+:\d+\)$/, ''), at.file, at.line, at.column);
+  }
+  error.message += ` (in ${source.path})`;
+  return error;
 }
 
 /** As Node does where no package.json says it: what only a module can be is one. */
@@ -86,31 +101,31 @@ function formatByTrial(source: string): Format {
   }
 }
 
-function compileScript(path: string, source: string, shadowed: Shadowed): CompiledScript {
-  const code = rewrittenScript(source) ?? source;
-  const inner = `function (${scriptParameters.join(', ')}) { ${withoutHashbang(code)}\n}`;
-  return { format: 'commonjs', ...wrap(path, inner, globalsIn(source, code, 'script', shadowed)) };
+function compileScript(source: Source, shadowed: Shadowed): CompiledScript {
+  const edits = rewrittenScript(source.code) ?? new MagicString(source.code);
+  if (source.code.startsWith('#!')) edits.overwrite(0, 2, '//');
+  const globals = globalsIn(source.code, edits.toString(), 'script', shadowed);
+  const head = `function (${scriptParameters.join(', ')})`;
+  return { format: 'commonjs', globals, make: wrap(source, edits, head, globals) };
 }
 
-function compileModule(path: string, source: string, shadowed: Shadowed): CompiledModule {
-  const { code, ...links } = moduleBody(source);
-  const kind = links.isAsync ? 'async function ' : 'function* ';
-  const inner = `${kind}(${moduleParameters.join(', ')}) { ${code}\n}`;
-  return {
-    format: 'module',
-    ...links,
-    ...wrap(path, inner, globalsIn(source, code, 'module', shadowed)),
-  };
+function compileModule(source: Source, shadowed: Shadowed): CompiledModule {
+  const { edits, ...links } = moduleBody(source.code);
+  const globals = globalsIn(source.code, edits.toString(), 'module', shadowed);
+  const head = `${links.isAsync ? 'async function ' : 'function* '}(${moduleParameters.join(', ')})`;
+  return { format: 'module', ...links, globals, make: wrap(source, edits, head, globals) };
 }
 
 /** Only globals that the source names become parameters. */
 function wrap<T>(
-  path: string,
-  inner: string,
+  source: Source,
+  edits: MagicString,
+  head: string,
   globals: readonly string[],
-): { make: (...globals: unknown[]) => T; globals: readonly string[] } {
-  const outer = `(function (${globals.join(', ')}) { return ${inner}; })\n//# sourceURL=${path}`;
-  return { make: evaluate(outer) as (...globals: unknown[]) => T, globals };
+): (...globals: unknown[]) => T {
+  edits.prepend(`(function (${globals.join(', ')}) { return ${head} { `).append('\n}; })');
+  const script = source.edited(edits);
+  return evaluate(script.code + registerScript(script, '')) as (...globals: unknown[]) => T;
 }
 
 /** `code`: what was made of the source. */

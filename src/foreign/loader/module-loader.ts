@@ -8,7 +8,7 @@ import { dirname, resolve as resolvePath } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type CompiledModule, type CompiledScript, compile, type Shadowed } from './compile.ts';
 import { type Dependency, evaluate, type LinkedModule, showStars } from './linked-module.ts';
-import { type Namespace, newNamespace, show, showExports } from './namespace.ts';
+import { type Namespace, newNamespace, required, show, showExports } from './namespace.ts';
 import { realPath } from './package-files.ts';
 import { RefusedError } from './refused.ts';
 import { packageAround, type Resolved, resolve } from './resolve.ts';
@@ -124,9 +124,7 @@ export class ModuleLoader {
     if (module.isAsync) throw requiresAsync(resolved.path);
     void evaluate(module);
     if (module.state === 'failed') throw module.error;
-    return 'module.exports' in module.namespace
-      ? module.namespace['module.exports']
-      : module.namespace;
+    return required(module.namespace);
   }
 
   #compile(path: string) {
@@ -241,18 +239,19 @@ export class ModuleLoader {
   }
 
   #file(path: string) {
-    return this.#lazy(`file ${path}`, () => this.#script(path, null).exports);
+    // A `.ts` file written with `export` is a module to its importers, whatever it compiles to.
+    return this.#lazy(`file ${path}`, () => this.#script(path, null).exports, /\.tsx?$/.test(path));
   }
 
   /** A module that is no ECMAScript module: its namespace is filled when it has run. */
-  #lazy(key: string, load: () => unknown) {
+  #lazy(key: string, load: () => unknown, keepsDefault = false) {
     let other = this.#others.get(key);
     if (other === undefined) {
       const namespace = newNamespace();
       let isFilled = false;
       const fill = (): void => {
         if (isFilled) return;
-        showExports(namespace, load());
+        showExports(namespace, load(), keepsDefault);
         isFilled = true;
       };
       other = { namespace, fill };

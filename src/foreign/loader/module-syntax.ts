@@ -19,7 +19,7 @@ import { analyze, type Reference, type Scope, type Variable } from 'eslint-scope
 import MagicString from 'magic-string';
 
 export interface ModuleBody {
-  readonly code: string;
+  readonly edits: MagicString;
   /** Static imports in the order in which they are evaluated. */
   readonly imports: readonly string[];
   /** The imports all of whose names are exported anew. */
@@ -61,18 +61,18 @@ export function moduleBody(source: string): ModuleBody {
   ];
   text.prepend(`'use strict'; ${head.join(' ')} `);
   const exportNames = [...exported.keys()];
-  return { code: text.toString(), imports, stars, exportNames, isAsync };
+  return { edits: text, imports, stars, exportNames, isAsync };
 }
 
 /** A script with what it asks of the engine led to the process; null where it asks nothing. */
-export function rewrittenScript(source: string): string | null {
+export function rewrittenScript(source: string): MagicString | null {
   const mayTurn = /\bawait\b/.test(source) && /\b(?:for|while)\b/.test(source);
   if (!mayTurn && !/\bimport\s*\(|\.localeCompare\b/.test(source)) return null;
   const flags = { sourceType: 'script', allowReturnOutsideFunction: true } as const;
   const program = parse(source, { ...options, ...flags, allowHashBang: true });
   const text = new MagicString(source);
   rewriteCalls(text, new Walk(program));
-  return text.toString();
+  return text;
 }
 
 /** The names that a source takes from outside of itself. */

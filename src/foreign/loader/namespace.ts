@@ -14,11 +14,27 @@ export function show(namespace: Namespace, name: string, get: () => unknown): vo
 }
 
 /** A CommonJS module as imports see it: its exports as the default, its properties as names. */
-export function showExports(namespace: Namespace, exports: unknown): void {
+export function showExports(namespace: Namespace, exports: unknown, keepsDefault: boolean): void {
   show(namespace, 'default', () => exports);
   if ((typeof exports !== 'object' && typeof exports !== 'function') || exports === null) return;
   const object = exports as Record<string, unknown>;
+  const hasDefault = keepsDefault && object.__esModule === true;
   for (const name of Object.keys(object)) {
-    if (name !== 'default') show(namespace, name, () => object[name]);
+    if (name !== 'default' || hasDefault) show(namespace, name, () => object[name]);
   }
+}
+
+const facades = new WeakMap<Namespace, Namespace>();
+
+/** What `require` returns for a module. As in Node, `__esModule` marks one with a default export. */
+export function required(namespace: Namespace): unknown {
+  if ('module.exports' in namespace) return namespace['module.exports'];
+  if (!('default' in namespace) || '__esModule' in namespace) return namespace;
+  let facade = facades.get(namespace);
+  if (facade === undefined) {
+    facade = Object.defineProperties(newNamespace(), Object.getOwnPropertyDescriptors(namespace));
+    Object.defineProperty(facade, '__esModule', { value: true });
+    facades.set(namespace, facade);
+  }
+  return facade;
 }

@@ -3,7 +3,7 @@
  * the code of the cluster is not. This is the only file of the wing that touches the outside, and
  * it only reads. What was read is kept for the life of this runtime: all trials see the same code.
  */
-import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 
 type Kind = 'file' | 'directory' | 'nothing';
 
@@ -38,10 +38,19 @@ export function realPath(path: string): string {
   return real;
 }
 
+/** A path that leads through a file, or may not be read, names nothing. */
+function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
+}
+
 function kindOf(path: string): Kind {
   let kind = kinds.get(path);
   if (kind === undefined) {
-    const found = statSync(path, { throwIfNoEntry: false });
+    const found = statOf(path);
     kind = found?.isFile() ? 'file' : found?.isDirectory() ? 'directory' : 'nothing';
     kinds.set(path, kind);
   }

@@ -1,10 +1,13 @@
 /**
  * Where a specifier leads, as Node resolves it: relative paths, `exports` and `imports` of
- * packages, their `main`, folders with an index, endings that CommonJS leaves out.
+ * packages, their `main`, folders with an index, endings that CommonJS leaves out. TypeScript
+ * files also resolve as the compiler does: by tsconfig paths, without extensions, `.js` for `.ts`.
  */
-import { dirname, join, resolve as resolvePath } from 'node:path';
+import { dirname, extname, join, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { exports as exportsOf, imports as importsOf } from 'resolve.exports';
+import { isTypeScript } from '../typescript/compiler.ts';
+import { aliasesOf } from '../typescript/tsconfig.ts';
 import { builtinNames } from './builtin-names.ts';
 import { isDirectory, isFile, readText, realPath } from './package-files.ts';
 
@@ -12,9 +15,8 @@ export type Way = 'require' | 'import';
 export type Format = 'commonjs' | 'module' | 'json' | 'native';
 
 /** A module of the runtime, by its name without `node:`, or a file. */
-export type Resolved =
-  | { readonly is: 'builtin'; readonly name: string }
-  | { readonly is: 'file'; readonly path: string };
+export type Resolved = { readonly is: 'builtin'; readonly name: string } | ResolvedFile;
+type ResolvedFile = { readonly is: 'file'; readonly path: string };
 
 export interface PackageDescription {
   readonly directory: string;
@@ -25,17 +27,26 @@ export interface PackageDescription {
   readonly imports?: unknown;
 }
 
-const endings = ['', '.js', '.json', '.node', '.cjs', '.mjs'];
+const endings = ['', '.js', '.json', '.node', '.cjs', '.mjs', '.ts', '.tsx'];
+const sourceEndings: Readonly<Record<string, readonly string[]>> = {
+  '.js': ['.ts', '.tsx'],
+  '.jsx': ['.tsx'],
+  '.mjs': ['.mts'],
+  '.cjs': ['.cts'],
+};
+const relative = /^(\.{1,2}(\/|$)|\/)/;
+const folderName = /(^|\/)\.{0,2}$/;
 const packageName = /^(@[^/]+\/[^/]+|[^@/][^/]*)(\/.*)?$/;
 const packages = new Map<string, PackageDescription | null>();
 const resolutions = new Map<string, Resolved | null>();
 
 /** Throws an error with Node's code when there is no such module. */
 export function resolve(specifier: string, from: string, way: Way): Resolved {
-  const key = `${way}\n${dirname(from)}\n${specifier}`;
+  const isTyped = isTypeScript(from);
+  const key = `${way}\n${isTyped ? from : dirname(from)}\n${specifier}`;
   let resolved = resolutions.get(key);
   if (resolved === undefined) {
-    resolved = look(specifier, from, way);
+    resolved = isTyped ? lookFromTypeScript(specifier, from, way) : look(specifier, from, way);
     resolutions.set(key, resolved);
   }
   if (resolved === null) throw notFound(specifier, from, way);
@@ -73,12 +84,54 @@ function look(specifier: string, from: string, way: Way): Resolved | null {
   if (specifier.startsWith('node:')) return { is: 'builtin', name: specifier.slice(5) };
   if (builtinNames.has(specifier)) return { is: 'builtin', name: specifier };
   if (specifier.startsWith('file:')) return asFile(fileURLToPath(specifier), way);
-  if (/^(\.{1,2}(\/|$)|\/)/.test(specifier)) {
-    const isFolder = /(^|\/)\.{0,2}$/.test(specifier);
-    return asFile(resolvePath(dirname(from), specifier), way, isFolder);
+  if (relative.test(specifier)) {
+    return asFile(resolvePath(dirname(from), specifier), way, folderName.test(specifier));
   }
   if (specifier.startsWith('#')) return ownImport(specifier, from, way);
   return inPackages(specifier, from, way);
+}
+
+function lookFromTypeScript(specifier: string, from: string, way: Way): Resolved | null {
+  if (relative.test(specifier)) {
+    return asSource(resolvePath(dirname(from), specifier), folderName.test(specifier));
+  }
+  if (specifier.startsWith('node:') || builtinNames.has(specifier))
+    return look(specifier, from, way);
+  const aliases = aliasesOf(specifier, from);
+  // An alias may name the declarations of a package, whose code is then found as usual.
+  const aliased = aliases.map((path) => asSource(path)).filter((found) => found !== null);
+  return (
+    aliased.find((found) => !/\.d\.ts$/.test(found.path)) ??
+    look(specifier, from, way) ??
+    // An import that is compiled to `require` may name a package that only offers `import`.
+    look(specifier, from, 'import') ??
+    aliased[0] ??
+    null
+  );
+}
+
+/** TypeScript sources win over JavaScript beside them, which may be stale compiler output. */
+function asSource(path: string, isFolder = false): ResolvedFile | null {
+  const sources = (base: string): string[] => [`${base}.ts`, `${base}.tsx`];
+  const index = join(path, 'index');
+  const files = [...sourcesOf(path), ...sources(path), ...endings.map((ending) => path + ending)];
+  return (
+    firstFile(isFolder ? [] : files) ??
+    firstFile(sources(index)) ??
+    asFile(path, 'require', isFolder) ??
+    firstFile([`${path.replace(/\.js$/, '')}.d.ts`, `${index}.d.ts`])
+  );
+}
+
+/** The TypeScript files that compile to `path`. */
+function sourcesOf(path: string): string[] {
+  const ending = extname(path);
+  return (sourceEndings[ending] ?? []).map((source) => path.slice(0, -ending.length) + source);
+}
+
+function firstFile(paths: readonly string[]): ResolvedFile | null {
+  const path = paths.find(isFile);
+  return path === undefined ? null : { is: 'file', path: realPath(path) };
 }
 
 function ownImport(specifier: string, from: string, way: Way): Resolved | null {
@@ -139,16 +192,16 @@ const conditions = (way: Way) => ({
 });
 
 /** An import names its file in full; `require` leaves out endings and names folders. */
-function asFile(path: string, way: Way, isFolder = false): Resolved | null {
+function asFile(path: string, way: Way, isFolder = false): ResolvedFile | null {
   if (!isFolder) {
-    for (const ending of way === 'import' ? [''] : endings) {
-      if (isFile(path + ending)) return { is: 'file', path: realPath(path + ending) };
-    }
+    const named = (way === 'import' ? [''] : endings).map((ending) => path + ending);
+    const found = firstFile([...named, ...sourcesOf(path)]);
+    if (found !== null) return found;
   }
   return way === 'require' && isDirectory(path) ? asFolder(path) : null;
 }
 
-function asFolder(directory: string): Resolved | null {
+function asFolder(directory: string): ResolvedFile | null {
   const main = packageAt(directory)?.main;
   if (main !== undefined && main !== '' && main !== '.') {
     const found = asFile(join(directory, main), 'require');

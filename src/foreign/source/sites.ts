@@ -1,0 +1,41 @@
+/** Positions in the user's source files. User code is every file outside `node_modules`. */
+import { isFile, readText } from '../loader/package-files.ts';
+import type { SourceSite } from '../probe/probe.ts';
+
+const maxTextLength = 200;
+const embedded = new Map<string, string>();
+const lines = new Map<string, readonly string[]>();
+const sites = new Map<string, SourceSite>();
+
+export const isUserFile = (path: string): boolean => !path.includes('/node_modules/');
+
+/** Keeps the text that a source map carries; the compiled code was made from that version. */
+export function rememberSource(file: string, text: string): void {
+  embedded.set(file, text);
+}
+
+export function sourceText(file: string): string | null {
+  return embedded.get(file) ?? (isFile(file) ? readText(file) : null);
+}
+
+/** Without `column`, the site is the first non-blank character of the line. */
+export function siteAt(file: string, line: number, column?: number): SourceSite {
+  const whole = linesOf(file)[line - 1] ?? '';
+  column ??= whole.length - whole.trimStart().length + 1;
+  const key = `${line}:${column}:${file}`;
+  let site = sites.get(key);
+  if (site === undefined) {
+    site = Object.freeze({ file, line, column, text: whole.trim().slice(0, maxTextLength) });
+    sites.set(key, site);
+  }
+  return site;
+}
+
+function linesOf(file: string): readonly string[] {
+  let found = lines.get(file);
+  if (found === undefined) {
+    found = (sourceText(file) ?? '').split('\n');
+    lines.set(file, found);
+  }
+  return found;
+}

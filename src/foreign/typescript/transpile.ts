@@ -1,0 +1,99 @@
+/**
+ * Turns one TypeScript file into JavaScript, as `tsc` does with `isolatedModules`. Types are not
+ * checked. The target is always ES2022, so `async` functions are the engine's own.
+ */
+import type { ts } from '@ts-morph/common';
+import { readText } from '../loader/package-files.ts';
+import { formatOf } from '../loader/resolve.ts';
+import { syntaxErrorAt } from '../source/syntax-error.ts';
+import { compiler, messageOf } from './compiler.ts';
+import { optionsFor, usesTypeScript5 } from './tsconfig.ts';
+
+export interface Transpiled {
+  readonly code: string;
+  readonly format: 'commonjs' | 'module';
+  /** Source map, as JSON. */
+  readonly map: string | null;
+}
+
+/** The options that change what the emitted code does. */
+const honored = [
+  ...['experimentalDecorators', 'emitDecoratorMetadata', 'strict', 'strictNullChecks'],
+  ...['jsxFactory', 'jsxFragmentFactory', 'jsxImportSource', 'reactNamespace'],
+];
+
+export function transpile(path: string): Transpiled {
+  if (/\.d\.[cm]?ts$/.test(path)) return { code: '', format: 'commonjs', map: null };
+  const source = readText(path);
+  const configured = optionsFor(path);
+  const format = formatFor(path, source, configured ?? {});
+  const { outputText, sourceMapText, diagnostics } = compiler().transpileModule(source, {
+    // The compiler takes the format from the extension, and then supports `import x = require()`.
+    fileName: format === 'module' ? path.replace(/\.ts$/, '.mts') : path,
+    reportDiagnostics: true,
+    compilerOptions: emitOptions(path, format, configured),
+  });
+  for (const diagnostic of diagnostics ?? []) {
+    if (diagnostic.file === undefined) continue;
+    const { line, character } = diagnostic.file.getLineAndCharacterOfPosition(
+      diagnostic.start ?? 0,
+    );
+    throw syntaxErrorAt(messageOf(diagnostic), path, line + 1, character + 1);
+  }
+  const code = outputText.replace(/\/\/# sourceMappingURL=[^\n]*\s*$/, '');
+  return { code, format, map: sourceMapText ?? null };
+}
+
+function emitOptions(
+  path: string,
+  format: Transpiled['format'],
+  configured: ts.CompilerOptions | null,
+): ts.CompilerOptions {
+  const { JsxEmit, ModuleKind, ScriptTarget } = compiler();
+  const given = configured ?? {};
+  const hasOldDefaults = configured !== null && usesTypeScript5(path);
+  const isNodeNext = (given.module ?? 0) >= ModuleKind.Node16;
+  const target =
+    given.target ?? (hasOldDefaults && !isNodeNext ? ScriptTarget.ES2015 : ScriptTarget.ES2022);
+  const esm = path.endsWith('.tsx') ? ModuleKind.ESNext : ModuleKind.NodeNext;
+  const isAutomatic = given.jsx === JsxEmit.ReactJSX || given.jsx === JsxEmit.ReactJSXDev;
+  return {
+    ...Object.fromEntries(Object.entries(given).filter(([name]) => honored.includes(name))),
+    target: ScriptTarget.ES2022,
+    module: format === 'module' ? esm : ModuleKind.CommonJS,
+    // The development transform would put absolute paths into the elements.
+    jsx: isAutomatic ? JsxEmit.ReactJSX : JsxEmit.React,
+    useDefineForClassFields: given.useDefineForClassFields ?? target >= ScriptTarget.ES2022,
+    esModuleInterop:
+      given.esModuleInterop ?? !(hasOldDefaults && given.module === ModuleKind.CommonJS),
+    verbatimModuleSyntax: format === 'module' && given.verbatimModuleSyntax === true,
+    newLine: compiler().NewLineKind.LineFeed,
+    sourceMap: true,
+  };
+}
+
+/** Where neither the extension nor package.json asks for a module, the file and tsconfig decide. */
+function formatFor(path: string, source: string, { module = 0 }: ts.CompilerOptions) {
+  if (path.endsWith('.cts')) return 'commonjs';
+  if (path.endsWith('.mts') || formatOf(path) === 'module') return 'module';
+  if (needsModule(path, source)) return 'module';
+  const { ES2015, ESNext, Preserve } = compiler().ModuleKind;
+  const emitsModules = (module >= ES2015 && module <= ESNext) || module === Preserve;
+  const usesCommonJs = /\brequire[(.]|\b__(?:dir|file)name\b|\bmodule\.exports\b|\bexport\s*=/;
+  return emitsModules && !usesCommonJs.test(source) ? 'module' : 'commonjs';
+}
+
+/** Whether the file uses `import.meta` or top-level `await`. */
+function needsModule(path: string, source: string): boolean {
+  if (!/\bimport\.meta\b|\bawait\b/.test(source)) return false;
+  const ts = compiler();
+  const visit = (node: ts.Node, isTop: boolean): boolean => {
+    if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword) return true;
+    const awaits = ts.isAwaitExpression(node) || (ts.isForOfStatement(node) && node.awaitModifier);
+    if (awaits && isTop) return true;
+    const staysTop = isTop && !ts.isFunctionLike(node);
+    return ts.forEachChild(node, (child) => visit(child, staysTop)) === true;
+  };
+  // `export {}` makes the parser read `await (x)` as an await and not as a call.
+  return visit(ts.createSourceFile(path, `${source}\nexport {};`, ts.ScriptTarget.Latest), true);
+}
