@@ -1,5 +1,6 @@
 /** What a program imports that puts code of its own on simulated machines. */
 export { type NodeProgramOptions, nodeProgram } from './foreign/node-program.ts';
+export type { CodeProbe, Crash, SourceSite } from './foreign/probe/probe.ts';
 export type { Host, Program, RunningProgram } from './host/host.ts';
 export { kafkaNode } from './kafka/broker/node.ts';
 export { defaultNodeSettings, type NodeConfig, type NodeSettings } from './kafka/config.ts';

@@ -5,12 +5,13 @@
  */
 import type { Host, Program } from '../host/host.ts';
 import { entryPath } from './loader/resolve.ts';
+import type { CodeObservers } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
 import { receiveSignal } from './process/process-object.ts';
 import { type Output, Realm } from './process/realm.ts';
 import { mapStacks } from './source/stacks.ts';
 
-export interface NodeProgramOptions {
+export interface NodeProgramOptions extends CodeObservers {
   /** The file to run: JavaScript or TypeScript, CommonJS or an ECMAScript module. */
   readonly entry: string | URL;
   /** `process.argv` behind the entry. */
@@ -30,11 +31,15 @@ export function nodeProgram(options: NodeProgramOptions): Program {
     mapStacks();
     const realm = new Realm({
       host,
+      observers: options,
       onOutput: (stream, text) => onOutput?.(stream, text, host),
     });
     realm.enter(() => {
       const loader = assemble({ realm, entry, args, env, provide });
-      loader.runMain(entry).catch((error: unknown) => realm.uncaught(error, 'uncaughtException'));
+      loader.runMain(entry).catch((error: unknown) => {
+        realm.probe?.entryFailed(error);
+        realm.uncaught(error, 'uncaughtException');
+      });
     });
     return {
       stop: () => realm.enter(() => receiveSignal(realm, 'SIGTERM')),

@@ -4,11 +4,14 @@
  * globals of the simulated machine are parameters of an outer function, hence they stand in for
  * those of the runtime, and a module may still declare a name of theirs as its own.
  */
-import { parse } from 'acorn';
 import MagicString from 'magic-string';
+import { instrumented } from '../probe/instrument.ts';
+import { isUserFile } from '../source/sites.ts';
 import { readSource, type Source } from '../source/source.ts';
 import { registerScript } from '../source/stacks.ts';
 import { syntaxErrorAt } from '../source/syntax-error.ts';
+import { parseTree } from '../source/syntax-tree.ts';
+import { withoutTailCalls } from '../source/tail-calls.ts';
 import { freeNames, type ModuleBody, moduleBody, rewrittenScript } from './module-syntax.ts';
 import type { Format } from './resolve.ts';
 
@@ -56,21 +59,29 @@ export interface Shadowed {
   readonly costly: ReadonlySet<string>;
 }
 
-export function compile(path: string, shadowed: Shadowed): Compiled {
-  let compiled = cache.get(path);
+/** `isProbed`: a user file is instrumented for a probe. Packages never are. */
+export function compile(path: string, shadowed: Shadowed, isProbed = false): Compiled {
+  const variant = isProbed && isUserFile(path) ? 'probed' : '';
+  let compiled = cache.get(variant + path);
   if (compiled === undefined) {
-    compiled = compileFile(path, shadowed);
-    cache.set(path, compiled);
+    compiled = compileFile(path, { ...shadowed, variant });
+    cache.set(variant + path, compiled);
   }
   return compiled;
 }
 
-function compileFile(path: string, shadowed: Shadowed): Compiled {
+interface Target extends Shadowed {
+  readonly variant: 'probed' | '';
+}
+
+function compileFile(path: string, target: Target): Compiled {
   const { source, format: declared } = readSource(path);
   if (declared === 'json') return { format: declared, text: source.code };
   const format = declared === 'unsaid' ? formatByTrial(source.code) : declared;
   try {
-    return format === 'module' ? compileModule(source, shadowed) : compileScript(source, shadowed);
+    const prepare = target.variant === 'probed' ? instrumented : withoutTailCalls;
+    const ready = isUserFile(path) ? prepare(source, format) : source;
+    return format === 'module' ? compileModule(ready, target) : compileScript(ready, target);
   } catch (error) {
     throw error instanceof SyntaxError ? located(error, source, format) : error;
   }
@@ -79,8 +90,7 @@ function compileFile(path: string, shadowed: Shadowed): Compiled {
 /** Engines do not say where evaluated code fails to parse, so the parser is asked. */
 function located(error: SyntaxError, source: Source, format: Format): Error {
   try {
-    const sourceType = format === 'module' ? 'module' : 'commonjs';
-    parse(source.code, { ecmaVersion: 'latest', sourceType, allowHashBang: true });
+    parseTree(source.code, format);
   } catch (found) {
     const { message, loc } = found as Error & { loc?: { line: number; column: number } };
     const at = loc && source.original(loc.line, loc.column + 1);
@@ -101,19 +111,19 @@ function formatByTrial(source: string): Format {
   }
 }
 
-function compileScript(source: Source, shadowed: Shadowed): CompiledScript {
+function compileScript(source: Source, target: Target): CompiledScript {
   const edits = rewrittenScript(source.code) ?? new MagicString(source.code);
   if (source.code.startsWith('#!')) edits.overwrite(0, 2, '//');
-  const globals = globalsIn(source.code, edits.toString(), 'script', shadowed);
+  const globals = globalsIn(source.code, edits.toString(), 'script', target);
   const head = `function (${scriptParameters.join(', ')})`;
-  return { format: 'commonjs', globals, make: wrap(source, edits, head, globals) };
+  return { format: 'commonjs', globals, make: wrap(source, edits, head, globals, target) };
 }
 
-function compileModule(source: Source, shadowed: Shadowed): CompiledModule {
+function compileModule(source: Source, target: Target): CompiledModule {
   const { edits, ...links } = moduleBody(source.code);
-  const globals = globalsIn(source.code, edits.toString(), 'module', shadowed);
+  const globals = globalsIn(source.code, edits.toString(), 'module', target);
   const head = `${links.isAsync ? 'async function ' : 'function* '}(${moduleParameters.join(', ')})`;
-  return { format: 'module', ...links, globals, make: wrap(source, edits, head, globals) };
+  return { format: 'module', ...links, globals, make: wrap(source, edits, head, globals, target) };
 }
 
 /** Only globals that the source names become parameters. */
@@ -122,10 +132,11 @@ function wrap<T>(
   edits: MagicString,
   head: string,
   globals: readonly string[],
+  { variant }: Target,
 ): (...globals: unknown[]) => T {
   edits.prepend(`(function (${globals.join(', ')}) { return ${head} { `).append('\n}; })');
   const script = source.edited(edits);
-  return evaluate(script.code + registerScript(script, '')) as (...globals: unknown[]) => T;
+  return evaluate(script.code + registerScript(script, variant)) as (...globals: unknown[]) => T;
 }
 
 /** `code`: what was made of the source. */

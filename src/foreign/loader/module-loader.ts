@@ -6,6 +6,7 @@
  */
 import { dirname, resolve as resolvePath } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { keepSitesIn } from '../probe/libraries.ts';
 import { type CompiledModule, type CompiledScript, compile, type Shadowed } from './compile.ts';
 import { type Dependency, evaluate, type LinkedModule, showStars } from './linked-module.ts';
 import { type Namespace, newNamespace, required, show, showExports } from './namespace.ts';
@@ -22,6 +23,8 @@ export interface LoaderOptions {
   readonly builtin: (name: string) => unknown;
   /** What a module gets in place of what a specifier leads to; undefined: nothing else. */
   readonly given: (specifier: string, from: string) => unknown;
+  /** Whether user files are instrumented for a probe. */
+  readonly isProbed?: boolean;
 }
 
 /** What CommonJS code knows as `module`. */
@@ -136,7 +139,7 @@ export class ModuleLoader {
     }
     const directory = packageAround(path)?.directory;
     this.packages.add(directory ?? dirname(path));
-    return compile(path, this.#shadowed);
+    return compile(path, this.#shadowed, this.#options.isProbed === true);
   }
 
   #script(path: string, parent: ScriptModule | null, isMain = false): ScriptModule {
@@ -153,6 +156,7 @@ export class ModuleLoader {
       delete this.#scripts[path];
       throw error;
     }
+    if (this.#options.isProbed) keepSitesIn(path, module.exports);
     module.loaded = true;
     return module;
   }

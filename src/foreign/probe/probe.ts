@@ -17,8 +17,10 @@ export interface SourceSite {
 export interface ProbedConnection {
   /** Unique within one process. */
   readonly id: number;
+  /** The name of the peer's machine. */
   readonly remoteHost: string;
   readonly remotePort: number;
+  /** Always 0: the simulated network has no client ports. */
   readonly localPort: number;
 }
 
@@ -55,7 +57,7 @@ export interface Crash {
   readonly name: string;
   /** The engine words its own errors, so this text can differ between runtimes. */
   readonly message: string;
-  /** The innermost user frame of the error's stack. */
+  /** The innermost user frame of the error's stack. `CodeProbe.threw` needs no stack. */
   readonly site: SourceSite | null;
 }
 

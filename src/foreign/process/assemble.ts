@@ -65,7 +65,13 @@ export function assemble({ realm, entry, args, env, provide }: Assembly): Module
     if (!provided.has(specifier)) provided.set(specifier, make(host));
     return provided.get(specifier);
   };
-  const loader = new ModuleLoader({ globals, costly, builtin, given });
+  const loader = new ModuleLoader({
+    globals,
+    costly,
+    builtin,
+    given,
+    isProbed: realm.probe !== null,
+  });
   // Ordeal's own packages are not among the modules that foreign code sees.
   const inner = new ModuleLoader({ globals, costly, builtin, given });
   const own = inner.createRequire(import.meta.url);
@@ -103,6 +109,7 @@ function completeProcess({ process, module, realm }: ModuleContext): void {
   const Emitter = module('events') as { prototype: object } & ((this: unknown) => void);
   Object.setPrototypeOf(process, Emitter.prototype);
   Emitter.call(process);
+  realm.probe?.watchListeners(process);
   realm.events = {
     has: (event) => process.listenerCount(event) > 0,
     emit: (event, ...values) => void process.emit(event, ...values),

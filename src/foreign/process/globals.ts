@@ -41,6 +41,7 @@ export function makeGlobals(parts: GlobalParts): Globals {
     console: parts.console,
     queueMicrotask: microtasks(realm),
     __localeCompare: localeCompare,
+    __probe: realm.probe?.global,
     __comparing: comparing,
     __spins: Object.assign(() => realm.spins(), { forever: new Promise(() => {}) }),
     AbortSignal: abortSignal(parts.timers),

@@ -127,6 +127,7 @@ const nameOfSignal = (number: number): string =>
 /** A signal that nobody listens for ends the process, as the system would. */
 export function receiveSignal(realm: Realm, name: string): void {
   const number = signals[name] ?? 15;
+  realm.probe?.signaled(name);
   if (name !== 'SIGKILL' && realm.events.has(name)) realm.events.emit(name, name, number);
   else if (name !== 'SIGCONT') realm.end(128 + number, name);
 }

@@ -1,5 +1,10 @@
 import { inspect } from 'node:util';
 import type { Host } from '../../host/host.ts';
+import { bindSite } from '../probe/current-site.ts';
+import { factsOf } from '../probe/error-facts.ts';
+import type { CodeObservers, LiveHandle } from '../probe/probe.ts';
+import { ProcessProbe } from '../probe/process-probe.ts';
+import { siteOfCaller, siteOfError } from '../source/stacks.ts';
 import { spinning } from './spinning.ts';
 
 /**
@@ -22,6 +27,7 @@ export interface RealmEvents {
 export interface RealmOptions {
   readonly host: Host;
   readonly onOutput: (stream: Output, text: string) => void;
+  readonly observers: CodeObservers;
 }
 
 /** Unwinds foreign code that has called process.exit; nothing that catches it has an effect. */
@@ -37,10 +43,12 @@ const noEvents: RealmEvents = { has: () => false, emit: () => {}, exitCode: () =
 
 export class Realm {
   readonly host: Host;
+  readonly probe: ProcessProbe | null;
   events: RealmEvents = noEvents;
   /** Keeps what belongs together, such as AsyncLocalStorage, over the way of a callback. */
   bind: <T extends Task>(task: T) => T = (task) => task;
   readonly #onOutput: (stream: Output, text: string) => void;
+  readonly #observers: CodeObservers;
   #ticks: Task[] = [];
   #isInside = false;
   #ticksAreDue = false;
@@ -52,9 +60,12 @@ export class Realm {
   /** What may still bring the process to life: timers, sockets, servers, calls under way. */
   #handles = 0;
 
-  constructor({ host, onOutput }: RealmOptions) {
+  constructor({ host, onOutput, observers }: RealmOptions) {
     this.host = host;
     this.#onOutput = onOutput;
+    this.#observers = observers;
+    this.probe = observers.probe === undefined ? null : new ProcessProbe(observers.probe);
+    if (this.probe !== null) this.bind = bindSite;
   }
 
   get hasEnded(): boolean {
@@ -66,7 +77,8 @@ export class Realm {
     if (this.#hasEnded) return;
     this.#turns = 0;
     this.#isInside = true;
-    this.#run(task);
+    if (this.probe === null) this.#run(task);
+    else this.probe.event(() => this.#run(task));
     this.#runTicks();
     this.#isInside = false;
     this.#endIfIdle();
@@ -100,10 +112,10 @@ export class Realm {
    * Calls back in a later event, as the end of a system call does; until then the process lives.
    */
   later(task: Task, delayUs = 0): void {
-    this.retain();
+    const release = this.beginOperation();
     const bound = this.bind(task);
     this.host.timers.after(delayUs, () => {
-      this.release();
+      release();
       this.enter(bound);
     });
   }
@@ -113,11 +125,20 @@ export class Realm {
     await new Promise<void>((resolve) => this.later(resolve, delayUs));
   }
 
-  retain(): void {
-    this.#handles++;
+  /** Keeps the process alive until the returned function is called. */
+  beginOperation(): () => void {
+    const release = (): void => this.release(release);
+    this.retain(release, 'operation');
+    return release;
   }
 
-  release(): void {
+  retain(owner: object, kind: LiveHandle['kind']): void {
+    this.#handles++;
+    if (!this.#hasEnded) this.probe?.retained(owner, kind);
+  }
+
+  release(owner: object): void {
+    this.probe?.released(owner);
     this.#handles--;
     if (this.#handles === 0 && !this.#isInside) this.#endIfIdle();
   }
@@ -130,6 +151,7 @@ export class Realm {
 
   /** process.exit: nothing of the process runs any more. */
   exit(code: number, reason = `exit ${code}`): never {
+    if (!this.#isLeaving) this.#observers.onExitCall?.(code, siteOfCaller());
     this.end(code, reason);
     throw new Exited('process.exit');
   }
@@ -142,6 +164,7 @@ export class Realm {
     }
     const final = this.events.exitCode() ?? code;
     this.#hasEnded = true;
+    this.probe?.ended();
     this.#ticks = [];
     this.host.exit(final, reason);
   }
@@ -158,9 +181,16 @@ export class Realm {
     } else if (this.events.has('uncaughtException')) {
       this.#handOver(() => this.events.emit('uncaughtException', error, origin));
     } else {
-      this.output('stderr', `${textOf(error)}\n`);
-      this.end(1, `${origin}: ${nameOf(error)}`);
+      this.#crash(error, 1, origin);
     }
+  }
+
+  #crash(error: unknown, code: number, origin: string): void {
+    this.output('stderr', `${textOf(error)}\n`);
+    // An error at the top level of a module has left no function.
+    this.probe?.threw(error);
+    this.#observers.onCrash?.({ ...factsOf(error), site: siteOfError(error) });
+    this.end(code, `${origin}: ${nameOf(error)}`);
   }
 
   /** A listener of uncaughtException that throws ends the process. */
@@ -169,8 +199,7 @@ export class Realm {
       task();
     } catch (error) {
       if (error instanceof Exited) return;
-      this.output('stderr', `${textOf(error)}\n`);
-      this.end(7, `uncaughtException: ${nameOf(error)}`);
+      this.#crash(error, 7, 'uncaughtException');
     }
     if (!this.#isInside) this.enter(() => {});
   }

@@ -39,13 +39,13 @@ export class Timeout {
   }
 
   ref(): this {
-    if (!this.isReferenced && this.isActive) this.#timers.realm.retain();
+    if (!this.isReferenced && this.isActive) this.#timers.realm.retain(this, 'timer');
     this.isReferenced = true;
     return this;
   }
 
   unref(): this {
-    if (this.isReferenced && this.isActive) this.#timers.realm.release();
+    if (this.isReferenced && this.isActive) this.#timers.realm.release(this);
     this.isReferenced = false;
     return this;
   }
@@ -86,13 +86,13 @@ export class Immediate {
   }
 
   ref(): this {
-    if (!this.isReferenced && this.run !== null) this.#realm.retain();
+    if (!this.isReferenced && this.run !== null) this.#realm.retain(this, 'immediate');
     this.isReferenced = true;
     return this;
   }
 
   unref(): this {
-    if (this.isReferenced && this.run !== null) this.#realm.release();
+    if (this.isReferenced && this.run !== null) this.#realm.release(this);
     this.isReferenced = false;
     return this;
   }
@@ -104,7 +104,7 @@ export class Immediate {
   take(): (() => void) | null {
     const { run } = this;
     this.run = null;
-    if (run !== null && this.isReferenced) this.#realm.release();
+    if (run !== null && this.isReferenced) this.#realm.release(this);
     return run;
   }
 
@@ -144,7 +144,7 @@ export class ProcessTimers {
     checkCallback(callback);
     const run = this.realm.bind(() => callback(...values));
     const immediate = new Immediate(this.realm, run);
-    this.realm.retain();
+    this.realm.retain(immediate, 'immediate');
     this.#immediates.push(immediate);
     this.#armImmediates();
     return immediate;
@@ -171,7 +171,7 @@ export class ProcessTimers {
     if (this.realm.hasEnded) return;
     if (!timeout.isActive) {
       timeout.isActive = true;
-      if (timeout.isReferenced) this.realm.retain();
+      if (timeout.isReferenced) this.realm.retain(timeout, 'timer');
     }
     timeout.setting++;
     const dueUs = this.realm.host.clock.monotonicUs() + timeout.delayMs * microsPerMs;
@@ -184,7 +184,7 @@ export class ProcessTimers {
     if (!timeout.isActive) return;
     timeout.isActive = false;
     timeout.setting++;
-    if (timeout.isReferenced) this.realm.release();
+    if (timeout.isReferenced) this.realm.release(timeout);
   }
 
   #make(callback: Callback, delay: unknown, values: unknown[], repeats: boolean): Timeout {

@@ -1,7 +1,7 @@
 /** A simulated cluster of three nodes whose clients are foreign code. */
 import { join } from 'node:path';
 import { secondsToMicros } from '../../../src/base/time.ts';
-import { nodeProgram } from '../../../src/foreign/node-program.ts';
+import { type NodeProgramOptions, nodeProgram } from '../../../src/foreign/node-program.ts';
 import { installGuard } from '../../../src/sim/guard.ts';
 import { TestCluster } from '../../kafka/broker/cluster.ts';
 
@@ -26,6 +26,10 @@ export class ForeignClients {
 
   /** Starts a client on a machine of its name; `entry` is a file of `packages`. */
   start(name: string, entry: string, ...args: string[]): void {
+    this.startWith(name, entry, { args: [name, ...args] });
+  }
+
+  startWith(name: string, entry: string, options: Partial<NodeProgramOptions>): void {
     const { world, brokers } = this.cluster;
     const lines: string[] = [];
     this.lines[name] = lines;
@@ -33,7 +37,7 @@ export class ForeignClients {
     machine.onExit = (code, reason) => this.exits.push(`${name}: ${code} ${reason}`);
     const program = nodeProgram({
       entry: join(packages, entry),
-      args: [name, ...args],
+      ...options,
       env: { BROKERS: brokers.map((id) => `m${id}:9092`).join(',') },
       onOutput: (_stream, text) => lines.push(...text.trimEnd().split('\n')),
     });

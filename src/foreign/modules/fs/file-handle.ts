@@ -63,11 +63,11 @@ export function fileHandleClass(
     }
 
     async #sync(): Promise<void> {
-      realm.retain();
+      const release = realm.beginOperation();
       try {
         await files.sync(this.fd);
       } finally {
-        realm.release();
+        release();
       }
     }
 

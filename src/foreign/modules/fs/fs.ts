@@ -83,10 +83,10 @@ function calling(context: ModuleContext, files: Files, all: Record<string, Call>
   }
   for (const name of ['fsync', 'fdatasync']) {
     members[name] = (descriptor: number, callback: Callback) => {
-      realm.retain();
+      const release = realm.beginOperation();
       const end = (error: unknown): void =>
         realm.nextTick(() => {
-          realm.release();
+          release();
           callback(error);
         });
       files.sync(descriptor).then(() => end(null), end);

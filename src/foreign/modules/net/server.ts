@@ -191,11 +191,11 @@ function closeIfEmpty(server: Inside): void {
 function hold({ door, context }: Inside): void {
   if (door.isHeld || !door.isReferenced) return;
   door.isHeld = true;
-  context.realm.retain();
+  context.realm.retain(door, 'server');
 }
 
 function letGo({ door, context }: Inside): void {
   if (!door.isHeld) return;
   door.isHeld = false;
-  context.realm.release();
+  context.realm.release(door);
 }

@@ -10,6 +10,7 @@ import { addressOf, machineOf, versionOf } from '../addresses.ts';
 import { codedError, type ModuleContext, systemError } from '../context.ts';
 import type { Streams } from '../stream.ts';
 import { type ConnectOptions, checkPort, connectArguments } from './options.ts';
+import { probeSockets } from './probed-socket.ts';
 
 type Done = (error?: Error | null) => void;
 
@@ -73,6 +74,8 @@ export function makeSocketClass(context: ModuleContext): SocketClass {
   }
   Object.defineProperty(NetSocket, 'name', { value: 'Socket' });
   Object.defineProperties(NetSocket.prototype, Object.getOwnPropertyDescriptors(methods));
+  const { probe } = context.realm;
+  if (probe !== null) probeSockets(NetSocket.prototype, probe);
   return NetSocket as unknown as SocketClass;
 }
 
@@ -411,11 +414,11 @@ function send(socket: Inside, chunk: Uint8Array, done: Done): void {
 function hold({ wire, context }: Inside): void {
   if (wire.isHeld || !wire.isReferenced) return;
   wire.isHeld = true;
-  context.realm.retain();
+  context.realm.retain(wire, 'socket');
 }
 
 function letGo({ wire, context }: Inside): void {
   if (!wire.isHeld) return;
   wire.isHeld = false;
-  context.realm.release();
+  context.realm.release(wire);
 }

@@ -1,0 +1,76 @@
+/** Reports a socket's writes to a probe when they are made; the stream may send them later. */
+import { currentSite, withSite } from '../../probe/current-site.ts';
+import type { ProbedConnection, SourceSite } from '../../probe/probe.ts';
+import type { ProcessProbe } from '../../probe/process-probe.ts';
+import type { Socket } from './socket.ts';
+
+type Method = (this: Socket, ...values: unknown[]) => unknown;
+
+interface Watched {
+  /** The call that opened the socket. Writes that waited for the connection belong to it. */
+  readonly site: SourceSite | null;
+  connection: ProbedConnection | null;
+  /** Writes made while a custom `lookup` has not yet named the peer. */
+  readonly early: { readonly bytes: Uint8Array; readonly site: SourceSite | null }[];
+}
+
+export function probeSockets(prototype: object, probe: ProcessProbe): void {
+  const methods = prototype as Record<string, Method>;
+  const sockets = new WeakMap<Socket, Watched>();
+  const flush = (socket: Socket, watched: Watched): void => {
+    const { peer } = socket.wire;
+    if (peer === null) return;
+    watched.connection ??= probe.newConnection(peer.machine, peer.port);
+    const { connection } = watched;
+    for (const { bytes, site } of watched.early.splice(0)) {
+      withSite(site, () => probe.wrote(connection, bytes));
+    }
+  };
+  const wrap = (name: string, make: (original: Method) => Method): void => {
+    const value = make(methods[name] as Method);
+    Object.defineProperty(methods, name, { value, writable: true, configurable: true });
+  };
+  for (const name of ['connect', 'accept']) {
+    wrap(
+      name,
+      (original) =>
+        function (...values) {
+          sockets.set(this, { site: currentSite(), connection: null, early: [] });
+          return original.apply(this, values);
+        },
+    );
+  }
+  for (const name of ['write', 'end']) {
+    wrap(
+      name,
+      (original) =>
+        function (...values) {
+          const watched = sockets.get(this);
+          const bytes = this.writable ? bytesOf(values) : null;
+          if (watched !== undefined && bytes !== null) {
+            watched.early.push({ bytes, site: currentSite() });
+            flush(this, watched);
+          }
+          return original.apply(this, values);
+        },
+    );
+  }
+  wrap(
+    'emit',
+    (original) =>
+      function (...values) {
+        const watched = values[0] === 'connect' ? sockets.get(this) : undefined;
+        if (watched === undefined) return original.apply(this, values);
+        flush(this, watched);
+        return withSite(watched.site, () => original.apply(this, values));
+      },
+  );
+}
+
+/** A copy, because the caller may reuse its buffer. */
+function bytesOf([chunk, encoding]: unknown[]): Uint8Array | null {
+  if (chunk instanceof Uint8Array) return new Uint8Array(chunk);
+  if (typeof chunk !== 'string') return null;
+  const isNamed = typeof encoding === 'string' && Buffer.isEncoding(encoding);
+  return new Uint8Array(Buffer.from(chunk, isNamed ? encoding : 'utf8'));
+}
