@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'at-least-once-pipeline-repeats',
-  description: `Members read orders, write a result for each by an idempotent producer, and commit what
-    they have done. Where one crashes in between, the next one writes the same results again: only
-    a transaction makes the two one.`,
+  description:
+    'Consumers write a result for each order with an idempotent producer, then commit. If ' +
+    'one crashes between the two steps, its successor writes the same results again. Only ' +
+    'a transaction makes both steps atomic.',
   cluster: { settings: { groupMinSessionTimeoutMs: 1_000, offsetsTopicNumPartitions: 2 } },
   topics: [
     { name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } },

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'both-protocols',
-  description: `Older and newer clients write transactions to one cluster while its machines fail.
-    The older ones have each partition added to their transaction before they write to it; for the
-    newer ones its leader sees to that, and each end gives them a new epoch.`,
+  description:
+    'Old and new clients write transactions to one cluster while its machines fail. Old ' +
+    'clients add each partition to the transaction themselves. For new clients the leader ' +
+    'does it, and every transaction gets a new epoch.',
   cluster: { settings: { transactionStateLogNumPartitions: 2 } },
   topics: [{ name: 'orders', partitions: 4, configs: { 'min.insync.replicas': '2' } }],
   workload: {

@@ -3,9 +3,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'chaos',
-  description: `Faults of every kind strike four brokers in two racks and their three separate controllers.
-    Each seed draws its own mix. The budget keeps every plan inside what RF 3 and
-    min.insync.replicas 2 survive, so whatever breaks is a bug.`,
+  description:
+    'Random faults of many kinds hit four brokers in two racks and three separate ' +
+    'controllers. Each seed generates its own mix. The fault budget keeps every plan ' +
+    'within what RF 3 and min.insync.replicas 2 tolerate, so any violation is a bug.',
   cluster: {
     brokers: 4,
     controllers: 3,

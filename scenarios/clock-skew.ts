@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'clock-skew',
-  description: `Wall clocks jump by up to an hour and clocks drift by up to five percent.
-    Wall time stamps records and nothing else: leadership, sessions and the quorum go by
-    monotonic time, whose drift the timeouts bear.`,
+  description:
+    'Wall clocks jump by up to an hour and clocks drift by up to five percent. Wall time ' +
+    'is used only for record timestamps. Leadership, sessions and the quorum use monotonic ' +
+    'time, and their timeouts tolerate the drift.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 40_000 },
   limp: 'drawn',

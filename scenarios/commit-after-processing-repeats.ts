@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'commit-after-processing-repeats',
-  description: `Applications commit what they have processed, and die before they do.
-    At least once: whoever takes over begins where the group has committed, and processes again what
-    the dead one had processed since.`,
+  description:
+    'Consumers that commit after processing crash before the commit. This is at-least-once ' +
+    'delivery: the next owner starts at the committed offset and processes some records ' +
+    'again.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'commit-before-processing-loses',
-  description: `Applications commit what they are about to process, and die before they have.
-    At most once: whoever takes over begins behind what was committed, and nobody ever processes
-    what the dead one had in hand.`,
+  description:
+    'Consumers that commit before processing crash after the commit. This is at-most-once ' +
+    'delivery: the next owner starts at the committed offset, and some records are never ' +
+    'processed.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'compaction-under-crashes',
-  description: `A compacted topic, its cleaner always at work, while brokers crash and lose power.
-    Each replica compacts by itself, up to its high watermark. Of each key the last value stays, and
-    the mark of a deletion until its time is up, whenever the cleaner is interrupted.`,
+  description:
+    'A topic is compacted continuously while brokers crash and lose power. Each replica ' +
+    'compacts independently, up to its high watermark. The latest value of each key and ' +
+    'all unexpired tombstones survive any interruption of the cleaner.',
   // So slow that most compactions are interrupted somewhere.
   cluster: {
     settings: {

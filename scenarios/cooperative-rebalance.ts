@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'cooperative-rebalance',
-  description: `Members come and go while the others read on.
-    Cooperative assignors of the classic protocol and KIP-848 take from a member only what another
-    is to have: it gives that up, commits it, and keeps the rest without a pause.`,
+  description:
+    'Members join and leave while the others keep consuming. Cooperative assignors and ' +
+    'KIP-848 revoke only the partitions that move. A member commits those and keeps the ' +
+    'rest without a pause.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

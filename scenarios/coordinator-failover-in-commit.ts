@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'coordinator-failover-in-commit',
-  description: `The coordinators of transactions crash, freeze and are cut off while transactions end.
-    Whatever was decided of one the next coordinator brings to its end: no transaction counts in
-    one partition and not in another, and none hangs.`,
+  description:
+    'Transaction coordinators crash, pause and are isolated while transactions end. The ' +
+    'next coordinator completes every decided transaction, so none is partly committed and ' +
+    'none hangs.',
   cluster: {
     settings: {
       transactionStateLogNumPartitions: 2,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'coordinator-failover',
-  description: `The coordinators of groups crash, restart, freeze and are cut off, under load.
-    Another broker reads what they kept and goes on: what was committed is committed, no member is
-    lost that was heard of in time, and former coordinators decide nothing.`,
+  description:
+    'Group coordinators crash, restart, pause and are isolated under load. Another broker ' +
+    'loads their state and continues. Committed offsets survive, live members stay in ' +
+    'their group, and a deposed coordinator decides nothing.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'delayed-end-txn',
-  description: `Single connections of producers are slow while they end transactions, and are given up and
-    made anew. So a request to commit or abort arrives late, when its producer has asked again and
-    is in its next transaction: it ends nothing but the one that it was for.`,
+  description:
+    'Slow producer connections deliver EndTxn requests late. By then the producer has ' +
+    'reconnected, retried and begun its next transaction. The late request must not end ' +
+    'that transaction.',
   cluster: { settings: { transactionStateLogNumPartitions: 2 } },
   topics: [{ name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } }],
   workload: {

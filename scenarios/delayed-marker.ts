@@ -2,9 +2,9 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'delayed-marker',
-  description: `Single connections of coordinators are slow while transactions end, and are given up and made
-    anew. So the marker that ends one in a partition arrives late, when the producer is in its next
-    transaction: that one goes on, and ends as its producer wants.`,
+  description:
+    'Slow coordinator connections deliver transaction markers late. By then the producer ' +
+    'has begun its next transaction, which must continue and end as the producer requests.',
   cluster: { settings: { transactionStateLogNumPartitions: 2 } },
   topics: [{ name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } }],
   workload: {

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'disk-full-and-back',
-  description: `A broker's disk fills up, and has room again later.
-    A broker that cannot write its log halts rather than go on without it; its partitions move
-    to others, and once there is room it recovers and catches up.`,
+  description:
+    "A broker's disk fills up and later has space again. A broker that cannot write its " +
+    'log halts, and its partitions move to other brokers. When space is available, it ' +
+    'recovers and catches up.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
   limp: 'drawn',

@@ -3,7 +3,8 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 export default scenario({
   name: 'exactly-once-pipeline',
   description:
-    'Three members read orders, write a result for each and commit both in one transaction, while they and brokers crash. Each order has one result, whatever fails.',
+    'Three consumers write a result for each order and commit in one transaction, while ' +
+    'they and the brokers crash. Each order has exactly one result.',
   topics: [
     { name: 'orders', partitions: 4, configs: { 'min.insync.replicas': '2' } },
     { name: 'results', partitions: 3, configs: { 'min.insync.replicas': '2' } },

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'external-effect-repeats',
-  description: `Applications write a result for each order in a transaction, and do something outside of
-    Kafka for each, like charging a card. Where one dies before it commits, its results never
-    count, and the next one writes them anew; what was done outside stays, and is done again.`,
+  description:
+    'Transactional consumers also cause an external effect for each order, such as ' +
+    'charging a card. If one crashes before it commits, its results are aborted and ' +
+    'written again, but the external effect happens twice.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'fetch-from-nearest',
-  description: `Each consumer stands in a rack, and leaders have it read from a replica there (KIP-392).
-    That one may lag, fall out of the ISR or die: then the leader has what it lacks, and nothing
-    is skipped or read twice on the way.`,
+  description:
+    'Consumers fetch from a replica in their own rack (KIP-392). That replica may lag, ' +
+    'leave the ISR or crash. The consumer then falls back to the leader without skipping ' +
+    'or repeating a record.',
   cluster: {
     racks: ['east', 'west', 'north'],
     settings: {

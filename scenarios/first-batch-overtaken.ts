@@ -7,13 +7,13 @@ const rounds = Array.from({ length: 16 }, (_, round) => round);
 
 export default scenario({
   name: 'first-batch-overtaken',
-  description: `Producers start while their leaders miss a follower, and renumber what was overtaken.
-    A leader takes any sequence from a producer that it does not know. Where a producer's first
-    batch is refused for want of in-sync replicas and the next one, in flight with it, comes just
-    after the follower has returned, the later one is accepted and the first never again
-    (KAFKA-14359; KAFKA-15591 mends it for logs that never held a record). A client that raises its
-    epoch then and sends the first batch once more puts it behind what was sent after it. The right
-    client sends the first batch alone.`,
+  description:
+    'Faulty producers start while the ISR is too small, and renumber overtaken batches. A ' +
+    'leader accepts any sequence number from an unknown producer. If the first batch is ' +
+    'rejected and the second arrives just after the ISR has recovered, the second is ' +
+    'accepted and the first never is (KAFKA-14359; KAFKA-15591 fixes this for empty logs). ' +
+    'A client that then bumps its epoch and resends the first batch reorders its records. ' +
+    'A correct client sends the first batch alone.',
   cluster: { controllers: 3, settings: { replicaLagTimeMaxMs: 4_000 } },
   topics: [{ name: 'orders', partitions: 6, configs: { 'min.insync.replicas': '3' } }],
   workload: {

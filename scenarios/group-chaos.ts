@@ -4,10 +4,11 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'group-chaos',
-  description: `Faults of every kind strike a cluster and the members of its four groups.
-    Groups of both protocols, with dynamic and static members, applications that commit before,
-    after and by time; members leave, return and change their minds. The budget keeps every plan
-    inside what is promised, so whatever breaks is a bug.`,
+  description:
+    'Random faults of many kinds hit a cluster and the members of four groups. The groups ' +
+    'use both protocols, dynamic and static members, and three commit strategies. Members ' +
+    'leave, return and resubscribe. The fault budget keeps every plan within the ' +
+    'guarantees, so any violation is a bug.',
   cluster: {
     brokers: 4,
     controllers: 3,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'group-steady',
-  description: `Three members of each of two groups, one of each protocol, share a topic, and nothing goes wrong.
-    Each partition has one owner, each record is processed once in each group, and what is
-    committed is what was processed: the ground on which the other groups stand.`,
+  description:
+    'Two groups of three members, one for each protocol, consume a topic without faults. ' +
+    'Each partition has one owner, each group processes each record once, and the commits ' +
+    'match what was processed.',
   cluster: {
     settings: {
       groupInitialRebalanceDelayMs: 500,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'jbod-failure',
-  description: `Each broker has three log directories, as if each were a disk of its own, and one of
-    them fails. The broker goes on with the others; what lay in the failed one gets other leaders at
-    once, and comes back when the broker is started with a disk that works.`,
+  description:
+    "One of a broker's three log directories fails. The broker continues with the others. " +
+    'The affected partitions get new leaders immediately, and the replicas return when the ' +
+    'broker restarts with a working disk.',
   cluster: { brokers: 4, logDirectories: 3, settings: { replicaLagTimeMaxMs: 2_000 } },
   topics: [{ name: 'orders', partitions: 12, configs: { 'min.insync.replicas': '2' } }],
   workload: { consumers: 1, recordsPerSecond: 60 },

@@ -3,7 +3,8 @@ import { scenario } from 'ordeal';
 export default scenario({
   name: 'kafkajs-chaos',
   description:
-    'kafkajs, as npm has it, sends, reads in a group and administers while the cluster and its machines fail.',
+    'Unmodified kafkajs produces, consumes in a group and runs admin requests while ' +
+    'brokers and clients fail.',
   topics: [
     {
       name: 'orders',

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'latest-reset-skips-new-partitions',
-  description: `A topic gets more partitions while a group with auto.offset.reset=latest reads it.
-    Producers that start anew write to them before the group has heard of them. Nothing is committed
-    there, so the group begins at their end, and nobody ever processes what came first.`,
+  description:
+    'A topic gets more partitions while a group with auto.offset.reset=latest consumes it. ' +
+    'Restarted producers write to the new partitions before the group discovers them. The ' +
+    'group starts at their end and never processes the first records.',
   cluster: { settings: { groupInitialRebalanceDelayMs: 300, offsetsTopicNumPartitions: 2 } },
   topics: [{ name: 'orders', partitions: 2, configs: { 'min.insync.replicas': '2' } }],
   workload: {

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'leader-crash',
-  description: `Processes that lead partitions are killed and come back.
-    Kafka acknowledges from the page cache, which survives a crash of the process; with RF 3 and
-    min.insync.replicas 2 any number of such crashes loses, repeats and reorders nothing.`,
+  description:
+    'Partition leaders crash and restart. Kafka acknowledges from the page cache, which ' +
+    'survives a process crash. With RF 3 and min.insync.replicas 2, no number of crashes ' +
+    'loses, duplicates or reorders a record.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 40_000 },
   limp: 'drawn',

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'member-crash',
-  description: `Processes of group members die, one at a time or all at once, and come back.
-    Their sessions end, others take their partitions over where the group has committed, and what
-    was processed and not yet committed is processed again: nothing is left out.`,
+  description:
+    'Group members crash, one at a time or all at once, and restart. Their sessions ' +
+    'expire, and other members resume from the committed offsets. Uncommitted records are ' +
+    'processed again, and none is skipped.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'member-paused-beyond-session',
-  description: `Group members freeze for longer than their sessions last, or are cut off for as long, and wake.
-    Meanwhile others own what they owned. A member that wakes believes that it still owns it: its
-    commits are refused, and it learns at once that all is lost.`,
+  description:
+    'Group members are paused or isolated for longer than their session timeout. Other ' +
+    'members take over their partitions. When a member returns, its commits are rejected ' +
+    'and it learns that it has lost its partitions.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

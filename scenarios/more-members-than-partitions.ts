@@ -2,9 +2,9 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'more-members-than-partitions',
-  description: `Four partitions are shared by one, two, three, four and five members, one after the other.
-    4, then 2 + 2, then 2 + 1 + 1, then 1 + 1 + 1 + 1; a fifth member has nothing and waits, until
-    somebody leaves and it takes that one's place.`,
+  description:
+    'A group with four partitions grows from one member to five. The shares are 4, 2 + 2, ' +
+    '2 + 1 + 1 and 1 + 1 + 1 + 1. The fifth member is idle until another one leaves.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'offset-expiry',
-  description: `Offsets are kept for a minute: those of a group that is gone for longer expire.
-    While a group has members nothing of it grows old (KIP-211), however seldom they commit. Who
-    comes back after its offsets have expired begins where its policy says.`,
+  description:
+    'The offsets of a group that is empty for more than a minute expire. Offsets never ' +
+    'expire while the group has members (KIP-211). A member that returns after the expiry ' +
+    'follows its reset policy.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

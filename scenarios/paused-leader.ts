@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'paused-leader',
-  description: `Leaders freeze, as in a long garbage collection, and go on as if nothing had happened.
-    Whatever a sleeper does on waking is fenced by leader epoch and broker epoch: it may still
-    answer, but it cannot acknowledge what its successor does not hold.`,
+  description:
+    'Leaders pause, as in a long garbage collection, and then continue. Leader epochs and ' +
+    'broker epochs fence them. A resumed leader may still respond, but it cannot ' +
+    'acknowledge records that its successor lacks.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
   limp: 'drawn',

@@ -2,10 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'power-loss',
-  description: `One machine at a time loses power and with it what it had not synced.
-    An acknowledged record is on two machines at least; the one that returns is known to have
-    stopped uncleanly, leaves the ISR and copies what it lost before it counts again. The next
-    power loss waits until then.`,
+  description:
+    'One machine at a time loses power and its unsynced data. Every acknowledged record is ' +
+    'on at least two machines. The restarted broker leaves the ISR and fetches what it ' +
+    'lost. The next power loss waits until it has caught up.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 60_000 },
   limp: 'drawn',

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'protocol-migration',
-  description: `The members of a classic group move to KIP-848 one by one, and back again.
-    With the first of them the group becomes one of the new protocol, in which its classic members
-    are hosted; with the last one it becomes classic again. Nothing committed is lost on the way.`,
+  description:
+    'The members of a classic group migrate to KIP-848 one by one, and back. The group ' +
+    'converts when the first member migrates, and converts back when the last one returns. ' +
+    'No committed offset is lost.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

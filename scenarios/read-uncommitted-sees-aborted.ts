@@ -2,8 +2,9 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'read-uncommitted-sees-aborted',
-  description: `Producers abort some of their transactions, and consumers read with Kafka's default
-    isolation. That promises nothing about transactions: records of aborted ones are read as any.`,
+  description:
+    'Producers abort some transactions while consumers use read_uncommitted. That is ' +
+    "Kafka's default isolation level, and it returns the records of aborted transactions.",
   cluster: { settings: { transactionStateLogNumPartitions: 2 } },
   topics: [{ name: 'orders', partitions: 2 }],
   workload: {

@@ -10,9 +10,9 @@ const comings = Array.from({ length: 40 }, (_, i) => ({
 
 export default scenario({
   name: 'rebalance-storm',
-  description: `Members leave and come back, change what they read and stall, again and again.
-    One rebalance begins while another is under way. Whoever owns a partition owns it alone, and
-    once there is quiet the groups come to rest.`,
+  description:
+    'Members repeatedly leave, rejoin, resubscribe and stall. Rebalances overlap. No ' +
+    'partition has two owners, and the groups stabilize afterwards.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'retention-under-load',
-  description: `Records stay for five seconds, or until their partition is too large, while brokers
-    crash and consumers fall behind. What goes is committed, offsets go on rising, and a consumer
-    whose place is gone begins again where the log begins.`,
+  description:
+    'Retention deletes records by age and size while brokers crash and consumers fall ' +
+    'behind. Only committed records are deleted, offsets keep increasing, and a consumer ' +
+    'whose position was deleted restarts at the log start.',
   cluster: { settings: { logRetentionCheckIntervalMs: 1_000 } },
   topics: [
     {

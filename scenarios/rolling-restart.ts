@@ -2,10 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'rolling-restart',
-  description: `Each broker in turn shuts down cleanly and starts again, as in an upgrade.
-    A controlled shutdown moves leaderships away first and flushes the logs, so that clients
-    notice no more than a change of leader: no send fails, nothing is lost, repeated or
-    reordered.`,
+  description:
+    'Each broker in turn shuts down cleanly and restarts, as in an upgrade. A controlled ' +
+    'shutdown first moves leadership away and flushes the logs. No send fails, and nothing ' +
+    'is lost, duplicated or reordered.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
   limp: 'drawn',

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'slow-disk-follower',
-  description: `The disk of a follower is slow, stands still, or fails to sync what it was given.
-    Nobody waits for it longer than its lag allows: it leaves the ISR, and comes back when it has
-    caught up. What a failed sync took it fetches again.`,
+  description:
+    "A follower's disk is slow, stalls or fails to sync. The follower leaves the ISR when " +
+    'it lags too far, and rejoins when it has caught up. It fetches again any records that ' +
+    'a failed sync lost.',
   cluster: { settings: { replicaLagTimeMaxMs: 2_000 } },
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   workload: { consumers: 1, recordsPerSecond: 40 },

@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'slow-network',
-  description: `Links turn slow or hold their bytes for a while and then deliver them all.
-    Requests time out and are sent again while the first ones still arrive: sequence numbers and
-    epochs tell a retry from a new request, so that nothing is repeated or reordered.`,
+  description:
+    'Links become slow, or hold their bytes and deliver them later. Requests time out and ' +
+    'are retried while the originals still arrive. Sequence numbers and epochs prevent ' +
+    'duplicates and reordering.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 45_000 },
   workload: { requestTimeoutMs: 4_000 },

@@ -2,9 +2,9 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'static-member-bounce',
-  description: `Static members stop and come back, mostly before their sessions end.
-    A member keeps its name and its partitions over a restart (KIP-345), and the others hear nothing
-    of it; who stays away for longer is replaced.`,
+  description:
+    'Static members restart, usually within their session timeout. Such a member keeps its ' +
+    'partitions without a rebalance (KIP-345). A member that stays away longer is replaced.',
   cluster: {
     settings: {
       groupMinSessionTimeoutMs: 1_000,

@@ -2,9 +2,9 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'steady',
-  description: `Nothing goes wrong.
-    Every send is acknowledged, every record is read once and in order: the ground on which the
-    others stand.`,
+  description:
+    'A baseline without faults. Every send is acknowledged, and every record is read once ' +
+    'and in order.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 20_000 },
 });

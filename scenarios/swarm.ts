@@ -4,9 +4,11 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'swarm',
-  description: `Each seed draws a configuration of its own and strikes it with faults of every kind.
-    One to seven brokers, other topics, time-outs, clients, loads and networks: what a draw
-    promises decides what may strike and what must hold, so whatever breaks is a bug.`,
+  description:
+    'Each seed generates its own configuration and faults of every kind. Brokers (one to ' +
+    'seven), topics, timeouts, clients, load and network all vary. The configuration ' +
+    'determines which faults are allowed and which properties apply, so any violation is a ' +
+    'bug.',
   swarm: true,
   limp: 'drawn',
   activities: { random: { everyMs: 2_000, kinds: [...activityKindNames] } },

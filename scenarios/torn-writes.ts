@@ -2,10 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'torn-writes',
-  description: `Brokers lose power in the middle of writes that take many sectors of their disks.
-    Some of the sectors were written and others not, files and their names were made durable in
-    another order than they came about. A log ends in front of the first batch that is not whole,
-    and takes the rest from its leader.`,
+  description:
+    'Brokers lose power during writes that span many disk sectors. Only some sectors are ' +
+    'written, and files and directory entries become durable out of order. Recovery ' +
+    'truncates the log at the first incomplete batch and fetches the rest from the leader.',
   cluster: { settings: { replicaLagTimeMaxMs: 2_000 } },
   topics: [
     {

@@ -3,7 +3,9 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 export default scenario({
   name: 'transactional-chaos',
   description:
-    'Producers commit and abort transactions while machines crash, pause and are cut off. Readers of committed records see each transaction whole or not at all, and none hangs.',
+    'Producers commit and abort transactions while machines crash, pause and are isolated. ' +
+    'read_committed consumers see all of a transaction or none of it, and no transaction ' +
+    'hangs.',
   topics: [{ name: 'orders', partitions: 4, configs: { 'min.insync.replicas': '2' } }],
   cluster: { settings: { transactionStateLogNumPartitions: 2 } },
   workload: {

@@ -3,7 +3,8 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 export default scenario({
   name: 'transactions-steady',
   description:
-    'Producers commit and abort transactions, and nothing fails. What is committed is read whole and soon, and nothing else is.',
+    'Producers commit and abort transactions without faults. Committed transactions are ' +
+    'read promptly and completely, and aborted ones are never read.',
   cluster: { settings: { transactionStateLogNumPartitions: 2 } },
   topics: [{ name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } }],
   workload: { consumers: 1, recordsPerSecond: 60, transactions: { records: 4 } },

@@ -4,9 +4,10 @@ const setVersion = { kind: 'set-transaction-version', by: 'a1' } as const;
 
 export default scenario({
   name: 'upgrade-of-transaction-version',
-  description: `A cluster goes over to the second protocol of transactions and back again, while
-    producers write and brokers crash. Each producer changes when it connects anew, between two
-    transactions: none is lost, torn or left open.`,
+  description:
+    'A cluster upgrades to transaction protocol v2 and back while producers write and ' +
+    'brokers crash. Each producer switches between two transactions when it reconnects. No ' +
+    'transaction is lost, torn or left open.',
   cluster: { settings: { transactionVersion: 0, transactionStateLogNumPartitions: 2 } },
   topics: [{ name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } }],
   workload: {

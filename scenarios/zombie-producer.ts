@@ -2,9 +2,10 @@ import { scenario } from '../src/trial/scenario/scenario.ts';
 
 export default scenario({
   name: 'zombie-producer',
-  description: `Producers freeze in the middle of a transaction, for longer than its time-out, and go on as
-    if nothing had happened. The cluster has aborted it meanwhile and fenced them: nothing that they
-    had written counts, nothing that they write then is taken, and a new producer goes on.`,
+  description:
+    'Producers pause in the middle of a transaction for longer than its timeout, then ' +
+    'continue. The cluster has aborted the transaction and fenced them. None of their ' +
+    'writes counts, and a new producer takes over.',
   cluster: {
     settings: {
       transactionStateLogNumPartitions: 2,

@@ -1,6 +1,6 @@
 /**
- * The Kafka client of the trials: producer, consumer, member of a group, administrator. On a
- * simulated machine it lives on the host that its program was given, anywhere else on sockets.
+ * Ordeal's Kafka client: producer, consumer, group consumer and admin client. It runs on the host
+ * of a simulated machine or on real sockets.
  */
 import { tmpdir } from 'node:os';
 import type { Host } from './host/host.ts';
@@ -21,14 +21,14 @@ export type { ProducerOptions, ProducerRecord } from './kafka/client/produce/pro
 export { type ClientOptions, KafkaClient };
 
 export interface ConnectOptions extends Omit<ClientOptions, 'host' | 'bootstrap' | 'clientId'> {
-  /** `host:port` of some brokers; the others are learned from them. */
+  /** Bootstrap brokers, as `host:port`. */
   readonly brokers: readonly string[];
   readonly clientId?: string;
-  /** The host of a program on a simulated machine; this computer where it is not given. */
+  /** The host of a program on a simulated machine. Default: real sockets. */
   readonly host?: Host;
 }
 
-/** A client of the cluster at these addresses. Nothing is sent before it is used. */
+/** Creates a client. It connects on first use. */
 export function connect({ brokers, clientId = 'ordeal', ...options }: ConnectOptions): KafkaClient {
   const host = options.host ?? realHost({ machine: clientId, directory: tmpdir() });
   return new KafkaClient({ ...options, host, clientId, bootstrap: brokers.map(addressOf) });
@@ -36,6 +36,7 @@ export function connect({ brokers, clientId = 'ordeal', ...options }: ConnectOpt
 
 function addressOf(text: string): Address {
   const [, host, port] = /^(.+):(\d{1,5})$/.exec(text) ?? [];
-  if (host === undefined) throw new TypeError(`brokers: "${text}" is no address: give host:port`);
+  if (host === undefined)
+    throw new TypeError(`brokers: "${text}" is not an address: expected host:port`);
   return { host, port: Number(port) };
 }

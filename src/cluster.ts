@@ -1,4 +1,4 @@
-/** `ordeal/cluster`: a real cluster for a test, on free ports of this computer. */
+/** Starts a real cluster for a test, on free local ports. */
 export type { Condition } from './live/condition.ts';
 export type { LiveFaultInput as Fault } from './live/faults/registry.ts';
 export type { ClusterState } from './live/state.ts';

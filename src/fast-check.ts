@@ -1,6 +1,5 @@
 /**
- * `ordeal/fast-check`: plans as an arbitrary, so that `fc.assert` searches for one that fails and
- * shrinks it.
+ * A fast-check arbitrary of plans, so that `fc.assert` can search for a failing plan and shrink it.
  */
 import { Arbitrary, type Random, Stream, Value } from 'fast-check';
 import { SimRandom } from './sim/random.ts';
@@ -12,8 +11,8 @@ import { smaller } from './trial/shrink/smaller.ts';
 import { fits } from './trial/shrink/sound.ts';
 
 /**
- * The plans that the seeds of a scenario draw. They are shrunk as `ordeal shrink` does it: to fewer
- * faults, less load, the plainest configuration that survives them.
+ * The plans that a scenario's seeds generate. They shrink as in `ordeal shrink`: towards fewer
+ * faults, less load and the simplest configuration that tolerates the faults.
  */
 export function plans(given: Scenario | ScenarioInput): Arbitrary<Plan> {
   return new Plans(scenario(given));

@@ -11,17 +11,17 @@ import { runTrial, type TrialOptions, type TrialOutcome } from './trial/runner/t
 import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
 
 export interface TrialInput {
-  /** Decides everything; `1` where it is not given. */
+  /** Determines all random choices. Default: 1. */
   readonly seed?: string | number;
-  /** A saved or edited plan in place of the seed's own. */
+  /** A saved or edited plan to use instead of generating one from the seed. */
   readonly plan?: Plan;
-  /** Ends the trial before it has a verdict: it then rejects with the reason. */
+  /** Aborts the trial, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Runs one trial. The same scenario, seed and plan give the same result each time and everywhere.
- * Throws InvalidInputError for a scenario or plan that cannot be.
+ * Runs one trial. The same scenario, seed and plan always give the same result. Throws
+ * InvalidInputError for an invalid scenario or plan.
  */
 export async function trial(
   given: Scenario | ScenarioInput,
@@ -30,7 +30,7 @@ export async function trial(
   signal?.throwIfAborted();
   let end = (): void => {};
   const watch: TrialOptions['watch'] = (_, stop) => {
-    end = () => stop(new Error('the trial was ended from outside'));
+    end = () => stop(new Error('the trial was aborted'));
   };
   const abort = (): void => end();
   signal?.addEventListener('abort', abort);
@@ -46,15 +46,12 @@ export async function trial(
 }
 
 export interface HuntOptions {
-  /** So many trials at most. */
+  /** Maximum number of trials. */
   readonly trials: number;
   readonly seed?: number;
 }
 
-/**
- * Searches for a failing trial: keeps the plans that reached something new, and varies them. Gives
- * the first failure, with the plan that replays it; null where none was found.
- */
+/** Runs a coverage-guided search. Returns the first failing trial with its plan, or null. */
 export async function hunt(
   given: Scenario | ScenarioInput,
   { trials, seed = 1 }: HuntOptions,
@@ -76,7 +73,7 @@ export async function hunt(
   return null;
 }
 
-/** What broke in a trial, in words: the evidence in order of time, and how to run it again. */
+/** Formats a trial's violations, their evidence in time order, and how to rerun the trial. */
 export function explain(outcome: TrialOutcome): string {
   const { result, plan } = outcome;
   const again = `trial(scenario, { seed: '${result.seed}', plan }), plan: ${JSON.stringify(plan)}`;

@@ -1,4 +1,7 @@
-/** What a program imports that puts code of its own on simulated machines. */
+/**
+ * The simulator (machines, network, disks, virtual time) and the programs that run on it: Node
+ * programs and Kafka nodes.
+ */
 export { type NodeProgramOptions, nodeProgram } from './foreign/node-program.ts';
 export type { CodeProbe, Crash, SourceSite } from './foreign/probe/probe.ts';
 export type { Host, Program, RunningProgram } from './host/host.ts';

@@ -1,4 +1,4 @@
-/** `ordeal/vitest`: a scenario as tests, one for each seed. */
+/** Runs a scenario as Vitest tests, one per seed. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -8,16 +8,15 @@ import type { TrialOutcome } from './trial/runner/trial.ts';
 import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
 
 export interface TrialsOptions {
-  /** Seeds 1 to so many, or just these. */
+  /** A count (seeds 1 to n) or a list of seeds. Default: 10. */
   readonly seeds?: number | readonly (number | string)[];
-  /** Wall time that each trial may take. */
+  /** Wall-time limit of each trial. Default: 120,000. */
   readonly timeoutMs?: number;
 }
 
 /**
- * Declares a test for each seed. One that fails tells what broke, in order of time, and the command
- * that runs it again; its plan is attached. A trial ends with its test: at a timeout, or when
- * vitest is interrupted.
+ * Declares one test per seed. A failing test prints the violation and the command that reruns it,
+ * and attaches the plan. A test timeout or an interrupt aborts the trial.
  */
 export function trials(
   given: Scenario | ScenarioInput,
@@ -40,7 +39,7 @@ async function failure(outcome: TrialOutcome, context: TestContext): Promise<Err
   const { scenario: name, seed } = outcome.result;
   const plan = await attached(outcome, context);
   const again = `npx vitest run ${relative(process.cwd(), file.filepath)} -t "${name} seed ${seed}$"`;
-  const error = new Error(`${explainWith(outcome, again)}  plan kept in ${plan}`);
+  const error = new Error(`${explainWith(outcome, again)}  plan saved to ${plan}`);
   error.name = outcome.result.verdict === 'fail' ? 'TrialFailed' : 'TrialInconclusive';
   // Where a trial was judged is no news.
   error.stack = `${error.name}: ${error.message}`;
@@ -53,7 +52,7 @@ async function attached({ plan }: TrialOutcome, { annotate }: TestContext): Prom
   const path = join(folder, `${plan.scenario}-${plan.seed}.json`);
   writeFileSync(path, `${JSON.stringify(plan, null, 2)}\n`);
   try {
-    const annotation = await annotate('the plan that fails', 'plan', {
+    const annotation = await annotate('the failing plan', 'plan', {
       path,
       contentType: 'application/json',
     });

@@ -21,8 +21,8 @@ export function atRisk({ name }: { readonly name: string }): void {
 }
 
 /**
- * Says that something was reached that need not be reached in every trial, but in some trial of a
- * sweep. The name is the caller's own; a scenario lists it under `sometimes`.
+ * Records that a situation was reached. List the name under the scenario's `sometimes`, and
+ * `--coverage` reports it if no trial of a sweep reached it.
  */
 export function sometimes(name: string): void {
   if (count !== null) count('sometimes', name);

@@ -32,10 +32,12 @@ function readPlans(path: string, scenario: string): Plan[] {
       const source = `${path}, line ${index + 1}`;
       const plan = parsePlan(line, source);
       if (plan.scenario === scenario) return [plan];
-      throw new InvalidInputError(`plan ${source}: scenario: "${plan.scenario}" is another`);
+      throw new InvalidInputError(
+        `plan ${source}: scenario: "${plan.scenario}" is a different scenario`,
+      );
     });
   } catch (error) {
-    const remedy = 'mend or delete that line, or name another folder';
+    const remedy = 'fix or delete that line, or use another directory';
     throw new UsageError(`--corpus: ${(error as Error).message}; ${remedy}`);
   }
 }

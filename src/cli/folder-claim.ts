@@ -43,8 +43,8 @@ function claim(folder: string, file: string): void {
     }
   }
   throw new UsageError(
-    `--output-dir: another run is writing to ${folder}: wait for it, or give another folder ` +
-      `(if there is none, remove ${file})`,
+    `--output-dir: another run is writing to ${folder}: wait for it, or use another ` +
+      `directory (if no run is active, remove ${file})`,
   );
 }
 

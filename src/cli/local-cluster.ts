@@ -35,8 +35,8 @@ export async function checkPorts(directory: string, brokers: number, port: numbe
   const taken = await takenPort(port, last);
   if (taken === null) return;
   throw new UsageError(
-    `--port: somebody listens on ${taken}, and the cluster takes ${port} to ${last}: ` +
-      'give another port, or stop what listens there',
+    `--port: port ${taken} is in use, and the cluster needs ${port} to ${last}: use ` +
+      'another port, or stop the process that listens there',
   );
 }
 
@@ -95,6 +95,7 @@ function readClusterFile(file: string): z.output<typeof fileSchema> {
 
 function differs(file: string, flag: string, kept: number, given: number): UsageError {
   return new UsageError(
-    `${flag}: ${file} was made with ${kept}, not ${given}: give ${flag} ${kept} or another --data`,
+    `${flag}: ${file} was created with ${kept}, not ${given}: use ${flag} ${kept} or ` +
+      'another --data',
   );
 }

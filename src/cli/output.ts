@@ -77,7 +77,8 @@ export function checkLatest(directory: string): void {
   const found = statSync(folder, { throwIfNoEntry: false });
   if (found === undefined || found.isDirectory()) return;
   throw new UsageError(
-    `--output-dir: ${folder} is a file, where the latest results go: move it, or give another folder`,
+    `--output-dir: ${folder} is a file, but the latest results go there: move it, or use ` +
+      'another directory',
   );
 }
 

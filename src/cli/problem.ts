@@ -13,4 +13,4 @@ export function problemOf(error: unknown): string {
   return code === 'ENOSPC' ? `${problem}: ${remedy}` : problem;
 }
 
-const remedy = 'free some, or give a folder on another disk by --output-dir';
+const remedy = 'free some space, or set --output-dir to a directory on another disk';

@@ -59,6 +59,6 @@ export function progressInWords({ done, failures, virtualMs, wallMs }: Done, goa
   const ofRuns = goal.runs === null ? Infinity : (wallMs / done) * (goal.runs - done);
   const leftMs = Math.min(ofRuns, Math.max(0, goal.wallMs - wallMs));
   const left = leftMs > 0 && Number.isFinite(leftMs) ? `, ${duration(leftMs)} left` : '';
-  const speed = `${perSecond} a second, ${hours} virtual hours a minute`;
+  const speed = `${perSecond} runs/s, ${hours} virtual hours/min`;
   return `${count}, ${failures} failed, ${speed}${left}`;
 }

@@ -76,9 +76,9 @@ export function chosenReporters(asked: readonly string[]): OutputOf[] {
     const file = at < 0 ? null : text.slice(at + 1);
     if (!isReporter(name))
       throw new UsageError(
-        `--reporter: unknown reporter "${name}": one of ${reporterNames.join(', ')}`,
+        `--reporter: unknown reporter "${name}": expected one of ${reporterNames.join(', ')}`,
       );
-    if (file === '') throw new UsageError(`--reporter: ${text} names no file behind =`);
+    if (file === '') throw new UsageError(`--reporter: ${text} has no file name after =`);
     chosen.set(text, { name, file });
   }
   const all = [...chosen.values()];

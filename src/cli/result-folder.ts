@@ -24,6 +24,6 @@ export function keptTrial(folder: string): KeptTrial | null {
     const { file: scenario, seed } = resultSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
     return { scenario, seed, plan: join(folder, planName) };
   } catch (error) {
-    throw new UsageError(`${file}: is no result of a trial: ${problemOf(error)}`);
+    throw new UsageError(`${file}: not a trial result: ${problemOf(error)}`);
   }
 }

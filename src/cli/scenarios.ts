@@ -78,7 +78,7 @@ export function scenarioFile(nameOrPath: string): string {
   if (extname(path) !== '' && existsSync(path)) return path;
   if (nameOrPath !== '' && statSync(path, { throwIfNoEntry: false })?.isDirectory())
     throw new UsageError(
-      `${nameOrPath} is a folder: name its files, as ${join(nameOrPath, '*.ts')}`,
+      `${nameOrPath} is a directory: list its files, as in ${join(nameOrPath, '*.ts')}`,
     );
   if (/[/\\]|\.[cm]?[jt]s$/.test(nameOrPath))
     throw new UsageError(`unknown scenario "${nameOrPath}": there is no such file`);
@@ -104,12 +104,14 @@ function check(file: string, loaded: unknown): Scenario {
   try {
     const checked = scenario(loaded as Parameters<typeof scenario>[0]);
     if (checked.name === latest) {
-      throw new UsageError(`${file}: name: "${latest}" is the folder of the latest results`);
+      throw new UsageError(
+        `${file}: name: "${latest}" is reserved for the directory of the latest results`,
+      );
     }
     const expected = basename(file, extname(file));
     if (checked.name !== expected) {
       throw new UsageError(
-        `${file}: name: "${checked.name}" should be "${expected}", as the file is called`,
+        `${file}: name: "${checked.name}" should be "${expected}", to match the file name`,
       );
     }
     return checked;

@@ -20,7 +20,7 @@ export function parseBudget(text: string): Budget {
   const [, digits, unit] = /^(\d{1,6})([tsmh])$/.exec(text) ?? [];
   const amount = Number(digits);
   if (unit === undefined || amount < 1)
-    throw new UsageError(`--budget: "${text}" is not a budget: give 10m, 90s, 2h or 500t (trials)`);
+    throw new UsageError(`--budget: "${text}" is not a budget: use 10m, 90s, 2h or 500t (trials)`);
   if (unit === 't') return { trials: amount, wallMs: Number.POSITIVE_INFINITY };
   const ms = { s: 1_000, m: 60_000, h: 3_600_000 }[unit]!;
   return { trials: Number.POSITIVE_INFINITY, wallMs: amount * ms };

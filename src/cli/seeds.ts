@@ -21,7 +21,7 @@ export interface SeedFlags {
 export function seedsOf(flags: SeedFlags): string[] {
   const given = (['seed', 'seeds', 'runs'] as const).filter((name) => flags[name] !== undefined);
   if (given.length > 1) {
-    throw new UsageError(`--${given.join(' and --')} exclude each other: give one of them`);
+    throw new UsageError(`--${given.join(' and --')} cannot be combined: use one of them`);
   }
   if (flags.seed !== undefined) return [...new Set(flags.seed.map(parseSeed))];
   if (flags.seeds !== undefined) return parseRange(flags.seeds);
@@ -63,8 +63,9 @@ const mostShards = 10_000;
 export function parseShard(text: string): Shard {
   const [, index, count] = /^(\d{1,5})\/(\d{1,5})$/.exec(text)?.map(Number) ?? [];
   if (index === undefined || count === undefined || index < 1 || index > count)
-    throw new UsageError(`--shard: "${text}" is not a shard: give 1/4 for the first of four`);
-  if (count > mostShards) throw new UsageError(`--shard: ${count} are more than ${mostShards}`);
+    throw new UsageError(`--shard: "${text}" is not a shard: use 1/4 for the first of four`);
+  if (count > mostShards)
+    throw new UsageError(`--shard: ${count} shards exceed the maximum of ${mostShards}`);
   return { index, count };
 }
 
@@ -73,7 +74,7 @@ function parseSeed(text: string): string {
   if (seed !== null && seed >= leastSeed && seed <= mostSeed) return String(seed);
   if (/^[a-z][\w.-]{0,99}$/i.test(text)) return text;
   throw new UsageError(
-    `--seed: "${text}" is not a seed: give an integer of 64 bits such as 7 or 0x5f3a91, or a word`,
+    `--seed: "${text}" is not a seed: use a 64-bit integer such as 7 or 0x5f3a91, or a word`,
   );
 }
 
@@ -86,7 +87,7 @@ function parseRange(text: string): string[] {
   if (parts.length !== 2 || typeof first !== 'bigint' || typeof last !== 'bigint')
     throw new UsageError(`--seeds: "${text}" is not a range such as 1..200`);
   if (first < leastSeed || last > mostSeed)
-    throw new UsageError(`--seeds: "${text}" is beyond integers of 64 bits`);
+    throw new UsageError(`--seeds: "${text}" is outside the 64-bit integer range`);
   if (first > last) throw new UsageError(`--seeds: "${text}" ends before it begins`);
   if (last - first >= 1_000_000n)
     throw new UsageError(`--seeds: "${text}" is over a million seeds`);

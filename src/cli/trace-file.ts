@@ -82,7 +82,8 @@ function writeAll(handle: number, text: string): void {
 export async function* readTraceFile(path: string): AsyncGenerator<TraceRecord> {
   if (path.endsWith('.gz'))
     throw new UsageError(
-      `${path}: is a history, which --to json and --to edn tell; a replay writes a trace`,
+      `${path}: this is a history: export it with --to json or --to edn, or use ordeal ` +
+        'replay to write a trace',
     );
   const input = createReadStream(path, 'utf8');
   let number = 0;
@@ -102,7 +103,7 @@ export async function* readTraceFile(path: string): AsyncGenerator<TraceRecord> 
   } finally {
     input.destroy();
   }
-  if (number === 0) throw new UsageError(`${path}: is empty, and no trace`);
+  if (number === 0) throw new UsageError(`${path}: the file is empty`);
 }
 
 function parsed(line: string, where: string): unknown {

@@ -47,11 +47,11 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
     if (entry.event === event) lines.push(traceLine(recordOf(entry)));
   };
   await guarded(() => runTrial(scenario, seed, { ...options, trace: { write } }));
-  const told = lines.slice(0, mostLinesTold).join('\n    ') || 'nothing: it ends before';
+  const told = lines.slice(0, mostLinesTold).join('\n    ') || 'missing: the run ends earlier';
   return {
     scenario: first.scenario,
     seed,
-    message: `${message}; in a third run that is\n    ${told}`,
+    message: `${message}; in a third run that event is\n    ${told}`,
   };
 }
 
@@ -74,5 +74,8 @@ export function compare(
     })
     .map(([name]) => name);
   if (fields.length === 0) return null;
-  return { event: null, message: `the events are the same, but not ${fields.join(', ')}` };
+  return {
+    event: null,
+    message: `the events are the same, but these fields differ: ${fields.join(', ')}`,
+  };
 }

@@ -6,13 +6,12 @@ import type { RandomSource } from './random.ts';
 import type { Timers } from './timers.ts';
 
 /**
- * The port: all that one process may ask of its world, and its only way to the world. One Host
- * belongs to one process, that is one incarnation of code on a machine; when the process ends,
- * nothing of it runs again. `sim/` implements it on virtual time, `real/` on sockets, files and
- * system time.
+ * The interface through which a process reaches time, randomness, network and disk. One Host
+ * belongs to one process incarnation; after the process ends, none of its callbacks runs. `sim/`
+ * implements it on virtual time, `real/` on sockets, files and system time.
  */
 export interface Host {
-  /** The machine's name: what others put into `Address.host` to reach it. */
+  /** The machine's name, which other machines use as `Address.host`. */
   readonly machine: string;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -20,12 +19,12 @@ export interface Host {
   readonly network: Network;
   readonly disk: Disk;
   readonly points: Points;
-  /** A line for the operator (real) or for the trace (sim). */
+  /** Writes a log line. In a simulation it goes to the trace. */
   log(level: LogLevel, message: string): void;
   /**
-   * Ends this process by its own will: 0 after a clean shutdown, `tryAgainStatus` after one that
-   * nobody asked for, anything else a halt. Its connections are reset as by a crash. Code after the
-   * call may still run to the end of the event, but has no effect.
+   * Exits this process: 0 after a requested clean shutdown, `tryAgainStatus` after an unrequested
+   * one, any other code for a halt. Connections are reset as in a crash. Code after the call may
+   * run until the event ends, but has no effect.
    */
   exit(code: number, reason: string): void;
 }
@@ -36,17 +35,17 @@ export const tryAgainStatus = 75;
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /**
- * A program that a machine can run, started anew for every incarnation. `stop` asks for a clean
- * shutdown (SIGTERM); the program answers by `host.exit(0, …)` when it is done.
+ * A program for a machine, called once per process incarnation. `stop` requests a clean shutdown
+ * (SIGTERM); the program calls `host.exit(0, …)` when it has finished.
  */
 export type Program = (host: Host) => RunningProgram;
 
 export interface RunningProgram {
   stop(): void;
   /**
-   * Takes a rejection in this process that nobody handled, at the end of the event that caused it.
-   * Without it, in simulation, the run fails. `wasThrown`: it is an exception of a listener that the
-   * runtime called.
+   * Receives this process's unhandled rejections, at the end of the event that caused them. Without
+   * it, an unhandled rejection fails a simulated run. `wasThrown` is true for an exception from a
+   * listener that the runtime called.
    */
   onRejection?(reason: unknown, wasThrown?: boolean): void;
 }

@@ -14,13 +14,13 @@ export interface Voter {
   readonly port: number;
 }
 
-/** Who a node is and where it stands: given at start, the same for all of its incarnations. */
+/** A node's identity and addresses, the same for all its incarnations. */
 export interface NodeConfig {
   readonly nodeId: NodeId;
   readonly roles: { readonly broker: boolean; readonly controller: boolean };
   readonly clusterId: Uuid;
   readonly rack: string | null;
-  /** Host name that clients and other brokers are told. */
+  /** Host name that is advertised to clients and other brokers. */
   readonly advertisedHost: string;
   /** Listener for clients and followers; used by nodes with the broker role. */
   readonly brokerPort: number;
@@ -63,20 +63,20 @@ export interface NodeSettings {
   // topics
   readonly defaultReplicationFactor: number;
   readonly numPartitions: number;
-  /** Whether Metadata creates a topic that a client names and nobody has made. */
+  /** Whether a Metadata request creates an unknown topic. */
   readonly autoCreateTopicsEnable: boolean;
   // groups
   readonly offsetsTopicReplicationFactor: number;
   readonly offsetsTopicNumPartitions: number;
   readonly offsetsTopicSegmentBytes: number;
-  /** How long offsets stay once nobody is there to use them. */
+  /** How long the offsets of an inactive group are kept. */
   readonly offsetsRetentionMinutes: number;
   readonly offsetsRetentionCheckIntervalMs: number;
-  /** How much of its partition a coordinator reads in one piece when it loads. */
+  /** Read size when a coordinator loads its partition. */
   readonly offsetsLoadBufferSize: number;
-  /** How long an answer of a coordinator waits for its records to be replicated. */
+  /** How long a coordinator waits for its records to be replicated. */
   readonly offsetsCommitTimeoutMs: number;
-  /** The longest note that a client may leave beside an offset, in bytes. */
+  /** Maximum size of the metadata of a committed offset, in bytes. */
   readonly offsetMetadataMaxBytes: number;
   readonly groupMinSessionTimeoutMs: number;
   readonly groupMaxSessionTimeoutMs: number;
@@ -86,31 +86,31 @@ export interface NodeSettings {
   // transactions
   /** How long a leader's request to add partitions waits at their coordinator for its turn. */
   readonly addPartitionsToTxnRetryBackoffMs: number;
-  /** How long the leader repeats it before the producer hears CONCURRENT_TRANSACTIONS. */
+  /** How long the leader retries before it returns CONCURRENT_TRANSACTIONS. */
   readonly addPartitionsToTxnRetryBackoffMaxMs: number;
   readonly transactionStateLogNumPartitions: number;
   readonly transactionStateLogReplicationFactor: number;
   readonly transactionStateLogMinIsr: number;
   readonly transactionStateLogSegmentBytes: number;
-  /** How much of its partition a coordinator reads in one piece when it loads. */
+  /** Read size when a coordinator loads its partition. */
   readonly transactionStateLogLoadBufferSize: number;
-  /** The longest time-out that a producer may ask for. */
+  /** Maximum transaction timeout that a producer may request. */
   readonly transactionMaxTimeoutMs: number;
-  /** How long an unused transactional id is known. */
+  /** Time after which an unused transactional id expires. */
   readonly transactionalIdExpirationMs: number;
-  /** How often a coordinator looks for transactions that are open for too long. */
+  /** Interval between checks for timed-out transactions. */
   readonly transactionAbortTimedOutTransactionCleanupIntervalMs: number;
-  /** How often it looks for ids that nobody uses. */
+  /** Interval between checks for expired transactional ids. */
   readonly transactionRemoveExpiredTransactionCleanupIntervalMs: number;
-  /** The protocol that a new cluster begins with: 2 is that of KIP-890. */
+  /** The transaction protocol of a new cluster; 2 is KIP-890. */
   readonly transactionVersion: number;
   // groups whose broker assigns (KIP-848)
   readonly groupConsumerSessionTimeoutMs: number;
   readonly groupConsumerHeartbeatIntervalMs: number;
   readonly groupConsumerMaxSize: number;
-  /** Names between commas; the first is taken where members do not choose. */
+  /** Comma-separated assignor names; the first is the default. */
   readonly groupConsumerAssignors: string;
-  /** Whether a classic group becomes one of these when a member of theirs comes, and back. */
+  /** Whether classic groups can be converted to consumer groups and back. */
   readonly groupConsumerMigrationPolicy: 'bidirectional' | 'upgrade' | 'downgrade' | 'disabled';
   // quorum and controller
   readonly brokerHeartbeatIntervalMs: number;
@@ -126,32 +126,29 @@ export interface NodeSettings {
   readonly socketRequestMaxBytes: number;
   readonly maxConnections: number;
   readonly queuedMaxRequestsPerConnection: number;
-  /** Of each listener; Kafka's own default is no bound. */
+  /** Per listener. Kafka's default is unlimited. */
   readonly queuedMaxRequestBytes: number;
   readonly connectionsMaxIdleMs: number;
   readonly fetchMaxBytes: number;
   readonly maxIncrementalFetchSessionCacheSlots: number;
-  /** Who chooses the replica that a consumer reads from (KIP-392); empty: always the leader. */
+  /** Selects the replica that a consumer reads from (KIP-392); empty means the leader. */
   readonly replicaSelectorClass: '' | 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
   readonly requestTimeoutMs: number;
   readonly controlledShutdownTimeoutMs: number;
-  /** For so long a broker goes on with a failed log directory of which no controller has heard. */
+  /** How long a broker keeps running if it cannot report a failed log directory. */
   readonly logDirFailureTimeoutMs: number;
   readonly logRetentionCheckIntervalMs: number;
-  /**
-   * How often all stored records are read again, to find those that the disk has damaged since.
-   * Kafka has no such setting.
-   */
+  /** Interval at which all records are reread to detect corruption. Kafka has no such setting. */
   readonly logScrubIntervalMs: number;
-  /** How long the cleaner rests where nothing is due for compaction. */
+  /** How long the cleaner sleeps when it has no work. */
   readonly logCleanerBackoffMs: number;
   /** Memory for the keys of what is being compacted. */
   readonly logCleanerDedupeBufferSize: number;
-  /** How much of a log it takes up at once, and how fast. */
+  /** Read size and I/O rate limit of the cleaner. */
   readonly logCleanerIoBufferSize: number;
   readonly logCleanerIoMaxBytesPerSecond: number;
   readonly producerIdExpirationMs: number;
-  /** What topics get where they do not say otherwise. */
+  /** Defaults for topic settings. */
   readonly topicDefaults: TopicSettings;
 }
 

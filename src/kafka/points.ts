@@ -6,30 +6,34 @@ import { type Points, passInChain } from '../host/points.ts';
 
 export const kafkaPoints = {
   'request-queued':
-    'a request has arrived, no thread has taken it up; its sender may be gone by then',
-  'metadata-applied': 'committed metadata is in the image, the replicas have not heard of it',
-  'fetcher-started': 'a fetcher knows its partitions, its first or next fetch is not sent',
-  'fetcher-stopped': 'a fetcher has no partitions any more, its connection is still open',
-  'fetch-answer-applied': "a leader's answer has arrived, the follower has not looked at it",
-  'isr-proposal-sent': 'a change of an ISR is proposed, the controller is not asked yet',
-  'isr-proposal-answered': "the controller's answer has arrived, the leader does not know it",
-  'append-acknowledged': 'a produce is done, its answer is not sent',
-  'vote-stored': 'an election is on disk, nobody is told of it',
-  'flush-finished': 'a flush has ended, what waited for it does not know',
-  'heartbeat-handled': "the controller's answer to a heartbeat has arrived, it is not looked at",
-  'segment-closed': 'a segment is full and the next one is open, its flush has not begun',
-  'offsets-loaded': 'a coordinator has read its partition, it serves nobody yet',
-  'commit-acknowledged': 'a commit of offsets is replicated, its answer is not sent',
-  'group-unloaded': 'a partition of groups is led elsewhere, its groups are not let go yet',
+    'after a request arrives and before it is processed; the sender may disconnect meanwhile',
+  'metadata-applied':
+    'after committed metadata reaches the image and before the replicas are notified',
+  'fetcher-started': 'before a replica fetcher sends its next fetch',
+  'fetcher-stopped': 'after a fetcher loses its last partition and before it closes its connection',
+  'fetch-answer-applied': 'after a fetch response arrives and before the follower processes it',
+  'isr-proposal-sent': 'after an ISR change is proposed and before it is sent to the controller',
+  'isr-proposal-answered':
+    "after the controller's response arrives and before the leader processes it",
+  'append-acknowledged': 'after a produce request completes and before its response is sent',
+  'vote-stored': 'after an election is stored on disk and before it is announced',
+  'flush-finished': 'after a flush completes and before its waiters are notified',
+  'heartbeat-handled': 'after a heartbeat response arrives and before the broker processes it',
+  'segment-closed': 'after a segment rolls and before it is flushed',
+  'offsets-loaded': 'after a group coordinator loads its partition and before it serves requests',
+  'commit-acknowledged': 'after an offset commit is replicated and before its response is sent',
+  'group-unloaded': 'after a group partition changes leader and before its groups are unloaded',
   'transactions-loaded':
-    'a coordinator of transactions has read its partition, it serves nobody yet',
+    'after a transaction coordinator loads its partition and before it serves requests',
   'transactions-unloaded':
-    'a partition of transactions is led elsewhere, its transactions are not let go yet',
-  'transaction-prepared': 'the end of a transaction is committed, no partition has been told of it',
-  'markers-written': 'all partitions know the end of a transaction, its coordinator does not',
+    'after a transaction partition changes leader and before its transactions are unloaded',
+  'transaction-prepared':
+    'after the outcome of a transaction is committed and before any marker is sent',
+  'markers-written': 'after all markers are written and before the coordinator learns of it',
   'transaction-verified':
-    "the coordinator of a batch's transaction has answered, the batch is not appended",
-  'checkpoint-written': 'a checkpoint of offsets is on disk, the next one may not be written',
+    "after the coordinator verifies a batch's transaction and before the batch is appended",
+  'checkpoint-written':
+    'after an offset checkpoint is on disk and before the next one can be written',
 } as const;
 
 export type KafkaPoint = keyof typeof kafkaPoints;

@@ -1,5 +1,7 @@
 /** What a sweep has reached, as tables for a terminal. */
+
 import type { CoverageSum, Row, SortSum } from '../trial/coverage/tally.ts';
+import { propertyLabel } from '../trial/words.ts';
 import { counted, grouped, table } from './format.ts';
 
 /** Ends with a line feed; one table for each sort that anything is known of. */
@@ -10,7 +12,7 @@ export function coverageTables({ trials, sorts }: CoverageSum): string {
 }
 
 function sortInTables(sum: SortSum): string {
-  const { sort, title, shows, reached, missing, excused } = sum;
+  const { sort, title, shows, reached, missing, excused } = withLabels(sum);
   const rows = sort === 'fault' ? faultTable(title, reached) : plainTable(title, reached);
   const never = missing.map(({ name, means }) => `  ${name}${means === '' ? '' : `: ${means}`}`);
   const known = reached.length + missing.length + excused.length;
@@ -23,8 +25,21 @@ function sortInTables(sum: SortSum): string {
   return parts.join('\n');
 }
 
+/** Replaces property ids by their display names. */
+export function withLabels(sum: SortSum): SortSum {
+  if (sum.sort !== 'risk') return sum;
+  const labelled = <T extends { name: string }>(rows: readonly T[]): T[] =>
+    rows.map((row) => ({ ...row, name: propertyLabel(row.name) }));
+  return {
+    ...sum,
+    reached: labelled(sum.reached),
+    missing: labelled(sum.missing),
+    excused: labelled(sum.excused),
+  };
+}
+
 const neverWords = (sort: SortSum['sort']): string =>
-  sort === 'risk' ? 'never at risk, and so not tested' : 'never reached';
+  sort === 'risk' ? 'never exercised, so not tested' : 'never reached';
 
 const plainTable = (title: string, rows: readonly Row[]): string =>
   table(
@@ -45,7 +60,7 @@ function faultTable(title: string, rows: readonly Row[]): string {
   }
   const timesOf = (row: Row | undefined): string => grouped(row?.times ?? 0);
   return table(
-    [title, ...outcomes, 'trials struck'],
+    [title, 'took effect', 'no effect', 'skipped', 'trials affected'],
     [...byPair].map(([pair, ofPair]) => [
       pair,
       ...outcomes.map((outcome) => timesOf(ofPair.get(outcome))),

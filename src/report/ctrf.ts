@@ -1,5 +1,5 @@
 import type { RunRecord } from '../trial/runner/result.ts';
-import { evidenceLine, violationInWords } from '../trial/words.ts';
+import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
 import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
 
 const statuses = { pass: 'passed', fail: 'failed', inconclusive: 'other' } as const;
@@ -47,7 +47,9 @@ function testOf(record: RunRecord, reproduce: Reproduce): object {
     suite: [scenario],
   };
   if (verdict === 'pass') return test;
-  const broken = violations.map((one) => `${one.property}: ${violationInWords(one)}`);
+  const broken = violations.map(
+    (one) => `${propertyLabel(one.property)}: ${violationInWords(one)}`,
+  );
   const message = [...broken, ...(reason === null ? [] : [reason])].join('\n');
   const proof = violations.flatMap(({ evidence }) => evidence.map(evidenceLine));
   return { ...test, message, trace: [...proof, `reproduce: ${reproduce(record)}`].join('\n') };

@@ -1,4 +1,4 @@
-import { evidenceLine, violationInWords } from '../trial/words.ts';
+import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
 import type { Reporter, Reproduce } from './reporter.ts';
 
 /**
@@ -15,7 +15,7 @@ export function githubReporter(reproduce: Reproduce): Reporter {
         ({ property }, index, all) => all.findIndex((one) => one.property === property) === index,
       );
       const messages = firsts.map((violation) => [
-        violation.property,
+        propertyLabel(violation.property),
         violationInWords(violation),
         ...violation.evidence.map(evidenceLine),
         again,

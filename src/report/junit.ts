@@ -1,5 +1,5 @@
 import type { RunRecord } from '../trial/runner/result.ts';
-import { evidenceLine, violationInWords } from '../trial/words.ts';
+import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
 import type { Difference, Reporter, Reproduce } from './reporter.ts';
 
 /** JUnit XML, one test case a run, for CI systems that read it. */
@@ -47,7 +47,7 @@ function problems(record: RunRecord, differences: readonly Difference[]): string
     .map(({ message }) => `not deterministic: ${message}`);
   if (record.verdict !== 'fail') return differing;
   const broken = record.violations.flatMap((v) => [
-    `${v.property}: ${violationInWords(v)}`,
+    `${propertyLabel(v.property)}: ${violationInWords(v)}`,
     ...v.evidence.map(evidenceLine),
   ]);
   return [...broken, ...(record.reason === null ? [] : [record.reason]), ...differing];

@@ -15,24 +15,26 @@ const fact = z.union([
 
 const fault = z
   .looseObject({
-    id: count.describe('its place in the plan'),
+    id: count.describe('index in the plan'),
     kind: z.string(),
-    at: z.number().describe('virtual milliseconds since the trial began; -1 where it never came'),
+    at: z
+      .number()
+      .describe('virtual milliseconds since the start of the trial; -1 if the fault never fired'),
     target: z.string(),
     struck: z.array(z.looseObject({ machine: z.string(), effect: z.record(z.string(), count) })),
-    withheld: z.string().nullable().describe('why it did not strike'),
+    withheld: z.string().nullable().describe('why the fault was skipped'),
     tookEffect: z.boolean(),
-    effect: z.string().describe('in words'),
+    effect: z.string().describe('description of the effect'),
   })
-  .describe('what became of one fault of the plan');
+  .describe('the outcome of one fault of the plan');
 
 const violation = z.looseObject({
   property: z.string(),
-  message: z.string().describe('the case in one sentence'),
-  at: z.number().describe('virtual milliseconds since the trial began'),
+  message: z.string().describe('one-sentence description of the violation'),
+  at: z.number().describe('virtual milliseconds since the start of the trial'),
   about: z.record(z.string(), fact),
   evidence: z.array(z.looseObject({ is: z.string() })),
-  brokeWith: z.array(z.string()).describe('what broke as a mere consequence'),
+  brokeWith: z.array(z.string()).describe('properties that were violated as a consequence'),
 });
 
 const run = z.looseObject({
@@ -40,7 +42,7 @@ const run = z.looseObject({
   seed: z.string(),
   verdict: z.enum(['pass', 'fail', 'inconclusive']),
   reason: z.string().optional(),
-  digest: z.string().describe('of all that happened; the same for the same seed and code'),
+  digest: z.string().describe('hash of all events; the same for the same seed and code'),
   virtualMs: count,
   wallMs: count,
   events: count,
@@ -48,14 +50,14 @@ const run = z.looseObject({
   points: z.record(z.string(), count),
   strikes: z
     .record(z.string(), z.object({ planned: count, struck: count, effective: count }))
-    .describe('how its faults fared, by their kinds'),
-  faults: z.array(fault).describe('of a run that passed only with --keep all'),
+    .describe('fault counts by kind'),
+  faults: z.array(fault).describe('for a passing run, present only with --keep all'),
   violations: z.array(violation),
-  expected: z.string().nullable().describe('the property that must break'),
+  expected: z.string().nullable().describe('the property that the scenario expects to be violated'),
   next: z
     .object({ reproduce: z.string(), shrink: z.string().optional() })
     .optional()
-    .describe('commands to go on with, where it did not pass'),
+    .describe('follow-up commands for a run that did not pass'),
 });
 
 const failure = z.looseObject({
@@ -63,13 +65,18 @@ const failure = z.looseObject({
   status: z.enum(['new', 'known', 'muted']),
   scenario: z.string(),
   property: z.string(),
-  shape: z.string().describe('of its proof, by which it is known again'),
-  story: z.string().nullable().describe('kinds and roles of the faults that matter'),
-  seeds: count.describe('so many of this sweep'),
-  first: z.string().describe('the lowest of them'),
-  faults: count.describe('of the smallest plan'),
-  records: count.nullable().describe('of the smallest plan; null at a steady rate'),
-  since: z.string().describe('the commit at which it was seen first'),
+  shape: z.string().describe('the shape of the evidence, which identifies the failure'),
+  story: z
+    .string()
+    .nullable()
+    .describe('kinds and target roles of the faults that the failure needs'),
+  seeds: count.describe('number of seeds with this failure in this sweep'),
+  first: z.string().describe('the lowest of those seeds'),
+  faults: count.describe('number of faults in the smallest plan'),
+  records: count
+    .nullable()
+    .describe('number of records in the smallest plan; null for a steady rate'),
+  since: z.string().describe('the commit at which the failure was first seen'),
   reproduce: z.string(),
 });
 
@@ -87,17 +94,17 @@ export const resultsSchema = z
     version: z.string(),
     commit: z.string(),
     runtime: z.string(),
-    cut: z.string().nullable().describe('why not all ran; null where all did'),
+    cut: z.string().nullable().describe('why the sweep stopped early; null if it completed'),
     runs: z.array(run),
-    failures: z.array(failure).describe('a line for each distinct failure'),
-    replayed: z.array(replayed).describe('known failures whose plans ran again'),
-    idle: z.array(z.string()).describe('kinds of fault that never took effect'),
+    failures: z.array(failure).describe('one entry per distinct failure'),
+    replayed: z.array(replayed).describe('known failures whose plans were replayed'),
+    idle: z.array(z.string()).describe('fault kinds that never took effect'),
     differences: z
       .array(z.looseObject({ scenario: z.string(), seed: z.string(), message: z.string() }))
       .optional()
-      .describe('runs of --verify that were not the same twice'),
+      .describe('runs that --verify found to be nondeterministic'),
     coverage: z.looseObject({ trials: count }).optional(),
   })
-  .describe('Results of a sweep of Ordeal');
+  .describe('Results of an Ordeal sweep');
 
 export const resultsJsonSchema = (): object => z.toJSONSchema(resultsSchema);

@@ -53,10 +53,10 @@ function rpcInWords(record: Of<'rpc'>): string {
 
 const verbs = {
   asked: 'asks',
-  received: 'is asked by',
+  received: 'receives a request from',
   answered: 'answers',
-  heard: 'is answered by',
-  failed: 'gets no answer from',
+  heard: 'receives a response from',
+  failed: 'gets no response from',
 } as const;
 
 function faultInWords({ step, kind, target, machines, durationMs, withheld }: Of<'fault'>): string {

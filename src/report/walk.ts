@@ -5,12 +5,12 @@ import { clusterInWords } from './cluster/words.ts';
 import { atSecond } from './format.ts';
 import { traceLine } from './trace.ts';
 
-export const walkHelp = `Enter    the next event; 20: the next 20
-b        the one before; b 20
-t 14.3   the first at or after this second
-/text    the next that has this text
-s        the cluster's state here
-q        the end
+export const walkHelp = `Enter    next event; a number such as 20 shows that many
+b        previous event; b 20 goes back 20
+t 14.3   first event at or after this virtual second
+/text    next event that contains this text
+s        cluster state at this point
+q        quit
 `;
 
 export class Walk {
@@ -41,11 +41,11 @@ export class Walk {
   #on(steps: number): string {
     const from = this.#place + 1;
     this.#place = Math.min(this.#records.length - 1, this.#place + steps);
-    return this.#told(from, this.#place + 1) || 'the trace ends here\n';
+    return this.#told(from, this.#place + 1) || 'end of the trace\n';
   }
 
   #back(steps: number): string {
-    if (this.#place <= 0) return 'the trace begins here\n';
+    if (this.#place <= 0) return 'start of the trace\n';
     this.#place = Math.max(0, this.#place - steps);
     return this.#told(this.#place, this.#place + 1);
   }
@@ -54,7 +54,7 @@ export class Walk {
     const found = this.#records.findIndex(
       (record, at) => at > this.#place && traceLine(record).toLowerCase().includes(text),
     );
-    if (found < 0) return `nothing after this has "${text}"\n`;
+    if (found < 0) return `no later event contains "${text}"\n`;
     this.#place = found;
     return this.#told(found, found + 1);
   }

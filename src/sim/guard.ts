@@ -49,7 +49,7 @@ let doors: Door[] | null = null;
 let undo: (() => void)[] = [];
 const phases: GuardedPhase[] = [];
 
-/** Installs the guard; the function it returns takes it off again. Guards nest. */
+/** Installs the determinism guard and returns a function that removes it. Guards nest. */
 export function installGuard(phase: GuardedPhase = 'trial'): () => void {
   phases.push(phase);
   if (phases.length === 1) closeDoors();

@@ -58,9 +58,9 @@ export class Machine {
     connectionsSilenced: 0,
     eventsDeferred: 0,
   };
-  /** The process ended itself by host.exit. Runs in an event of its own. */
+  /** Called in a separate event after the process exits through `host.exit`. */
   onExit: ((code: number, reason: string) => void) | null = null;
-  /** The process has ended, however it did. Runs within the event in which it ends. */
+  /** Called synchronously when the process ends for any reason. */
   onEnd: (() => void) | null = null;
   readonly #world: Surroundings;
   readonly #node: SimNode;
@@ -86,22 +86,22 @@ export class Machine {
     return this.#node.powered ? 'dead' : 'off';
   }
 
-  /** Its process was asked for a clean shutdown, and has not ended yet. */
+  /** Whether a clean shutdown was requested and has not finished. */
   get isStopping(): boolean {
     return this.#isStopping;
   }
 
-  /** How many processes it has had. */
+  /** Number of processes started so far. */
   get incarnation(): number {
     return this.#incarnation;
   }
 
-  /** Of the process before the present one; null where there was none. */
+  /** How the previous process ended; null if there was none. */
   get lastEnd(): ProcessEnd | null {
     return this.#lastEnd;
   }
 
-  /** Switches on where needed, and begins a new process in an event of its own. */
+  /** Powers on if necessary and starts a new process in a separate event. */
   start(program: Program): void {
     assert(this.#owner === null, `machine ${this.name} has no process when one is started`);
     const { kernel, network, seed, points, nextProcessId } = this.#world;
@@ -135,7 +135,7 @@ export class Machine {
     });
   }
 
-  /** Asks the process for a clean shutdown. It answers by host.exit. */
+  /** Requests a clean shutdown (SIGTERM). */
   stop(): void {
     const owner = this.#owner;
     this.#isStopping = owner !== null;
@@ -156,7 +156,7 @@ export class Machine {
     this.effects.connectionsReset += this.#node.endProcess(false, this.#world.kernel.now);
   }
 
-  /** Takes the power: what was not synced is at risk, peers see silence. */
+  /** Cuts the power. Unsynced data may be lost, and peers get no reset. */
   powerLoss(): void {
     if (!this.#node.powered) return;
     this.#fold('power loss');
@@ -179,14 +179,14 @@ export class Machine {
     this.#owner.resume();
   }
 
-  /** A new process of this program, or else of the last one; one that still lives is killed. */
+  /** Starts this program, by default the previous one. A running process is killed first. */
   restart(program: Program | null = this.#program): void {
     assert(program !== null, `machine ${this.name} knows a program when it is restarted`);
     this.crash();
     this.start(program);
   }
 
-  /** Takes the power, and an empty disk takes the place of the old one. */
+  /** Cuts the power and replaces the disk with an empty one. */
   wipe(): void {
     this.powerLoss();
     this.#fold('wipe');

@@ -10,25 +10,25 @@ import { Splitter } from './splitter.ts';
 import { DigestRecording, type TraceSink } from './trace.ts';
 
 /**
- * The deterministic world: machines, the network between them, virtual time, one seed. All that
- * happens is an event of the kernel; the same seed, and the same calls from outside, make the same
- * events and one digest. A run ends early when simulated code throws: `failure` says what.
+ * A deterministic world of machines, a network and virtual time. The same seed and the same
+ * external calls give the same events and digest. A run ends early if simulated code throws;
+ * `failure` then holds the error.
  */
 export interface WorldOptions {
   readonly seed: string;
-  /** The order of events of the same time: as scheduled, or drawn from the seed. */
+  /** Order of simultaneous events: as scheduled, or random by the seed. */
   readonly tieBreak?: 'fifo' | 'random';
   readonly trace?: TraceSink | null;
   readonly network?: NetworkOptions;
   /** Whether the network splits and joins what is written. */
   readonly splitWrites?: boolean;
-  /** Delay points that hold; none by default. */
+  /** Active delay points. Default: none. */
   readonly points?: readonly PointSetting[];
 }
 
 export class World {
   readonly seed: string;
-  /** Streams of the world's own; processes have theirs from their host. */
+  /** The world's random streams. Processes get theirs from their host. */
   readonly random: SimRandom;
   readonly network: SimNetwork;
   readonly points: WorldPoints;
@@ -62,17 +62,17 @@ export class World {
     return this.#kernel.failure;
   }
 
-  /** The machine whose process threw it; null where it came from outside all of them. */
+  /** The machine whose process caused the failure; null if none did. */
   get failedOn(): string | null {
     return this.#kernel.failedOn;
   }
 
-  /** 16 hexadecimal characters that stand for all that has happened. */
+  /** A hash of everything that has happened, as 16 hexadecimal characters. */
   get digest(): string {
     return this.#kernel.digest.toString();
   }
 
-  /** Runs after each event, when its microtasks are done. What it throws is a failure. */
+  /** Called after each event and its microtasks. An exception from it fails the run. */
   get onEvent(): (() => void) | null {
     return this.#kernel.onEvent;
   }
@@ -101,29 +101,24 @@ export class World {
     return machine;
   }
 
-  /** An event of the world's own: a fault, a tick of the workload. */
+  /** Schedules an event that belongs to no machine, such as a fault. */
   schedule(delayUs: Micros, label: string, callback: () => void): Timer {
     const time = this.now + Math.max(0, Math.ceil(delayUs));
     this.#kernel.digest.foldString(label);
     return this.#kernel.at(time, worldKind, 0, label, callback);
   }
 
-  /**
-   * Runs all events up to and including this time, which it then is, unless there was a failure.
-   */
+  /** Runs all events up to and including `time`, then sets the clock to it. Stops at a failure. */
   runUntil(time: Micros): Promise<void> {
     return this.#kernel.run(time);
   }
 
-  /**
-   * Runs events while the condition, checked after each, holds; at most up to and including this
-   * time.
-   */
+  /** Runs events while `condition` holds (checked after each), at most until `limit`. */
   async runWhile(condition: () => boolean, limit: Micros): Promise<void> {
     if (condition()) await this.#kernel.run(limit, condition);
   }
 
-  /** Folds something that happened into the digest, and tells the trace, `about` where given. */
+  /** Adds a note to the digest and the trace. `about` adds details to the trace only. */
   note(label: string, detail: string, about?: () => object): void {
     const { digest, trace } = this.#kernel;
     digest.foldString(label);
@@ -133,12 +128,12 @@ export class World {
     else this.#kernel.tell('', { is: 'told', about: about() });
   }
 
-  /** Folds an integer that happened into the digest: cheap, and not told. */
+  /** Adds an integer to the digest without tracing it. */
   foldNumber(value: number): void {
     this.#kernel.digest.foldNumber(value);
   }
 
-  /** Tells the trace something that is not part of the digest. Free of cost without a trace. */
+  /** Adds a record to the trace without changing the digest. Costs nothing without a trace. */
   tell(machine: string, about: () => object): void {
     if (this.#kernel.trace !== null) this.#kernel.tell(machine, { is: 'told', about: about() });
   }
@@ -148,12 +143,12 @@ export class World {
     this.#kernel.fail(error);
   }
 
-  /** Ends the run for a reason that is none of the processes'. */
+  /** Ends the run for a reason that no process caused. */
   end(reason: Error): void {
     this.#kernel.fail(reason, null);
   }
 
-  /** From now on keeps the digest after each event, to compare two runs. */
+  /** Starts recording the digest after each event, to compare two runs. */
   recordDigests(): DigestRecording {
     this.#kernel.recording ??= new DigestRecording();
     return this.#kernel.recording;

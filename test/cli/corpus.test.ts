@@ -28,11 +28,11 @@ describe('a line of a corpus', () => {
   it('that is no plan of its scenario is named with the remedy', () => {
     const file = join(folder, 'chaos.jsonl');
     writeFileSync(file, '\n{}\n');
-    const remedy = 'mend or delete that line, or name another folder';
+    const remedy = 'fix or delete that line, or use another directory';
     expect(() => readCorpus(folder, ['chaos'])).toThrow('chaos.jsonl, line 2');
     expect(() => readCorpus(folder, ['chaos'])).toThrow(remedy);
     const [line] = readFileSync(join(stockCorpus, 'swarm.jsonl'), 'utf8').split('\n');
     writeFileSync(file, `${line}\n`);
-    expect(() => readCorpus(folder, ['chaos'])).toThrow('"swarm" is another');
+    expect(() => readCorpus(folder, ['chaos'])).toThrow('"swarm" is a different scenario');
   });
 });

@@ -53,7 +53,7 @@ describe('a module that is no scenario', () => {
     folder.writeModule(name, code);
     const workers = new Workers(1, { patience: 3 });
     const described = describeScenario(workers, folder.file(`${name}.ts`));
-    await expect(described).rejects.toThrow('cannot be loaded: it does not come to its end');
+    await expect(described).rejects.toThrow('cannot be loaded: its top-level code does not finish');
     workers.end();
   });
 });
@@ -65,7 +65,7 @@ describe('a run whose results cannot be kept', () => {
     const { code, stdout, stderr } = await here('run', 'calm', '-j', '1');
     expect(code).toBe(70);
     expect(stdout).toContain('1 passed, 0 did not');
-    expect(stderr).toContain('ordeal: results are not kept: ');
+    expect(stderr).toContain('ordeal: could not save the results: ');
     expect(stderr).not.toMatch(/^ +at /m);
   });
 
@@ -100,7 +100,7 @@ describe('what is given twice', () => {
   ])('%s is refused', async (flag, first, second) => {
     const ended = await captured('run', 'steady', flag, first, flag, second);
     expect(ended.code).toBe(64);
-    expect(ended.stderr).toContain('It is given twice');
+    expect(ended.stderr).toContain('can be given only once');
   });
 
   it('--seed runs both', async () => {

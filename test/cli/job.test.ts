@@ -34,7 +34,7 @@ describe('the comparison of two runs', () => {
     const result = { ...first.result, verdict: 'fail', virtualMs: 0 } as const;
     expect(compare(first, { ...first, result })).toEqual({
       event: null,
-      message: 'the events are the same, but not verdict, virtualMs',
+      message: 'the events are the same, but these fields differ: verdict, virtualMs',
     });
   });
 });

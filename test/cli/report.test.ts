@@ -23,7 +23,7 @@ describe('pages that tell why', () => {
       'html',
     );
     const page = folder.file('reports/unhealed/7/replay/report.html');
-    expect(ran).toMatchObject({ code: 1, stdout: `see why: ${page}\n` });
+    expect(ran).toMatchObject({ code: 1, stdout: `report: ${page}\n` });
     expect(folder.read('reports/unhealed/7/replay/report.html')).toContain(
       'The cluster does not recover',
     );

@@ -49,9 +49,7 @@ describe('ordeal run', () => {
     // Nothing broke, but something could not be judged.
     expect(code).toBe(2);
     expect(folder.read('reports/latest/junit.xml')).toContain('the topics were not created');
-    expect(stderr).toMatch(
-      /^2\/2 runs, 0 failed, \d+\.\d a second, \d+\.\d virtual hours a minute$/m,
-    );
+    expect(stderr).toMatch(/^2\/2 runs, 0 failed, \d+\.\d runs\/s, \d+\.\d virtual hours\/min$/m);
     expect(stdout).toMatch(/^ordeal \S+ @ \S+ on \S+ \S+: 2 scenarios, 2 runs$/m);
     expect(stdout).toMatch(/^calm +1 +pass +\d+\.\d s +\d+\.\d s +\d+× +\d+ +0\/0$/m);
     expect(stdout).toMatch(/^1 passed, 1 did not, in \S+ s; results in \S+\/reports$/m);
@@ -100,7 +98,7 @@ describe('ordeal run', () => {
     expect(stdout).toMatch(/^✗ not deterministic: of-its-own seed 1/m);
     expect(stdout).toMatch(/^✗ not deterministic: fickle seed 1: digest \w{16}, then \w{16}; /m);
     expect(stdout).toMatch(
-      /; the first event that differs is number \d+; in a third run that is$/m,
+      /; the first event that differs is number \d+; in a third run that event is$/m,
     );
     expect(stdout).toMatch(/^ +\d+\t\d+\.\d{6}\t\w+\t.+$/m);
     expect(stdout).toContain('each seed ran twice: 2 differences\n');

@@ -33,7 +33,7 @@ describe('ordeal hunt', () => {
     expect(one.code).toBe(0);
     expect(one.stderr).toMatch(/^1\/6 runs, 0 failed, /);
     expect(one.stdout).toMatch(
-      /^6 trials, \d+ features reached \(after trial 1: \d+.*, 0 distinct/m,
+      /^6 trials, \d+ coverage features reached \(by trial number, 1: \d+.*, 0 distinct/m,
     );
     expect(two.stdout).toBe(one.stdout);
   });
@@ -61,7 +61,7 @@ describe('ordeal hunt', () => {
     expect(file.stderr).toContain('--corpus: EEXIST');
     const lost = await captured(...words, '/proc');
     expect(lost.code).toBe(70);
-    expect(lost.stderr).toContain('the corpus is not kept: ');
+    expect(lost.stderr).toContain('could not save the corpus: ');
   });
 
   it('refuses what it cannot do', async () => {
@@ -85,7 +85,7 @@ describe('ordeal bugs', () => {
     const flags = ['--hunt', '--trials', '2', '-j', '1', '--no-shrink', '--page', page];
     const { code, stdout } = await captured('bugs', 'kip-101', ...flags);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^KIP-101: drawn .+\nKIP-101: hunted .+$/m);
+    expect(stdout).toMatch(/^KIP-101: random seeds, .+\nKIP-101: guided search, .+$/m);
     expect(stdout).toMatch(/ trial [12] \(\S+\)/);
     expect(readFileSync(page, 'utf8')).toContain('| KIP-101 | 0.11 |');
   });

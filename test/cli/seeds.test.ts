@@ -38,7 +38,7 @@ describe('the seeds of a run', () => {
     [{ seeds: '1..2000000' }, 'over a million'],
     [{ runs: '0' }, '--runs: "0"'],
     [{ runs: 'many' }, '--runs: "many"'],
-    [{ seed: ['1'], seeds: '1..2' }, '--seed and --seeds exclude each other'],
+    [{ seed: ['1'], seeds: '1..2' }, '--seed and --seeds cannot be combined'],
   ])('%j is refused', (flags, message) => {
     expect(() => seedsOf(flags)).toThrow(UsageError);
     expect(() => seedsOf(flags)).toThrow(message);

@@ -46,7 +46,9 @@ describe('ordeal shrink', () => {
 
   it('says so where nothing broke, and where no seed was named', async () => {
     const calm = await here('shrink', 'calm', '--seed', '1', '-j', '1');
-    expect(calm.stdout).toBe('calm seed 1: nothing broke, so there is nothing to shrink\n');
+    expect(calm.stdout).toBe(
+      'calm seed 1: no property was violated, so there is nothing to shrink\n',
+    );
     const unnamed = await here('shrink', 'calm');
     expect(unnamed.code).toBe(64);
     expect(unnamed.stderr).toContain('--seed');

@@ -83,7 +83,7 @@ describe('a sweep', () => {
     process.kill(worker!, 'SIGKILL');
     const { code, stdout } = await sweep.ended;
     expect(code).toBe(70);
-    expect(stdout).toContain('its process ended (SIGKILL) before it was done');
+    expect(stdout).toContain('the worker process exited (SIGKILL) before it finished');
     expect(stdout).toMatch(/reproduce: .+ ordeal replay calm.ts --seed \d+ --output-dir killed$/m);
     expect(stdout).toContain('4 passed, 1 did not');
   });

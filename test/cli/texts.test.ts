@@ -9,7 +9,7 @@ describe('progress', () => {
     vi.restoreAllMocks();
   });
 
-  const speed = 'N a second, N virtual hours a minute';
+  const speed = 'N runs/s, N virtual hours/min';
 
   function saidFor(runs: number, isTerminal: boolean): string {
     let said = '';

@@ -26,15 +26,15 @@ describe('ordeal trace', () => {
 
   it('tells who asked whom what, on both sides, and what was answered', async () => {
     const asked = await lines('--only', 'rpc');
-    const answered = /\t(p1)\tis answered by b\d:\d+ Produce v\d+ #(\d+)$/;
+    const answered = /\t(p1)\treceives a response from b\d:\d+ Produce v\d+ #(\d+)$/;
     const [, client, number] = asked.map((line) => answered.exec(line)).find(Boolean)!;
     const exchange = asked
       .filter((line) => line.includes(`${client}\tasks`) || line.includes(`${client}:`))
       .filter((line) => / Produce v\d+ /.test(line) && line.endsWith(` #${number}`))
       .map((line) => line.split('\t')[3]!.split(/ \S+:/)[0]);
     // Each of its channels counts for itself.
-    expect(exchange.slice(0, 3)).toEqual(['asks', 'is asked by', 'answers']);
-    expect(asked.some((line) => /gets no answer from b1:\d+ .*: disconnected$/.test(line))).toBe(
+    expect(exchange.slice(0, 3)).toEqual(['asks', 'receives a request from', 'answers']);
+    expect(asked.some((line) => /gets no response from b1:\d+ .*: disconnected$/.test(line))).toBe(
       true,
     );
   });
@@ -51,15 +51,17 @@ describe('ordeal trace', () => {
   it('says which sort or time is none', async () => {
     const wrong = await captured('trace', file, '--only', 'rpc,wishes');
     expect(wrong.code).toBe(64);
-    expect(wrong.stderr).toContain('--only: "wishes" is no sort of record: one of event, process');
+    expect(wrong.stderr).toContain(
+      '--only: unknown event kind "wishes": expected one of event, process',
+    );
     const soon = await captured('trace', file, '--from', 'soon');
-    expect(soon.stderr).toContain('--from: "soon" is no time');
+    expect(soon.stderr).toContain('--from: "soon" is not a time');
   });
 
   it('says where a file is no trace', async () => {
     const header = '{"is":"trace","version":1,"scenario":"calm","seed":"1"}';
     const cases = [
-      ['', 'is empty, and no trace'],
+      ['', 'the file is empty'],
       ['{"is":"trace","version":9,"scenario":"calm","seed":"1"}', 'line 1: version: '],
       [`${header}\n{"is":"wish"}`, 'line 2: is: '],
       [`${header}\nnothing`, 'line 2: not JSON'],

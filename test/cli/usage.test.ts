@@ -19,12 +19,15 @@ describe('wrong usage', () => {
     [['--frob'], "unknown option '--frob'"],
     [['frob'], "unknown command 'frob'"],
     [['run', 'frob'], 'unknown scenario "frob": neither a file nor one of acks-one-loses-writes,'],
-    [['run', 'scenarios'], 'scenarios is a folder: name its files, as scenarios/*.ts'],
+    [['run', 'scenarios'], 'scenarios is a directory: list its files, as in scenarios/*.ts'],
     [['run', 'scenarios/oders.ts'], 'unknown scenario "scenarios/oders.ts": there is no such file'],
     [[...steady, '--frob'], "unknown option '--frob'"],
     [[...steady, '--seed', '1.5'], '--seed: "1.5" is not a seed'],
     [[...steady, '--seeds', '9..1'], '--seeds: "9..1" ends before it begins'],
-    [[...steady, '--reporter', 'toString'], '--reporter: unknown reporter "toString": one of'],
+    [
+      [...steady, '--reporter', 'toString'],
+      '--reporter: unknown reporter "toString": expected one of',
+    ],
     [[...steady, '-j', '0'], '--workers: "0" is not a whole number'],
     [[...steady, '--bail', 'x'], '--bail: "x" is not a whole number'],
     [[...steady, '--output-dir', '/dev/null/reports'], '--output-dir: '],
@@ -95,7 +98,7 @@ describe('wrong usage', () => {
     const file = folder.write('steady.ts', text);
     const ended = await captured('run', 'steady', file);
     expect(ended.code).toBe(64);
-    expect(ended.stderr).toContain(`two scenarios are called "steady": `);
+    expect(ended.stderr).toContain(`two scenarios are named "steady": `);
     expect(ended.stderr).toContain(file);
   });
 
@@ -107,7 +110,7 @@ describe('wrong usage', () => {
     const ended = await captured('serve', '--data', data, '--port', String(port - 1));
     server.close();
     expect(ended.code).toBe(64);
-    expect(ended.stderr).toContain(`--port: somebody listens on ${port}, and the cluster takes`);
+    expect(ended.stderr).toContain(`--port: port ${port} is in use, and the cluster needs`);
     expect(readdirSync(data)).toEqual([]);
   });
 
@@ -116,13 +119,13 @@ describe('wrong usage', () => {
     localCluster(data, 3, 19_092);
     const other = await captured('serve', '--data', data, '--port', '19093');
     expect(other.code).toBe(64);
-    expect(other.stderr).toContain('was made with 19092, not 19093: give --port 19092');
+    expect(other.stderr).toContain('was created with 19092, not 19093: use --port 19092');
     const larger = await captured('serve', '--data', data, '--port', '19092', '--brokers', '5');
     expect(larger.code).toBe(64);
-    expect(larger.stderr).toContain('was made with 3, not 5: give --brokers 3');
+    expect(larger.stderr).toContain('was created with 3, not 5: use --brokers 3');
     expect(localCluster(data, 3, 19_092, 2).logDirectories).toBe(2);
     const fewer = await captured('serve', '--data', data, '--port', '19092', '--log-dirs', '1');
-    expect(fewer.stderr).toContain('was made with 2, not 1: give --log-dirs 2');
+    expect(fewer.stderr).toContain('was created with 2, not 1: use --log-dirs 2');
     folder.write('data/cluster.json', '{}');
     const damaged = await captured('serve', '--data', data);
     expect(damaged.code).toBe(64);
@@ -143,7 +146,7 @@ describe('right usage', () => {
     expect(ended.code).toBe(0);
     const lines = ended.stdout.trimEnd().split('\n').slice(2);
     expect(lines.map((line) => line.split(' ')[0])).toEqual(stockScenarioNames());
-    expect(ended.stdout).toMatch(/^steady +holds +[A-Z][^.]*\.$/m);
-    expect(ended.stdout).toMatch(/^acks-one-loses-writes +breaks lost-write +[A-Z][^.]*\.$/m);
+    expect(ended.stdout).toMatch(/^steady +no violation +[A-Z][^.]*\.$/m);
+    expect(ended.stdout).toMatch(/^acks-one-loses-writes +violates lost-write +[A-Z][^.]*\.$/m);
   });
 });

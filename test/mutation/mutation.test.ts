@@ -153,7 +153,7 @@ describe('what tests and hunts say', () => {
     expect(huntVerdict({ ...ended, code: null, output: broken }).by).toMatch(/^trial 3: ✗ acked/);
     const thrown = 'ordeal: swarm seed 7: no virtual progress for 30 s of wall time\n';
     expect(huntVerdict({ ...ended, code: 70, output: thrown }).noticed).toBe(true);
-    expect(hasFound('ordeal: results are not kept: full\n')).toBe(false);
+    expect(hasFound('ordeal: could not save the results: full\n')).toBe(false);
     expect(huntVerdict({ ...ended, code: null, timedOut: true }).noticed).toBe(true);
     expect(huntVerdict({ ...ended, code: 134, output: 'heap\n' }).noticed).toBe(true);
   });

@@ -140,7 +140,7 @@ describe('the cluster at a moment', () => {
 
   it('is told with what differs, and what is in force', () => {
     const told = clusterInWords(stateAt(4_500));
-    expect(told).toContain('b1 2 (0), differs from 1 on; b2 2 (0)');
-    expect(told).toContain('faults in force: isolate on leader of orders-0');
+    expect(told).toContain('b1 2 (0), diverges at offset 1; b2 2 (0)');
+    expect(told).toContain('active faults: isolate on leader of orders-0');
   });
 });

@@ -21,11 +21,11 @@ const lines: readonly (readonly [TraceRecord, string])[] = [
   ],
   [
     { ...rpc, step: 'heard', correlationId: 4, errors: ['FENCED_LEADER_EPOCH'], failure: null },
-    'is answered by b2:9092 Fetch v17 #4: FENCED_LEADER_EPOCH',
+    'receives a response from b2:9092 Fetch v17 #4: FENCED_LEADER_EPOCH',
   ],
   [
     { ...rpc, step: 'failed', correlationId: 5, errors: [], failure: 'timeout' },
-    'gets no answer from b2:9092 Fetch v17 #5: timeout',
+    'gets no response from b2:9092 Fetch v17 #5: timeout',
   ],
   [
     { ...place, is: 'observation', observation: { kind: 'log-deleted', node: 2 } },

@@ -20,10 +20,10 @@ describe('a walk through a trace', () => {
       'reads\ncrashes\n',
       'starts\n',
       'starts again\n',
-      'the trace ends here\n',
-      'nothing after this has "again"\n',
+      'end of the trace\n',
+      'no later event contains "again"\n',
       'starts\n',
-      'the trace begins here\n',
+      'start of the trace\n',
       walkHelp,
       null,
     ]);

@@ -67,7 +67,7 @@ function exhibitNamed(id: string): Exhibit {
   const exhibit = exhibitOf(id);
   if (exhibit === undefined) {
     const known = exhibits.map((one) => one.id).join(', ');
-    throw new UsageError(`"${id}" is not in the museum: ${known}`);
+    throw new UsageError(`unknown bug "${id}": expected one of ${known}`);
   }
   return exhibit;
 }
@@ -79,11 +79,13 @@ function mutationScore(page: string): MutationScore | null {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as MutationScore;
   } catch {
-    throw new UsageError(`--page: ${file} is no JSON: write it with npm run mutate -- --score`);
+    throw new UsageError(
+      `--page: ${file} is not valid JSON: regenerate it with npm run mutate -- --score`,
+    );
   }
 }
 
 function listing(chosen: readonly Exhibit[]): string {
   const rows = chosen.map(({ id, until, sentence, promise }) => [id, until, sentence, promise]);
-  return `${table(['id', 'until', 'what it does', 'the promise it breaks'], rows)}\n`;
+  return `${table(['id', 'affected up to', 'what the bug does', 'guarantee it breaks'], rows)}\n`;
 }

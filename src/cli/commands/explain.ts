@@ -150,6 +150,6 @@ async function tell(workers: Workers, described: DescribedScenario, told: Told):
   process.stdout.write(
     `${headlineOf(violation)}: ${violationInWords(violation)}\n\nWhat happened\n${lines.join('')}\n` +
       `What it needs\n${needs.join('')}\n${runs}; ` +
-      `${unwritten === null ? `see why: ${join(folder, pageName)}` : `no page: ${unwritten}`}\n`,
+      `${unwritten === null ? `report: ${join(folder, pageName)}` : `no page: ${unwritten}`}\n`,
   );
 }

@@ -127,12 +127,13 @@ function keepCorpus(folder: string, quarry: Quarry): void {
   const problem = writeCorpus(folder, quarry.corpus);
   if (problem === null) return;
   quarry.hadTrouble = true;
-  process.stderr.write(`ordeal: the corpus is not kept: ${problem}\n`);
+  process.stderr.write(`ordeal: could not save the corpus: ${problem}\n`);
 }
 
 export function huntSeed(text: string | undefined): number {
   const seed = Number(seedsOf({ seed: [text ?? '1'] })[0]);
-  if (seed > mostHuntSeed) throw new UsageError(`--seed: ${seed} is above ${mostHuntSeed}`);
+  if (seed > mostHuntSeed)
+    throw new UsageError(`--seed: ${seed} is larger than the maximum, ${mostHuntSeed}`);
   return seed;
 }
 
@@ -140,7 +141,8 @@ export const workersOf = (text: string | undefined): number =>
   text === undefined ? availableParallelism() : parseCount(text, '--workers');
 
 const cutShort =
-  '  (a hunt may end a trial that has failed: a replay runs on, to another digest)\n';
+  '  (hunt stops a trial at its first failure; a replay runs to the end, so its digest ' +
+  'differs)\n';
 
 /** What a hunt has found: one of each distinct failure, and how coverage grew. */
 class Quarry {
@@ -182,10 +184,10 @@ class Quarry {
   }
 
   sum(trials: number, budget: Budget): string {
-    const spent = Number.isFinite(budget.trials) ? '' : ' within the time';
+    const spent = Number.isFinite(budget.trials) ? '' : ' within the time limit';
     return (
-      `\n${trials} trials${spent}, ${this.#reached} features reached ` +
-      `(after trial ${this.#growth.join(', ')}), ${counted(this.failures, 'distinct failure')}\n`
+      `\n${trials} trials${spent}, ${this.#reached} coverage features reached (by trial number, ` +
+      `${this.#growth.join(', ')}), ${counted(this.failures, 'distinct failure')}\n`
     );
   }
 
@@ -194,7 +196,7 @@ class Quarry {
     const folder = runFolder(this.#outputDir ?? 'reports', record.scenario, name);
     const file = this.known.get(record.scenario) ?? record.scenario;
     const problem = writeAside(folder, filesOf({ file, record, plan }));
-    if (problem !== null) process.stderr.write(`ordeal: results are not kept: ${problem}\n`);
+    if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
     const kept = problem === null ? join(folder, planName) : null;
     const again = reproduceCommand(file, record.seed, kept, this.#outputDir ?? null);
     return `trial ${candidate.number}${describeFailure(record, again)}${cutShort}`;

@@ -1,4 +1,5 @@
 import { table } from '../../report/format.ts';
+import { propertyLabel } from '../../trial/words.ts';
 import { loadScenario, stockScenarioNames, summaryOf } from '../scenarios.ts';
 
 /**
@@ -8,8 +9,8 @@ export async function list(): Promise<string> {
   const loaded = await Promise.all(stockScenarioNames().map(loadScenario));
   const rows = loaded.map(({ scenario }) => [
     scenario.name,
-    scenario.breaks === undefined ? 'holds' : `breaks ${scenario.breaks}`,
+    scenario.breaks === undefined ? 'no violation' : `violates ${propertyLabel(scenario.breaks)}`,
     summaryOf(scenario),
   ]);
-  return `${table(['scenario', 'promise', 'what happens'], rows)}\n`;
+  return `${table(['scenario', 'expected result', 'description'], rows)}\n`;
 }

@@ -62,7 +62,7 @@ function keptHere(
 function blobsIn(folder: string): Blob[] {
   const blobs = filesBelow(folder).flatMap(blobIn);
   if (blobs.length > 0) return blobs;
-  throw new UsageError(`--merge: no blob lies in ${folder}: run with --reporter blob`);
+  throw new UsageError(`--merge: no blob files in ${folder}: run the shards with --reporter blob`);
 }
 
 function filesBelow(folder: string): string[] {

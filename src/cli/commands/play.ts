@@ -23,7 +23,7 @@ export interface PlayFlags {
 export async function play(asked: string, flags: PlayFlags): Promise<number> {
   const seed = seedsOf({ seed: [flags.seed] })[0]!;
   if (!/^\d{1,5}$/.test(flags.port) || Number(flags.port) > 65_535)
-    throw new UsageError(`--port: "${flags.port}" is no port: give 0 to 65535`);
+    throw new UsageError(`--port: "${flags.port}" is not a port: use 0 to 65535`);
   const workers = new Workers(1);
   const interrupt = interruption();
   try {
@@ -42,7 +42,7 @@ export async function play(asked: string, flags: PlayFlags): Promise<number> {
       if (!('judge' in wanted)) return ask(wanted);
       const { result, ...news } = await ask({ judge: folder });
       const [violation] = result!.violations;
-      const said = violation === undefined ? 'Every promise was kept.' : headlineOf(violation);
+      const said = violation === undefined ? 'No property was violated.' : headlineOf(violation);
       const details = violation === undefined ? '' : violationInWords(violation);
       const again = reproduceCommand(asked, seed, join(folder, planName), flags.outputDir ?? null);
       return { ...news, over: { said, details, again, digest: result!.digest } };
@@ -50,7 +50,9 @@ export async function play(asked: string, flags: PlayFlags): Promise<number> {
     const page = (key: string): string => playPage({ scenario: name, seed, key, records, assets });
     const server = await servePlay({ page, move }, Number(flags.port));
     const { port } = server.address() as AddressInfo;
-    process.stdout.write(`play ${name} seed ${seed}: http://127.0.0.1:${port}/ (Ctrl-C ends it)\n`);
+    process.stdout.write(
+      `play ${name} seed ${seed}: http://127.0.0.1:${port}/ (press Ctrl-C to stop)\n`,
+    );
     await new Promise((done) => interrupt.signal.addEventListener('abort', done, { once: true }));
     server.closeAllConnections();
     server.close();

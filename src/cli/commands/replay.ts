@@ -126,7 +126,7 @@ function inspected(trace: string, untilUs: number): string {
 async function explainOnPage(replayed: Replayed): Promise<void> {
   const problem = await writeFailurePage(replayed);
   if (problem !== null) process.stderr.write(`ordeal: no page: ${problem}\n`);
-  else process.stdout.write(`see why: ${join(replayed.folder, pageName)}\n`);
+  else process.stdout.write(`report: ${join(replayed.folder, pageName)}\n`);
 }
 
 /** Throws a UsageError. */

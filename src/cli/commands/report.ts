@@ -54,7 +54,7 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
       if (interrupt.signal.aborted) return exitCode.interrupted;
       isWhole &&= written.problem === null;
       if (written.problem === null) process.stdout.write(`${written.page}\n`);
-      else process.stderr.write(`ordeal: no page: ${written.page}: ${written.problem}\n`);
+      else process.stderr.write(`ordeal: could not write ${written.page}: ${written.problem}\n`);
     }
     process.stdout.write(`${join(folder, indexName)}\n`);
     return isWhole ? exitCode.ok : exitCode.internal;
@@ -72,8 +72,8 @@ function pageOf(reporter: ReturnType<typeof htmlReporter>, { start, end }: Sweep
     const { version } = start;
     if (version === packageVersion()) throw error;
     throw new UsageError(
-      `${join(end.outputDirectory, latest, 'results.json')}: is of ordeal ${version}, and this ` +
-        `is ${packageVersion()}: run the sweep again`,
+      `${join(end.outputDirectory, latest, 'results.json')}: written by ordeal ${version}, ` +
+        `but this is ${packageVersion()}: run the sweep again`,
     );
   }
 }
@@ -92,7 +92,7 @@ function reproducer(directory: string): Reproduce {
 function readSweep(directory: string): Sweep {
   const file = join(directory, latest, 'results.json');
   if (!existsSync(file))
-    throw new UsageError(`${directory}: no results: neither result.json nor ${file} is there`);
+    throw new UsageError(`${directory}: no results: found neither result.json nor ${file}`);
   try {
     const {
       runs,
@@ -122,6 +122,6 @@ function readSweep(directory: string): Sweep {
       },
     };
   } catch (error) {
-    throw new UsageError(`${file}: is no result of a sweep: ${(error as Error).message}`);
+    throw new UsageError(`${file}: not a sweep result: ${(error as Error).message}`);
   }
 }

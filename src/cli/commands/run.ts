@@ -20,7 +20,7 @@ import { Workers } from '../work/workers.ts';
 export async function run(names: readonly string[], flags: RunFlags): Promise<number> {
   let code = await runOnce(names, flags);
   while (flags.watch === true && code !== exitCode.interrupted) {
-    process.stderr.write('waiting for a change; Ctrl-C ends it\n');
+    process.stderr.write('waiting for changes; press Ctrl-C to stop\n');
     if (!(await changeIn(process.cwd(), flags.outputDir ?? 'reports'))) return code;
     code = await runOnce(names, flags).catch(told);
   }
@@ -102,12 +102,12 @@ function resumed(directory: string, names: readonly string[], flags: RunFlags): 
   const other = extentFlags.find((name) => given[name] !== undefined && isOther(name));
   if (other !== undefined || names.some((name) => !unfinished.names.includes(name)))
     throw new UsageError(
-      '--resume: the sweep that was left unfinished had other scenarios or seeds: ' +
-        'leave them out, or begin anew without --resume',
+      '--resume: the interrupted run had different scenarios or seeds: omit them, or start ' +
+        'again without --resume',
     );
   const { commit } = about();
   if (commit !== unfinished.commit)
-    process.stderr.write(`ordeal: what was done before ran at commit ${unfinished.commit}\n`);
+    process.stderr.write(`ordeal: the earlier part of this run used commit ${unfinished.commit}\n`);
   return unfinished;
 }
 
@@ -122,7 +122,7 @@ async function chosenScenarios(
     const same = chosen.get(described.name);
     if (same !== undefined && same.file !== described.file) {
       const both = `${same.file} and ${described.file}`;
-      throw new UsageError(`two scenarios are called "${described.name}": ${both}`);
+      throw new UsageError(`two scenarios are named "${described.name}": ${both}`);
     }
     chosen.set(described.name, described);
   }

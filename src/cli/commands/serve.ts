@@ -38,7 +38,8 @@ export async function serve(flags: ServeFlags): Promise<number> {
   await checkPorts(data, brokers, port);
   const cluster = localCluster(data, brokers, port, directories);
   if (flags.node !== undefined) {
-    if (flags.control !== undefined) throw new UsageError('--control is for a whole cluster');
+    if (flags.control !== undefined)
+      throw new UsageError('--control cannot be combined with --node');
     const id = wholeNumber('--node', flags.node, 1, brokers);
     return serveOne(cluster, id, flags.underControl ?? false);
   }
@@ -68,7 +69,7 @@ async function serveAll(cluster: LocalCluster, flags: ServeFlags): Promise<numbe
   );
   nodes = ids.map((id) => startNode(id, flags, stop));
   for (const { id, process: child } of nodes) process.stdout.write(place(cluster, id, child.pid));
-  process.stdout.write(`data in ${flags.data}; interrupt to stop\n`);
+  process.stdout.write(`data in ${flags.data}; press Ctrl-C to stop\n`);
   const over = (): boolean => stop.requested() || nodes.some((node) => hasEnded(node.process));
   sayReady(cluster, ids, over);
   const ends = await Promise.all(nodes.map(({ ended }) => ended));
@@ -111,7 +112,7 @@ async function serveUnderControl(
   const live = new LiveCluster(cluster, cluster.directory, (id, events) => {
     const fork = (): ChildProcess => forkNode(id, flags, ['--under-control']);
     const ended: typeof events.ended = (wasAsked, how) => {
-      if (!wasAsked) process.stderr.write(`node ${id} ended (${how}); it is started again\n`);
+      if (!wasAsked) process.stderr.write(`node ${id} exited (${how}); restarting it\n`);
       events.ended(wasAsked, how);
     };
     return new ChildMachine(id, { fork, signal: sendSignal }, { ...events, ended });
@@ -138,7 +139,7 @@ async function serveUnderControl(
       process.stdout.write(place(cluster, id, pid ?? undefined));
     }
     process.stdout.write(`control at ${door.url}\n`);
-    process.stdout.write(`data in ${flags.data}; interrupt to stop\n`);
+    process.stdout.write(`data in ${flags.data}; press Ctrl-C to stop\n`);
     const ever = 2 ** 31 - 1;
     live.waitFor({ isWhole: true }, ever).then(() => process.stdout.write('ready\n'));
   });
@@ -184,7 +185,7 @@ function startNode(id: number, flags: ServeFlags, stop: StopSignal): NodeProcess
       if (!clean) {
         const how = signal ?? `code ${code}`;
         const again = `ordeal serve --node ${id} ${optionsOf(flags).join(' ')}`;
-        process.stderr.write(`node ${id} ended (${how}); start it again: ${again}\n`);
+        process.stderr.write(`node ${id} exited (${how}); to restart it: ${again}\n`);
       }
       resolve({ code, clean, afterStop });
     });
@@ -236,7 +237,7 @@ function runNode(
       },
       onExit(code, reason) {
         if (code !== 0)
-          process.stderr.write(`${machine} halts: ${reason} (its data: ${directory})\n`);
+          process.stderr.write(`${machine} halted: ${reason} (data directory: ${directory})\n`);
         over = true;
         stop.release();
         resolve(code === 0 ? exitCode.ok : exitCode.internal);

@@ -49,7 +49,9 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
     progress.clear();
     if (shrunk === null) {
-      process.stdout.write(`${name} seed ${seed}: nothing broke, so there is nothing to shrink\n`);
+      process.stdout.write(
+        `${name} seed ${seed}: no property was violated, so there is nothing to shrink\n`,
+      );
       return exitCode.ok;
     }
     const folder = kept === null ? runFolder(flags.outputDir ?? 'reports', name, seed, bug) : asked;
@@ -59,7 +61,7 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
       [smallestName]: `${JSON.stringify(shrunk.plan, null, 2)}\n`,
       [`${regression.name}.ts`]: regression.text,
     });
-    if (problem !== null) process.stderr.write(`ordeal: the plan is not kept: ${problem}\n`);
+    if (problem !== null) process.stderr.write(`ordeal: could not save the plan: ${problem}\n`);
     const outputDir = flags.outputDir ?? null;
     const again = reproduceCommand(scenario, seed, smallest, outputDir, flags.bug);
     process.stdout.write(`${describeFailure(shrunk.record, again)}${sum(shrunk)}`);
@@ -84,7 +86,7 @@ function named(
 } {
   if (seed === undefined)
     throw new UsageError(
-      `--seed: ${scenario} is no folder of results, so name the seed that fails`,
+      `--seed: ${scenario} is not a result directory, so the failing seed is required`,
     );
   return { scenario, seed: seedsOf({ seed: [seed] })[0]!, plan: plan ?? null };
 }
@@ -92,7 +94,10 @@ function named(
 /** A command to be pasted: in a young project the folder is not there yet. */
 function keeping(file: string): string {
   const make = existsSync(regressionsFolder) ? '' : `mkdir -p ${regressionsFolder} && `;
-  return `to keep it for good, as every run takes what lies there:\n  ${make}mv ${file} ${regressionsFolder}/\n`;
+  return (
+    `to keep it as a regression test, which a plain \`ordeal run\` includes:\n  ${make}mv ` +
+    `${file} ${regressionsFolder}/\n`
+  );
 }
 
 function sum({ before, plan, runs, wallMs, cut }: Shrunk): string {
@@ -100,6 +105,6 @@ function sum({ before, plan, runs, wallMs, cut }: Shrunk): string {
   const { script } = plan.workload;
   const records = script === undefined ? 'all' : grouped(script.length);
   const left = `${records} of ${counted(before.records, 'record')}`;
-  const early = cut ? '; more runs or time may find a smaller one' : '';
+  const early = cut ? '; a higher --runs or --budget may find a smaller plan' : '';
   return `shrunk to ${faults} and ${left}, in ${counted(runs, 'run')} and ${duration(wallMs)}${early}\n`;
 }

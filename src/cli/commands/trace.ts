@@ -25,7 +25,7 @@ export async function trace(file: string, flags: TraceFlags): Promise<number> {
   const format = to === undefined ? inWords : formats[to];
   if (format === undefined) {
     const known = Object.keys(formats).join(', ');
-    throw new UsageError(`--to: "${to}" is no format: one of ${known}`);
+    throw new UsageError(`--to: unknown format "${to}": expected one of ${known}`);
   }
   let waiting: string[] = [];
   for await (const line of format(file, wanted(flags))) {
@@ -109,5 +109,5 @@ const isAbout = (record: TraceRecord, machine: string): boolean =>
 function sortOf(text: string): TraceSort {
   if (Object.hasOwn(traceSorts, text)) return text as TraceSort;
   const known = Object.keys(traceSorts).join(', ');
-  throw new UsageError(`--only: "${text}" is no sort of record: one of ${known}`);
+  throw new UsageError(`--only: unknown event kind "${text}": expected one of ${known}`);
 }

@@ -20,7 +20,7 @@ export function triage(ids: readonly string[], flags: TriageFlags): number {
   const known = read();
   const chosen = ids.length === 0 ? known : ids.map((id) => failureNamed(id, known, folder));
   if (mute !== undefined || unmute === true) {
-    if (ids.length === 0) throw new UsageError('--mute: name the failures that are meant');
+    if (ids.length === 0) throw new UsageError('--mute: specify the failure ids');
     if (mute === '') throw new UsageError('--mute: give a reason');
     for (const { id } of chosen) keep(folder, id, mute);
   }
@@ -37,7 +37,7 @@ export function triage(ids: readonly string[], flags: TriageFlags): number {
 function failureNamed(id: string, known: readonly Known[], folder: string): Known {
   const found = known.find((one) => one.id === id);
   if (found !== undefined) return found;
-  const names = known.map((one) => one.id).join(', ') || 'it knows none';
+  const names = known.map((one) => one.id).join(', ') || 'it contains no failures';
   throw new UsageError(`"${id}" is not in ${folder}: ${names}`);
 }
 
@@ -53,7 +53,7 @@ function keep(folder: string, id: string, reason: string | undefined): void {
 }
 
 function listing(known: readonly Known[], folder: string): string {
-  if (known.length === 0) return `no failure is known in ${folder}\n`;
+  if (known.length === 0) return `no known failures in ${folder}\n`;
   const rows = known.map(({ id, first, last, smallest, outcome, muted }) => [
     id,
     muted === null ? (outcome ?? 'fails') : `muted: ${muted}`,

@@ -71,7 +71,9 @@ export function readFindings(folder: string, fresh: Findings): Findings {
   const found = parsed(file);
   if (found.seed === fresh.seed) return found;
   const flag = `--seed ${found.seed}`;
-  throw new UsageError(`${file} is of another search: give ${flag} to go on, or remove it`);
+  throw new UsageError(
+    `${file} belongs to another search: pass ${flag} to continue it, or remove the file`,
+  );
 }
 
 /** Whether so many trials would tell no more than what is known. */
@@ -82,12 +84,12 @@ function parsed(file: string): Findings {
   try {
     return findingsSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch {
-    throw new UsageError(`${file} is not what a search wrote: remove it to begin anew`);
+    throw new UsageError(`${file} is not a valid search result: remove it to start again`);
   }
 }
 
 /** Throws why they cannot be kept. */
 export function keepFindings(folder: string, findings: Findings): void {
   const problem = writeAside(folder, { [fileName]: `${JSON.stringify(findings, null, 1)}\n` });
-  if (problem !== null) throw new Error(`what was found is not kept: ${problem}`);
+  if (problem !== null) throw new Error(`could not save the findings: ${problem}`);
 }

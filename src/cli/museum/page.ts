@@ -2,6 +2,7 @@
 
 import type { Exhibit } from '../../trial/museum/exhibit.ts';
 import { exhibits } from '../../trial/museum/registry.ts';
+import { propertyLabel } from '../../trial/words.ts';
 import type { Fate, ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { shrunkSection } from './shrunk-table.ts';
@@ -43,33 +44,30 @@ export function museumPage(shown: readonly Shown[], facts: PageFacts): string {
   const open = shown.filter(({ exhibit }) => exhibit.coveredBy === undefined);
   const covered = shown.filter(({ exhibit }) => exhibit.coveredBy !== undefined);
   const unseen = exhibits.filter((exhibit) => exhibit.unseen !== undefined);
-  return `# The museum
+  return `# Bug catalogue
 
-Each exhibit is a decision that Kafka, one of its clients or another broker once got wrong: one
-rule of the cluster is put in place of the right one, everything else stays. \`ordeal bugs\` lists them;
-\`ordeal bugs --hunt\` searches for each of them **blind**: always by the search of \`ordeal hunt\`, as
-it is; no scenario, seed or trigger is made for a bug.
+Each entry is a bug that Kafka, one of its clients or another broker once had. Ordeal injects it by
+replacing one decision rule in its own cluster. \`ordeal bugs\` lists the bugs, and
+\`ordeal bugs --hunt\` searches for them blind: no scenario, seed or trigger is written for a bug.
 
-This page is written by \`ordeal bugs --hunt --trials ${trials} --seed ${seed} --page docs/museum.md\`.
-*Drawn*: the first of so many plain seeds that fails, and after how long. *Hunted*: the same of a
-hunt, which learns from one trial for the next. Both searches run under the right rules, so that no
-exhibit guides them; each trial runs again under every exhibit that would have *decided* something
-otherwise in it. Times are those of one worker of the machine it was written on.
+These results come from \`ordeal bugs --hunt --trials ${trials} --seed ${seed} --page ${facts.folder}.md\`.
+*Random* is the number of the first failing trial with plain seeds, and the time until then. *Guided* is the same for
+\`ordeal hunt\`. Both searches run on the correct cluster, so no bug guides them. A trial is rerun with each bug that
+would have changed a decision in it; a bug that was not found shows in how many trials it did so. Times are for one worker.
 
-Faults and checkers have been added after reading what earlier searches had missed. So these shares
-are higher than those of bugs that nobody has seen: small wrong edits measure these.
+Faults and checks were added after earlier searches had missed some of these bugs. The rates therefore overstate
+the chance of finding an unknown bug. Mutation testing estimates that chance.
 
 ${summary(open, trials)}${head}${open.map((one) => row(one, facts)).join('')}${coveredSection(covered, facts)}${shrunkSection(facts.shrunk)}
-## Not to be seen in a trial
+## Not detectable in a trial
 
-Each has a test of its room that runs the wrong rule and shows what comes of it; it fails where the
-rule decides nothing otherwise than the right one.
+Each of these has a unit test that runs the wrong rule and shows its effect.
 
 ${unseen.map(proof).join('')}${mutationSection(facts.mutation)}`;
 }
 
 const head = `
-| exhibit | until | what it does | drawn | hunted | broken first | again, with \`npx ordeal\` |
+| bug | affected up to | what it does | random | guided | first violation | replay with \`npx ordeal\` |
 |---|---|---|---|---|---|---|
 `;
 
@@ -79,13 +77,12 @@ function summary(shown: readonly Shown[], trials: number): string {
     const found = fates.filter(({ trial }) => trial !== null);
     const share = `${found.length} of ${shown.length} found${percent(found.length, shown.length)}`;
     const middle = median(fates.map(({ trial }) => trial ?? Infinity));
-    if (!Number.isFinite(middle))
-      return `${name}: ${share}, the median is beyond trial ${trials}.\n`;
+    if (!Number.isFinite(middle)) return `${name}: ${share}, median beyond trial ${trials}.\n`;
     const seconds = median(fates.map((one) => (one.trial === null ? Infinity : one.wallMs)));
-    return `${name}: ${share}, the median at trial ${middle}, after ${secondsOf(seconds)}.\n`;
+    return `${name}: ${share}, median at trial ${middle}, after ${secondsOf(seconds)}.\n`;
   };
-  const drawn = told('Drawn', (one) => one.drawn);
-  return `${drawn}${told('Hunted', (one) => one.hunted)}${ratios(shown)}`;
+  const drawn = told('Random', (one) => one.drawn);
+  return `${drawn}${told('Guided', (one) => one.hunted)}${ratios(shown)}`;
 }
 
 /** How many times as long plain drawing takes, where both find. */
@@ -97,7 +94,7 @@ function ratios(shown: readonly Shown[]): string {
     both.map(({ drawn, hunted }) => Math.max(1, drawn.wallMs) / Math.max(1, hunted.wallMs)),
   );
   const times = `${trials.toFixed(2)} times as many trials and ${seconds.toFixed(2)} times as long`;
-  return `Where both find (${both.length}), drawing takes ${times} as hunting (geometric mean).\n`;
+  return `Where both find the bug (${both.length}), random seeds take ${times} as guided search (geometric mean).\n`;
 }
 
 const geometricMean = (values: readonly number[]): number =>
@@ -112,12 +109,12 @@ function row({ exhibit, drawn, hunted }: Shown, facts: PageFacts): string {
   const { id, until, sentence, coveredBy, together } = exhibit;
   const what = [
     sentence,
-    ...(coveredBy === undefined ? [] : [`Covered by the right rule of ${coveredBy}.`]),
+    ...(coveredBy === undefined ? [] : [`Partly masked by the fix for ${coveredBy}.`]),
     ...(together === undefined ? [] : [`(${together.join(' and ')} at once)`]),
   ].join(' ');
   const broken = [...new Set([drawn.property, hunted.property])]
     .filter((property) => property !== null)
-    .map((property) => `\`${property}\``)
+    .map((property) => `\`${propertyLabel(property)}\``)
     .join(', ');
   const cells = [id, until, what, cell(drawn), cell(hunted), broken];
   return `| ${cells.join(' | ')} | ${again(exhibit, drawn, hunted, facts)} |\n`;
@@ -128,7 +125,7 @@ const cell = (fate: Fate): string =>
 
 /** Where it decided often, a checker is missing; where never, a fault or a workload. */
 export const missed = ({ trials, decided }: Fate): string =>
-  `not in ${trials} (decided in ${decided})`;
+  `not in ${trials} (changed a decision in ${decided})`;
 
 /** The seed is enough unless a hunt varied the plan. */
 function again({ id }: Exhibit, drawn: Fate, hunted: Fate, { folder }: PageFacts): string {
@@ -142,18 +139,19 @@ function again({ id }: Exhibit, drawn: Fate, hunted: Fate, { folder }: PageFacts
 function coveredSection(covered: readonly Shown[], facts: PageFacts): string {
   if (covered.length === 0) return '';
   return `
-## Covered by another rule
+## Partly masked by another rule
 
-One of these alone is made up for by another rule, as long as that one is right; what comes of both
-stands above. They are not counted in the shares.
+Another rule often compensates for each of these bugs, so the table above lists it in combination with a second bug.
+This table shows what the searches found with the bug alone. These rows do not count towards the rates.
 ${head}${covered.map((one) => row(one, facts)).join('')}`;
 }
 
 function proof({ id, until, sentence, coveredBy, unseen }: Exhibit): string {
-  const covered = coveredBy === undefined ? '' : ` With ${coveredBy} wrong too it shows.`;
+  const covered =
+    coveredBy === undefined ? '' : ` With ${coveredBy} also injected, it is detectable.`;
   return (
-    `- **${id}** (${/^\d/.test(until) ? 'until ' : ''}${until}): ${sentence} It cannot be seen, since ${unseen!.why}.${covered} ` +
-    `The proof: \`${unseen!.test}\`.\n`
+    `- **${id}** (${/^\d/.test(until) ? 'until ' : ''}${until}): ${sentence} No trial can detect it, because ${unseen!.why}.${covered} ` +
+    `Test: \`${unseen!.test}\`.\n`
   );
 }
 
@@ -163,13 +161,13 @@ function mutationSection(score: MutationScore | null): string {
   const { seed, sample, huntBudgetMs, setAside = 0 } = score;
   const budget = `${Math.round(huntBudgetMs / 1000)}s`;
   const flags = `--seed ${seed} --sample ${sample} --hunt-budget ${budget}`;
-  const aside = `${setAside} more have no meaning; \`test/mutation/set-aside.json\` says why.\n`;
+  const aside = `${setAside} more mutants are equivalent; \`test/mutation/set-aside.json\` says why.\n`;
   return `
-## Small wrong edits
+## Mutation testing
 
 \`npm run mutate -- ${flags}\`
-makes ${sample} small wrong edits, one at a time, in the code of log, replication, quorum,
-controller, broker, client and records. Noticed by the room's unit tests: ${told(score.unit)};
+makes ${sample} mutants, one at a time, in the log, replication, quorum, controller, broker, client and
+records code. Detected by the module's unit tests: ${told(score.unit)};
 by a blind hunt of ${secondsOf(huntBudgetMs)}: ${told(score.hunt)};
 by either: ${told(score.either)}.
 ${setAside === 0 ? '' : aside}`;

@@ -1,4 +1,5 @@
 import { counted, grouped } from '../../report/format.ts';
+import { propertyLabel } from '../../trial/words.ts';
 import type { ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { mostRuns } from './shrunk.ts';
@@ -9,13 +10,12 @@ export function shrunkSection(shrunk: readonly ShrunkFailure[]): string {
   const faults = median(shrunk.map((one) => one.faults.after));
   const seconds = median(shrunk.map(({ wallMs }) => wallMs / 1000));
   return `
-## What is left of them
+## Minimized failures
 
-A failure of each of these, found by this search or by an earlier one, went through
-\`ordeal shrink\`: of at most ${mostRuns} plans the smallest that still breaks the same property in the same way. The median has
+One failure of each of these went through \`ordeal shrink\`, with a limit of ${mostRuns} plans. The median result has
 ${counted(faults, 'fault')} and took ${seconds.toFixed(0)} s.
 
-| failure | broke | faults | records | plans tried | seconds | again |
+| failure | violated | faults | records | plans tried | seconds | replay |
 |---|---|---|---|---|---|---|
 ${shrunk.map(row).join('')}`;
 }
@@ -24,7 +24,7 @@ function row({ id, property, faults, records, runs, wallMs, again }: ShrunkFailu
   const left = records.after === null ? 'all' : grouped(records.after);
   const cells = [
     id,
-    `\`${property}\``,
+    `\`${propertyLabel(property)}\``,
     `${faults.before} → ${faults.after}`,
     `${grouped(records.before)} → ${left}`,
     String(runs),

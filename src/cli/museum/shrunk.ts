@@ -48,7 +48,7 @@ export class Shrinker {
     const name = `${id}.json`;
     const text = `${JSON.stringify(shrunk.plan)}\n`;
     const problem = writeAside(this.#folder, { [name]: text });
-    if (problem !== null) throw new Error(`its plan is not kept: ${problem}`);
+    if (problem !== null) throw new Error(`could not save its plan: ${problem}`);
     const { before, runs, wallMs, signature } = shrunk;
     const { faults, workload } = shrunk.plan;
     return {

@@ -2,12 +2,14 @@
  * A way through the museum: each exhibit searched for blind, what is found shrunk, and all of it
  * told. What is known from before is not done again.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted } from '../../report/format.ts';
 import type { Exhibit } from '../../trial/museum/exhibit.ts';
 import { exhibits } from '../../trial/museum/registry.ts';
 import { type Plan, parsePlan } from '../../trial/plan/plan.ts';
+import { propertyLabel } from '../../trial/words.ts';
 import { readCorpus, stockCorpus } from '../corpus.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { stockScenarioNames } from '../scenarios.ts';
@@ -63,7 +65,7 @@ export class Tour {
     const ids: string[] = [];
     for (const { id, unseen } of chosen) {
       if (unseen === undefined) ids.push(id);
-      else say(`${id}: no trial can see it, since ${unseen.why}; see ${unseen.test}`);
+      else say(`${id}: no trial can detect it, because ${unseen.why}; see ${unseen.test}`);
     }
     for (const id of ids) searched[id] ??= { drawn: unsearched, hunted: unsearched };
     for (const way of ['drawn', 'hunted'] as const) {
@@ -87,12 +89,15 @@ export class Tour {
       onFound: (id, { trial, property, varied }, plan) => {
         // A plan that a hunt made cannot be had from its seed.
         if (varied && searched[id]!.drawn.trial === null) this.#keepPlan(id, plan);
-        say(`${id}: ${way} trial ${trial} (${property})`);
+        say(
+          `${id}: ${way === 'drawn' ? 'random seeds' : 'guided search'}, trial ${trial} ` +
+            `(${propertyLabel(property ?? '')})`,
+        );
       },
       onAlarm: ({ candidate: { number, scenario, seed }, plan }) => {
         const file = this.#keepPlan(`alarm-${way}-${number}`, plan);
         const again = reproduceCommand(scenario, seed, file, null, null);
-        process.stderr.write(`a trial fails without any exhibit: ${again}\n`);
+        process.stderr.write(`a trial fails without any injected bug: ${again}\n`);
       },
     };
   }
@@ -101,7 +106,7 @@ export class Tour {
   #keepPlan(name: string, plan: Plan): string {
     const { folder } = this.#place;
     const problem = writeAside(folder, { [`${name}.json`]: `${JSON.stringify(plan)}\n` });
-    if (problem !== null) throw new Error(`the plan is not kept: ${problem}`);
+    if (problem !== null) throw new Error(`could not save the plan: ${problem}`);
     return join(folder, `${name}.json`);
   }
 
@@ -144,11 +149,11 @@ export class Tour {
       if (shrunk === null) return;
       this.#findings.shrunk[id] = shrunk;
       const { property, faults, runs, again } = shrunk;
-      const left = `${property} by ${faults.after} of ${counted(faults.before, 'fault')}`;
+      const left = `${propertyLabel(property)} with ${faults.after} of ${counted(faults.before, 'fault')}`;
       say(`${id}: ${left}, after ${counted(runs, 'run')}\n  ${again}`);
     } catch (error) {
       if (this.#search.interrupted.aborted) throw error;
-      process.stderr.write(`${id} is not shrunk: ${(error as Error).message}\n`);
+      process.stderr.write(`could not shrink ${id}: ${(error as Error).message}\n`);
     }
     this.#tell();
   }

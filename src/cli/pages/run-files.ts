@@ -23,7 +23,7 @@ export function readHistory(path: string): HistoryLine[] {
     const lines = gunzipSync(readFileSync(path)).toString().trimEnd().split('\n');
     return lines.map((line) => JSON.parse(line) as HistoryLine);
   } catch (error) {
-    throw new UsageError(`${path}: is no history of a trial: ${problemOf(error)}`);
+    throw new UsageError(`${path}: not a trial history: ${problemOf(error)}`);
   }
 }
 

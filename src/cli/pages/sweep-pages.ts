@@ -53,7 +53,7 @@ async function pageFor(
 ): Promise<string | null> {
   const { scenario: name, seed } = record;
   const kept = keptTrial(runFolder(directory, name, seed));
-  if (kept === null) return `the results of seed ${seed} are not kept`;
+  if (kept === null) return `the results of seed ${seed} were not saved`;
   const folder = replayFolder(directory, name, seed);
   const trace = join(folder, '.trace.jsonl');
   try {
@@ -61,7 +61,7 @@ async function pageFor(
     const asRun = { bug: null, digestsFile: null };
     const job = { scenario: kept.scenario, name, seed, plan: kept.plan, trace, folder, ...asRun };
     const again = await workers.ask(0, 'replay', job);
-    if (again.record.digest !== record.digest) return 'it was not the same when it ran again';
+    if (again.record.digest !== record.digest) return 'the replay differed from the original run';
     if (again.unsaved !== null) return again.unsaved;
     const { summary } = await describe(workers, kept.scenario);
     return await writeFailurePage({

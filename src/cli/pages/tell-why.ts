@@ -30,7 +30,7 @@ export async function tellWhy(
     ...{ directory, records, most, reproduce },
   })) {
     if (interrupted.aborted) return;
-    if (problem === null) out.write(`see why: ${page}\n`);
-    else process.stderr.write(`ordeal: no page: ${page}: ${problem}\n`);
+    if (problem === null) out.write(`report: ${page}\n`);
+    else process.stderr.write(`ordeal: could not write ${page}: ${problem}\n`);
   }
 }

@@ -26,7 +26,7 @@ export function troubleTeller(): (error: Error) => void {
   return ({ message }) => {
     if (told.has(message)) return;
     told.add(message);
-    process.stderr.write(`ordeal: the queue: ${message}\n`);
+    process.stderr.write(`ordeal: queue error: ${message}\n`);
   };
 }
 
@@ -39,7 +39,7 @@ const againAfterMs = 500;
 /** Throws a UsageError without the packages, or where no Redis answers. */
 export async function openEngine(url: string, interrupted: AbortSignal): Promise<Engine> {
   if (!/^rediss?:\/\/\S+$/.test(url))
-    throw new UsageError(`--queue: "${url}" is no address: give redis://host:6379`);
+    throw new UsageError(`--queue: "${url}" is not a Redis address: expected redis://host:6379`);
   const { version, commit } = about();
   const name = `ordeal-${version}-${commit}`;
   const { bullmq, ioredis } = await packages();
@@ -49,9 +49,7 @@ export async function openEngine(url: string, interrupted: AbortSignal): Promise
   try {
     await first.connect();
   } catch {
-    throw new UsageError(
-      `--queue: no Redis answers at ${url}: start one there, or mend the address`,
-    );
+    throw new UsageError(`--queue: cannot reach Redis at ${url}: start it, or fix the address`);
   } finally {
     first.disconnect();
   }
@@ -64,6 +62,6 @@ async function packages() {
     return { bullmq: await import('bullmq'), ioredis: await import('ioredis') };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    throw new UsageError('--queue: it needs two packages more: npm install bullmq ioredis');
+    throw new UsageError('--queue: two more packages are required: npm install bullmq ioredis');
   }
 }

@@ -50,8 +50,8 @@ export async function handOut(
   const alone = setTimeout(async () => {
     if ((await queue.getWorkersCount().catch(() => 1)) > 0) return;
     process.stderr.write(
-      `ordeal: nobody takes trials from the queue ${name}: ` +
-        'start ordeal worker --queue on other machines, at the same version and commit\n',
+      `ordeal: no worker is reading the queue ${name}: start ordeal worker --queue with the ` +
+        'same version and commit\n',
     );
   }, lonelyAfterMs);
   try {

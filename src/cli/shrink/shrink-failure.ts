@@ -80,8 +80,10 @@ async function proven(workers: Crew, subject: Subject, signature: Signature): Pr
   const { record } = one!;
   if (record.digest !== other!.record.digest)
     throw new Error(
-      `the smallest plan is not the same twice: ${record.digest}, then ${other!.record.digest}`,
+      `the smallest plan is not deterministic: digest ${record.digest}, then ` +
+        `${other!.record.digest}`,
     );
-  if (!breaks(record, signature)) throw new Error('the smallest plan breaks something else');
+  if (!breaks(record, signature))
+    throw new Error('the smallest plan violates a different property');
   return one!;
 }

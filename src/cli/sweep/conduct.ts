@@ -78,7 +78,7 @@ export async function conduct(prepared: Prepared): Promise<number> {
   troubles.notKept(problem);
   // Not before all is told and written: a night's work could be lost in between.
   if (end.cut === null && problem === null) journal.end();
-  else process.stderr.write(`to go on from here: ${resumeCommand(settings.outputDir)}\n`);
+  else process.stderr.write(`to resume: ${resumeCommand(settings.outputDir)}\n`);
   if (settings.keeps !== 'none') await tellWhy(prepared, end, reproduce);
   return interrupted.aborted ? exitCode.interrupted : codeFor(end, troubles.any);
 }

@@ -35,16 +35,16 @@ const fileIn = (directory: string): string => join(directory, '.unfinished.jsonl
 /** What there is to go on from. Throws a UsageError where there is nothing. */
 export function readJournal(directory: string): Unfinished {
   const file = fileIn(directory);
-  if (!existsSync(file))
-    throw new UsageError(`--resume: no sweep was left unfinished in ${directory}`);
+  if (!existsSync(file)) throw new UsageError(`--resume: no interrupted run in ${directory}`);
   const [first, ...lines] = readFileSync(file, 'utf8').split('\n');
   const header = headerSchema.safeParse(parsed(first!));
   if (!header.success)
-    throw new UsageError(`--resume: ${file} is damaged: delete it, and begin anew`);
+    throw new UsageError(`--resume: ${file} is damaged: delete it and start again`);
   const { version } = header.data;
   if (version !== packageVersion())
     throw new UsageError(
-      `--resume: ${file} is of ordeal ${version}, and this is ${packageVersion()}: begin anew`,
+      `--resume: ${file} was written by ordeal ${version}, but this is ${packageVersion()}: ` +
+        'start again without --resume',
     );
   // The process may have been killed within its last line.
   const results = lines.map(parsed).filter((line) => line !== null) as JobResult[];

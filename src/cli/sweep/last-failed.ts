@@ -14,7 +14,8 @@ const resultsSchema = z.object({
 /** What did not pass in the newest sweep, of these scenarios. Throws a UsageError without one. */
 export function lastFailed(directory: string, scenarios: readonly DescribedScenario[]): Extent[] {
   const file = join(directory, latest, 'results.json');
-  if (!existsSync(file)) throw new UsageError(`--last-failed: there is no ${file}: run once first`);
+  if (!existsSync(file))
+    throw new UsageError(`--last-failed: ${file} does not exist: run without --last-failed first`);
   const failed = runsIn(file).filter(({ verdict }) => verdict !== 'pass');
   return scenarios.flatMap((scenario) => {
     const seeds = failed.filter((run) => run.scenario === scenario.name).map(({ seed }) => seed);

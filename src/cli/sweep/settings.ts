@@ -55,11 +55,9 @@ export function settingsOf(flags: RunFlags): Settings {
   const { bail, budget, keep = 'failed', outputDir, reporter, shard, workers } = flags;
   const names: readonly string[] = kept;
   if (!names.includes(keep))
-    throw new UsageError(`--keep: "${keep}" is none of ${kept.join(', ')}`);
+    throw new UsageError(`--keep: "${keep}" is not one of ${kept.join(', ')}`);
   if (flags.queue !== undefined && flags.verify === true)
-    throw new UsageError(
-      '--verify: a queue has no second run: leave out one of --queue and --verify',
-    );
+    throw new UsageError('--verify cannot be combined with --queue: use one of them');
   const isBounded = [flags.seed, flags.seeds, flags.runs].some((one) => one !== undefined);
   return {
     reporters: chosenReporters(reporter ?? ['default']),

@@ -25,7 +25,7 @@ export class Troubles {
     this.any = true;
     const cause = problem.split(/[,:] /, 2).join(': ');
     if (cause !== this.#lastTold)
-      process.stderr.write(`ordeal: results are not kept: ${problem}\n`);
+      process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
     this.#lastTold = cause;
   }
 

@@ -12,7 +12,7 @@ export async function describe(workers: Workers, asked: string): Promise<Describ
     return await workers.ask(0, 'describe', asked);
   } catch (error) {
     if (error instanceof WorkerStalled) {
-      throw new UsageError(`${asked}: cannot be loaded: it does not come to its end`);
+      throw new UsageError(`${asked}: cannot be loaded: its top-level code does not finish`);
     }
     if (error instanceof WorkerLost) {
       throw new UsageError(`${asked}: cannot be loaded: ${error.message}`);

@@ -106,7 +106,7 @@ function tale(error: unknown): Tale {
   if (error instanceof WorkerStalled) {
     const { message, virtualUs } = error;
     const where = virtualUs < 0 ? 'before the trial began' : `at ${atSecond(virtualUs / 1000)}`;
-    return { reason: `${message}, ${where}: it was ended`, internal: null, virtualUs };
+    return { reason: `${message}, ${where}: the trial was stopped`, internal: null, virtualUs };
   }
   if (error instanceof WorkerLost) {
     return { reason: error.message, internal: error.message, virtualUs: -1 };

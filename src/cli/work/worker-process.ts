@@ -78,7 +78,9 @@ export class WorkerProcess {
         how();
       };
       const lose = (how: string): void =>
-        settle(() => reject(new WorkerLost(`its process ended (${how}) before it was done`)));
+        settle(() =>
+          reject(new WorkerLost(`the worker process exited (${how}) before it finished`)),
+        );
       // Seconds are counted, not measured: while a computer sleeps, nobody is idle.
       const seconds = setInterval(() => {
         idle.passSecond();

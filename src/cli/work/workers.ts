@@ -24,7 +24,7 @@ export class Workers {
     task: Name,
     input: Input<Name>,
   ): Promise<Output<Name>> {
-    if (this.#isOver) throw new WorkerLost('it was ended before it began');
+    if (this.#isOver) throw new WorkerLost('cancelled before it started');
     const begun = this.#processes.get(index);
     return (begun?.isAlive === true ? begun : this.#begin(index)).ask(task, input);
   }

@@ -28,7 +28,7 @@ export class KafkaClient {
     this.#parts = clientParts(options);
   }
 
-  /** What is known of the cluster at present; it changes only as answers come in. */
+  /** The cached cluster metadata. It changes only when responses arrive. */
   get metadata(): MetadataCache {
     return this.#parts.cache;
   }
@@ -39,7 +39,7 @@ export class KafkaClient {
     return producer;
   }
 
-  /** Its records and offsets count together or not at all; see the class. */
+  /** Creates a producer whose records and offsets are committed atomically. */
   transactionalProducer(options: TransactionalProducerOptions): TransactionalProducer {
     const producer = new TransactionalProducer(this.#parts, options);
     this.#users.push(producer);
@@ -66,7 +66,7 @@ export class KafkaClient {
     return new GroupAdmin(this.#parts);
   }
 
-  /** Ends all at once; to deliver what producers hold, close those before. */
+  /** Closes everything immediately. Close producers first to deliver their buffered records. */
   close(): void {
     for (const user of this.#users) user.abort();
     this.#parts.updater.close();

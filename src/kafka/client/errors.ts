@@ -36,7 +36,7 @@ export class ClientError extends Error {
   override readonly name = 'ClientError';
   readonly kind: ClientErrorKind;
   readonly outcome: Outcome;
-  /** Kafka's error code, 0 where no broker spoke. */
+  /** The Kafka error code; 0 if the error did not come from a broker. */
   readonly code: number;
 
   constructor(kind: ClientErrorKind, message: string, outcome: Outcome = 'failed', code = 0) {

@@ -10,14 +10,13 @@ import { type ClientRules, clientRules } from './rules.ts';
 export interface ClientOptions {
   readonly host: Host;
   readonly clientId: string;
-  /** Brokers to ask first; the others are learned from them. */
+  /** Bootstrap brokers. */
   readonly bootstrap: readonly Address[];
   readonly requestTimeoutMs?: number;
   readonly connectTimeoutMs?: number;
   readonly metadataMaxAgeMs?: number;
   /**
-   * Bound of one Metadata request, shorter than others' so that a silent broker is soon passed
-   * over.
+   * Timeout of a Metadata request. It is short so that an unresponsive broker is skipped quickly.
    */
   readonly metadataTimeoutMs?: number;
   readonly retryBackoffMs?: number;
@@ -25,7 +24,7 @@ export interface ClientOptions {
   readonly reconnectBackoffMs?: number;
   readonly reconnectBackoffMaxMs?: number;
   readonly rules?: ClientRules;
-  /** It speaks no API's newest version but one that is older by so many, as old clients do. */
+  /** Use API versions this many below the newest, as an older client would. */
   readonly versionsBack?: number;
 }
 

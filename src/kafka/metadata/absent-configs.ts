@@ -9,7 +9,7 @@ type Row = readonly [name: string, kind: ConfigKind, fallback: string | null, al
 type AbsentConfig = ConfigDef & { readonly dynamic: boolean };
 
 const className: ConfigKind = { ...anyText, type: configType.class };
-const alwaysSo = 'the default always holds';
+const alwaysSo = 'the default is always used';
 
 const family = (about: string, idle: string, rows: readonly Row[]): AbsentConfig[] =>
   rows.map(([name, kind, fallback, altered]) => ({
@@ -22,7 +22,7 @@ const family = (about: string, idle: string, rows: readonly Row[]): AbsentConfig
   }));
 
 export const absentConfigs: readonly AbsentConfig[] = [
-  family('A setting of share groups (KIP-932).', 'there are classic and consumer groups only', [
+  family('A setting of share groups (KIP-932).', 'only classic and consumer groups are supported', [
     ['group.share.assignors', anyList, 'simple'],
     ['group.share.delivery.count.limit', int(2, 10), '5'],
     ['group.share.heartbeat.interval.ms', int(1), '5000'],
@@ -49,18 +49,22 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['share.coordinator.write.timeout.ms', int(1), '5000'],
     ['share.fetch.purgatory.purge.interval.requests', int(), '1000'],
   ]),
-  family('A setting of streams groups (KIP-1071).', 'there are classic and consumer groups only', [
-    ['group.streams.heartbeat.interval.ms', int(1), '5000'],
-    ['group.streams.max.heartbeat.interval.ms', int(1), '15000'],
-    ['group.streams.max.session.timeout.ms', int(1), '60000'],
-    ['group.streams.max.size', int(1), '2147483647'],
-    ['group.streams.max.standby.replicas', int(0), '2'],
-    ['group.streams.min.heartbeat.interval.ms', int(1), '5000'],
-    ['group.streams.min.session.timeout.ms', int(1), '45000'],
-    ['group.streams.num.standby.replicas', int(0), '0'],
-    ['group.streams.session.timeout.ms', int(1), '45000'],
-  ]),
-  family('A setting of tiered storage (KIP-405).', 'all records lie with the brokers', [
+  family(
+    'A setting of streams groups (KIP-1071).',
+    'only classic and consumer groups are supported',
+    [
+      ['group.streams.heartbeat.interval.ms', int(1), '5000'],
+      ['group.streams.max.heartbeat.interval.ms', int(1), '15000'],
+      ['group.streams.max.session.timeout.ms', int(1), '60000'],
+      ['group.streams.max.size', int(1), '2147483647'],
+      ['group.streams.max.standby.replicas', int(0), '2'],
+      ['group.streams.min.heartbeat.interval.ms', int(1), '5000'],
+      ['group.streams.min.session.timeout.ms', int(1), '45000'],
+      ['group.streams.num.standby.replicas', int(0), '0'],
+      ['group.streams.session.timeout.ms', int(1), '45000'],
+    ],
+  ),
+  family('A setting of tiered storage (KIP-405).', 'there is no remote storage', [
     ['remote.fetch.max.wait.ms', int(1), '500', 'dynamic'],
     ['remote.list.offsets.request.timeout.ms', long(1), '30000', 'dynamic'],
     ['remote.log.index.file.cache.total.size.bytes', long(1), '1073741824', 'dynamic'],
@@ -101,7 +105,7 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['replication.quota.window.num', int(1), '11'],
     ['replication.quota.window.size.seconds', int(1), '1'],
   ]),
-  family('How metrics are gathered and told.', 'there are no metrics', [
+  family('How metrics are collected and reported.', 'there are no metrics', [
     ['kafka.metrics.polling.interval.secs', int(1), '10'],
     ['kafka.metrics.reporters', anyList, ''],
     ['metric.reporters', anyList, 'org.apache.kafka.common.metrics.JmxReporter', 'dynamic'],
@@ -110,13 +114,13 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['metrics.sample.window.ms', long(1), '30000'],
     ['telemetry.max.bytes', int(1), '1048576'],
   ]),
-  family('A class of Java that judges requests.', 'no classes are loaded', [
+  family('A Java policy class that validates requests.', 'no classes are loaded', [
     ['alter.config.policy.class.name', className, null],
     ['create.topic.policy.class.name', className, null],
   ]),
   family(
     'How the metadata log and its snapshots are kept.',
-    'the metadata log stays whole, in the first log directory',
+    'the metadata log is never trimmed and stays in the first log directory',
     [
       ['metadata.log.dir', anyText, null],
       ['metadata.log.max.record.bytes.between.snapshots', long(1), '20971520'],
@@ -129,23 +133,23 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ],
   ),
   family(
-    'After how many requests those that wait no more are forgotten.',
-    'a request is forgotten when it is answered',
+    'Number of requests between purges of completed delayed operations.',
+    'a request is removed as soon as it completes',
     [
       ['delete.records.purgatory.purge.interval.requests', int(), '1'],
       ['fetch.purgatory.purge.interval.requests', int(), '1000'],
       ['producer.purgatory.purge.interval.requests', int(), '1000'],
     ],
   ),
-  family('How work is handed to threads.', 'a node works in one thread', [
+  family('How work is handed to threads.', 'a node is single-threaded', [
     ['group.coordinator.append.linger.ms', int(0), '5'],
     ['group.coordinator.threads', int(1), '4'],
     ['num.replica.alter.log.dirs.threads', int(), null],
     ['queued.max.requests', int(1), '500'],
   ]),
   family(
-    'Buffers and time-outs of sockets.',
-    'buffers are those of the system, and these time-outs are fixed',
+    'Socket buffers and timeouts.',
+    "the system's buffer sizes are used, and these timeouts are fixed",
     [
       ['controller.socket.timeout.ms', int(), '30000'],
       ['replica.socket.receive.buffer.bytes', int(), '65536'],
@@ -168,36 +172,36 @@ export const absentConfigs: readonly AbsentConfig[] = [
   ),
   family(
     'How often recovery points and starts of logs are written to the disk.',
-    'they are written without an interval of their own',
+    'they are written without a separate interval',
     [
       ['log.flush.offset.checkpoint.interval.ms', int(0), '60000'],
       ['log.flush.start.offset.checkpoint.interval.ms', int(0), '60000'],
     ],
   ),
   family(
-    'How many connections a broker takes from these addresses.',
-    'connections are bounded in all only',
+    'Connection limits for specific addresses.',
+    'only the total number of connections is limited',
     [['max.connections.per.ip.overrides', anyText, '', 'dynamic']],
   ),
-  family('A bound of what can be set for a consumer group.', alwaysSo, [
+  family('A limit on a consumer group setting.', alwaysSo, [
     ['group.consumer.max.heartbeat.interval.ms', int(1), '15000'],
     ['group.consumer.max.session.timeout.ms', int(1), '60000'],
     ['group.consumer.min.heartbeat.interval.ms', int(1), '5000'],
     ['group.consumer.min.session.timeout.ms', int(1), '45000'],
   ]),
-  family('Whether the broker does what the name says.', alwaysSo, [
+  family('Enables the named feature.', alwaysSo, [
     ['controlled.shutdown.enable', boolean, 'true'],
     ['delete.topic.enable', boolean, 'true'],
     ['log.cleaner.enable', boolean, 'true'],
     ['transaction.two.phase.commit.enable', boolean, 'false'],
   ]),
-  family('The protocols of groups.', 'there are classic and consumer groups only', [
+  family('The protocols of groups.', 'only classic and consumer groups are supported', [
     ['group.coordinator.rebalance.protocols', anyList, 'classic,consumer,streams'],
   ]),
-  family('Goes where log.retention.ms is not given.', alwaysSo, [
+  family('Used when log.retention.ms is not set.', alwaysSo, [
     ['log.retention.minutes', int(), null],
   ]),
-  family('How many partitions one answer of DescribeTopicPartitions tells.', alwaysSo, [
+  family('Maximum number of partitions in a DescribeTopicPartitions response.', alwaysSo, [
     ['max.request.partition.size.limit', int(1), '2000'],
   ]),
   family('The codec of the offsets topic; 0 is none.', alwaysSo, [

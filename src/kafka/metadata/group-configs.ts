@@ -5,8 +5,8 @@
 import { byName, type ConfigDef, type ConfigKind, configType, valueProblem } from './config-def.ts';
 import { int, list, oneOf } from './config-kinds.ts';
 
-const noGroups = 'there are classic and consumer groups only';
-const noTelemetry = 'clients are not asked for metrics';
+const noGroups = 'only classic and consumer groups are supported';
+const noTelemetry = 'client metrics are not collected';
 
 const group = (name: string, kind: ConfigKind, fallback: string, about: string): ConfigDef => ({
   name,
@@ -35,13 +35,13 @@ export const groupConfigs: readonly ConfigDef[] = [
     'consumer.heartbeat.interval.ms',
     int(5000, 15_000),
     '5000',
-    'How often members of a consumer group are to be heard from.',
+    'Heartbeat interval of consumer group members.',
   ),
   group(
     'consumer.session.timeout.ms',
     int(45_000, 60_000),
     '45000',
-    'How long a silent member stays in a consumer group.',
+    'Session timeout of consumer group members.',
   ),
   group(
     'share.auto.offset.reset',
@@ -53,7 +53,7 @@ export const groupConfigs: readonly ConfigDef[] = [
     'share.heartbeat.interval.ms',
     int(5000, 15_000),
     '5000',
-    'How often members of a share group are to be heard from.',
+    'Heartbeat interval of share group members.',
   ),
   group(
     'share.isolation.level',
@@ -71,13 +71,13 @@ export const groupConfigs: readonly ConfigDef[] = [
     'share.session.timeout.ms',
     int(45_000, 60_000),
     '45000',
-    'How long a silent member stays in a share group.',
+    'Session timeout of share group members.',
   ),
   group(
     'streams.heartbeat.interval.ms',
     int(5000, 15_000),
     '5000',
-    'How often members of a streams group are to be heard from.',
+    'Heartbeat interval of streams group members.',
   ),
   group(
     'streams.num.standby.replicas',
@@ -89,7 +89,7 @@ export const groupConfigs: readonly ConfigDef[] = [
     'streams.session.timeout.ms',
     int(45_000, 60_000),
     '45000',
-    'How long a silent member stays in a streams group.',
+    'Session timeout of streams group members.',
   ),
 ];
 
@@ -120,14 +120,14 @@ export const clientMetricsConfigs: readonly ConfigDef[] = [
     name: 'match',
     kind: matchers,
     fallback: '',
-    about: 'Which clients the subscription is for; all where it is empty.',
+    about: 'The clients that the subscription applies to; empty for all.',
     idle: noTelemetry,
   },
   {
     name: 'metrics',
     kind: anyList,
     fallback: '',
-    about: 'Prefixes of the names of metrics that are asked for; * for all.',
+    about: 'Name prefixes of the requested metrics; * for all.',
     idle: noTelemetry,
   },
 ];

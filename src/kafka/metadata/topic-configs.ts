@@ -19,7 +19,7 @@ export interface TopicConfig extends ConfigDef {
 export const unlimited = '9223372036854775807';
 
 export const smallSegments = 'internal.segment.bytes';
-const oneLevel = 'lz4 has one level here';
+const oneLevel = 'lz4 has only one level in Ordeal';
 const noTiers = 'there is no remote storage';
 const noThrottle = 'replication is never throttled';
 
@@ -52,7 +52,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     'delete',
     'cleanupPolicy',
     'log.cleanup.policy',
-    'Whether old segments are deleted by retention, records compacted by key, both or neither.',
+    'Whether old data is deleted by retention, compacted by key, both or neither.',
   ),
   def(
     'compression.gzip.level',
@@ -77,7 +77,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     'producer',
     'compressionType',
     'compression.type',
-    'How batches are kept: by one codec, or as their producer compressed them.',
+    'The codec for stored batches, or "producer" to keep the producer\'s.',
   ),
   def(
     'compression.zstd.level',
@@ -93,7 +93,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '86400000',
     'deleteRetentionMs',
     'log.cleaner.delete.retention.ms',
-    'How long the marks of deleted keys stay in a compacted topic.',
+    'How long tombstones stay in a compacted topic.',
   ),
   def(
     'file.delete.delay.ms',
@@ -102,7 +102,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     null,
     'log.segment.delete.delay.ms',
     'How long a removed segment stays on the disk.',
-    'a removed segment goes at once',
+    'removed segments are deleted immediately',
   ),
   def(
     'flush.messages',
@@ -110,7 +110,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     unlimited,
     'flushMessages',
     'log.flush.interval.messages',
-    'After how many records the log is forced to the disk.',
+    'Number of records after which the log is flushed to disk.',
   ),
   def(
     'flush.ms',
@@ -118,7 +118,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     unlimited,
     'flushMs',
     'log.flush.interval.ms',
-    'After how long the log is forced to the disk.',
+    'Time after which the log is flushed to disk.',
     null,
     { name: 'log.flush.scheduler.interval.ms', value: unlimited },
   ),
@@ -128,7 +128,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '',
     null,
     null,
-    'Replicas whose fetching as a follower is throttled.',
+    'Replicas that are throttled on the follower side.',
     noThrottle,
   ),
   def(
@@ -137,7 +137,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '4096',
     'indexIntervalBytes',
     'log.index.interval.bytes',
-    'After how many bytes of records the offset index gets an entry.',
+    'Bytes of records between entries of the offset index.',
   ),
   def(
     smallSegments,
@@ -145,7 +145,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     null,
     'segmentBytes',
     null,
-    'Goes before segment.bytes, without its lower bound: for tests. Told only where it is set.',
+    'Overrides segment.bytes without its lower bound, for tests. Listed only when set.',
   ),
   def(
     'leader.replication.throttled.replicas',
@@ -153,7 +153,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '',
     null,
     null,
-    'Replicas to which a leader sends throttled.',
+    'Replicas that are throttled on the leader side.',
     noThrottle,
   ),
   def(
@@ -180,7 +180,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     unlimited,
     'maxCompactionLagMs',
     'log.cleaner.max.compaction.lag.ms',
-    'After how long a record has to have been compacted.',
+    'Maximum time before a record is compacted.',
   ),
   def(
     'max.message.bytes',
@@ -188,7 +188,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '1048588',
     'maxMessageBytes',
     'message.max.bytes',
-    'The largest batch that is accepted, as it is compressed.',
+    'Maximum size of a batch after compression.',
   ),
   def(
     'message.timestamp.after.max.ms',
@@ -196,7 +196,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '3600000',
     'messageTimestampAfterMaxMs',
     'log.message.timestamp.after.max.ms',
-    "How far a record's time may be ahead of the broker's clock, where topics keep that time.",
+    "How far a CreateTime timestamp may be ahead of the broker's clock.",
   ),
   def(
     'message.timestamp.before.max.ms',
@@ -204,7 +204,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     unlimited,
     'messageTimestampBeforeMaxMs',
     'log.message.timestamp.before.max.ms',
-    "How far a record's time may be behind the broker's clock, where topics keep that time.",
+    "How far a CreateTime timestamp may be behind the broker's clock.",
   ),
   def(
     'message.timestamp.type',
@@ -212,7 +212,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     'CreateTime',
     'messageTimestampType',
     'log.message.timestamp.type',
-    'Whether records keep the time of their producer or get that of the leader.',
+    "Whether records keep the producer's timestamp or get the leader's.",
   ),
   def(
     'min.cleanable.dirty.ratio',
@@ -220,7 +220,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '0.5',
     'minCleanableDirtyRatio',
     'log.cleaner.min.cleanable.ratio',
-    'How much of a log must be uncompacted before the cleaner takes it up.',
+    'Fraction of a log that must be uncompacted before the cleaner compacts it.',
   ),
   def(
     'min.compaction.lag.ms',
@@ -228,7 +228,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '0',
     'minCompactionLagMs',
     'log.cleaner.min.compaction.lag.ms',
-    'How long a record stays uncompacted at least.',
+    'Minimum time before a record is compacted.',
   ),
   def(
     'min.insync.replicas',
@@ -244,7 +244,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     'false',
     'preallocate',
     'log.preallocate',
-    'Whether the file of a segment has its full size from its first batch until it is closed.',
+    'Whether a segment file is preallocated to its full size while it is active.',
   ),
   def(
     'remote.log.copy.disable',
@@ -261,7 +261,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     'false',
     null,
     null,
-    'Whether what a topic has in the remote storage goes when it is no longer tiered.',
+    'Whether remote data is deleted when tiering is disabled for a topic.',
     noTiers,
   ),
   def(
@@ -279,7 +279,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '-1',
     'retentionBytes',
     'log.retention.bytes',
-    'How large a partition may grow before its oldest segments go; negative for any size.',
+    'Maximum size of a partition before its oldest segments are deleted; negative for no limit.',
   ),
   def(
     'retention.ms',
@@ -287,7 +287,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '604800000',
     'retentionMs',
     'log.retention.ms',
-    'How long segments stay after their newest record; -1 for ever.',
+    'How long a segment is kept after its newest record; -1 for no limit.',
     null,
     { name: 'log.retention.hours', value: '168' },
   ),
@@ -313,7 +313,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '0',
     'segmentJitterMs',
     'log.roll.jitter.ms',
-    'How much earlier than segment.ms a segment may be closed, by chance.',
+    'Maximum random jitter subtracted from segment.ms.',
     null,
     { name: 'log.roll.jitter.hours', value: '0' },
   ),
@@ -323,7 +323,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     '604800000',
     'segmentMs',
     'log.roll.ms',
-    'After how long a segment is closed though it is not full.',
+    'Time after which a segment is rolled even if it is not full.',
     null,
     { name: 'log.roll.hours', value: '168' },
   ),
@@ -333,7 +333,7 @@ export const topicConfigs: readonly TopicConfig[] = [
     'false',
     'uncleanLeaderElectionEnable',
     'unclean.leader.election.enable',
-    'Whether a replica that is not in sync may lead where no other can, at the price of records.',
+    'Whether an out-of-sync replica may be elected as a last resort, which can lose records.',
   ),
 ];
 

@@ -35,7 +35,7 @@ export function clusterInWords(state: ClusterState): string {
     table(['machine', 'state', 'quorum', 'disk'], machines),
     partitions.length > 0 && table(partitionTitles, partitions),
     groups.length > 0 && table(['group', 'generation', 'coordinator', 'members'], groups),
-    faults.length > 0 && `faults in force: ${faults.join(', ')}`,
+    faults.length > 0 && `active faults: ${faults.join(', ')}`,
   ];
   return `${parts.filter((part) => part !== false).join('\n\n')}\n`;
 }
@@ -51,7 +51,7 @@ const partitionTitles = [
 
 function replicaInWords([name, replica]: [string, Replica], { replicas }: PartitionState): string {
   const parted = partsFromLeader(replica, replicas.values());
-  const differs = parted === null ? '' : `, differs from ${parted} on`;
+  const differs = parted === null ? '' : `, diverges at offset ${parted}`;
   return `${name} ${replica.end} (${Math.max(replica.highWatermark, 0)})${differs}`;
 }
 

@@ -112,7 +112,7 @@ const names: Readonly<Record<BarSort, string>> = {
   has: 'has the record',
   leads: 'leads',
   owns: 'owns the partition',
-  struck: 'under a fault',
+  struck: 'affected by a fault',
   down: 'down',
   paused: 'frozen',
 };
@@ -125,4 +125,4 @@ function legend(lanes: readonly Lane[]): Markup[] {
 }
 
 const described = (lanes: readonly Lane[]): string =>
-  `The story in a picture: ${lanes.map(({ machine }) => machine).join(', ')}`;
+  `Timeline of ${lanes.map(({ machine }) => machine).join(', ')}`;

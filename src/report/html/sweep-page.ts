@@ -2,9 +2,11 @@
  * The page of a sweep: a line for each distinct bug, what came of each scenario, and which faults
  * and marks its trials reached. It is made of results alone.
  */
+
 import type { CoverageSum } from '../../trial/coverage/tally.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
-import { headlineOf, violationInWords } from '../../trial/words.ts';
+import { headlineOf, propertyLabel, violationInWords } from '../../trial/words.ts';
+import { withLabels } from '../coverage.ts';
 import { counted, duration, grouped } from '../format.ts';
 import {
   type DistinctFailure,
@@ -52,7 +54,7 @@ function sweepPage({ version, commit, runtime }: SweepStart, end: SweepEnd, link
 <main>
 <section class="verdict"><p class="badge ${failed === 0 ? 'pass' : 'fail'}">${failed === 0 ? 'Passed' : 'Failed'}</p>
 <h1>${title}</h1>
-<p>${duration(virtualMs)} of cluster life in ${duration(wallMs)}:
+<p>${duration(virtualMs)} of virtual time in ${duration(wallMs)}:
 ${speed} times as fast as real time.</p></section>
 ${bugs(end, links)}
 ${scenarios(records)}
@@ -77,8 +79,8 @@ function bugs({ records, failures }: SweepEnd, links: Links): Markup | null {
     ...distinctFailures(others).map((alike) => brokenLine(alike, links)),
   ];
   if (lines.length === 0) return null;
-  return html`<section aria-labelledby="bugs"><h2 id="bugs">What broke</h2><div class="scrolls"><table class="bugs">
-${head('What', 'Where', 'Case, and how to see it again')}
+  return html`<section aria-labelledby="bugs"><h2 id="bugs">Violations</h2><div class="scrolls"><table class="bugs">
+${head('Violation', 'Trial', 'Details and replay command')}
 <tbody>${lines}</tbody></table></div></section>`;
 }
 
@@ -95,7 +97,9 @@ function failureLine(
   const record = records.find((one) => one.scenario === scenario && one.seed === first);
   const violation = record?.violations.find((one) => one.property === property);
   const [what, how] =
-    violation === undefined ? [property, ''] : [headlineOf(violation), violationInWords(violation)];
+    violation === undefined
+      ? [propertyLabel(property), '']
+      : [headlineOf(violation), violationInWords(violation)];
   const link = record === undefined ? what : html`<a href="${pageOf(record)}">${what}</a>`;
   return html`<tr><td>${link}<small> ${status}</small></td>
 <td>${scenario} seed ${first}${andMore(seeds - 1)}</td>
@@ -110,7 +114,7 @@ function brokenLine(
   const [violation] = violations;
   const what = violation === undefined ? (reason ?? '') : headlineOf(violation);
   const link = html`<a href="${pageOf(first!)}">${what}</a>`;
-  const meant = verdict === 'pass' ? html`<small> as it must</small>` : null;
+  const meant = verdict === 'pass' ? html`<small> (expected)</small>` : null;
   return html`<tr><td>${violation === undefined ? what : link}${meant}</td>
 <td>${scenario} seed ${seed}${andMore(others.length)}</td>
 <td>${violation === undefined ? null : violationInWords(violation)}<br><code>${reproduce(first!)}</code></td></tr>`;
@@ -183,6 +187,7 @@ function heat(count: number): Markup {
 
 function marks({ sorts, trials }: CoverageSum): Markup {
   const parts = sorts
+    .map(withLabels)
     .filter(({ reached, missing }) => reached.length + missing.length > 0)
     .map(({ title, reached, missing }) => {
       const hit = reached.map(({ name, times, trials: many }) => {
@@ -191,8 +196,8 @@ function marks({ sorts, trials }: CoverageSum): Markup {
       });
       const none = missing.map(({ name, means }) => html`<li title="${means}">${name} 0</li>`);
       const open = new Markup(title === 'marks' ? ' open' : '');
-      return html`<details${open}><summary>${title}: ${reached.length} reached, ${missing.length} never</summary>
+      return html`<details${open}><summary>${title}: ${reached.length} reached, ${missing.length} not reached</summary>
 <ul class="marks">${hit}${none}</ul></details>`;
     });
-  return html`<section aria-labelledby="reached"><h2 id="reached">What the trials reached</h2>${parts}</section>`;
+  return html`<section aria-labelledby="reached"><h2 id="reached">Coverage</h2>${parts}</section>`;
 }

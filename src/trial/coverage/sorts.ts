@@ -13,7 +13,7 @@ const membersOf = (rows: readonly (readonly [name: string, means: string])[]): M
 
 const risk = {
   name: 'risk',
-  title: 'properties at risk',
+  title: 'properties exercised',
   members: membersOf(properties.map((property) => [property.name, property.risk])),
   shows: 'all',
 } as const satisfies Sort;
@@ -34,14 +34,14 @@ const mark = {
 
 const quorum = {
   name: 'quorum',
-  title: 'steps of the quorum',
+  title: 'quorum transitions',
   members: quorumSteps,
   shows: 'all',
 } as const satisfies Sort;
 
 const replica = {
   name: 'replica',
-  title: 'steps of replicas',
+  title: 'replica transitions',
   members: replicaSteps,
   shows: 'all',
 } as const satisfies Sort;
@@ -55,7 +55,7 @@ const isr = {
 
 const error = {
   name: 'error',
-  title: 'error codes answered',
+  title: 'error codes returned',
   members: null,
   shows: 'all',
 } as const satisfies Sort;
@@ -70,21 +70,21 @@ const fault = {
 
 const kind = {
   name: 'kind',
-  title: 'kinds of fault that took effect',
+  title: 'fault kinds that took effect',
   members: membersOf(faultKinds.map(({ name, does }) => [name, does])),
   shows: 'missing',
 } as const satisfies Sort;
 
 const target = {
   name: 'target',
-  title: 'targets of faults that took effect',
+  title: 'fault targets that were affected',
   members: membersOf(targetKinds.map(({ form, means }) => [form, means])),
   shows: 'missing',
 } as const satisfies Sort;
 
 const point = {
   name: 'point',
-  title: 'delay points that held',
+  title: 'delay points that fired',
   members: membersOf(Object.entries(kafkaPoints)),
   shows: 'all',
 } as const satisfies Sort;
@@ -92,7 +92,7 @@ const point = {
 /** `leads: 2 open epochs, 1 parted`; see `parting.ts`. */
 const parting = {
   name: 'parting',
-  title: 'how far logs had parted',
+  title: 'depth of log divergence',
   members: null,
   shows: 'all',
 } as const satisfies Sort;
@@ -100,7 +100,7 @@ const parting = {
 /** `controller.isSameBroker: false`; see `decisions.ts`. */
 const decision = {
   name: 'decision',
-  title: 'answers of rules',
+  title: 'rule decisions',
   members: null,
   shows: 'nothing',
 } as const satisfies Sort;
@@ -108,7 +108,7 @@ const decision = {
 /** Which observation follows which: for hunts. */
 const order = {
   name: 'order',
-  title: 'observations in their order',
+  title: 'event sequences',
   members: null,
   shows: 'nothing',
 } as const satisfies Sort;

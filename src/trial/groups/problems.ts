@@ -19,16 +19,19 @@ export function groupProblems(
     const field = `workload.groups.${index}`;
     const own = [...selectionProblems(group, field), ...timeProblems(group, field, settings)];
     if (names.indexOf(group.name) !== index)
-      own.push(`${field}.name: "${group.name}" is there twice`);
+      own.push(`${field}.name: "${group.name}" is defined twice`);
     for (const topic of group.topics ?? []) {
-      if (!topics.has(topic)) own.push(`${field}.topics: "${topic}" is no topic of the scenario`);
+      if (!topics.has(topic))
+        own.push(`${field}.topics: "${topic}" is not a topic of the scenario`);
     }
     own.push(...resultProblems(group, topics, field));
     return own;
   });
   const members = membersOf(workload).length;
   if (members > mostInAll) {
-    problems.push(`workload.groups: ${members} members in all are more than ${mostInAll}`);
+    problems.push(
+      `workload.groups: ${members} members in total exceed the maximum of ${mostInAll}`,
+    );
   }
   return [...problems, ...offsetsTopicProblems(settings, brokers)];
 }
@@ -56,15 +59,15 @@ function resultProblems(
 ): string[] {
   if (results === undefined) {
     return commits === 'with-results'
-      ? [`${field}.results: commits: 'with-results' needs a topic for them`]
+      ? [`${field}.results: commits: 'with-results' needs a results topic`]
       : [];
   }
   const problems: string[] = [];
   if (!topics.has(results)) {
-    problems.push(`${field}.results: "${results}" is no topic of the scenario`);
+    problems.push(`${field}.results: "${results}" is not a topic of the scenario`);
   }
   if (read.includes(results) || pattern !== undefined) {
-    problems.push(`${field}.results: give topics that the group reads, without "${results}"`);
+    problems.push(`${field}.results: list the topics that the group reads, without "${results}"`);
   }
   return problems;
 }
@@ -80,11 +83,11 @@ interface Selecting {
 /** A list or a pattern, which the client takes for one. */
 export function selectionProblems({ topics = [], pattern }: Selecting, field: string): string[] {
   if (pattern === undefined || pattern === null) return [];
-  if (topics.length > 0) return [`${field}.pattern: give topics or a pattern, not both`];
+  if (topics.length > 0) return [`${field}.pattern: set topics or pattern, not both`];
   try {
     // Coordinators of KIP-848 resolve patterns over all topics, their own too.
     if (!new TopicPattern(pattern).matches(offsetsTopic)) return [];
-    return [`${field}.pattern: it matches ${offsetsTopic}, which is no topic of the workload`];
+    return [`${field}.pattern: it matches the internal topic ${offsetsTopic}`];
   } catch (error) {
     return [`${field}.pattern: ${(error as Error).message}`];
   }
@@ -99,14 +102,15 @@ function timeProblems(group: GroupWorkload, field: string, settings: NodeSetting
   const problems: string[] = [];
   if (heartbeatIntervalMs >= sessionTimeoutMs) {
     problems.push(
-      `${field}.heartbeatIntervalMs: ${heartbeatIntervalMs} is not below sessionTimeoutMs ` +
-        `${sessionTimeoutMs}: lower it, or raise that`,
+      `${field}.heartbeatIntervalMs: ${heartbeatIntervalMs} must be below sessionTimeoutMs ` +
+        `(${sessionTimeoutMs})`,
     );
   }
   if (sessionTimeoutMs < least || sessionTimeoutMs > most) {
     problems.push(
-      `${field}.sessionTimeoutMs: ${sessionTimeoutMs} is not within cluster.settings' ` +
-        `groupMinSessionTimeoutMs ${least} and groupMaxSessionTimeoutMs ${most}`,
+      `${field}.sessionTimeoutMs: ${sessionTimeoutMs} must be between ` +
+        `cluster.settings.groupMinSessionTimeoutMs (${least}) and groupMaxSessionTimeoutMs ` +
+        `(${most})`,
     );
   }
   if (commits === 'auto' && commitEveryMs < leastAutoCommitMs) {

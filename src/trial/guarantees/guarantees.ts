@@ -217,13 +217,13 @@ export function beyondPromise(
   if (harm === 'destroys-disk' && strike.mayStrikeVoter)
     return 'a voter that returns with an empty disk has forgotten its votes';
   if (harm === 'replaces-disk' && strike.mayStrikeVoter && !sparesVoter(strike.voters, 1))
-    return 'a quorum without the voter has no majority';
+    return 'the quorum has no majority without this voter';
   if (harm === 'destroys-unsynced' && flushed && owed.length > 0) return null;
-  if (strike.many) return 'several machines at once may be all that hold what was acknowledged';
+  if (strike.many) return 'the affected machines may hold the only copies of acknowledged records';
   const single = owed.find((topic) => topic.copies < 2);
   return single === undefined
     ? null
-    : `one machine may be all that holds what was acknowledged in ${single.topic}`;
+    : `one machine may hold the only copy of acknowledged records in ${single.topic}`;
 }
 
 /** These name their transaction by its epoch alone. */
@@ -238,11 +238,11 @@ export function whyNotLate(
   api: string,
 ): string | null {
   if (api === 'ConsumerGroupHeartbeat')
-    return 'within one epoch nothing tells what a member owned once from what it owns';
+    return "within one epoch, a member's old and current ownership cannot be told apart";
   if (api === 'OffsetCommit' && [...groups.values()].some(({ commits }) => commits === 'before'))
-    return 'it sets the offset back, and what was to be processed at most once is so again';
+    return 'it rewinds the offset, so records meant to be processed at most once are processed again';
   if (ofOneTransaction.includes(api) && !epochPerTransaction)
-    return 'in the first protocol it counts for a later transaction (KAFKA-17754)';
+    return 'in transaction protocol v1 it would apply to a later transaction (KAFKA-17754)';
   return null;
 }
 

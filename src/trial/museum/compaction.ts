@@ -4,23 +4,24 @@ import type { Exhibit } from './exhibit.ts';
 export const kafka4529: Exhibit = {
   id: 'KAFKA-4529',
   until: '0.10.1.1',
-  sentence: 'The mark of a deletion goes with the first compaction that passes over it.',
-  promise: 'whoever follows a compacted topic hears that a key is deleted',
+  sentence: 'The first compaction that passes a tombstone removes it.',
+  promise: 'a consumer of a compacted topic sees that a key was deleted',
   rules: { log: { dropsDeletion: () => true } },
 };
 
 export const kafka8522: Exhibit = {
   id: 'KAFKA-8522',
   until: '3.1',
-  sentence: 'Each compaction puts off until when the marks of deletions stay.',
-  promise: 'what is deleted from a compacted topic leaves nothing behind',
+  sentence: 'Each compaction extends the delete horizon of tombstones.',
+  promise: 'tombstones are eventually removed from a compacted topic',
   rules: { log: { deleteHorizon: (_known, nowMs, retentionMs) => nowMs + retentionMs } },
 };
 
 export const kafka8335: Exhibit = {
   id: 'KAFKA-8335',
   until: '2.2.1',
-  sentence: 'The last batch of a producer is known by its sequence, which many may share.',
+  sentence:
+    "A producer's last batch is identified by its sequence number, which many batches can share.",
   promise: 'the offsets topic stays small',
   rules: {
     log: {
@@ -34,6 +35,6 @@ export const kafka13194: Exhibit = {
   id: 'KAFKA-13194',
   until: '3.1',
   sentence: 'A log is compacted beyond its high watermark.',
-  promise: 'an acknowledged record stays',
+  promise: 'an acknowledged record is not lost',
   rules: { log: { compactsUpTo: (_highWatermark, _lastStable, logEnd) => logEnd } },
 };

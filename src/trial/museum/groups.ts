@@ -6,7 +6,7 @@ import { kafkaGroupRules } from '../../kafka/group/rules.ts';
 import { errorCode } from '../../kafka/protocol/errors.ts';
 import type { Exhibit } from './exhibit.ts';
 
-const keeps = 'a committed offset stays until its group lets it go';
+const keeps = 'a committed offset is kept until it expires or is deleted';
 const oneOwner = 'a partition has one owner in a group';
 
 export const kafka5600: Exhibit = {
@@ -20,7 +20,7 @@ export const kafka5600: Exhibit = {
 export const kip211: Exhibit = {
   id: 'KIP-211',
   until: '2.1',
-  sentence: 'Offsets expire by the age of their commit, though their group reads on.',
+  sentence: 'Offsets expire by commit time, although their group is still consuming.',
   promise: keeps,
   rules: {
     group: {
@@ -32,7 +32,7 @@ export const kip211: Exhibit = {
 export const kafka8069: Exhibit = {
   id: 'KAFKA-8069',
   until: '2.2',
-  sentence: 'An offset for which no client asked an expiry is taken for one that is long over.',
+  sentence: 'An offset without an explicit expiry time is treated as expired.',
   promise: keeps,
   rules: {
     group: {
@@ -63,7 +63,7 @@ export const kafka13636: Exhibit = {
 export const kafka4362: Exhibit = {
   id: 'KAFKA-4362',
   until: '0.10.1',
-  sentence: 'A broker goes on coordinating groups whose partition it does not lead any more.',
+  sentence: 'A broker keeps coordinating groups after it loses leadership of their partition.',
   promise: oneOwner,
   rules: { group: { coordinates: () => true } },
 };
@@ -71,7 +71,8 @@ export const kafka4362: Exhibit = {
 export const redpanda4900: Exhibit = {
   id: 'Redpanda-4900',
   until: 'Redpanda',
-  sentence: 'The deletion of a group is not written to the log, and the next coordinator has it.',
+  sentence:
+    "A group's deletion is not written to the log, so the next coordinator restores the group.",
   promise: 'a deleted group is gone',
   rules: { group: { deletionIsPersisted: () => false } },
 };
@@ -79,8 +80,8 @@ export const redpanda4900: Exhibit = {
 export const kafka10284: Exhibit = {
   id: 'KAFKA-10284',
   until: '2.6.1',
-  sentence: 'The new id of a static member that came back is not kept: its former self is known.',
-  promise: 'a static member that came back is the member',
+  sentence: 'The new member id of a restarted static member is not persisted.',
+  promise: 'a restarted static member keeps its membership',
   rules: { classic: { replacementIsPersisted: () => false } },
 };
 
@@ -88,7 +89,8 @@ export const kafka9801: Exhibit = {
   id: 'KAFKA-9801',
   until: '2.5',
   sentence:
-    'A static member comes back while the leader assigns to its former id, and gets nothing.',
+    'A static member restarts while the leader assigns to its old member id, and gets no ' +
+    'partitions.',
   promise: 'every partition has an owner',
   rules: {
     classic: {
@@ -102,20 +104,20 @@ const anyCommit: ClassicRules['judgeCommit'] = (question, rules) =>
 
 export const staleCommit: Exhibit = {
   id: 'stale-generation-commit',
-  until: 'made for the museum',
-  sentence: 'A member of an earlier generation rewinds what its successors have committed.',
-  promise: 'only who owns a partition commits its offset',
+  until: 'synthetic',
+  sentence: 'A member of an earlier generation rewinds the offsets that its successors committed.',
+  promise: 'only the owner of a partition commits its offset',
   rules: { classic: { judgeCommit: anyCommit } },
 };
 
 export const kafka7196: Exhibit = {
   id: 'KAFKA-7196',
   until: '2.1',
-  sentence: 'The session of a member that has gone runs out, and its group rebalances for nobody.',
-  promise: 'a group whose members stay does not rebalance',
+  sentence: 'The session of a member that has left expires and triggers a needless rebalance.',
+  promise: 'a group with stable membership does not rebalance',
   rules: { classic: { sessionEndsWithMembership: () => false } },
   unseen: {
-    why: 'a rebalance that nobody needed breaks no promise: all go on where they were',
+    why: 'a needless rebalance violates no property: every member continues where it was',
     test: 'test/kafka/group/classic/rules.test.ts',
   },
 };
@@ -123,7 +125,9 @@ export const kafka7196: Exhibit = {
 export const kafka16147: Exhibit = {
   id: 'KAFKA-16147',
   until: '4.0',
-  sentence: 'What a member was to give up and gets back counts as free, and another gets it too.',
+  sentence:
+    'A partition that a member was told to revoke and then gets back counts as free, and ' +
+    'another member gets it too.',
   promise: oneOwner,
   rules: {
     consumer: {
@@ -136,8 +140,8 @@ export const kafka16147: Exhibit = {
 export const kafka19233: Exhibit = {
   id: 'KAFKA-19233',
   until: '4.1',
-  sentence: 'A member that was fenced may not join again with epoch 0.',
-  promise: 'whoever subscribes gets its share',
+  sentence: 'A fenced member cannot rejoin with epoch 0.',
+  promise: 'every subscribed member gets an assignment',
   rules: {
     consumer: {
       judgeEpoch: (question) =>
@@ -151,11 +155,11 @@ export const kafka19233: Exhibit = {
 export const kafka20442: Exhibit = {
   id: 'KAFKA-20442',
   until: '4.3',
-  sentence: 'A group whose last member has gone keeps an epoch that its assignment never reaches.',
-  promise: 'a group at rest has assigned what there is',
+  sentence: 'An empty group keeps a group epoch that its assignment epoch never reaches.',
+  promise: 'a stable group has assigned all partitions',
   rules: { consumer: { emptyAssignmentEpoch: (_, assignmentEpoch) => assignmentEpoch } },
   unseen: {
-    why: 'whoever joins raises the epoch and assigns anew: only who asks about an empty group sees it',
+    why: 'the next join bumps the epoch and reassigns; only a description of the empty group shows it',
     test: 'test/kafka/group/consumer/rules.test.ts',
   },
 };
@@ -163,8 +167,8 @@ export const kafka20442: Exhibit = {
 export const kafka20066: Exhibit = {
   id: 'KAFKA-20066',
   until: '4.3',
-  sentence: 'A member whose epoch is being raised may not commit until it has heard of that.',
-  promise: 'who owns a partition can commit its offset',
+  sentence: 'A member whose epoch is being bumped cannot commit until it learns the new epoch.',
+  promise: 'the owner of a partition can commit its offset',
   rules: {
     consumer: {
       judgeCommit: ({ claimed, current }) =>
@@ -172,7 +176,7 @@ export const kafka20066: Exhibit = {
     },
   },
   unseen: {
-    why: 'a commit that is refused so is repeated after the next heartbeat, and then taken',
+    why: 'the rejected commit is retried after the next heartbeat and then accepted',
     test: 'test/kafka/group/consumer/rules.test.ts',
   },
 };

@@ -5,7 +5,7 @@ import { type Exhibit, together } from './exhibit.ts';
 export const kip279Answer: Exhibit = {
   id: 'KIP-279-answer',
   until: '2.0',
-  sentence: 'The answer about the end of an epoch does not say which epoch it found.',
+  sentence: "The response with an epoch's end offset does not say which epoch it found.",
   promise: 'replicas agree below the high watermark',
   rules: {
     log: {
@@ -30,12 +30,12 @@ export const kafka10778: Exhibit = {
   id: 'KAFKA-10778',
   until: '2.8',
   sentence: 'Appends are accepted after an I/O error, until the log is taken offline.',
-  promise: 'an acknowledged record stays',
+  promise: 'an acknowledged record is not lost',
   rules: { log: { acceptsAppend: () => true } },
   unseen: {
     why:
-      'a broker ends itself, or lets go of that log directory, in the event in which its disk ' +
-      'fails, and appends nothing after it',
+      'a broker exits or drops the log directory in the same event in which the disk fails, ' +
+      'and appends nothing afterwards',
     test: 'test/kafka/log/flush.test.ts',
   },
 };
@@ -43,24 +43,25 @@ export const kafka10778: Exhibit = {
 export const kip98: Exhibit = {
   id: 'KIP-98',
   until: '0.11',
-  sentence: 'Retries of a producer are taken for new records.',
-  promise: 'each record of an idempotent producer stands once',
+  sentence: "A producer's retries are treated as new records.",
+  promise: "an idempotent producer's records are stored once",
   rules: { log: { recognisesDuplicates: () => false, judgeSequence: () => 'in-order' } },
 };
 
 export const kip98Gap: Exhibit = {
   id: 'KIP-98-gap',
   until: '0.11',
-  sentence: 'A batch is taken although one before it is missing.',
-  promise: 'records of an idempotent producer stand in their order',
+  sentence: 'A batch is accepted although an earlier one is missing.',
+  promise: "an idempotent producer's records are stored in order",
   rules: { log: { judgeSequence: () => 'in-order' } },
 };
 
 export const redpanda3039Broker: Exhibit = {
   id: 'Redpanda-3039-broker',
   until: 'Redpanda',
-  sentence: 'A retry of what stands in the log is answered as out of order, not as a duplicate.',
-  promise: 'a send of an idempotent producer is answered with success once all is well',
+  sentence:
+    'A retry of a stored batch is rejected as out of order instead of recognized as a duplicate.',
+  promise: "an idempotent producer's send succeeds once the cluster is healthy",
   rules: { log: { recognisesDuplicates: () => false } },
   coveredBy: 'KAFKA-14034',
 };
@@ -70,9 +71,9 @@ export const redpanda3039: Exhibit = together(
     id: 'Redpanda-3039',
     until: 'Redpanda',
     sentence:
-      'A retry of what stands in the log is answered as out of order, and the client raises its ' +
-      'epoch and sends it once more.',
-    promise: 'each record of an idempotent producer stands once',
+      'A retry of a stored batch is rejected as out of order, and the client bumps its epoch ' +
+      'and sends it again.',
+    promise: "an idempotent producer's records are stored once",
   },
   [redpanda3039Broker, kafka14034],
 );
@@ -80,8 +81,8 @@ export const redpanda3039: Exhibit = together(
 export const lavinmq387: Exhibit = {
   id: 'LavinMQ-387',
   until: 'LavinMQ',
-  sentence: 'What a crash left at the end of a file, zeros too, is taken for records.',
-  promise: 'what is acknowledged after a crash can be read',
+  sentence: 'Garbage or zeros that a crash left at the end of a file are treated as records.',
+  promise: 'records acknowledged after a crash can be read',
   rules: { log: { recoveredSize: (_sound, fileBytes) => fileBytes } },
 };
 

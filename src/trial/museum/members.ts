@@ -1,12 +1,13 @@
 /** Exhibits of members of groups: what they claim, commit, give up, and how they go. */
 import type { Exhibit } from './exhibit.ts';
 
-const readsAll = 'a group reads every record, and again only what was not committed';
+const readsAll = 'a group reads every record and rereads only uncommitted ones';
 
 export const kafka13419: Exhibit = {
   id: 'KAFKA-13419',
   until: '3.2',
-  sentence: 'A member that missed its assignment claims what it owned as of the newest generation.',
+  sentence:
+    'A member that missed its assignment claims its old partitions under the newest generation.',
   promise: 'a partition has one owner in a group',
   rules: { client: { claimedGeneration: ({ joined }) => joined } },
 };
@@ -14,7 +15,7 @@ export const kafka13419: Exhibit = {
 export const kafka14639: Exhibit = {
   id: 'KAFKA-14639',
   until: '3.5',
-  sentence: 'A cooperative assignor gives a partition at once that another has not given up.',
+  sentence: 'A cooperative assignor reassigns a partition before its owner has revoked it.',
   promise: 'a partition has one owner in a group',
   rules: { client: { mayTakeOverAtOnce: () => true } },
 };
@@ -22,11 +23,12 @@ export const kafka14639: Exhibit = {
 export const kafka16198: Exhibit = {
   id: 'KAFKA-16198',
   until: '3.8',
-  sentence: 'A member that does not know a topic yet gives up what it keeps of the others.',
+  sentence:
+    'A member that does not know one topic yet gives up its partitions of the other topics.',
   promise: 'a partition moves only when it must',
   rules: { client: { revokesWhileWaitingForMetadata: () => true } },
   unseen: {
-    why: 'what is given up needlessly is taken again, and nothing is lost by it',
+    why: 'the needlessly revoked partitions are assigned again, and nothing is lost',
     test: 'test/kafka/client/group/consumer-membership.test.ts',
   },
 };
@@ -34,15 +36,16 @@ export const kafka16198: Exhibit = {
 export const kafka19233Client: Exhibit = {
   id: 'KAFKA-19233-client',
   until: '4.1',
-  sentence: 'A member that was fenced joins again with the epoch that it was fenced in.',
-  promise: 'whoever subscribes gets its share',
+  sentence: 'A fenced member rejoins with the epoch in which it was fenced.',
+  promise: 'every subscribed member gets an assignment',
   rules: { client: { epochAfterFencing: (epoch) => epoch } },
 };
 
 export const kafka14196: Exhibit = {
   id: 'KAFKA-14196',
   until: '3.3',
-  sentence: 'A partition is read on while the commit before its revocation is under way.',
+  sentence:
+    'A consumer keeps reading a partition while the commit before its revocation is in flight.',
   promise: readsAll,
   rules: { client: { readsWhileRevoking: () => true } },
 };
@@ -50,7 +53,7 @@ export const kafka14196: Exhibit = {
 export const kafka2942: Exhibit = {
   id: 'KAFKA-2942',
   until: '0.10',
-  sentence: 'What was fetched ahead is committed, though the application was never given it.',
+  sentence: 'Prefetched records are committed although the application never received them.',
   promise: readsAll,
   rules: { client: { committable: ({ fetched }) => fetched } },
 };
@@ -58,19 +61,21 @@ export const kafka2942: Exhibit = {
 export const kafka17734: Exhibit = {
   id: 'KAFKA-17734',
   until: '4.0',
-  sentence: 'A close waits for a coordinator that does not answer, as long as that takes.',
-  promise: 'a close is back within its time',
+  sentence: 'close() waits indefinitely for an unresponsive coordinator.',
+  promise: 'close() returns within its timeout',
   rules: { client: { closeIsBounded: () => false } },
 };
 
 export const sessionFromAnswer: Exhibit = {
   id: 'session-from-answer',
-  until: 'made for the museum',
-  sentence: 'A member counts its session from the answer to a heartbeat, not from the heartbeat.',
+  until: 'synthetic',
+  sentence: 'A member measures its session from the heartbeat response instead of the request.',
   promise: 'a partition has one owner in a group',
   rules: { client: { sessionStart: ({ answeredUs }) => answeredUs } },
   unseen: {
-    why: 'it believes for as long as an answer travels; that it owns something then is excused',
+    why:
+      'the member is wrong only while a response is in flight, and ownership during that ' +
+      'time is excused',
     test: 'test/kafka/client/group/classic-membership.test.ts',
   },
 };

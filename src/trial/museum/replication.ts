@@ -8,8 +8,9 @@ const right = kafkaReplicationRules;
 export const kip101: Exhibit = {
   id: 'KIP-101',
   until: '0.11',
-  sentence: 'A replica that becomes a follower cuts its log to its own high watermark, which lags.',
-  promise: 'an acknowledged record stays',
+  sentence:
+    'A replica that becomes a follower truncates its log to its own, lagging high watermark.',
+  promise: 'an acknowledged record is not lost',
   rules: {
     replication: {
       truncationOnBecomingFollower: (highWatermark, logEndOffset) =>
@@ -21,7 +22,7 @@ export const kip101: Exhibit = {
 export const kip279Once: Exhibit = {
   id: 'KIP-279-once',
   until: '2.0',
-  sentence: 'A follower looks once where its log diverges and then trusts what is left.',
+  sentence: 'A follower checks for divergence only once and trusts the rest of its log.',
   promise: 'replicas agree below the high watermark',
   rules: {
     replication: {
@@ -34,7 +35,8 @@ export const kip279Cut: Exhibit = {
   id: 'KIP-279-cut',
   until: '2.0',
   sentence:
-    "A follower cuts to the leader's end of an epoch without asking whether it had that epoch.",
+    "A follower truncates to the leader's end offset for an epoch without checking that it " +
+    'has that epoch.',
   promise: 'replicas agree below the high watermark',
   rules: {
     replication: {
@@ -47,7 +49,7 @@ export const kip279Cut: Exhibit = {
 export const kip279Epoch: Exhibit = {
   id: 'KIP-279-epoch',
   until: '2.0',
-  sentence: 'A leader compares the lengths of logs only, and not the epochs of their ends.',
+  sentence: 'A leader compares only log lengths, not the epochs of the last records.',
   promise: 'replicas agree below the high watermark',
   rules: {
     replication: {
@@ -61,7 +63,7 @@ export const kafka7128: Exhibit = {
   until: '2.0.1',
   sentence:
     "A follower joins the ISR at the high watermark, below the start of the leader's epoch.",
-  promise: 'whoever may be elected holds all that was committed',
+  promise: 'every electable replica has all committed records',
   rules: {
     replication: {
       mayJoinIsr: (candidate) => right.mayJoinIsr({ ...candidate, leaderEpochStart: 0 }),
@@ -73,23 +75,23 @@ export const kip320: Exhibit = {
   id: 'KIP-320',
   until: '2.1',
   sentence: 'Requests are not fenced by leader epoch: a stale follower moves the high watermark.',
-  promise: 'what is below the high watermark is on every member of the ISR',
+  promise: 'every ISR member has all records below the high watermark',
   rules: { replication: { epochError: () => errorCode.none } },
 };
 
 export const kafka18991: Exhibit = {
   id: 'KAFKA-18991',
   until: '4.0.1',
-  sentence: 'A follower applies an answer that it asked for under an earlier leader.',
-  promise: 'nothing is cut below the high watermark',
+  sentence: 'A follower applies a fetch response that it requested under an earlier leader.',
+  promise: 'no replica truncates below the high watermark',
   rules: { replication: { acceptsAnswer: () => true } },
 };
 
 export const kafka14704: Exhibit = {
   id: 'KAFKA-14704',
   until: '3.4.1',
-  sentence: 'A follower takes the high watermark of an answer that tells it to cut its log.',
-  promise: 'nobody reads what is not committed',
+  sentence: 'A follower adopts the high watermark of a response that tells it to truncate.',
+  promise: 'consumers read only committed records',
   rules: {
     replication: {
       followerHighWatermark: (own, leaders, logEndOffset) =>
@@ -101,8 +103,8 @@ export const kafka14704: Exhibit = {
 export const kafka9835: Exhibit = {
   id: 'KAFKA-9835',
   until: '2.5.1',
-  sentence: 'Consumers read beyond the high watermark while an append is under way.',
-  promise: 'nobody reads what is not committed',
+  sentence: 'Consumers read beyond the high watermark while an append is in progress.',
+  promise: 'consumers read only committed records',
   rules: { replication: { readLimit: (offsets) => offsets.logEndOffset } },
 };
 
@@ -111,7 +113,7 @@ export const kafka9807: Exhibit = {
   until: '2.5',
   sentence:
     'Consumers with read_committed read to the high watermark, beyond the last stable offset.',
-  promise: 'nobody who asks for committed records reads aborted ones',
+  promise: 'read_committed consumers never read aborted records',
   rules: {
     replication: {
       readLimit: (offsets, fromFollower) => right.readLimit(offsets, fromFollower, false),
@@ -122,7 +124,7 @@ export const kafka9807: Exhibit = {
 export const kafka2477: Exhibit = {
   id: 'KAFKA-2477',
   until: '0.9',
-  sentence: 'A follower that is told out of range at its own end throws its log away.',
+  sentence: 'A follower that gets OFFSET_OUT_OF_RANGE at its own log end discards its log.',
   promise: 'a committed record stays on the replicas that have it',
   rules: {
     log: { isInRange: (from, logStart, logEnd) => from >= logStart && from < logEnd },
@@ -142,7 +144,7 @@ export const kip497: Exhibit = {
   id: 'KIP-497',
   until: '2.7',
   sentence: 'A proposed member of the ISR counts only once it is committed.',
-  promise: 'what is below the high watermark is on every member of the ISR',
+  promise: 'every ISR member has all records below the high watermark',
   rules: { replication: { maximalIsr: (committed) => committed } },
 };
 
@@ -150,15 +152,17 @@ export const kip497Shrink: Exhibit = {
   id: 'KIP-497-shrink',
   until: '2.7',
   sentence: 'A member whose removal was proposed no longer counts before that is committed.',
-  promise: 'what is below the high watermark is on every member of the ISR',
+  promise: 'every ISR member has all records below the high watermark',
   rules: { replication: { maximalIsr: (committed, proposed) => proposed ?? committed } },
 };
 
 export const kip903Join: Exhibit = {
   id: 'KIP-903-join',
   until: '3.5',
-  sentence: 'A leader proposes a member by its id, whichever life of it has fetched.',
-  promise: 'whoever may be elected holds all that was committed',
+  sentence:
+    'A leader proposes an ISR member by broker id, without checking the broker epoch of ' +
+    'its fetch.',
+  promise: 'every electable replica has all committed records',
   rules: {
     replication: {
       mayJoinIsr: (candidate) =>
@@ -174,8 +178,10 @@ export const kip903Join: Exhibit = {
 export const kip903Fetch: Exhibit = {
   id: 'KIP-903-fetch',
   until: '3.5',
-  sentence: 'A late fetch of a former life of a follower moves what its leader believes of it.',
-  promise: 'whoever may be elected holds all that was committed',
+  sentence:
+    "A late fetch from a follower's previous incarnation updates the leader's state for " +
+    'that follower.',
+  promise: 'every electable replica has all committed records',
   rules: { replication: { acceptsFetchOf: () => true } },
 };
 
@@ -183,7 +189,7 @@ export const kip841Join: Exhibit = {
   id: 'KIP-841-join',
   until: '3.3',
   sentence: 'Fenced and stopping brokers join the ISR.',
-  promise: 'whoever may be elected is alive',
+  promise: 'every electable replica is alive',
   rules: {
     replication: {
       mayJoinIsr: (candidate) =>
@@ -204,22 +210,22 @@ export const kafka13091: Exhibit = {
   id: 'KAFKA-13091',
   until: '3.1',
   sentence: 'A committed shrink of the ISR does not move the high watermark.',
-  promise: 'a send with acks=all is answered',
+  promise: 'a send with acks=all completes',
   rules: { replication: { recomputesOnIsrCommit: () => false } },
 };
 
 export const rocketmq8239: Exhibit = {
   id: 'RocketMQ-8239',
   until: 'RocketMQ',
-  sentence: 'A leader counts and shows records that flush.messages wants flushed, before they are.',
-  promise: 'a record that was to be flushed first outlives any loss of power',
+  sentence: 'A leader counts and exposes records before the flush that flush.messages requires.',
+  promise: 'a record acknowledged after a required flush survives any power loss',
   rules: { replication: { toldEnd: (_held, logEndOffset) => logEndOffset } },
 };
 
 export const natsLazySync: Exhibit = {
   id: 'NATS-lazy-sync',
   until: 'NATS',
-  sentence: 'Nobody waits for the flush that flush.messages asks for; it happens some time later.',
-  promise: 'a record that was to be flushed first outlives any loss of power',
+  sentence: 'The broker does not wait for the flush that flush.messages requires.',
+  promise: 'a record acknowledged after a required flush survives any power loss',
   rules: { replication: { waitsForFlush: () => false } },
 };

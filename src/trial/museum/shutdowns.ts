@@ -4,16 +4,16 @@ import { type Exhibit, together } from './exhibit.ts';
 export const kafka13773: Exhibit = {
   id: 'KAFKA-13773',
   until: '3.2.1',
-  sentence: 'A disk that fails in recovery still leaves the mark of a clean shutdown.',
-  promise: 'an unclean shutdown is known as one',
+  sentence: 'A disk failure during recovery still leaves a clean-shutdown file.',
+  promise: 'an unclean shutdown is detected',
   rules: { broker: { mayMarkCleanShutdown: () => true }, log: { closesCleanly: () => true } },
 };
 
 export const redpanda9711Mark: Exhibit = {
   id: 'Redpanda-9711-mark',
   until: 'Redpanda',
-  sentence: 'The mark of a clean shutdown is not removed when the next process starts.',
-  promise: 'an unclean shutdown is known as one',
+  sentence: 'The clean-shutdown file is not removed at the next start.',
+  promise: 'an unclean shutdown is detected',
   rules: { broker: { removesMarkAtStart: () => false } },
   coveredBy: 'Redpanda-9711-files',
 };
@@ -21,8 +21,8 @@ export const redpanda9711Mark: Exhibit = {
 export const redpanda9711Files: Exhibit = {
   id: 'Redpanda-9711-files',
   until: 'Redpanda',
-  sentence: 'The mark of a clean shutdown is believed, whatever the files say.',
-  promise: 'an unclean shutdown is known as one',
+  sentence: 'The clean-shutdown file is trusted whatever the log files contain.',
+  promise: 'an unclean shutdown is detected',
   rules: { broker: { contradictions: () => [] } },
   coveredBy: 'Redpanda-9711-mark',
 };
@@ -31,8 +31,10 @@ export const redpanda9711: Exhibit = together(
   {
     id: 'Redpanda-9711',
     until: 'Redpanda',
-    sentence: 'After a clean shutdown, a start and a crash the old mark has recovery skipped.',
-    promise: 'an unclean shutdown is known as one',
+    sentence:
+      'After a clean shutdown, a start and a crash, the old clean-shutdown file causes ' +
+      'recovery to be skipped.',
+    promise: 'an unclean shutdown is detected',
   },
   [redpanda9711Mark, redpanda9711Files],
 );

@@ -12,15 +12,16 @@ const asOfFirstProtocol = {
 export const kafka6119: Exhibit = {
   id: 'KAFKA-6119',
   until: '0.11.0.2',
-  sentence: 'A transaction that is aborted for its time-out leaves its producer the epoch it has.',
-  promise: 'nothing of an aborted transaction counts',
+  sentence: 'Aborting a timed-out transaction does not bump the producer epoch.',
+  promise: 'no record of an aborted transaction is visible',
   rules: { transaction: { fencingEpoch: (epoch) => epoch }, log: asOfFirstProtocol },
 };
 
 export const kafka14884: Exhibit = {
   id: 'KAFKA-14884',
   until: '3.6',
-  sentence: 'A leader takes a batch of a transaction without asking whether that is open.',
+  sentence:
+    'A leader accepts a transactional batch without verifying that the transaction is open.',
   promise: 'no transaction hangs',
   rules: { log: { demandsVerification: () => false } },
 };
@@ -29,7 +30,7 @@ export const kafka17754: Exhibit = {
   id: 'KAFKA-17754',
   until: '4.0',
   sentence: 'All transactions of a producer have one epoch, and a delayed EndTxn ends a later one.',
-  promise: 'a transaction counts as a whole, or not at all',
+  promise: 'a transaction is atomic',
   rules: { transaction: { epochAfterEnd: (epoch) => epoch }, log: asOfFirstProtocol },
 };
 
@@ -37,14 +38,14 @@ export const kafka19446: Exhibit = {
   id: 'KAFKA-19446',
   until: '4.2',
   sentence: 'A late marker ends the transaction that came after its own.',
-  promise: 'a transaction counts as a whole, or not at all',
+  promise: 'a transaction is atomic',
   rules: { log: asOfFirstProtocol },
 };
 
 export const kafka19999: Exhibit = {
   id: 'KAFKA-19999',
   until: '4.2',
-  sentence: 'A marker that is sent again is refused as a late one, and its transaction never ends.',
+  sentence: 'A resent marker is rejected as stale, and its transaction never ends.',
   promise: 'no transaction hangs',
   rules: {
     log: {
@@ -58,8 +59,10 @@ export const kafka19999: Exhibit = {
 export const kafka18464: Exhibit = {
   id: 'KAFKA-18464',
   until: '4.0',
-  sentence: 'Who aborts an empty transaction before the last one has its markers is fenced.',
-  promise: 'a producer that was not fenced goes on',
+  sentence:
+    'A producer that aborts an empty transaction before the previous one has its markers ' +
+    'is fenced.',
+  promise: 'a producer that was not fenced can continue',
   rules: {
     transaction: {
       codeOfEarlyEnd: (clientVersion) =>
@@ -71,15 +74,15 @@ export const kafka18464: Exhibit = {
 export const kafka5376: Exhibit = {
   id: 'KAFKA-5376',
   until: '0.11',
-  sentence: 'A fetch that has waited is not told which of its records were aborted.',
-  promise: 'readers of committed records see no others',
+  sentence: 'A delayed fetch response omits the list of aborted transactions.',
+  promise: 'read_committed consumers see only committed records',
   rules: { replication: { tellsAborted: (hasWaited) => !hasWaited } },
 };
 
 export const kafka9346: Exhibit = {
   id: 'KAFKA-9346',
   until: '2.5',
-  sentence: 'Who takes over a partition is told its offset while a transaction may yet change it.',
+  sentence: "A partition's new owner gets its offset while a transaction can still change it.",
   promise: 'each record has one result',
   rules: { group: { hidesUnstable: () => false } },
 };
@@ -87,7 +90,7 @@ export const kafka9346: Exhibit = {
 export const kafka17507: Exhibit = {
   id: 'KAFKA-17507',
   until: '4.0',
-  sentence: 'The marker of a transaction is answered before its offsets can be read.',
+  sentence: "A transaction marker is acknowledged before the transaction's offsets can be read.",
   promise: 'each record has one result',
   rules: { group: { markerAwaitsOffsets: () => false } },
 };
@@ -95,34 +98,34 @@ export const kafka17507: Exhibit = {
 export const kafka19163: Exhibit = {
   id: 'KAFKA-19163',
   until: '4.1',
-  sentence: 'A group that nobody uses is taken away with the offsets of an open transaction.',
-  promise: 'what is committed stays',
+  sentence: 'An unused group is deleted together with the offsets of an open transaction.',
+  promise: 'committed data is not lost',
   rules: { group: { sparesStaged: () => false } },
 };
 
 export const redpanda31483: Exhibit = {
   id: 'Redpanda-31483',
   until: 'Redpanda',
-  sentence: 'An offset of a transaction replaces one that was committed after it.',
-  promise: 'what is committed does not go back',
+  sentence: 'A transactional offset overwrites one that was committed later.',
+  promise: 'a committed offset does not move backward',
   rules: { group: { takesEffect: () => true } },
 };
 
 export const redpanda6018: Exhibit = {
   id: 'Redpanda-6018',
   until: 'Redpanda',
-  sentence: 'Which partitions belong to an open transaction only its coordinator remembers.',
-  promise: 'a transaction counts as a whole, or not at all',
+  sentence: "The partitions of an open transaction are kept only in the coordinator's memory.",
+  promise: 'a transaction is atomic',
   rules: { transaction: { addsAreStored: () => false } },
 };
 
-const needsAllEpochs = 'it takes 32,766 transactions of one id';
+const needsAllEpochs = 'it takes 32,766 transactions with one transactional id';
 const transcripts = 'test/kafka/transaction/transcripts.test.ts';
 
 export const kafka20090: Exhibit = {
   id: 'KAFKA-20090',
   until: '4.3',
-  sentence: 'A producer whose epochs are used up gets no other id, and its transaction stays open.',
+  sentence: 'A producer whose epochs are exhausted gets no new id, and its transaction stays open.',
   promise: 'no transaction hangs',
   rules: { transaction: { isExhausted: () => false } },
   unseen: { why: needsAllEpochs, test: transcripts },
@@ -131,7 +134,8 @@ export const kafka20090: Exhibit = {
 export const kafka19367: Exhibit = {
   id: 'KAFKA-19367',
   until: '4.1',
-  sentence: 'An abort for a successor raises the epoch twice, in the end beyond what a log holds.',
+  sentence:
+    'Aborting for a new producer instance bumps the epoch twice, which eventually overflows it.',
   promise: 'no transaction hangs',
   rules: { transaction: { fencingEpoch: (epoch) => epoch + 2 } },
   unseen: { why: needsAllEpochs, test: transcripts },
@@ -141,8 +145,8 @@ export const kafka20310Next: Exhibit = {
   id: 'KAFKA-20310-next',
   until: '4.3',
   sentence:
-    'The next producer id is told and not stored, and the next coordinator does not know it.',
-  promise: 'a producer that was not fenced goes on',
+    'The next producer id is returned but not stored, so the next coordinator does not know it.',
+  promise: 'a producer that was not fenced can continue',
   rules: { transaction: { storedNextProducerId: () => -1 } },
   unseen: { why: needsAllEpochs, test: transcripts },
 };
@@ -150,11 +154,11 @@ export const kafka20310Next: Exhibit = {
 export const kafka9666: Exhibit = {
   id: 'KAFKA-9666',
   until: '2.6',
-  sentence: 'Each abort that the log of transactions refuses uses up an epoch of its producer.',
+  sentence: 'Each abort that the transaction log rejects uses up a producer epoch.',
   promise: 'no transaction hangs',
   rules: { transaction: { keepsRefusedEpoch: () => true } },
   unseen: {
-    why: 'it takes 32,766 refusals for one id, and until then a higher epoch does no harm',
+    why: 'it takes 32,766 rejections for one id, and a higher epoch is harmless until then',
     test: 'test/kafka/transaction/refused-aborts.test.ts',
   },
 };
@@ -162,7 +166,7 @@ export const kafka9666: Exhibit = {
 export const kip360: Exhibit = {
   id: 'KIP-360-any',
   until: '2.5',
-  sentence: 'Whoever asks for a higher epoch gets it, also a producer of an id that was given up.',
+  sentence: 'Any producer that requests an epoch bump gets it, even with a retired producer id.',
   promise: 'a fenced producer stays fenced',
   rules: { transaction: { mayRaiseEpoch: () => true } },
   unseen: { why: needsAllEpochs, test: transcripts },
@@ -171,7 +175,8 @@ export const kip360: Exhibit = {
 export const kafka18019: Exhibit = {
   id: 'KAFKA-18019',
   until: '4.0',
-  sentence: 'A producer whose id its coordinator maps to another one takes a new id and goes on.',
+  sentence:
+    'A producer whose transactional id maps to another producer id takes a new id and continues.',
   promise: 'a fenced producer stays fenced',
   rules: {
     client: {

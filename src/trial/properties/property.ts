@@ -11,21 +11,21 @@ export type Fact = string | number | boolean | null | readonly (string | number)
 
 export interface Property<Case extends About = About, Name extends string = string> {
   readonly name: Name;
-  /** What has happened, for somebody who never heard of the property; the sentence, where none. */
+  /** Title of the report. Default: `sentence`. */
   readonly headline?: string;
-  /** What it means that it is broken, in one sentence. */
+  /** What a violation means, in one sentence. */
   readonly sentence: string;
   /**
-   * When a trial puts it at risk: what must have come before it can break. Whoever checks it says
-   * so by `atRisk`, or the client or node by the mark that `riskMark` names.
+   * The precondition that a trial must reach to exercise the property. A checker reports it with
+   * `atRisk`; a client or node reports it with the coverage mark `riskMark`.
    */
   readonly risk: string;
   readonly riskMark?: MarkName;
-  /** When it is owed. */
+  /** The guarantee under which it applies. `property()` also accepts it as `appliesWhen`. */
   readonly pledge: Pledge;
   /**
-   * Properties of which it may be a mere consequence: broken in the same partition, they are the
-   * cause that is told, and this one with it.
+   * Possible causes. If one is violated in the same partition, this property is reported as its
+   * consequence.
    */
   readonly follows?: readonly string[];
   say(about: Case): string;

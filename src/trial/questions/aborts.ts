@@ -81,7 +81,7 @@ async function fateOf(
   });
   const answer = responses[0]?.partitions[0];
   if (answer?.errorCode !== errorCode.none) return errorName(answer?.errorCode ?? -1);
-  if (!answer.records?.length) return 'not to be read';
+  if (!answer.records?.length) return 'unreadable';
   const covers = answer.abortedTransactions?.some(
     (one) => one.producerId === producerId && one.firstOffset <= lastOffset,
   );

@@ -66,10 +66,13 @@ export const howTheQuorumStands: Question = async ({ ask, brokers }, truth) => {
       ['its epoch', String(answer.leaderEpoch)],
       ['voters', idsOf(currentVoters)],
       ['observers', idsOf(observers)],
-      ['nodes that are behind', idsOf(behind)],
+      ['lagging nodes', idsOf(behind)],
     ]);
     const isCommitted = highWatermark > truth.view.newestApplied();
-    told.set('what is committed', isCommitted ? 'all that is applied' : `below ${highWatermark}`);
+    told.set(
+      'the committed metadata',
+      isCommitted ? 'all applied metadata' : `below ${highWatermark}`,
+    );
     return differences(broker, told, quorumOf(truth));
   });
   return (await Promise.all(found)).flat();
@@ -88,7 +91,7 @@ function quorumOf(truth: Truth): Said {
     ['its epoch', String(view.controllerEpoch)],
     ['voters', listed(cluster.voters)],
     ['observers', listed(others.filter(isObserver))],
-    ['nodes that are behind', 'none'],
-    ['what is committed', 'all that is applied'],
+    ['lagging nodes', 'none'],
+    ['the committed metadata', 'all applied metadata'],
   ]);
 }

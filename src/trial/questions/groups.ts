@@ -49,7 +49,7 @@ export const whoIsInGroups: Question = async ({ groupAdmin }, truth) => {
       [`group ${groupId}`, state],
       [`group ${groupId} in the list`, stateListed(listed.get(groupId), protocol)],
       ...members.map(({ assignment, clientId }): [string, string] => [
-        `what ${clientId} has in group ${groupId}`,
+        `the assignment of ${clientId} in group ${groupId}`,
         partitionsInWords(assignment.map(nameOf)),
       ]),
     ]);
@@ -66,7 +66,7 @@ export const whoIsInGroups: Question = async ({ groupAdmin }, truth) => {
         .get(groupId)!
         .filter(isIn)
         .map(({ by }): [string, string] => [
-          `what ${by} has in group ${groupId}`,
+          `the assignment of ${by} in group ${groupId}`,
           partitionsInWords(owned.get(by) ?? []),
         ]),
     ]);
@@ -118,7 +118,7 @@ export const whatGroupsCommitted: Question = async ({ groupAdmin }, truth) => {
         [...offsets]
           .filter(([partition, offset]) => offset >= 0 && isClear(partition))
           .map(([partition, offset]) => [
-            `what group ${group} committed of ${partition}`,
+            `the committed offset of group ${group} for ${partition}`,
             String(offset),
           ]),
       );

@@ -64,7 +64,7 @@ async function refusedReads(
   const [leads, follows] = [leader === broker, state.replicas.includes(broker)];
   const { fencedLeaderEpoch, none, offsetOutOfRange, unknownLeaderEpoch } = errorCode;
   const told: (readonly [string, Answer, string])[] = [
-    ['behind its end', await fetched(end + 1, leaderEpoch), orElse(follows, offsetOutOfRange)],
+    ['past its end', await fetched(end + 1, leaderEpoch), orElse(follows, offsetOutOfRange)],
     [
       'in a later epoch',
       await fetched(start, leaderEpoch + 1),
@@ -79,7 +79,7 @@ async function refusedReads(
   ];
   if (leaderEpoch > 0) {
     const answer = await fetched(start, leaderEpoch - 1);
-    told.push(['in a former epoch', answer, orElse(follows, fencedLeaderEpoch)]);
+    told.push(['in an earlier epoch', answer, orElse(follows, fencedLeaderEpoch)]);
   }
   const of = (what: string): string => `a read of ${name}, ${what}`;
   return differences(
@@ -101,11 +101,11 @@ function wrongWrites() {
   const unnumbered = buildBatch({ records, producerId: 1 << 30, producerEpoch: 0 });
   const { corruptMessage, invalidRecord, invalidRequiredAcks } = errorCode;
   return [
-    ['with two acknowledgements', 2, sound, invalidRequiredAcks],
-    ['of spoilt records', -1, spoilt, corruptMessage],
+    ['with acks=2', 2, sound, invalidRequiredAcks],
+    ['of corrupt records', -1, spoilt, corruptMessage],
     ['that is shorter than any batch', -1, withByte(lengthAt, 1), corruptMessage],
-    ['of a format to come', -1, withByte(magicAt, 3), corruptMessage],
-    ['of a former format', -1, withByte(magicAt, 1), invalidRecord],
+    ['of a future format', -1, withByte(magicAt, 3), corruptMessage],
+    ['of an old format', -1, withByte(magicAt, 1), invalidRecord],
     ['of half a batch', -1, sound.subarray(0, sound.length >> 1), invalidRecord],
     ['of two batches', -1, Uint8Array.of(...sound, ...sound), invalidRecord],
     ['that names its offset', -1, buildBatch({ records, baseOffset: 7 }), invalidRecord],
@@ -176,8 +176,8 @@ export const whoMayNotActForGroups: Question = async ({ ask, brokers }, truth) =
       const who = { memberId: 'a stranger', generationIdOrMemberEpoch: 1 };
       const answer = await ask(broker, offsetCommitApi, { groupId: group, ...who, topics });
       const code = answer.topics[0]?.partitions[0]?.errorCode ?? -1;
-      told.set(`a stranger's commit in group ${group}`, errorName(code));
-      is.set(`a stranger's commit in group ${group}`, orElse(errorCode.unknownMemberId));
+      told.set(`a commit by an unknown member in group ${group}`, errorName(code));
+      is.set(`a commit by an unknown member in group ${group}`, orElse(errorCode.unknownMemberId));
     }
     return differences(broker, told, is);
   });

@@ -118,7 +118,7 @@ export const whoMayLead: Question = async (asker, { view }) => {
     for await (const { name, partition } of pages(asker, broker)) {
       const eligible = listed(partition.eligibleLeaderReplicas ?? []);
       const what = `${name}-${partition.partitionIndex}`;
-      const before = told.has(what) ? 'told twice, ' : '';
+      const before = told.has(what) ? 'listed twice, ' : '';
       told.set(what, `${before}${inWords(partition)}, eligible ${eligible}`);
     }
     const words = (state: CommittedPartition) =>

@@ -75,8 +75,8 @@ export const whoMayNotActForProducers: Question = async ({ ask, brokers }, truth
         ['adds a partition', added.resultsByTopic[0]?.resultsByPartition[0]?.partitionErrorCode],
         ['aborts', ended.errorCode],
       ] as const) {
-        told.set(`who ${does} for ${transactionalId} ${who}`, errorName(code ?? -1));
-        is.set(`who ${does} for ${transactionalId} ${who}`, errorName(due));
+        told.set(`a producer that ${does} for ${transactionalId} ${who}`, errorName(code ?? -1));
+        is.set(`a producer that ${does} for ${transactionalId} ${who}`, errorName(due));
       }
     }
     return differences(broker, told, is);

@@ -151,7 +151,7 @@ function topicSchema(): Optional<TopicSettings> {
   const fields: Record<string, z.ZodType> = {};
   for (const [name, value] of Object.entries(defaultTopicSettings)) {
     const configs = topicConfigs.filter(({ setting }) => setting === name);
-    const error = 'Not what the cluster takes for this setting';
+    const error = 'Invalid value for this setting';
     const takes = (given: unknown): boolean =>
       configs.some((config) => valueProblem(config, String(given)) === null);
     fields[name] = typed(value).refine(takes, { error }).optional();

@@ -72,7 +72,7 @@ export const passes: readonly { readonly about: string; readonly pass: Pass }[] 
   { about: 'configuration', pass: of(topicsOf) },
   { about: 'numbers', pass: each(numbersOf) },
   { about: 'time', pass: each(timesOf) },
-  { about: 'what is left', pass: each(plainerFaultsOf) },
+  { about: 'the remaining plan', pass: each(plainerFaultsOf) },
   { about: 'values', pass: whole(each(valuesOf)) },
 ];
 

@@ -145,15 +145,15 @@ export type TraceSort = TraceRecord['is'];
 
 /** Sorts of record, with what each is about. */
 export const traceSorts: Readonly<Record<TraceSort, string>> = {
-  event: 'an event of the kernel begins: a timer, bytes that arrive, a disk that answers',
-  process: 'a machine starts, loses or freezes its process',
+  event: 'a simulator event starts: a timer, arriving bytes or a completed disk operation',
+  process: 'a process starts, exits or is paused',
   disk: 'a process reads, writes or syncs a file',
-  rpc: 'a request or answer, from either side of its connection',
-  observation: 'the cluster shows a leader, a follower, a vote, a high watermark, an append',
-  fault: 'a fault strikes, ends, or is withheld',
+  rpc: 'a request or response, as seen from either end of its connection',
+  observation: 'the cluster emits an event: a leader change, a vote, a high watermark, an append',
+  fault: 'a fault starts, ends or is skipped',
   phase: 'a phase of the trial begins',
-  log: 'a process says something to its operator',
-  note: 'the trial has noted something',
+  log: 'a process writes a log line',
+  note: 'the trial adds a note',
 };
 
 export function recordOf(entry: TraceEntry): TraceRecord {

@@ -29,13 +29,13 @@ describe('what was found in the museum', () => {
     keepFindings(place, known);
     expect(readFindings(place, fresh)).toEqual(known);
     expect(() => readFindings(place, { ...fresh, seed: 2 })).toThrow(
-      /findings.json is of another search: give --seed 1 to go on, or remove it/,
+      /findings.json belongs to another search: pass --seed 1 to continue it, or remove the file/,
     );
   });
 
   it('is not believed where the file is damaged', () => {
     folder.write('findings.json', '{"trials": 40');
-    expect(() => readFindings(folder.path, fresh)).toThrow(/remove it to begin anew/);
+    expect(() => readFindings(folder.path, fresh)).toThrow(/remove it to start again/);
   });
 
   it('is not searched for again, unless by more trials than found nothing', async () => {

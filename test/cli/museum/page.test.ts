@@ -47,9 +47,11 @@ describe('the page of the museum', () => {
     page.split('\n').find((line) => line.startsWith(`| ${id} |`))!;
 
   it('tells shares, medians, and how much longer plain drawing takes', () => {
-    expect(page).toContain('Drawn: 2 of 4 found (50 %), the median at trial 8, after 16 s.');
-    expect(page).toContain('Hunted: 3 of 4 found (75 %), the median at trial 3, after 5 s.');
-    expect(page).toContain('Where both find (2), drawing takes 2.00 times as many trials');
+    expect(page).toContain('Random: 2 of 4 found (50 %), median at trial 8, after 16 s.');
+    expect(page).toContain('Guided: 3 of 4 found (75 %), median at trial 3, after 5 s.');
+    expect(page).toContain(
+      'Where both find the bug (2), random seeds take 2.00 times as many trials',
+    );
   });
 
   it('tells trials and seconds to the first failure, and how to see it again', () => {
@@ -58,21 +60,23 @@ describe('the page of the museum', () => {
     expect(rowOf('KIP-996')).toContain(
       '`replay swarm --seed 1000020 --plan docs/museum/KIP-996.json --bug KIP-996`',
     );
-    expect(rowOf('KAFKA-13091')).toMatch(/(\| not in 40 \(decided in 3\) ){2}\| {2}\| {2}\|$/);
+    expect(rowOf('KAFKA-13091')).toMatch(
+      /(\| not in 40 \(changed a decision in 3\) ){2}\| {2}\| {2}\|$/,
+    );
   });
 
   it('does not count what another rule makes up for, and names that rule', () => {
-    const [counted, covered] = page.split('## Covered by another rule');
+    const [counted, covered] = page.split('## Partly masked by another rule');
     expect(counted).not.toContain('| KAFKA-14359-renumbered |');
-    expect(covered).toContain('Covered by the right rule of KAFKA-14359-together.');
+    expect(covered).toContain('Partly masked by the fix for KAFKA-14359-together.');
   });
 
   it('names reason and proof of each that no trial can see', () => {
     for (const { id, unseen } of exhibits) {
       if (unseen === undefined) continue;
       expect(page).toContain(`- **${id}** (`);
-      expect(page).toContain(`since ${unseen.why}.`);
-      expect(page).toContain(`The proof: \`${unseen.test}\`.`);
+      expect(page).toContain(`because ${unseen.why}.`);
+      expect(page).toContain(`Test: \`${unseen.test}\`.`);
     }
   });
 
@@ -85,7 +89,7 @@ describe('the page of the museum', () => {
     });
     const shrunk = [left('KIP-101', 1), left('KIP-98', 2), left('KIP-996', 7)];
     const told = museumPage([], { ...facts, shrunk });
-    expect(told).toContain('The median has\n2 faults and took 9 s.');
+    expect(told).toContain('The median result has\n2 faults and took 9 s.');
     expect(told).toContain(
       '| KIP-98 | `duplicate` | 22 → 2 | 5 546 → all | 78 | 9 | `replay swarm --bug KIP-98` |',
     );
@@ -106,6 +110,6 @@ describe('the page of the museum', () => {
     expect(told).toMatch(/tests: 18 of 24 \(75 %\);\nby a blind hunt of 60 s: 6 of 24 \(25 %\);/);
     expect(told).not.toContain('no meaning');
     const aside = museumPage([], { ...facts, mutation: { ...mutation, setAside: 3 } });
-    expect(aside).toContain('3 more have no meaning');
+    expect(aside).toContain('3 more mutants are equivalent');
   });
 });

@@ -41,7 +41,7 @@ describe('a sweep that is left running', () => {
     });
     const { code, stderr } = await cut.ended;
     expect(code).toBe(130);
-    expect(stderr).toMatch(/to go on from here: .* run --resume --output-dir late\n$/);
+    expect(stderr).toMatch(/to resume: .* run --resume --output-dir late\n$/);
     const rest = await folder.ordeal('run', '--resume', '--no-shrink', '--output-dir', 'late');
     expect(rest.code).toBe(1);
     expect(rest.stdout).toMatch(/^converges-\w+ +new +1 +unhealed 1 /m);

@@ -73,7 +73,7 @@ describe('the journal of a sweep', () => {
     appendFileSync(join(folder, '.unfinished.jsonl'), '{"record":{"scen');
     expect(readJournal(folder)).toEqual({ ...header, results: [result, result] });
     journal.end();
-    expect(() => readJournal(folder)).toThrow('no sweep was left unfinished');
+    expect(() => readJournal(folder)).toThrow('no interrupted run');
     rmSync(folder, { recursive: true });
   });
 });
@@ -86,7 +86,7 @@ describe('a folder of results that another version left', () => {
   it('is not gone on from', () => {
     const header = { is: 'sweep', version: '0.0.1', commit: 'abc', names: ['calm'], flags: {} };
     writeFileSync(join(folder, '.unfinished.jsonl'), `${JSON.stringify(header)}\n`);
-    expect(() => readJournal(folder)).toThrow('is of ordeal 0.0.1, and this is ');
+    expect(() => readJournal(folder)).toThrow('written by ordeal 0.0.1, but this is ');
   });
 
   it('is told of by its version and its fields, not by a stack', async () => {

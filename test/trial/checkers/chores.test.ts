@@ -84,7 +84,7 @@ it('the preferred replica is to lead again', () => {
     kind: 'election',
     node: 1,
     partition,
-    what: 'lead it again',
+    what: 'become the leader again',
     withinMs: 4 * second,
   });
 });

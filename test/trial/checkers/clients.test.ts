@@ -113,7 +113,7 @@ describe('what clients saw', () => {
     read(new Uint8Array(2), 1);
     const violations = judgeClients(scene);
     expect(propertiesOf(violations)).toEqual(['read-as-sent']);
-    expect(violationInWords(violations[0]!)).toContain('its key is not what was sent');
+    expect(violationInWords(violations[0]!)).toContain('its key differs from what was sent');
   });
 
   it('a record that was deleted may be there again, whichever of the two is handed over first', () => {

@@ -118,7 +118,7 @@ describe('compaction-safe', () => {
   it('keeps a mark of deletion until its horizon', () => {
     const lab = new Lab(['a=1', 'a', 'b=1'], [1]);
     expect(lab.compacts(1, 0, 1).said).toEqual([
-      '1 deletes its key, and was to stay until its horizon',
+      '1 is a tombstone that had not reached its delete horizon',
     ]);
   });
 
@@ -150,7 +150,7 @@ it('nobody need have read what went before anyone had looked at it', () => {
 describe('compaction-complete', () => {
   it('leaves no record that a later one of its key replaces', () => {
     const lab = new Lab(['a=1', 'b=1', 'a=2'], [1]);
-    expect(lab.compacts(1).said).toEqual(['0 has a later record of its key behind it']);
+    expect(lab.compacts(1).said).toEqual(['0 is superseded by a later record with the same key']);
   });
 
   it('asks for nothing on account of a transaction whose end it does not know yet', () => {

@@ -487,7 +487,7 @@ describe('how it ends', () => {
     const stay = scene.stay('m1');
     expect(obstacle()).toBe('orders-0 is owned by nobody');
     scene.owns(stay, 'a');
-    expect(obstacle()).toBe('it has 0 members, and 1 consumers live');
+    expect(obstacle()).toBe('it has 0 members, but 1 consumers are running');
     scene.generation(1, 'range', share('a', parts(0)));
     expect(obstacle()).toBeUndefined();
     scene.owns(scene.stay('m2'), 'b');

@@ -46,7 +46,7 @@ describe('consumer groups of a scenario', () => {
   });
 
   it.each<[string, GroupInput, string]>([
-    ['a name twice', { name: 'billing' }, 'workload.groups.1.name: "billing" is there twice'],
+    ['a name twice', { name: 'billing' }, 'workload.groups.1.name: "billing" is defined twice'],
     [
       'a session that the coordinator refuses',
       { name: 'a', sessionTimeoutMs: 2_000 },
@@ -56,7 +56,7 @@ describe('consumer groups of a scenario', () => {
     [
       'heartbeats as seldom as sessions last',
       { name: 'a', heartbeatIntervalMs: 6_000 },
-      'workload.groups.1.heartbeatIntervalMs: 6000 is not below sessionTimeoutMs 6000',
+      'workload.groups.1.heartbeatIntervalMs: 6000 must be below sessionTimeoutMs (6000)',
     ],
     [
       'commits by time all the time',
@@ -66,18 +66,18 @@ describe('consumer groups of a scenario', () => {
     [
       'a topic that is not there',
       { name: 'a', topics: ['payments'] },
-      'workload.groups.1.topics: "payments" is no topic of the scenario',
+      'workload.groups.1.topics: "payments" is not a topic of the scenario',
     ],
     [
       'topics and a pattern',
       { name: 'a', topics: ['orders'], pattern: 'o.*' },
-      'workload.groups.1.pattern: give topics or a pattern, not both',
+      'workload.groups.1.pattern: set topics or pattern, not both',
     ],
     ['a pattern that is none', { name: 'a', pattern: '(' }, 'workload.groups.1.pattern: '],
     [
       "a pattern that finds the coordinators' topic",
       { name: 'a', pattern: '.*' },
-      'workload.groups.1.pattern: it matches __consumer_offsets',
+      'workload.groups.1.pattern: it matches the internal topic __consumer_offsets',
     ],
     ['too many members', { name: 'a', members: 17 }, 'workload.groups.1.members'],
   ])('are refused: %s', (_, group, problem) => {

@@ -222,12 +222,12 @@ describe('of the cluster', () => {
     expect(await wrong(howTheQuorumStands, answer({}))).toEqual([]);
     expect(await wrong(howTheQuorumStands, answer({ leaderEpoch: 1 }))).toEqual(['its epoch']);
     expect(await wrong(howTheQuorumStands, answer({ highWatermark: 7 }))).toEqual([
-      'what is committed',
+      'the committed metadata',
     ]);
     const late = { ...voter, replicaId: 2, lastCaughtUpTimestamp: 0 };
     expect(await wrong(howTheQuorumStands, answer({ observers: [late] }))).toEqual([
       'observers',
-      'nodes that are behind',
+      'lagging nodes',
     ]);
   });
 
@@ -398,7 +398,7 @@ describe('of groups and transactions', () => {
     expect(await wrong(whoIsInGroups, { listed, described: [group] })).toEqual([]);
     const lazy = { ...group, members: [{ ...member, assignment: [] }] };
     expect(await wrong(whoIsInGroups, { listed, described: [lazy] })).toEqual([
-      'what m1 has in group readers',
+      'the assignment of m1 in group readers',
     ]);
     expect(await wrong(whoIsInGroups, { listed: [], described: [group] })).toEqual([
       'group readers in the list',
@@ -414,7 +414,7 @@ describe('of groups and transactions', () => {
   });
 
   it.each([
-    ['closed', ['what m2 has in group readers']],
+    ['closed', ['the assignment of m2 in group readers']],
     ['failed', []],
   ] as const)('of a consumer that lives, unless it was just refused: %s', async (ended, missed) => {
     const is = truth();

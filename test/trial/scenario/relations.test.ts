@@ -28,7 +28,10 @@ const refused: readonly [object, string][] = [
     'faults 0 (reconfigure): settings.brokerSessionTimeoutMs: 3000 is below twice',
   ],
   [settings({ connectionsMaxIdleMs: Number.POSITIVE_INFINITY }), 'connectionsMaxIdleMs'],
-  [settings({ topicDefaults: { minInsyncReplicas: 0 } }), 'topicDefaults.minInsyncReplicas: Not'],
+  [
+    settings({ topicDefaults: { minInsyncReplicas: 0 } }),
+    'topicDefaults.minInsyncReplicas: Invalid',
+  ],
   [settings({ topicDefaults: { cleanupPolicy: 'burn' } }), 'for this setting, not "burn"'],
   [settings({ topicDefaults: { segmentBytes: 0.5 } }), 'segmentBytes'],
   [{ phases: { chaosMs: Number.MAX_SAFE_INTEGER } }, '<=86400000, not 9007199254740991'],

@@ -135,7 +135,7 @@ export class Admin {
     });
   }
 
-  /** A topic by its id, so that one made under its name meanwhile stays. */
+  /** Deletes a topic by id, so that a newer topic of the same name is not affected. */
   deleteTopicById(id: Uuid, options: AdminOptions = {}): Promise<void> {
     const call = this.#call('deleting a topic', options);
     const topics = [{ name: null, topicId: id }];
@@ -175,7 +175,7 @@ export class Admin {
     }
   }
 
-  /** All topics that there are. */
+  /** Lists all topics. */
   async listTopics(options: AdminOptions = {}): Promise<TopicDescription[]> {
     const call = this.#call('listing topics', options);
     for (;;) {
@@ -185,7 +185,7 @@ export class Admin {
     }
   }
 
-  /** Topics with how many partitions each has, by the request that tells them page by page. */
+  /** Returns the partition count of each topic, using paginated DescribeTopicPartitions. */
   async countPartitions(
     names: readonly string[],
     options: AdminOptions = {},
@@ -224,8 +224,8 @@ export class Admin {
   }
 
   /**
-   * Offsets of partitions, asked of their leaders: `latest` is the high watermark (or the last
-   * stable offset).
+   * Gets offsets from the partition leaders. `latest` is the high watermark, or the last stable
+   * offset.
    */
   async listOffsets(
     queries: readonly { topic: string; partition: number; at: LogTarget }[],
@@ -257,8 +257,8 @@ export class Admin {
   }
 
   /**
-   * Has all records of a partition deleted that stand below an offset, all that are committed where
-   * it is null. Gives the lowest offset that any replica still has.
+   * Deletes a partition's records below an offset, or all committed records if it is null. Returns
+   * the lowest offset that any replica still has.
    */
   async deleteRecords(
     { topic, partition, below }: { topic: string; partition: number; below: Offset | null },
@@ -281,7 +281,7 @@ export class Admin {
     }
   }
 
-  /** A broker's settings are asked of that broker. */
+  /** Describes settings. A broker's settings are requested from that broker. */
   async describeConfigs(
     resource: ConfigResource,
     options: AdminOptions = {},
@@ -308,7 +308,7 @@ export class Admin {
     }
   }
 
-  /** Sets single settings; null takes one away, so that the default counts again (KIP-339). */
+  /** Changes individual settings; null restores the default (KIP-339). */
   alterConfigs(
     resource: ConfigResource,
     configs: Readonly<Record<string, string | null>>,
@@ -327,7 +327,7 @@ export class Admin {
     });
   }
 
-  /** Sets the level of a feature of the whole cluster; a `change` the other way is refused. */
+  /** Sets the level of a cluster feature. Rejected if `change` names the opposite direction. */
   updateFeature(
     feature: string,
     level: number,
@@ -337,7 +337,7 @@ export class Admin {
     return updateFeature(this.#call('updating a feature', options), feature, level, change);
   }
 
-  /** The preferred replicas of a topic's partitions lead again, where they can (KIP-460). */
+  /** Elects the preferred replicas of a topic's partitions where possible (KIP-460). */
   electPreferredLeaders(
     topic: string,
     partitions: readonly number[],
@@ -365,8 +365,8 @@ export class Admin {
   }
 
   /**
-   * Partitions of a topic get other replicas, the preferred leader first; null takes a change back
-   * that is under way. Done when the controller has taken it on: replicas come and go later.
+   * Reassigns partitions, preferred leader first; null cancels a reassignment. Resolves when the
+   * controller accepts the request, before the replicas have moved.
    */
   alterReassignments(
     topic: string,
@@ -376,21 +376,21 @@ export class Admin {
     return alterReassignments(this.#call('changing replicas', options), topic, wanted);
   }
 
-  /** Partitions that are changing their replicas, as a broker knows it. */
+  /** Lists the reassignments in progress. */
   listReassignments(options: AdminOptions = {}): Promise<Reassignment[]> {
     const call = this.#call('listing changes of replicas', options);
     return listReassignments(call, endpointFrom(options));
   }
 
-  /** The log directories of the broker that `from` names, or of any. */
+  /** Describes the log directories of the broker `from`, or of any broker. */
   describeLogDirectories(options: AdminOptions = {}): Promise<LogDirectoryDescription[]> {
     const call = this.#call('describing log directories', options);
     return describeLogDirectories(call, endpointFrom(options));
   }
 
   /**
-   * Has the broker that `from` names move its replica to another of its log directories. Done when
-   * it has begun to: `describeLogDirectories` tells how far it is.
+   * Moves a replica to another log directory of the broker `from`. Resolves when the move starts;
+   * `describeLogDirectories` shows its progress.
    */
   moveReplica(
     place: { readonly topic: string; readonly partition: number; readonly directory: string },

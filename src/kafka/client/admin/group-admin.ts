@@ -51,7 +51,7 @@ export class GroupAdmin {
     this.#client = client;
   }
 
-  /** The groups of all brokers, by id. Each broker must answer. */
+  /** Lists the groups of all brokers, sorted by id. Every broker must respond. */
   async listGroups(options: AdminOptions = {}): Promise<GroupListing[]> {
     const call = this.#call('listing groups', options);
     const found = new Map<string, GroupListing>();
@@ -71,7 +71,7 @@ export class GroupAdmin {
     return [...found.values()].sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
   }
 
-  /** Of whichever protocol they are; a group that nobody knows is an error. */
+  /** Describes groups of either protocol. An unknown group is an error. */
   async describeGroups(
     groupIds: readonly string[],
     options: AdminOptions = {},
@@ -82,7 +82,7 @@ export class GroupAdmin {
     return described;
   }
 
-  /** Groups with members are refused (NON_EMPTY_GROUP). */
+  /** Deletes groups. A group with members is rejected with NON_EMPTY_GROUP. */
   async deleteGroups(groupIds: readonly string[], options: AdminOptions = {}): Promise<void> {
     const call = this.#call('deleting groups', options);
     for (const groupId of groupIds) {
@@ -95,7 +95,7 @@ export class GroupAdmin {
     }
   }
 
-  /** All that a group has committed, or of these partitions; −1 where nothing is. */
+  /** Returns a group's committed offsets, for all or the given partitions; −1 means none. */
   async listConsumerGroupOffsets(
     groupId: string,
     partitions: readonly TopicPartition[] | null = null,
@@ -108,7 +108,7 @@ export class GroupAdmin {
     return fetchedOffsets(response).offsets;
   }
 
-  /** Sets what a group has committed. Only while it has no members. */
+  /** Sets a group's committed offsets. The group must be empty. */
   async alterConsumerGroupOffsets(
     groupId: string,
     offsets: readonly OffsetToCommit[],
@@ -119,7 +119,7 @@ export class GroupAdmin {
     await this.#ask(call, groupId, offsetCommitApi, body, commitError, newestByName);
   }
 
-  /** Only of topics that no member has subscribed to (GROUP_SUBSCRIBED_TO_TOPIC). */
+  /** Deletes committed offsets. Fails with GROUP_SUBSCRIBED_TO_TOPIC if a member is subscribed. */
   async deleteConsumerGroupOffsets(
     groupId: string,
     partitions: readonly TopicPartition[],

@@ -75,12 +75,12 @@ export interface ConsumerOptions {
   readonly maxBytes?: number;
   readonly maxPartitionBytes?: number;
   readonly checkCrcs?: boolean;
-  /** Where it stands: leaders may have it read from a replica that is near (KIP-392). */
+  /** The consumer's rack, so that it can be directed to a nearby replica (KIP-392). */
   readonly clientRack?: string;
   /**
-   * Push: records as they come, at least one, in order of offset; the next fetch is on its way by
-   * then. Keys and values are views that may be kept. Without it records wait to be polled.
-   * `topicId` tells apart topics that were made one after the other under one name.
+   * Receives records as they arrive: at least one per call, in offset order. The next fetch is
+   * already in flight. Keys and values are views that may be retained. Without this callback, use
+   * `poll`. `topicId` distinguishes a recreated topic from its predecessor.
    */
   readonly onRecords?: (
     topic: string,
@@ -88,12 +88,12 @@ export interface ConsumerOptions {
     records: readonly StoredRecord[],
     topicId: Uuid,
   ) => void;
-  /** The partition has stopped and goes on after a `seek`. */
+  /** Called when a partition stops because of an error. A `seek` resumes it. */
   readonly onError?: (error: ClientError, topic: string, partition: number) => void;
   readonly onTruncation?: (truncation: Truncation) => void;
   /**
-   * The topic of this name is another one now, and the position may mean nothing in it. Brokers
-   * that are behind tell of the old one, so this may go back and forth.
+   * Called when the topic was recreated, so that the position may be invalid. Lagging brokers still
+   * report the old topic, so this can fire repeatedly.
    */
   readonly onTopicChange?: (topic: string, partition: number, topicId: Uuid) => void;
   readonly onReset?: (reset: PositionReset) => void;

@@ -104,13 +104,13 @@ export class Consumer {
     this.#pumpSoon();
   }
 
-  /** `epoch` is that of the last record before an offset, to be validated; −1 where not known. */
+  /** Moves the position. `epoch` is the leader epoch of the preceding record, or −1 if unknown. */
   seek(topic: string, partition: number, target: SeekTarget, epoch: LeaderEpoch = -1): void {
     seekTo(this.#assigned(topic, partition), target, epoch);
     this.#pumpSoon();
   }
 
-  /** Nothing of these is fetched or handed over until `resume`; what was fetched is kept. */
+  /** Stops fetching and returning these partitions until `resume`. Fetched records are kept. */
   pause(partitions: readonly { topic: string; partition: number }[]): void {
     for (const { topic, partition } of partitions) {
       const assigned = this.#assigned(topic, partition);
@@ -129,7 +129,7 @@ export class Consumer {
     if (this.#options.onRecords !== undefined) timers.after(0, () => this.#pushKept());
   }
 
-  /** As `pause`, for good: for partitions that are about to be taken away. */
+  /** Pauses partitions permanently, before they are revoked. */
   hold(partitions: readonly { topic: string; partition: number }[]): void {
     for (const { topic, partition } of partitions) {
       const assigned = this.#assigned(topic, partition);
@@ -142,7 +142,7 @@ export class Consumer {
     return this.#assigned(topic, partition).paused;
   }
 
-  /** Null while the position is being looked up, or waits for a seek. */
+  /** The consumed position; null while it is being looked up or needs a seek. */
   consumed(topic: string, partition: number): Consumed | null {
     const assigned = this.#assigned(topic, partition);
     const { position, fetchOffset, handedOutEpoch, positionEpoch: fetchedEpoch } = assigned;
@@ -150,7 +150,7 @@ export class Consumer {
     return { handedOut: position, fetched: fetchOffset, handedOutEpoch, fetchedEpoch };
   }
 
-  /** Whether the next poll would hand over something, or report what cannot be read. */
+  /** Whether the next poll would return records or report an unreadable batch. */
   get hasRecords(): boolean {
     for (const each of this.#partitions.values()) {
       if (each.buffered !== null && !each.rests) return true;
@@ -158,18 +158,18 @@ export class Consumer {
     return false;
   }
 
-  /** The next offset this consumer will hand over; null while it is being looked up. */
+  /** The next offset that this consumer will return; null while it is being looked up. */
   position(topic: string, partition: number): Offset | null {
     const assigned = this.#assigned(topic, partition);
     return assigned.phase === 'reset' || assigned.position < 0 ? null : assigned.position;
   }
 
-  /** The high watermark of the last answer, −1 before the first. */
+  /** The high watermark of the last fetch response; −1 before the first. */
   highWatermark(topic: string, partition: number): Offset {
     return this.#assigned(topic, partition).highWatermark;
   }
 
-  /** Records fetched so far, at most `maxRecords`; none if none wait. Not with `onRecords`. */
+  /** Returns up to `maxRecords` fetched records without waiting. Do not use with `onRecords`. */
   poll(maxRecords = 500): ConsumedRecord[] {
     const polled: ConsumedRecord[] = [];
     let emptied = false;
@@ -203,7 +203,7 @@ export class Consumer {
     this.#pool.close();
   }
 
-  /** The same; a consumer holds nothing that must be delivered. */
+  /** Same as `close`. */
   abort(): void {
     this.close();
   }

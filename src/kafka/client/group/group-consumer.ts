@@ -104,14 +104,15 @@ export class GroupConsumer {
     this.#unlisten = client.updater.listen(() => this.#metadataChanged());
   }
 
-  /** As what the group knows this consumer: it signs its commits so. */
+  /** The member id and generation that this consumer sends with its commits. */
   get member(): MemberIdentity {
     return this.#membership.identity;
   }
 
   /**
-   * As what it was given its partitions: what to sign a transaction's offsets with. A generation
-   * that it has only joined is in no log yet, and the next coordinator may give its number again.
+   * The identity under which it received its partitions. Use it for transactional offset commits: a
+   * generation that was only joined is not logged yet, and the next coordinator may reuse its
+   * number.
    */
   get owner(): MemberIdentity {
     return { ...this.member, epoch: this.#membership.assignedEpoch };
@@ -124,7 +125,7 @@ export class GroupConsumer {
     this.#membership.subscribe(this.#view.selection());
   }
 
-  /** Topics whose whole name matches, also those that come later. See `topic-pattern.ts`. */
+  /** Subscribes to all present and future topics whose whole name matches. */
   subscribePattern(pattern: string): void {
     this.#mustBeOpen();
     this.#view.selectByPattern(pattern);
@@ -132,21 +133,21 @@ export class GroupConsumer {
     if (selection !== null) this.#membership.subscribe(selection);
   }
 
-  /** Gives up all and leaves the group. */
+  /** Gives up all partitions and leaves the group. */
   unsubscribe(): void {
     this.#mustBeOpen();
     this.#view.clear();
     this.#membership.subscribe(null);
   }
 
-  /** What it owns and reads. */
+  /** The partitions that this consumer owns. */
   assignment(): readonly TopicPartition[] {
     return this.#assigned;
   }
 
   /**
-   * Records fetched so far, none if none wait; never waits itself. Rebalances go on in here, and
-   * nothing is handed over while a listener is at work.
+   * Returns fetched records without waiting. Rebalances progress inside this call, and it returns
+   * nothing while a rebalance listener is running.
    */
   poll(maxRecords: number = this.#settings.maxPollRecords): ConsumedRecord[] {
     this.#mustBeOpen();
@@ -174,7 +175,7 @@ export class GroupConsumer {
     this.#watchReader();
   }
 
-  /** By default what was handed out so far; resolves when the coordinator has acknowledged it. */
+  /** Commits the offsets, by default those returned so far. Resolves on acknowledgement. */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     return new Promise((resolve, reject) => {
       this.commitAsync(offsets, (error) => {
@@ -184,7 +185,7 @@ export class GroupConsumer {
     });
   }
 
-  /** Commits reach the coordinator in the order of calls, and are called back in that order. */
+  /** Commits without waiting. Commits and their callbacks keep the order of the calls. */
   commitAsync(offsets: readonly OffsetToCommit[] | undefined, onCommitted: OnCommitted): void {
     this.#mustNotHaveEnded();
     // A process that stood still may have lost all meanwhile: it learns that first.
@@ -196,7 +197,7 @@ export class GroupConsumer {
     });
   }
 
-  /** What the group has committed, whoever owns the partitions. */
+  /** The group's committed offsets, whichever member owns the partitions. */
   committed(partitions: readonly TopicPartition[]): Promise<readonly CommittedOffset[]> {
     this.#mustNotHaveEnded();
     return new Promise((resolve, reject) => {
@@ -207,7 +208,7 @@ export class GroupConsumer {
     });
   }
 
-  /** The next offset to be handed out; null while it is not known yet. */
+  /** The next offset to be returned; null while it is unknown. */
   position(topic: string, partition: number): Offset | null {
     return this.#reader.position(topic, partition);
   }
@@ -230,8 +231,8 @@ export class GroupConsumer {
   }
 
   /**
-   * Commits what was handed out if it commits by itself, gives up all, leaves the group; a static
-   * member keeps its place. Resolves within the time given, whatever the others do.
+   * Commits if auto-commit is on, gives up all partitions and leaves the group. A static member
+   * stays in the group. Always resolves within the timeout.
    */
   close(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     if (this.#closing !== null) return this.#closing;
@@ -258,7 +259,7 @@ export class GroupConsumer {
     return this.#closing;
   }
 
-  /** Ends at once and tells nobody: the group finds out by itself. */
+  /** Stops immediately without leaving the group. */
   abort(): void {
     if (this.#ended) return;
     this.#ended = true;

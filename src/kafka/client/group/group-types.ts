@@ -21,29 +21,33 @@ export interface GroupConsumerOptions extends Omit<ConsumerOptions, 'onRecords'>
   readonly groupProtocol?: 'classic' | 'consumer';
   /** A static member keeps its partitions over a restart (KIP-345). */
   readonly groupInstanceId?: string;
-  /** Classic: the group takes the first that all its members have. */
+  /** Classic protocol: the group uses the first assignor that all members support. */
   readonly assignors?: readonly (AssignorName | Assignor)[];
   /** KIP-848: `uniform` or `range`; the coordinator chooses where not given. */
   readonly remoteAssignor?: string;
-  /** With KIP-848 the coordinator has its own; a member takes itself for lost after this. */
+  /** With KIP-848 the coordinator has its own timeout; this one is when the member gives up. */
   readonly sessionTimeoutMs?: number;
   readonly heartbeatIntervalMs?: number;
-  /** An application that takes longer from poll to poll is put out of its group (KIP-62). */
+  /** A member that takes longer between polls leaves its group (KIP-62). */
   readonly maxPollIntervalMs?: number;
   readonly maxPollRecords?: number;
   readonly enableAutoCommit?: boolean;
   readonly autoCommitIntervalMs?: number;
-  /** Bound of a commit and of other questions to the coordinator. */
+  /** Timeout of commits and other coordinator requests. */
   readonly defaultApiTimeoutMs?: number;
-  /** New among the owned partitions; a `seek` here decides where they begin. */
+  /** Called with newly assigned partitions. A `seek` here sets where they start. */
   readonly onAssigned?: RebalanceListener;
-  /** About to be given up: nothing of them is read any more, and they may still be committed. */
+  /** Called before partitions are revoked. Their offsets can still be committed. */
   readonly onRevoked?: RebalanceListener;
-  /** Somebody else may have them already: they cannot be committed any more. */
+  /** Called with partitions that another member may already own. They cannot be committed. */
   readonly onLost?: RebalanceListener;
-  /** Where a partition begins: behind what was committed, by the reset policy where it is null. */
+  /**
+   * Called when a partition starts, with its committed offset; null means the reset policy applies.
+   */
   readonly onStart?: (partition: TopicPartition, committed: Offset | null) => void;
-  /** Told of every commit as it is asked for, by time too; what it returns, of its outcome. */
+  /**
+   * Called for every commit, including auto-commits. The returned function receives the outcome.
+   */
   readonly onCommit?: (offsets: readonly OffsetToCommit[]) => OnCommitted;
 }
 

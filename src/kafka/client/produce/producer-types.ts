@@ -11,12 +11,12 @@ export interface RecordHeader {
 
 export interface ProducerRecord {
   readonly topic: string;
-  /** Where not given the partitioner chooses. */
+  /** Default: chosen by the partitioner. */
   readonly partition?: number;
   readonly key?: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers?: readonly RecordHeader[];
-  /** Milliseconds since 1970; the wall clock's now where not given. */
+  /** Milliseconds since 1970. Default: the current wall time. */
   readonly timestamp?: WallMs;
 }
 
@@ -57,11 +57,11 @@ export interface ProducerOptions {
   readonly retryBackoffMaxMs?: number;
   readonly requestTimeoutMs?: number;
   readonly deliveryTimeoutMs?: number;
-  /** How long a record may wait for its topic to be known. */
+  /** How long a record may wait for its topic's metadata. */
   readonly maxBlockMs?: number;
   readonly partitioner?: PartitionerName;
   readonly compression?: Compression;
-  /** Given by a transactional producer. */
+  /** Set by a transactional producer. */
   readonly transaction?: TransactionSettings;
 }
 

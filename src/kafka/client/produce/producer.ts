@@ -63,7 +63,7 @@ export class Producer {
   readonly #whenClosed: (() => void)[] = [];
   #state: 'open' | 'closing' | 'closed' = 'open';
 
-  /** `identity` of a transactional one; others get theirs from any broker. */
+  /** Only a transactional producer passes `identity`; others request one from any broker. */
   constructor(
     client: ClientParts,
     options: ProducerOptions,
@@ -89,7 +89,7 @@ export class Producer {
     this.#unlisten = updater.listen(() => this.#metadataChanged());
   }
 
-  /** Bytes of records not finished yet; `bufferBytes` is the bound. */
+  /** Bytes of pending records, at most `bufferBytes`. */
   get bufferedBytes(): number {
     return this.#accumulator.bufferedBytes;
   }
@@ -114,7 +114,7 @@ export class Producer {
     else this.#append(topic, record.partition, made, sizeBytes, onSent);
   }
 
-  /** The same as a promise, which rejects with a ClientError. */
+  /** Like `send`, but returns a promise that rejects with a ClientError. */
   sendAsync(record: ProducerRecord): Promise<Receipt> {
     return new Promise((resolve, reject) => {
       this.send(record, (error, receipt) => {
@@ -139,8 +139,7 @@ export class Producer {
   }
 
   /**
-   * Takes no more records, delivers what it holds (at the longest until the delivery timeout), then
-   * closes its connections.
+   * Stops accepting records, delivers buffered ones within the delivery timeout, then disconnects.
    */
   close(done: () => void = () => {}): void {
     if (this.#state === 'closed') {
@@ -157,8 +156,8 @@ export class Producer {
   }
 
   /**
-   * Ends now: what is not finished fails, or is unknown where it was sent. Callbacks run within the
-   * call.
+   * Stops immediately. Unsent records fail, and sent ones have an unknown outcome. Callbacks run
+   * synchronously.
    */
   abort(): void {
     if (this.#state === 'closed') return;
@@ -167,7 +166,7 @@ export class Producer {
     this.#shut();
   }
 
-  /** What is not finished fails, or is unknown where it was sent; records may be sent as before. */
+  /** Completes pending records as `abort` does, but the producer stays usable. */
   giveUp(kind: ClientErrorKind, reason: string): void {
     const waiting = this.#waiting;
     this.#waiting = [];
@@ -176,7 +175,7 @@ export class Producer {
     this.#finishFlushes();
   }
 
-  /** The identity has changed, or what it admits. */
+  /** Notifies the producer that its id, its epoch or the partitions it may write have changed. */
   identityChanged(): void {
     this.#sender.identityChanged();
   }

@@ -77,7 +77,7 @@ function checkTold(given: Case, report: Report): void {
     const answer = committed ?? -1;
     const owed = owedInstead(given, log, { partition, askedUs, atUs, answer });
     if (owed === null) continue;
-    const how = `${stay.by} was told of`;
+    const how = `${stay.by} received`;
     report(committedOffsetDurable, {
       about: { group: stay.group, partition, owed, told: answer, how },
       atUs,
@@ -100,7 +100,7 @@ function checkWatched(given: Case, report: Report): void {
       const owed = owedInstead(given, log, { partition, askedUs, atUs, answer });
       if (owed === null) continue;
       report(committedOffsetDurable, {
-        about: { group, partition, owed, told: answer, how: `${by} was told of` },
+        about: { group, partition, owed, told: answer, how: `${by} received` },
         atUs,
         partition,
         evidence: [operationEvidence(operation)],

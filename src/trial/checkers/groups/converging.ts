@@ -44,7 +44,7 @@ export function obstacleToRest(
     const members = logs.find(group)?.members().length ?? 0;
     const wanted = stays.length;
     if (members !== wanted && topics.size > 0)
-      return { group, obstacle: `it has ${members} members, and ${wanted} consumers live` };
+      return { group, obstacle: `it has ${members} members, but ${wanted} consumers are running` };
   }
   return null;
 }

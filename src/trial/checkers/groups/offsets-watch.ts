@@ -106,9 +106,9 @@ function checkExpiry(seen: Committed, report: Report): void {
 function whyNotDue(age: OffsetAge): string | null {
   const { nowMs, retentionMs, group, emptySince, expireTimestamp, isSubscribed } = age;
   if (group === 'rebalancing') return 'the group was rebalancing';
-  if (group === 'stable' && isSubscribed !== false) return 'a member read its topic';
+  if (group === 'stable' && isSubscribed !== false) return 'a member was consuming its topic';
   if (expireTimestamp >= 0)
-    return nowMs >= expireTimestamp ? null : 'its client wanted it for longer';
+    return nowMs >= expireTimestamp ? null : 'its client requested a longer retention';
   const since = group === 'empty' && emptySince >= 0 ? emptySince : age.commitTimestamp;
   return nowMs - since >= retentionMs ? null : 'it was not old enough';
 }
@@ -156,11 +156,11 @@ function staleEpoch(log: GroupLog, seen: Committed, holdings: Holdings): Stale |
   if (by !== null && by.observation.at > judgedAt(seen.observation)) return null;
   const current = by?.observation.epoch ?? -1;
   if (current > 1) atRisk(noStaleCommit);
-  if (by !== null && current === -1) return { why: 'it had been put out', current, by };
+  if (by !== null && current === -1) return { why: 'it had been evicted', current, by };
   if (by === null || signed >= current || current < 0) return null;
   const since = holdings.since(group, memberId, partition);
   if (since !== null && since <= signed) return null;
-  return { why: 'it has the partition in a later epoch, or not any more', current, by };
+  return { why: 'it owns the partition in a later epoch, or no longer owns it', current, by };
 }
 
 /** Since which epoch each member has what it has. */

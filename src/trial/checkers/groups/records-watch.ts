@@ -59,7 +59,7 @@ function contentOf({ observation: told }: SeenKept): string {
     case 'member-target':
       return `${told.partitions.length} partitions`;
     case 'member-assigned':
-      return `epoch ${told.epoch}, ${told.assigned.length} partitions, ${told.revoking.length} to give up`;
+      return `epoch ${told.epoch}, ${told.assigned.length} partitions, ${told.revoking.length} to revoke`;
     case 'member-subscribed':
       return JSON.stringify([
         told.isMember,

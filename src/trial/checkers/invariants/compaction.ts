@@ -185,8 +185,9 @@ class Look {
       const left = this.#left.get(record.offset);
       if (left === undefined) this.#checkGone(record);
       else if (left.key !== record.key || left.value !== record.value)
-        this.#unsafe(record.offset, 'is another record now');
-      else if (left.timestamp !== record.timestamp) this.#unsafe(record.offset, 'has another time');
+        this.#unsafe(record.offset, 'now holds a different record');
+      else if (left.timestamp !== record.timestamp)
+        this.#unsafe(record.offset, 'has a different timestamp');
     }
   }
 
@@ -218,20 +219,20 @@ class Look {
     if (keys.isReplaced(record)) return;
     if (value !== null) this.#unsafe(offset, 'was the last value of its key');
     else if (!(nowMs >= (this.#pass.horizons.get(offset) ?? Number.POSITIVE_INFINITY)))
-      this.#unsafe(offset, 'deletes its key, and was to stay until its horizon');
+      this.#unsafe(offset, 'is a tombstone that had not reached its delete horizon');
   }
 
   #checkLeft({ key, offset, value }: CommittedRecord, horizon: WallMs | null): void {
     atRisk(compactionComplete);
     if (this.#known.keys.isAborted(offset)) this.#incomplete(offset, 'was never committed');
     else if ((this.#pass.newest.get(key) ?? -1) > offset)
-      this.#incomplete(offset, 'has a later record of its key behind it');
+      this.#incomplete(offset, 'is superseded by a later record with the same key');
     if (value !== null) return;
     const before = this.#pass.horizons.get(offset);
     if (before !== undefined && before !== horizon)
-      this.#incomplete(offset, 'deletes its key, and its horizon was put off');
+      this.#incomplete(offset, 'is a tombstone whose delete horizon was extended');
     else if (before !== undefined && before <= this.#seen.observation.nowMs)
-      this.#incomplete(offset, 'deletes its key, and is past its horizon');
+      this.#incomplete(offset, 'is a tombstone past its delete horizon');
   }
 
   #unsafe(offset: Offset, problem: string): void {

@@ -64,10 +64,11 @@ function reasonToStay(
   { deletableBelow, guarantees }: Owed,
 ): string | null {
   const { committed, partition, plainName } = known;
-  if (to > committed.end) return `only what is below ${committed.end} is committed`;
+  if (to > committed.end) return `only offsets below ${committed.end} are committed`;
   const asked = deletableBelow(plainName);
   if (to <= asked) return null;
-  if (topicGuarantees(guarantees, partition)?.keepsAll === true) return 'its topic keeps all';
+  if (topicGuarantees(guarantees, partition)?.keepsAll === true)
+    return 'its topic has unlimited retention';
   const replica = known.replica(node);
   replica.noteDamage(storage.pastOf(node));
   if (to <= from || replica.settings === null || replica.isDamaged) return null;
@@ -90,7 +91,7 @@ function notDue(
     const ageMs = nowMs - maxTimestamp;
     const isOld = retentionMs >= 0 && ageMs > retentionMs;
     if (lastOffset < to && !isEmpty && !(deletes && isOld))
-      return `offset ${lastOffset} is ${ageMs} ms old, and has ${bytesBehind} bytes behind it`;
+      return `offset ${lastOffset} is ${ageMs} ms old and is followed by ${bytesBehind} bytes`;
     bytesBehind += size;
   }
   return null;

@@ -90,7 +90,7 @@ function checkCompacted(
   if (lacking === undefined) return;
   const { offset } = lacking;
   report(compactionSafe, {
-    about: { partition, node, offset, problem: 'is missing, though no compaction took it away' },
+    about: { partition, node, offset, problem: 'is missing, although no compaction removed it' },
     atUs,
     partition,
     evidence: [batchEvidence(node, replicas.get(node)!.batchAt(offset) ?? null)],

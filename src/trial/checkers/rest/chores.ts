@@ -56,7 +56,13 @@ function moveBack({ logs, settingsOf, view }: House, state: CommittedPartition):
   if (everyMs > longestMs) return [];
   const { partition } = logs.partition(state.partition, topicId);
   return [
-    { kind: 'election', node: preferred, partition, what: 'lead it again', withinMs: 2 * everyMs },
+    {
+      kind: 'election',
+      node: preferred,
+      partition,
+      what: 'become the leader again',
+      withinMs: 2 * everyMs,
+    },
   ];
 }
 

@@ -27,7 +27,7 @@ export function wrongBytes(
   for (const batch of found) {
     const { baseOffset: offset, lastOffset } = batch;
     if (!batch.isSound) {
-      return { offset, problem: 'its checksum is not that of its bytes', own: null, found: batch };
+      return { offset, problem: 'its checksum does not match its bytes', own: null, found: batch };
     }
     while (i < own.length && own[i]!.lastOffset < offset) i++;
     const expected = own[i] ?? null;
@@ -43,10 +43,10 @@ export function wrongBytes(
     next = lastOffset + 1;
   }
   if (stored.brokenAt !== null) {
-    const problem = `no whole batch stands at ${stored.brokenAt}`;
+    const problem = `no complete batch at ${stored.brokenAt}`;
     return { offset: next, problem, own: own[i] ?? null, found: null };
   }
   if (found.length > 0 ? next === end : next >= end || i === own.length) return null;
-  const problem = `they end at ${next}, the log at ${end}`;
+  const problem = `the files end at ${next} and the log at ${end}`;
   return { offset: Math.min(next, end), problem, own: own[i] ?? null, found: null };
 }
