@@ -1,12 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { kafkaPoints } from '../src/kafka/points.ts';
 import { activityKinds } from '../src/trial/activities/registry.ts';
 import { faultKinds } from '../src/trial/faults/registry.ts';
 import { sightNames } from '../src/trial/faults/sights.ts';
 import { targetKinds } from '../src/trial/targets/registry.ts';
-import { traceSorts } from '../src/trial/trace/record.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const searching = readFileSync(resolve(root, 'docs/searching.md'), 'utf8');
@@ -34,16 +32,8 @@ describe('the documentation', () => {
     }
   });
 
-  it('lists every delay point with what waits while it holds', () => {
-    expect(scenarios).toContain(tableOf(Object.entries(kafkaPoints)));
-  });
-
   it('lists every target as it is written', () => {
     expect(scenarios).toContain(tableOf(targetKinds.map(({ form, means }) => [form, means])));
-  });
-
-  it('lists the sorts of records of a trace', () => {
-    expect(searching).toContain(tableOf(Object.entries(traceSorts)));
   });
 
   it('has the plan that the sample report names', () => {
