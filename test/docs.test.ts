@@ -7,7 +7,6 @@ import { sightNames } from '../src/trial/faults/sights.ts';
 import { targetKinds } from '../src/trial/targets/registry.ts';
 
 const root = resolve(import.meta.dirname, '..');
-const searching = readFileSync(resolve(root, 'docs/searching.md'), 'utf8');
 const scenarios = readFileSync(resolve(root, 'docs/scenarios.md'), 'utf8');
 
 describe('the documentation', () => {
