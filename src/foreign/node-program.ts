@@ -8,12 +8,18 @@ import { entryPath } from './loader/resolve.ts';
 import type { CodeObservers } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
 import { receiveSignal } from './process/process-object.ts';
+import { projectOf } from './process/project.ts';
 import { type Output, Realm } from './process/realm.ts';
 import { mapStacks } from './source/stacks.ts';
 
 export interface NodeProgramOptions extends CodeObservers {
   /** The file to run: JavaScript or TypeScript, CommonJS or an ECMAScript module. */
   readonly entry: string | URL;
+  /**
+   * The working directory, whose files the program can read. Default: the directory of the nearest
+   * package.json above the entry. Writes go to the simulated disk.
+   */
+  readonly cwd?: string | URL | undefined;
   /** `process.argv` behind the entry. */
   readonly args?: readonly string[];
   /** `process.env`, whole: nothing of the real environment is there. */
@@ -26,6 +32,7 @@ export interface NodeProgramOptions extends CodeObservers {
 
 export function nodeProgram(options: NodeProgramOptions): Program {
   const entry = entryPath(options.entry);
+  const project = projectOf(entry, options.cwd);
   const { args = [], env = {}, provide = {}, onOutput } = options;
   return (host) => {
     mapStacks();
@@ -35,7 +42,7 @@ export function nodeProgram(options: NodeProgramOptions): Program {
       onOutput: (stream, text) => onOutput?.(stream, text, host),
     });
     realm.enter(() => {
-      const loader = assemble({ realm, entry, args, env, provide });
+      const loader = assemble({ realm, entry, project, args, env, provide });
       loader.runMain(entry).catch((error: unknown) => {
         realm.probe?.entryFailed(error);
         realm.uncaught(error, 'uncaughtException');

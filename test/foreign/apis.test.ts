@@ -270,16 +270,16 @@ describe('the process and its machine', () => {
     expect(
       await linesOf(`
         const os = require('os');
-        console.log(process.platform, process.arch, process.version, process.cwd(), os.hostname());
+        console.log(process.platform, process.arch, process.version, os.hostname());
         console.log(os.cpus().length, os.EOL === '\\n', os.tmpdir(), os.networkInterfaces().lo[0].address);
         console.log(typeof Deno, typeof Bun, typeof window, global === globalThis);
-        console.log(require('path').resolve('a/../b'), require('util').types.isDate(new Date()));
+        console.log(require('path').resolve('/a/../b'), require('util').types.isDate(new Date()));
         process.chdir('/tmp');
         console.log(process.cwd(), require('path').resolve('x'), process.memoryUsage().rss > 0);
         console.log(process.stdout.isTTY, require('tty').isatty(1), process.kill(process.pid, 0));
       `),
     ).toEqual([
-      'linux x64 v20.19.5 / m',
+      'linux x64 v20.19.5 m',
       '1 true /tmp 127.0.0.1',
       'undefined undefined undefined true',
       '/b true',

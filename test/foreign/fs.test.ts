@@ -141,14 +141,13 @@ describe('node:fs', () => {
         `
         const path = require('path').join(__dirname, 'data.txt');
         console.log(fs.readFileSync(path, 'utf8'), fs.existsSync(path), fs.statSync(path).size);
-        try { fs.writeFileSync(path, 'x') } catch (error) { console.log(error.code) }
         for (const outside of ['/etc/passwd', process.execPath, '/proc/self/status']) {
           console.log(fs.existsSync(outside));
         }
       `,
         { 'data.txt': 'of the package' },
       ),
-    ).toEqual(['of the package true 14', 'EACCES', 'false', 'false', 'false']);
+    ).toEqual(['of the package true 14', 'false', 'false', 'false']);
   });
 
   it('loses at a power loss what was not synced, and keeps what was', async () => {

@@ -3,12 +3,13 @@
  * the code of the cluster is not. This is the only file of the wing that touches the outside, and
  * it only reads. What was read is kept for the life of this runtime: all trials see the same code.
  */
-import { readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
 
 type Kind = 'file' | 'directory' | 'nothing';
 
 const kinds = new Map<string, Kind>();
 const contents = new Map<string, Uint8Array>();
+const listings = new Map<string, readonly string[]>();
 const realPaths = new Map<string, string>();
 
 export const isFile = (path: string): boolean => kindOf(path) === 'file';
@@ -26,6 +27,15 @@ export function readBytes(path: string): Uint8Array {
 
 export function readText(path: string): string {
   return new TextDecoder().decode(readBytes(path));
+}
+
+export function namesIn(directory: string): readonly string[] {
+  let names = listings.get(directory);
+  if (names === undefined) {
+    names = readdirSync(directory).sort();
+    listings.set(directory, names);
+  }
+  return names;
 }
 
 /** The path without symbolic links, by which a module is known. */

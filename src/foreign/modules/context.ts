@@ -4,6 +4,7 @@ import type { ModuleLoader } from '../loader/module-loader.ts';
 import type { Chance } from '../process/chance.ts';
 import type { Globals } from '../process/globals.ts';
 import type { ForeignProcess } from '../process/process-object.ts';
+import type { Project } from '../process/project.ts';
 import type { Realm } from '../process/realm.ts';
 import type { ProcessTimers } from '../process/timers.ts';
 
@@ -13,6 +14,7 @@ export interface ModuleContext {
   readonly chance: Chance;
   readonly timers: ProcessTimers;
   readonly process: ForeignProcess;
+  readonly project: Project;
   readonly globals: Globals;
   readonly loader: ModuleLoader;
   /** Another module of the runtime, of this process. */

@@ -32,6 +32,16 @@ export const makePath: MakeModule = ({ process }) => {
   return path;
 };
 
+export const makeUrl: MakeModule = ({ module }) => {
+  const url = copyOf('url') as Record<string, AnyFunction>;
+  const { pathToFileURL } = url as { pathToFileURL: AnyFunction };
+  const { resolve } = module('path') as { resolve: AnyFunction };
+  // The runtime would resolve a relative path against the real working directory.
+  const absolute = (path: unknown): unknown =>
+    typeof path === 'string' && !path.startsWith('/') ? `${resolve()}/${path}` : path;
+  return { ...url, pathToFileURL: (path: unknown) => pathToFileURL(absolute(path)) };
+};
+
 export const makeUtil: MakeModule = (context) => {
   const { realm, process } = context;
   const util = copyOf('util');

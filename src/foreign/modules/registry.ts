@@ -10,7 +10,7 @@ import { makeHttp, makeHttps } from './http/http.ts';
 import { makeOs, makeTty } from './machine.ts';
 import { makeNet } from './net/net.ts';
 import { makeConsole, makeModule, makePerformanceHooks, makeProcess } from './own-state.ts';
-import { makePath, makeUtil, makeV8, pass, passFunction } from './passed.ts';
+import { makePath, makeUrl, makeUtil, makeV8, pass, passFunction } from './passed.ts';
 import { makeReadline } from './readline.ts';
 import { clusterFacts, refuse, workerThreads } from './refusals.ts';
 import { makeStream, makeStreamConsumers, makeWebStreams } from './stream.ts';
@@ -67,7 +67,7 @@ export const runtimeModules: Readonly<Record<string, MakeModule>> = {
   tls: makeTls,
   trace_events: refuse('trace_events'),
   tty: makeTty,
-  url: pass('url'),
+  url: makeUrl,
   util: makeUtil,
   'util/types': pass('util/types'),
   v8: makeV8,

@@ -3,6 +3,7 @@
  * modules see the globals, and some globals are made of modules, so those are made when they are
  * first used.
  */
+import { parseEnv } from 'node:util';
 import type { Host } from '../../host/host.ts';
 import { ModuleLoader } from '../loader/module-loader.ts';
 import type { ModuleContext } from '../modules/context.ts';
@@ -14,12 +15,14 @@ import { simulatedConsole } from './console.ts';
 import { simulatedDate } from './dates.ts';
 import { defineLazily, makeGlobals } from './globals.ts';
 import { type ForeignProcess, processMembers, sinceStartMs } from './process-object.ts';
+import type { Project } from './project.ts';
 import type { Output, Realm } from './realm.ts';
 import { ProcessTimers } from './timers.ts';
 
 export interface Assembly {
   readonly realm: Realm;
   readonly entry: string;
+  readonly project: Project;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** Modules of the trial's own, by specifier. */
@@ -27,14 +30,19 @@ export interface Assembly {
 }
 
 /** Gives the loader of the process, ready to run its entry. */
-export function assemble({ realm, entry, args, env, provide }: Assembly): ModuleLoader {
+export function assemble({ realm, entry, project, args, env, provide }: Assembly): ModuleLoader {
   const { host } = realm;
   const modules = new Map<string, unknown>();
   const provided = new Map<string, unknown>();
   const timers = new ProcessTimers(realm);
   const chance = new Chance(host);
   const nowMs = sinceStartMs(realm);
-  const process = processMembers(realm, { entry, args, env }) as unknown as ForeignProcess;
+  const process = processMembers(realm, {
+    entry,
+    cwd: project.cwd,
+    args,
+    env,
+  }) as unknown as ForeignProcess;
   const builtin = (name: string): unknown => {
     let module = modules.get(name);
     if (module === undefined) {
@@ -76,7 +84,7 @@ export function assemble({ realm, entry, args, env, provide }: Assembly): Module
   const inner = new ModuleLoader({ globals, costly, builtin, given });
   const own = inner.createRequire(import.meta.url);
   const context: ModuleContext = {
-    ...{ realm, host, chance, timers, process, globals, loader, own },
+    ...{ realm, host, chance, timers, process, project, globals, loader, own },
     module: builtin,
   };
   completeProcess(context);
@@ -115,6 +123,13 @@ function completeProcess({ process, module, realm }: ModuleContext): void {
     emit: (event, ...values) => void process.emit(event, ...values),
     exitCode: () => process.exitCode,
   };
+  Object.assign(process, {
+    loadEnvFile(path = '.env'): void {
+      const { readFileSync } = module('fs') as typeof import('node:fs');
+      const values = Object.entries(parseEnv(readFileSync(path, 'utf8')));
+      for (const [name, value] of values) process.env[name] ??= String(value);
+    },
+  });
   for (const stream of ['stdout', 'stderr'] as const) {
     defineLazily(process, stream, () => outputStream(module, realm, stream));
   }

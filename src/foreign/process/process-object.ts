@@ -4,12 +4,14 @@
  * simulated.
  */
 import type { EventEmitter } from 'node:events';
+import { posix } from 'node:path';
 import { microsPerMs, microsPerSecond } from '../../base/time.ts';
 import { RefusedError } from '../loader/refused.ts';
 import type { Realm } from './realm.ts';
 
 export interface ProcessOptions {
   readonly entry: string;
+  readonly cwd: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
@@ -54,7 +56,7 @@ export function processMembers(realm: Realm, options: ProcessOptions): Record<st
     },
     reallyExit: (code = 0) => realm.exit(code),
     abort: () => realm.exit(134, 'abort'),
-    ...directories(),
+    ...directories(options.cwd),
     kill: (target: number, signal: string | number = 'SIGTERM') => kill(realm, pid, target, signal),
     emitWarning(warning: unknown) {
       realm.output(
@@ -99,12 +101,12 @@ function highResolutionTime({ clock }: Realm['host']) {
   });
 }
 
-function directories() {
-  let directory = '/';
+function directories(start: string) {
+  let directory = start;
   return {
     cwd: () => directory,
     chdir(to: string) {
-      directory = to.startsWith('/') ? to : `${directory.replace(/\/$/, '')}/${to}`;
+      directory = posix.resolve(directory, to);
     },
     umask: () => 0o22,
   };

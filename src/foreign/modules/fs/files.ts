@@ -1,14 +1,14 @@
 /**
- * What node:fs does, in its synchronous form, on the disk of the simulated machine. Files of the
- * packages that the process has loaded can be read too, from the real disk: they are its code.
+ * What node:fs does, in its synchronous form, on the disk of the simulated machine. The files of
+ * the project and of loaded packages show through it (project-files.ts).
  * Times, owners and modes are not kept.
  */
 import { dirname, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Disk, DiskError, type DiskFile } from '../../../host/disk.ts';
-import type { ModuleLoader } from '../../loader/module-loader.ts';
-import { isDirectory, isFile, readBytes } from '../../loader/package-files.ts';
+import { isFile, readBytes } from '../../loader/package-files.ts';
 import { type ModuleContext, systemError } from '../context.ts';
+import { ProjectFiles } from './project-files.ts';
 import { Dirent, Stats } from './stats.ts';
 
 export type PathLike = string | Uint8Array | URL;
@@ -17,6 +17,7 @@ export type PathLike = string | Uint8Array | URL;
 export type OpenFile =
   | {
       readonly is: 'file';
+      readonly path: string;
       readonly file: DiskFile;
       readonly writes: boolean;
       readonly appends: boolean;
@@ -51,39 +52,43 @@ export function fileError(code: string, syscall: string, path = '', dest = ''): 
 
 export class Files {
   readonly #disk: Disk;
-  readonly #loader: ModuleLoader;
+  readonly #project: ProjectFiles;
   readonly #cwd: () => string;
   readonly #open = new Map<number, OpenFile>();
   #nextDescriptor = 3;
 
-  constructor({ host, loader, process }: ModuleContext) {
+  constructor({ host, loader, process, project }: ModuleContext) {
     this.#disk = host.disk;
-    this.#loader = loader;
+    this.#project = new ProjectFiles(host.disk, project.root, loader.packages);
     this.#cwd = () => process.cwd();
   }
 
   absolute(path: PathLike): string {
     const text = path instanceof URL ? fileURLToPath(path) : path.toString();
-    return posix.resolve(this.#cwd(), text);
+    return this.#project.resolve(this.#cwd(), text);
   }
 
   exists(path: PathLike): boolean {
     const absolute = this.absolute(path);
-    return this.#isCode(absolute) || this.#disk.exists(inside(absolute)) || absolute === '/';
+    return (
+      this.#project.has(absolute) ||
+      this.#disk.exists(this.#project.onDisk(absolute)) ||
+      absolute === '/'
+    );
   }
 
   stat(path: PathLike, syscall = 'stat'): Stats {
     const absolute = this.absolute(path);
-    if (this.#disk.exists(inside(absolute)) || absolute === '/') {
+    if (this.#disk.exists(this.#project.onDisk(absolute)) || absolute === '/') {
       if (this.#isDirectory(absolute)) return new Stats('directory', 4096);
       return this.#attempt(syscall, absolute, () => {
-        const file = this.#disk.open(inside(absolute));
+        const file = this.#disk.open(this.#project.onDisk(absolute));
         const size = file.size();
         file.close();
         return new Stats('file', size);
       });
     }
-    if (!this.#isCode(absolute)) throw fileError('ENOENT', syscall, absolute);
+    if (!this.#project.has(absolute)) throw fileError('ENOENT', syscall, absolute);
     return isFile(absolute)
       ? new Stats('file', readBytes(absolute).length)
       : new Stats('directory', 4096);
@@ -146,8 +151,18 @@ export class Files {
   async sync(descriptor: number): Promise<void> {
     const opened = this.opened(descriptor, 'fsync');
     if (opened.is === 'code') return;
+    if (opened.is === 'directory') {
+      this.#attempt('fsync', '', () => this.#project.prepareDirectory(opened.path));
+    }
+    const own =
+      opened.is === 'file'
+        ? opened.file.sync()
+        : this.#disk.syncDirectory(this.#project.onDisk(opened.path));
+    const parents = this.#project.parentsToSync(opened.path);
     const done =
-      opened.is === 'file' ? opened.file.sync() : this.#disk.syncDirectory(inside(opened.path));
+      parents.length === 0
+        ? own
+        : Promise.all([own, ...parents.map((parent) => this.#disk.syncDirectory(parent))]);
     await done.catch((error: unknown) => {
       throw asFileError(error, 'fsync', '');
     });
@@ -156,7 +171,8 @@ export class Files {
   list(path: PathLike): Dirent[] {
     const absolute = this.absolute(path);
     if (!this.exists(absolute)) throw fileError('ENOENT', 'scandir', absolute);
-    const names = this.#attempt('scandir', absolute, () => this.#disk.list(inside(absolute)));
+    if (!this.#isDirectory(absolute)) throw fileError('ENOTDIR', 'scandir', absolute);
+    const names = this.#attempt('scandir', absolute, () => this.#project.list(absolute));
     return names.map((name) => {
       const kind = this.#isDirectory(posix.join(absolute, name)) ? 'directory' : 'file';
       return new Dirent(name, absolute, kind);
@@ -175,20 +191,27 @@ export class Files {
     }
     let first = absolute;
     while (isRecursive && !this.exists(dirname(first))) first = dirname(first);
-    this.#attempt('mkdir', absolute, () => this.#disk.makeDirectory(inside(absolute)));
+    this.#attempt('mkdir', absolute, () =>
+      this.#disk.makeDirectory(this.#project.onDisk(absolute)),
+    );
     return isRecursive ? first : undefined;
   }
 
   rename(from: PathLike, to: PathLike): void {
     const [source, target] = [this.absolute(from), this.absolute(to)];
-    this.#attempt('rename', source, () => this.#disk.rename(inside(source), inside(target)));
+    this.#attempt('rename', source, () => {
+      this.#project.copyToDisk(source);
+      this.#project.prepareDirectory(dirname(target));
+      this.#disk.rename(this.#project.onDisk(source), this.#project.onDisk(target));
+      if (source !== target) this.#project.hide(source);
+    });
   }
 
   unlink(path: PathLike): void {
     const absolute = this.absolute(path);
     if (!this.exists(absolute)) throw fileError('ENOENT', 'unlink', absolute);
     if (this.#isDirectory(absolute)) throw fileError('EISDIR', 'unlink', absolute);
-    this.#attempt('unlink', absolute, () => this.#disk.remove(inside(absolute)));
+    this.#remove('unlink', absolute);
   }
 
   removeDirectory(path: PathLike): void {
@@ -196,7 +219,7 @@ export class Files {
     if (!this.exists(absolute)) throw fileError('ENOENT', 'rmdir', absolute);
     if (!this.#isDirectory(absolute)) throw fileError('ENOTDIR', 'rmdir', absolute);
     if (this.list(absolute).length > 0) throw fileError('ENOTEMPTY', 'rmdir', absolute);
-    this.#attempt('rmdir', absolute, () => this.#disk.remove(inside(absolute)));
+    this.#remove('rmdir', absolute);
   }
 
   remove(path: PathLike, { recursive = false, force = false } = {}): void {
@@ -206,42 +229,43 @@ export class Files {
       throw fileError('ENOENT', 'rm', absolute);
     }
     if (this.#isDirectory(absolute) && !recursive) throw fileError('EISDIR', 'rm', absolute);
-    this.#attempt('rm', absolute, () => this.#disk.remove(inside(absolute)));
+    this.#remove('rm', absolute);
+  }
+
+  #remove(syscall: string, absolute: string): void {
+    this.#attempt(syscall, absolute, () => {
+      this.#disk.remove(this.#project.onDisk(absolute));
+      this.#project.hide(absolute);
+    });
   }
 
   #openFile(absolute: string, flags: Flags): OpenFile {
-    const path = inside(absolute);
+    const path = this.#project.onDisk(absolute);
     const isThere = this.#disk.exists(path);
-    if (isThere && flags.isExclusive) throw fileError('EEXIST', 'open', absolute);
+    if (flags.isExclusive && this.exists(absolute)) throw fileError('EEXIST', 'open', absolute);
     if (this.#isDirectory(absolute)) {
       if (flags.writes) throw fileError('EISDIR', 'open', absolute);
       return { is: 'directory', path: absolute };
     }
-    if (!isThere && this.#isCode(absolute)) {
-      if (flags.writes) throw fileError('EACCES', 'open', absolute);
-      if (!isFile(absolute)) return { is: 'directory', path: absolute };
-      return { is: 'code', bytes: readBytes(absolute), position: 0 };
+    if (!isThere && this.#project.has(absolute)) {
+      if (!flags.writes) return { is: 'code', bytes: readBytes(absolute), position: 0 };
+      if (!this.#project.owns(absolute)) throw fileError('EACCES', 'open', absolute);
     }
     return this.#attempt('open', absolute, () => {
       if (flags.creates && dirname(absolute) === '/tmp') this.#disk.makeDirectory('tmp');
+      if (flags.creates) this.#project.prepareDirectory(dirname(absolute));
+      if (!flags.truncates) this.#project.copyToDisk(absolute);
       const file = this.#disk.open(path, flags.creates);
       if (flags.truncates) file.truncate(0);
-      return { is: 'file', file, writes: flags.writes, appends: flags.appends, position: 0 };
+      const { writes, appends } = flags;
+      return { is: 'file', path: absolute, file, writes, appends, position: 0 };
     });
   }
 
-  /** Whether it lies in a package of the process, outside of which the real disk is not read. */
-  #isCode(absolute: string): boolean {
-    for (const directory of this.#loader.packages) {
-      if (absolute.startsWith(`${directory}/`)) return isFile(absolute) || isDirectory(absolute);
-    }
-    return false;
-  }
-
   #isDirectory(absolute: string): boolean {
-    const path = inside(absolute);
+    const path = this.#project.onDisk(absolute);
     if (path === '') return true;
-    if (!this.#disk.exists(path)) return false;
+    if (!this.#disk.exists(path)) return this.#project.hasDirectory(absolute);
     try {
       this.#disk.list(path);
       return true;
@@ -262,9 +286,6 @@ export class Files {
 function asFileError(error: unknown, syscall: string, path: string): unknown {
   return error instanceof DiskError ? fileError(error.code, syscall, path) : error;
 }
-
-/** Paths of the host's disk begin at its root. */
-const inside = (absolute: string): string => absolute.slice(1);
 
 interface Flags {
   readonly writes: boolean;

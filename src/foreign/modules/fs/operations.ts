@@ -49,7 +49,7 @@ export function operations(files: Files, { chance }: ModuleContext): Record<stri
     options?.throwIfNoEntry === false && !files.exists(path)
       ? undefined
       : files.stat(path, syscall);
-  return {
+  return namingPathsAsGiven({
     ...onDescriptors(files),
     readFile,
     writeFile: put('w'),
@@ -86,7 +86,25 @@ export function operations(files: Files, { chance }: ModuleContext): Record<stri
     chmod: (path: PathLike) => void files.stat(path, 'chmod'),
     chown: (path: PathLike) => void files.stat(path, 'chown'),
     utimes: (path: PathLike) => void files.stat(path, 'utime'),
-  };
+  });
+}
+
+/** As in Node, an error names a relative path as it was given, without the project's location. */
+function namingPathsAsGiven(all: Record<string, Operation>): Record<string, Operation> {
+  const named =
+    (run: Operation): Operation =>
+    (...values) => {
+      try {
+        return run(...values);
+      } catch (error) {
+        const [given] = values as unknown[];
+        const { code, syscall, path } = error as NodeJS.ErrnoException;
+        const isRelative = typeof given === 'string' && !given.startsWith('/');
+        if (!isRelative || !code || !syscall || !path?.endsWith(posix.basename(given))) throw error;
+        throw fileError(code, syscall, given);
+      }
+    };
+  return Object.fromEntries(Object.entries(all).map(([name, run]) => [name, named(run)]));
 }
 
 function lister(files: Files): Operation {
