@@ -88,7 +88,7 @@ function compileFile(path: string, target: Target): Compiled {
 }
 
 /** Engines do not say where evaluated code fails to parse, so the parser is asked. */
-function located(error: SyntaxError, source: Source, format: Format): Error {
+export function located(error: SyntaxError, source: Source, format: Format): Error {
   try {
     parseTree(source.code, format);
   } catch (found) {
@@ -101,7 +101,7 @@ function located(error: SyntaxError, source: Source, format: Format): Error {
 }
 
 /** As Node does where no package.json says it: what only a module can be is one. */
-function formatByTrial(source: string): Format {
+export function formatByTrial(source: string): Format {
   if (!/^\s*(import|export)\b|\bimport\.meta\b|^\s*await\b/m.test(source)) return 'commonjs';
   try {
     evaluate(`(function () { ${withoutHashbang(source)}\n})`);

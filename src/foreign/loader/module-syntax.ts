@@ -5,6 +5,7 @@
  * module's own code runs. An import is read through the namespace of its module each time, which
  * keeps bindings live. A module that awaits at its top level becomes an async function.
  */
+import { createRequire } from 'node:module';
 import {
   type AnyNode,
   type CallExpression,
@@ -15,7 +16,7 @@ import {
   parse,
   type Statement,
 } from 'acorn';
-import { analyze, type Reference, type Scope, type Variable } from 'eslint-scope';
+import type { analyze as Analyze, Reference, Scope, Variable } from 'eslint-scope';
 import MagicString from 'magic-string';
 
 export interface ModuleBody {
@@ -27,6 +28,12 @@ export interface ModuleBody {
   readonly exportNames: readonly string[];
   readonly isAsync: boolean;
 }
+
+/** Loaded on first use, because scenarios without services import this file too. */
+const analyze: typeof Analyze = (...values) =>
+  (createRequire(import.meta.url)('eslint-scope') as { analyze: typeof Analyze }).analyze(
+    ...values,
+  );
 
 const options = { ecmaVersion: 'latest', ranges: true } as const;
 const own = { name: '__ordeal_', first: '__ordeal_default' };

@@ -5,7 +5,7 @@
  */
 import { sometimes } from '../../base/mark.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
-import { entryPath } from '../../foreign/loader/resolve.ts';
+import { checkImports } from '../../foreign/loader/check-imports.ts';
 import type { Program } from '../../host/host.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { Facts } from '../history/operations.ts';
@@ -25,7 +25,7 @@ export function checkEntries({ machines }: Pick<Scenario, 'machines'>): void {
   for (const [name, { entry }] of Object.entries(machines)) {
     if (entry === undefined) continue;
     try {
-      entryPath(entry);
+      checkImports(entry, { provided: ['ordeal/process'] });
     } catch (error) {
       throw new InvalidInputError(`machines.${name}.entry: ${(error as Error).message}`);
     }

@@ -1,0 +1,160 @@
+/**
+ * Finds imports that cannot load, without running anything. It follows the static imports and the
+ * unconditional top-level `require` calls of user files. A package is only checked as far as its
+ * entry file: what it requires may be optional.
+ */
+import { dirname, relative } from 'node:path';
+import { isUserFile } from '../source/sites.ts';
+import { readSource } from '../source/source.ts';
+import { siteOfSyntaxError } from '../source/syntax-error.ts';
+import { isTypeScript } from '../typescript/compiler.ts';
+import { builtinNames } from './builtin-names.ts';
+import { type Import, type Links, linksOf } from './links.ts';
+import { readText, realPath } from './package-files.ts';
+import { entryPath, formatOf, packageAround, type Resolved, resolve } from './resolve.ts';
+
+export interface ImportCheckOptions {
+  /** Specifiers that the program is given by `provide`. */
+  readonly provided?: readonly string[];
+}
+
+/** By entry and options: null, or the error. */
+const results = new Map<string, Error | null>();
+const onlyWithPrefix = new Set(['test', 'sqlite']);
+
+/** Throws an error that names the file, the line, the specifier and the remedy. */
+export function checkImports(
+  entry: string | URL,
+  { provided = [] }: ImportCheckOptions = {},
+): void {
+  const path = realPath(entryPath(entry));
+  const key = [path, ...provided].join('\n');
+  if (!results.has(key)) {
+    try {
+      new ImportCheck(path, provided).file(path);
+      results.set(key, null);
+    } catch (error) {
+      results.set(key, error as Error);
+    }
+  }
+  const error = results.get(key);
+  if (error) throw error;
+}
+
+class ImportCheck {
+  readonly #root: string;
+  readonly #provided: readonly string[];
+  readonly #links = new Map<string, Links>();
+  readonly #checked = new Set<string>();
+
+  constructor(entry: string, provided: readonly string[]) {
+    this.#root = packageAround(entry)?.directory ?? dirname(entry);
+    this.#provided = provided;
+  }
+
+  file(path: string): void {
+    if (this.#checked.has(path)) return;
+    this.#checked.add(path);
+    for (const link of this.#linksOf(path).imports) {
+      if (!this.#provided.includes(link.specifier)) this.#import(link, path);
+    }
+  }
+
+  #import(link: Import, from: string): void {
+    const fail = (problem: string): never => {
+      const at = readSource(from).source.original(link.line, link.column);
+      const place = at === null ? this.#name(from) : `${this.#name(at.file)}:${at.line}`;
+      throw new Error(`${place}: cannot import '${link.specifier}': ${problem}`);
+    };
+    const resolved = tryToResolve(link, from) ?? fail(notFound(link, from));
+    if (resolved.is === 'builtin') {
+      const exists = builtinNames.has(resolved.name) || onlyWithPrefix.has(resolved.name);
+      if (!exists) fail('Node 20 has no such module. Check its name.');
+      return;
+    }
+    const { path } = resolved;
+    if (formatOf(path) === 'native') {
+      fail('it is a native addon. Use a package that is JavaScript or WebAssembly only.');
+    }
+    if (formatOf(path) === 'json') {
+      const problem = jsonProblem(path);
+      if (problem !== null) fail(`${this.#name(path)} is not valid JSON (${problem}). Fix it.`);
+      return;
+    }
+    if (isUserFile(path)) this.file(path);
+    // TypeScript may import a type without saying so, which no file exports at run time.
+    const names = isTypeScript(from) ? link.usedNames : link.names;
+    const missing = names.find((name) => this.#exports(path, name, new Set()) === false);
+    if (missing !== undefined) {
+      fail(`it has no export named '${missing}'. Check the name, or the package's version.`);
+    }
+  }
+
+  /** Null when that cannot be known without running the file. */
+  #exports(path: string, name: string, seen: Set<string>): boolean | null {
+    if (seen.has(path)) return false;
+    seen.add(path);
+    if (/\.(json|node)$/.test(path)) return null;
+    const { exports } = this.#linksOf(path);
+    if (exports === null) return null;
+    if (exports.names.includes(name)) return true;
+    const found = (name === 'default' ? [] : exports.stars).map((specifier) => {
+      const target = tryToResolve({ specifier, way: 'import' }, path);
+      return target?.is === 'file' ? this.#exports(target.path, name, seen) : null;
+    });
+    return found.includes(true) || (found.includes(null) ? null : false);
+  }
+
+  #linksOf(path: string): Links {
+    try {
+      const links = this.#links.get(path) ?? linksOf(path);
+      this.#links.set(path, links);
+      return links;
+    } catch (error) {
+      const site = siteOfSyntaxError(error);
+      if (site === null) throw error;
+      const problem = (error as Error).message.replace(/\.? \(in .*\)$/s, '');
+      const place = `${this.#name(site.file)}:${site.line}`;
+      throw new Error(`${place}: syntax error: ${problem}. Fix this line: ${site.text}`);
+    }
+  }
+
+  #name(path: string): string {
+    return relative(this.#root, path);
+  }
+}
+
+function tryToResolve(link: Pick<Import, 'specifier' | 'way'>, from: string): Resolved | null {
+  try {
+    return resolve(link.specifier, from, link.way);
+  } catch (error) {
+    if (String((error as { code?: unknown }).code).endsWith('MODULE_NOT_FOUND')) return null;
+    throw error;
+  }
+}
+
+function notFound({ specifier, way }: Import, from: string): string {
+  if (way === 'import' && tryToResolve({ specifier, way: 'require' }, from) !== null) {
+    return 'it resolves only for `require`. In an ES module, name the file with its extension.';
+  }
+  if (/^(\.|\/|file:)/.test(specifier)) return 'there is no such file. Check the path.';
+  if (specifier.startsWith('#')) return 'no file matches it. Check "imports" in package.json.';
+  const name = specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
+  const isInstalled = [name, `${name}/package.json`].some(
+    (other) => tryToResolve({ specifier: other, way: 'require' }, from) !== null,
+  );
+  if (isInstalled) return `the package ${name} does not export it. Check the path and the version.`;
+  const alias = isTypeScript(from)
+    ? '. An alias needs "paths" in tsconfig.json; a package with only types needs `import type`'
+    : '';
+  return `the package is not installed. Run \`npm install ${name}\`${alias}.`;
+}
+
+function jsonProblem(path: string): string | null {
+  try {
+    JSON.parse(readText(path));
+    return null;
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
