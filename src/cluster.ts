@@ -3,5 +3,10 @@ export type { Condition } from './live/condition.ts';
 export type { LiveFaultInput as Fault } from './live/faults/registry.ts';
 export type { ClusterState } from './live/state.ts';
 export type { FaultReport } from './live/strikes.ts';
-export { type Cluster, cluster, type FaultInForce } from './live/test-cluster/cluster.ts';
+export {
+  type Cluster,
+  cluster,
+  type FaultInForce,
+  type InjectedFault,
+} from './live/test-cluster/cluster.ts';
 export type { ClusterOptions } from './live/test-cluster/options.ts';

@@ -1,6 +1,7 @@
 /** What a scenario file imports, and what runs scenarios from code. */
 export { sometimes } from './base/mark.ts';
 export { explain, type HuntOptions, hunt, type TrialInput, trial } from './run-here.ts';
+export type { FaultContext } from './trial/arena/arena.ts';
 export { type FaultKind, faultKind } from './trial/faults/kind.ts';
 export type { Fault, FaultKindName } from './trial/faults/registry.ts';
 export type { Plan } from './trial/plan/plan.ts';

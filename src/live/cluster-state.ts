@@ -66,11 +66,14 @@ export class StateOfCluster {
       pid: this.#machines()[index]!.pid,
       isServing: this.#isServing(id),
     }));
+    const isHealthy =
+      brokers.every(({ isServing }) => isServing) && view.brokenPartition() === null;
     return {
       clusterId: this.#layout.clusterId,
       bootstrap: addresses.join(','),
       controller: nameOrNull(view.controller),
-      isWhole: brokers.every(({ isServing }) => isServing) && view.brokenPartition() === null,
+      isHealthy,
+      isWhole: isHealthy,
       brokers,
       partitions: [...view.partitions.values()].map(({ partition, leader, replicas, isr }) => ({
         name: partition,

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { ClusterState } from './state.ts';
 
-const machine = z.string().regex(/^b[1-9]$/, 'a broker: b1, b2, …');
+const machine = z.string().regex(/^b[1-9]$/, 'expected a broker name: b1, b2, …');
 const partition = z.string().min(1).max(300);
 
 /** Who has a role: anybody where neither is given. */
@@ -10,7 +10,9 @@ const whoever = { is: machine.optional(), not: machine.optional() };
 
 export const conditionSchema = z
   .strictObject({
-    isWhole: z.literal(true).optional(),
+    isHealthy: z.literal(true).optional(),
+    /** @deprecated Use `isHealthy`. */
+    isWhole: z.literal(true).optional().meta({ deprecated: true }),
     leader: z.strictObject({ of: partition, ...whoever }).optional(),
     coordinator: z.strictObject({ of: z.string().min(1).max(300), ...whoever }).optional(),
     controller: z.strictObject(whoever).optional(),
@@ -19,9 +21,10 @@ export const conditionSchema = z
     group: z.strictObject({ name: z.string().min(1), members: z.int().min(0) }).optional(),
   })
   .refine((given) => Object.values(given).some((value) => value !== undefined), {
-    error: 'Say what to wait for: isWhole, leader, coordinator, controller, isr, broker or group',
+    error: 'set at least one of isHealthy, leader, coordinator, controller, isr, broker or group',
   });
 
+/** A condition for `waitFor`. All fields that are set must hold at the same time. */
 export type Condition = z.input<typeof conditionSchema>;
 
 interface Whoever {
@@ -31,20 +34,21 @@ interface Whoever {
 
 /** What keeps the condition from holding, in words; null when it holds. */
 export function missing(condition: Condition, state: ClusterState): string | null {
-  const { isWhole, leader, coordinator, controller, isr, broker, group } = condition;
+  const { isHealthy, isWhole, leader, coordinator, controller, isr, broker, group } = condition;
   const groupNamed = (name: string) => state.groups.find((one) => one.name === name);
   const partitionNamed = (name: string) => state.partitions.find((one) => one.name === name);
-  if (isWhole && !state.isWhole) return 'the cluster is not whole';
+  if ((isHealthy || isWhole) && !state.isHealthy) return 'the cluster is not healthy';
   if (leader !== undefined) {
     const now = partitionNamed(leader.of)?.leader ?? null;
-    if (!isMeant(now, leader)) return `${leader.of} is led by ${now ?? 'nobody'}`;
+    if (!isMeant(now, leader)) return `the leader of ${leader.of} is ${now ?? 'none'}`;
   }
   if (coordinator !== undefined) {
     const now = groupNamed(coordinator.of)?.coordinator ?? null;
-    if (!isMeant(now, coordinator)) return `${coordinator.of} is coordinated by ${now ?? 'nobody'}`;
+    if (!isMeant(now, coordinator))
+      return `the coordinator of ${coordinator.of} is ${now ?? 'none'}`;
   }
   if (controller !== undefined && !isMeant(state.controller, controller)) {
-    return `the controller is ${state.controller ?? 'nobody'}`;
+    return `the controller is ${state.controller ?? 'none'}`;
   }
   if (isr !== undefined) {
     const now = partitionNamed(isr.of)?.isr ?? [];
@@ -53,7 +57,7 @@ export function missing(condition: Condition, state: ClusterState): string | nul
   if (broker !== undefined) {
     const serves = state.brokers.find(({ name }) => name === broker.name)?.isServing;
     if (serves !== broker.isServing)
-      return `${broker.name} ${serves ? 'serves' : 'does not serve'}`;
+      return `${broker.name} ${serves ? 'is serving' : 'is not serving'}`;
   }
   if (group !== undefined) {
     const now = groupNamed(group.name);

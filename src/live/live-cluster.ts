@@ -117,7 +117,11 @@ export class LiveCluster {
       const timer = setTimeout(() => {
         this.#waiters.delete(waiter);
         const why = missing(condition, this.state());
-        reject(new NotInTime(`after ${timeoutMs} ms: ${why ?? 'it holds just now'}`));
+        reject(
+          new NotInTime(
+            `timed out after ${timeoutMs} ms: ${why ?? 'the condition was met too late'}`,
+          ),
+        );
       }, timeoutMs);
       this.#waiters.add(waiter);
       this.#look();

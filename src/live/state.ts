@@ -1,7 +1,7 @@
 /** What a live cluster tells of itself, as data: for `state`, for `waitFor`, and for its schema. */
 import * as z from 'zod';
 
-const machine = z.string().describe('A broker by its name: b1, b2, …');
+const machine = z.string().describe('A broker name: b1, b2, …');
 
 const brokerSchema = z.strictObject({
   name: machine,
@@ -9,9 +9,7 @@ const brokerSchema = z.strictObject({
   address: z.string().describe('host:port for clients'),
   process: z.enum(['running', 'paused', 'stopping', 'dead']),
   pid: z.int().nullable(),
-  isServing: z
-    .boolean()
-    .describe('Its process runs, has registered since it began, and the controller counts on it'),
+  isServing: z.boolean().describe('The broker is running, registered and not fenced'),
 });
 
 const partitionSchema = z.strictObject({
@@ -27,16 +25,18 @@ const groupSchema = z.strictObject({
   coordinator: machine.nullable(),
   generation: z.int(),
   members: z.int(),
-  isStable: z.boolean().describe('Every member has what it is to have'),
+  isStable: z.boolean().describe('No rebalance is in progress'),
 });
 
 export const stateSchema = z.strictObject({
   clusterId: z.string(),
-  bootstrap: z.string().describe('For bootstrap.servers of a client'),
+  bootstrap: z.string().describe('The value for bootstrap.servers'),
   controller: machine.nullable(),
-  isWhole: z
+  isHealthy: z
     .boolean()
-    .describe('Every broker serves, every partition is led and has all its replicas in sync'),
+    .describe('Every broker is serving, and every partition has a leader and a full ISR'),
+  /** @deprecated Use `isHealthy`. */
+  isWhole: z.boolean().meta({ description: 'The former name of isHealthy', deprecated: true }),
   brokers: z.array(brokerSchema),
   partitions: z.array(partitionSchema),
   groups: z.array(groupSchema),

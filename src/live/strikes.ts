@@ -5,7 +5,7 @@
 import * as z from 'zod';
 import type { Observation } from '../kafka/observation.ts';
 import type { ActiveFault } from '../trial/faults/kind.ts';
-import { subjectOf, triggerInWords, Watch } from '../trial/faults/trigger.ts';
+import { subjectOf, triggerNeverFired, Watch } from '../trial/faults/trigger.ts';
 import type { StateOfCluster } from './cluster-state.ts';
 import type { Arena } from './faults/arena.ts';
 import type { Struck } from './faults/kind.ts';
@@ -14,13 +14,19 @@ import { struckBy } from './faults/targets.ts';
 import { machineOf } from './layout.ts';
 
 export const reportSchema = z.strictObject({
-  id: z.int().describe('By which it is ended'),
+  id: z.int().describe('Pass it to DELETE /faults/{id} to end the fault'),
   kind: z.string(),
   target: z.string(),
-  phase: z.enum(['waiting', 'in force', 'over', 'withheld']),
-  struck: z.array(z.string()).describe('Brokers by name; of a fault on a client all of them'),
-  effect: z.record(z.string(), z.int()).describe('What it did, counted: nothing, if it is empty'),
-  why: z.string().nullable().describe('Why it was withheld'),
+  phase: z
+    .enum(['waiting', 'in force', 'over', 'withheld'])
+    .describe('"in force" means active, "over" ended and "withheld" skipped'),
+  struck: z
+    .array(z.string())
+    .describe('The affected brokers. For a fault on a client, all brokers'),
+  effect: z
+    .record(z.string(), z.int())
+    .describe('Counters of what the fault did. Empty if it had no effect'),
+  why: z.string().nullable().describe('Why the fault was skipped'),
 });
 
 export type FaultReport = z.output<typeof reportSchema>;
@@ -59,7 +65,9 @@ export class Strikes {
   /** Strikes now. Rejects with a RangeError where nobody is meant. */
   async strike(fault: LiveFault): Promise<FaultReport> {
     if (fault.atMs > 0 || fault.when !== undefined) {
-      throw new RangeError('it would strike now: `atMs` and `when` are for the faults of a plan');
+      throw new RangeError(
+        'this fault would be injected immediately: to use `atMs` or `when`, put it in a plan (play(), POST /plans)',
+      );
     }
     const strike = this.#add(fault);
     try {
@@ -143,8 +151,8 @@ export class Strikes {
     const { fault } = strike;
     strike.timer = null;
     try {
-      if (fault.needs !== 'nothing' && !this.#state.snapshot().isWhole) {
-        throw new RangeError('the cluster is not whole');
+      if (fault.needs !== 'nothing' && !this.#state.snapshot().isHealthy) {
+        throw new RangeError('the cluster is not healthy');
       }
       const { view, roster } = this.#state;
       strike.struck = struckBy(fault.target, {
@@ -176,9 +184,7 @@ export class Strikes {
     if (phase === 'waiting') {
       strike.phase = 'withheld';
       strike.why =
-        strike.watch === null
-          ? 'it was ended before its time'
-          : `${triggerInWords(fault.when!)} never came`;
+        strike.watch === null ? 'it was ended before it started' : triggerNeverFired(fault.when!);
       strike.watch = null;
       return;
     }
@@ -189,9 +195,9 @@ export class Strikes {
 }
 
 function problemOf(fault: LiveFault, { machines, client }: Struck): string | null {
-  if (machines.length === 0) return `${fault.target}: nobody has that role at present`;
+  if (machines.length === 0) return `${fault.target}: no broker has that role at the moment`;
   if (client === null || liveKindOf(fault).onClients) return null;
-  return `${fault.kind} strikes brokers: the process of ${fault.target} is yours`;
+  return `${fault.kind} applies only to brokers, not to ${fault.target}: target a broker, or use isolate or disconnect`;
 }
 
 const effectOf = ({ active, effect }: Strike): FaultReport['effect'] =>

@@ -79,21 +79,21 @@ describe('the control door of serve', () => {
     ]);
     const wrong: [method: string, path: string, body: unknown, status: number, error: string][] = [
       ['POST', '/faults', { kind: 'crash' }, 400, 'target: '],
-      ['POST', '/faults', { kind: 'bit-rot', target: 'b1' }, 400, 'only a simulation'],
-      ['POST', '/faults', { kind: 'crash', target: 'b9' }, 409, '"b9" is none of b1, b2, b3'],
+      ['POST', '/faults', { kind: 'bit-rot', target: 'b1' }, 400, 'only in a simulated'],
+      ['POST', '/faults', { kind: 'crash', target: 'b9' }, 409, 'Use a machine (b1, b2, b3)'],
       [
         'POST',
         '/faults',
         { kind: 'crash', target: 'b1', atMs: 9 },
         409,
-        'for the faults of a plan',
+        'put it in a plan',
       ],
       [
         'POST',
         '/plans',
         { faults: [{ kind: 'crash', target: 'b1', when: { seen: 'appended' } }] },
         400,
-        'Only a simulation sees that',
+        'only in a simulated',
       ],
       ['POST', '/wait', { until: { isWhole: true }, timeoutMs: -1 }, 400, 'timeoutMs: '],
       ['DELETE', '/faults/999', undefined, 409, 'there is no fault 999'],

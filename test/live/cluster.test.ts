@@ -116,6 +116,38 @@ describe('a cluster for a test', () => {
     expect((await values()).filter((value) => value === 'refused at first')).toHaveLength(1);
   });
 
+  it('has current names for the same calls, kinds and conditions', async () => {
+    const on = { target: 'client shop', api: 'Produce' };
+    const error = 'NOT_LEADER_OR_FOLLOWER';
+    const faults = [
+      await running.inject({
+        kind: 'error-response',
+        ...on,
+        error,
+        responses: 2,
+        needs: 'healthy',
+      }),
+      await running.inject({ kind: 'lost-response', ...on, responses: 2 }),
+    ];
+    await producing('shop', (producer) => send(producer, 'retried'));
+    expect(await Promise.all(faults.map(({ end }) => end()))).toMatchObject([
+      { kind: 'error-response', effect: { requestsRefused: 2 } },
+      { kind: 'lost-response', effect: { answersLost: 2 } },
+    ]);
+    for (const kind of ['cut', 'disconnect'] as const) {
+      const { effect } = await producing('shop', async (producer) => {
+        const fault = await running.inject({ kind, target: 'client shop', durationMs: 200 });
+        await send(producer, kind);
+        return fault.end();
+      });
+      expect(Object.keys(effect)).not.toEqual([]);
+    }
+    expect(await running.waitFor({ isHealthy: true })).toMatchObject({
+      isHealthy: true,
+      isWhole: true,
+    });
+  });
+
   it('holds one client off while others are served', async () => {
     await producing('cut-off', async (producer) => {
       await send(producer, 'before');
@@ -204,12 +236,14 @@ describe('a cluster for a test', () => {
   it('says what it cannot do', async () => {
     const refused = (fault: object) => running.strike(fault as never);
     await expect(refused({ kind: 'power-loss', target: 'b1' })).rejects.toThrow(
-      'power-loss: only a simulation can do that',
+      'power-loss is available only in a simulated cluster',
     );
     await expect(refused({ kind: 'crash', target: 'leader of nothing-0' })).rejects.toThrow(
-      'names what is not there',
+      'matches nothing in this cluster',
     );
-    await expect(refused({ kind: 'crash', target: 'client shop' })).rejects.toThrow('is yours');
+    await expect(refused({ kind: 'crash', target: 'client shop' })).rejects.toThrow(
+      'applies only to brokers',
+    );
     await expect(cluster({ brokers: 0 })).rejects.toThrow('brokers: ');
   });
 

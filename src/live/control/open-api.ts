@@ -22,15 +22,15 @@ export function openApi(): object {
         })),
         ...(method === 'POST' ? { requestBody: { required: true, ...body } } : {}),
         responses: {
-          200: { description: 'Done', content: json(z.toJSONSchema(output)) },
-          default: { description: 'Why not', content: json(z.toJSONSchema(errorSchema)) },
+          200: { description: 'Success', content: json(z.toJSONSchema(output)) },
+          default: { description: 'Error', content: json(z.toJSONSchema(errorSchema)) },
         },
       },
     };
   }
   return {
     openapi: '3.1.0',
-    info: { title: 'Control door of `ordeal serve`', version: '1' },
+    info: { title: 'Control API of `ordeal serve`', version: '1' },
     paths,
   };
 }

@@ -32,7 +32,7 @@ export const operations = {
   state: operation({
     method: 'GET',
     path: '/state',
-    does: 'Brokers, leaders, replicas in sync, groups and their coordinators',
+    does: 'Returns the brokers, partition leaders, ISRs, groups and coordinators',
     input: nothing,
     output: stateSchema,
     run: (_, cluster) => cluster.state(),
@@ -40,7 +40,7 @@ export const operations = {
   waitFor: operation({
     method: 'POST',
     path: '/wait',
-    does: 'Answers with the state as soon as all of `until` holds; 408 when it does not in time',
+    does: 'Waits until the condition `until` holds and returns the state. Responds with 408 after `timeoutMs`',
     input: z.strictObject({
       until: conditionSchema,
       timeoutMs: z.int().min(0).max(600_000).default(30_000),
@@ -51,7 +51,7 @@ export const operations = {
   strike: operation({
     method: 'POST',
     path: '/faults',
-    does: 'Strikes a fault now; it ends after durationMs, or when it is ended',
+    does: 'Injects a fault now. It lasts for `durationMs`, or until it is ended',
     input: liveFaultSchema,
     output: reportSchema,
     run: (fault, cluster) => cluster.strikes.strike(fault),
@@ -59,7 +59,7 @@ export const operations = {
   faults: operation({
     method: 'GET',
     path: '/faults',
-    does: 'All faults, those that are over too, with what they did so far',
+    does: 'Lists all faults, including ended ones, with their effects',
     input: nothing,
     output: reports,
     run: (_, cluster) => cluster.strikes.reports(),
@@ -67,7 +67,7 @@ export const operations = {
   end: operation({
     method: 'DELETE',
     path: '/faults/{id}',
-    does: 'Ends a fault and tells what it did',
+    does: 'Ends a fault and returns its effect',
     input: z.strictObject({ id: z.coerce.number().int().min(1) }),
     output: reportSchema,
     run({ id }, cluster) {
@@ -79,7 +79,7 @@ export const operations = {
   endAll: operation({
     method: 'DELETE',
     path: '/faults',
-    does: 'Ends all faults, and those that are still to come',
+    does: 'Ends all active faults and cancels the scheduled ones',
     input: nothing,
     output: reports,
     run: (_, cluster) => cluster.strikes.endAll(),
@@ -87,7 +87,7 @@ export const operations = {
   play: operation({
     method: 'POST',
     path: '/plans',
-    does: "Plays the faults of a plan, a saved one of a trial too: each at its `atMs` from now, or when its trigger is seen. The plan's workload is left to your clients",
+    does: "Schedules the faults of a plan, such as one saved from a trial. Each is injected `atMs` from now, or when its trigger fires. The plan's workload is ignored",
     input: z.looseObject({ faults: z.array(liveFaultSchema).min(1).max(10_000) }),
     output: reports,
     run: ({ faults }, cluster) => cluster.strikes.play(faults),

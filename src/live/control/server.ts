@@ -64,12 +64,12 @@ async function answer(cluster: LiveCluster, request: IncomingMessage): Promise<A
   if (foreign !== null) return problem(403, foreign);
   const { pathname } = new URL(request.url ?? '/', 'http://localhost');
   if (pathname === '/' || pathname === '/openapi.json') {
-    return request.method === 'GET' ? [200, openApi()] : problem(405, 'GET alone');
+    return request.method === 'GET' ? [200, openApi()] : problem(405, 'only GET is allowed');
   }
   const found = operationAt(request.method ?? '', pathname);
   if (typeof found === 'string') return problem(404, found);
   const body = await readBody(request);
-  if (body === null) return problem(413, `more than ${mostBodyBytes} bytes`);
+  if (body === null) return problem(413, `the request body exceeds ${mostBodyBytes} bytes`);
   try {
     const given = body === '' ? {} : JSON.parse(body);
     return [200, await perform(found.name, { ...given, ...found.fields }, cluster)];
@@ -90,7 +90,7 @@ function foreignness({ headers }: IncomingMessage): string | null {
   const name = (headers.host ?? '').replace(/:\d+$/, '');
   if (name !== host && name !== 'localhost') return `the Host header must be ${host}`;
   const isOfPage = headers.origin !== undefined || headers['sec-fetch-site'] !== undefined;
-  return isOfPage ? 'web pages are not served' : null;
+  return isOfPage ? 'requests from web pages are not allowed' : null;
 }
 
 interface Found {
@@ -108,7 +108,7 @@ function operationAt(method: string, pathname: string): Found | string {
     }
   }
   const all = Object.values(operations).map(({ method: own, path }) => `${own} ${path}`);
-  return `there is no ${method} ${pathname}, but ${all.join(', ')} and GET /openapi.json`;
+  return `there is no route ${method} ${pathname}. The routes are ${all.join(', ')} and GET /openapi.json`;
 }
 
 /** Null where it is too long. */

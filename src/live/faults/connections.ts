@@ -26,7 +26,7 @@ export const oneWayPartition = asInTrial(oneWayInTrial, {
 
 export const lag = liveKind({
   name: 'lag',
-  does: "each of the target's requests, and each answer, takes `lagMs` longer, and as long as its bytes do at `bytesPerSecond`, where that is given; of a broker those that it is sent",
+  does: 'delays each request and each response of the target by `lagMs`. `bytesPerSecond` also limits the bandwidth. On a broker it acts on the requests of all clients',
   onClients: true,
   fields: {
     lagMs: z.int().min(0).max(60_000).default(500),
@@ -36,12 +36,20 @@ export const lag = liveKind({
     ordered(struck, arena, (whose) => ({ does: 'lag', whose, lagMs, bytesPerSecond })),
 });
 
-export const cut = liveKind({
-  name: 'cut',
-  does: "the target's connections close, and new ones as soon as something is asked over them; of a broker those to clients",
+export const disconnect = liveKind({
+  name: 'disconnect',
+  does: "closes the target's connections, and closes new ones at their first request. On a broker it acts on the connections of all clients",
   onClients: true,
   fields: {},
   strike: (_, struck, arena) => ordered(struck, arena, (whose) => ({ does: 'cut', whose })),
+});
+
+/** The former name. */
+export const cut = liveKind({
+  ...disconnect,
+  name: 'cut',
+  strike: (fault, struck, arena) =>
+    disconnect.strike({ ...fault, kind: 'disconnect' }, struck, arena),
 });
 
 /** An order at each machine struck about all its clients; about one client, at every broker. */

@@ -4,26 +4,29 @@
  * only a real client can be met by is added.
  */
 import * as z from 'zod';
+import { needsField } from '../../trial/faults/fields.ts';
 import type { ActiveFault, FaultKind } from '../../trial/faults/kind.ts';
 import { sightOf } from '../../trial/faults/sights.ts';
-import { triggerSchema } from '../../trial/faults/trigger.ts';
+import { whenSchema } from '../../trial/faults/trigger.ts';
 import { isTold } from '../machines/machine.ts';
 import type { Arena } from './arena.ts';
 
 const time = z.int().min(0).max(43_200_000);
 
 const commonFields = {
-  /** In a played plan: milliseconds since it began; with `when`, from when on it may be seen. */
+  /** In a plan: milliseconds since the plan started. With `when`, when the trigger is armed. */
   atMs: time.default(0),
-  when: triggerSchema
-    .refine(({ seen }) => isTold(sightOf(seen)), { error: 'Only a simulation sees that in time' })
+  when: whenSchema
+    .refine(({ seen }) => isTold(sightOf(seen)), {
+      error: 'this event is available only in a simulated cluster',
+    })
     .optional(),
   /** A broker, a role, or a client by its id. */
   target: z.string().min(1).max(300),
-  /** Until it is ended where this is not given. */
+  /** If omitted, the fault lasts until it is ended. */
   durationMs: time.optional(),
-  /** Other than `nothing`: it strikes only while the cluster is whole. */
-  needs: z.enum(['nothing', 'recovered', 'copy', 'whole']).default('nothing'),
+  /** With any value but `nothing`, the fault is injected only if the cluster is healthy. */
+  needs: needsField,
 };
 
 type SchemaOf<Name extends string, F extends z.ZodRawShape> = z.ZodObject<

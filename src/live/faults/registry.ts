@@ -4,10 +4,10 @@
  */
 import * as z from 'zod';
 import type { ActiveFault } from '../../trial/faults/kind.ts';
-import { faultKindNames } from '../../trial/faults/registry.ts';
-import { errorAnswer, lostAnswer } from './answers.ts';
+import { acceptedKindNames } from '../../trial/faults/registry.ts';
+import { errorAnswer, errorResponse, lostAnswer, lostResponse } from './answers.ts';
 import type { Arena } from './arena.ts';
-import { clog, cut, isolate, lag, oneWayPartition } from './connections.ts';
+import { clog, cut, disconnect, isolate, lag, oneWayPartition } from './connections.ts';
 import { fullDisk } from './full-disk.ts';
 import type { Struck } from './kind.ts';
 import { moveLeader } from './move-leader.ts';
@@ -21,9 +21,9 @@ const kinds = [
   oneWayPartition,
   clog,
   lag,
-  cut,
-  lostAnswer,
-  errorAnswer,
+  disconnect,
+  lostResponse,
+  errorResponse,
   fullDisk,
   moveLeader,
 ] as const;
@@ -36,15 +36,18 @@ export const liveFaultSchema = z.discriminatedUnion('kind', [
   oneWayPartition.schema,
   clog.schema,
   lag.schema,
+  disconnect.schema,
+  lostResponse.schema,
+  errorResponse.schema,
+  fullDisk.schema,
+  moveLeader.schema,
   cut.schema,
   lostAnswer.schema,
   errorAnswer.schema,
-  fullDisk.schema,
-  moveLeader.schema,
 ]);
 
 export type LiveFault = z.output<typeof liveFaultSchema>;
-/** A fault on a live cluster. `docs/testing-your-app.md` has the kinds and targets. */
+/** A fault on a live cluster. The fault reference lists the kinds and targets. */
 export type LiveFaultInput = z.input<typeof liveFaultSchema>;
 
 /** Any kind, its parameters unknown. */
@@ -57,14 +60,16 @@ export interface AnyLiveKind {
 
 export const liveKinds = kinds as unknown as readonly AnyLiveKind[];
 
-const byName = new Map(liveKinds.map((kind) => [kind.name, kind]));
+const formerKinds = [cut, lostAnswer, errorAnswer] as unknown as readonly AnyLiveKind[];
+
+const byName = new Map([...liveKinds, ...formerKinds].map((kind) => [kind.name, kind]));
 
 export const liveKindOf = ({ kind }: LiveFault): AnyLiveKind => byName.get(kind)!;
 
 /** Why a kind of fault cannot be had here although it exists; null for all others. */
 export function simulationOnly(kind: unknown): string | null {
-  const known: readonly unknown[] = faultKindNames;
+  const known: readonly unknown[] = acceptedKindNames;
   if (byName.has(String(kind)) || !known.includes(kind)) return null;
-  const names = [...byName.keys()].join(', ');
-  return `${kind}: only a simulation can do that: put it into a scenario. Here there are ${names}`;
+  const names = liveKinds.map(({ name }) => name).join(', ');
+  return `${kind} is available only in a simulated cluster: use it in a scenario. A live cluster supports ${names}`;
 }

@@ -12,7 +12,7 @@ const client = /^client (.+)$/;
 /** In a trial clients are known by their machines, and transactional ids are their names. */
 const transactions = {
   form: 'transaction coordinator of <transactional id>',
-  means: 'the broker that leads the partition in which its transactions are kept',
+  means: 'the coordinator of that transactional id',
 };
 
 /** What a live cluster adds to the targets of a trial. */
@@ -31,11 +31,11 @@ export function struckBy(target: string, stage: Stage): Struck {
     return { machines: transactionCoordinatorOf.resolve(transactional, stage), client: null };
   }
   const problem = targetProblem(target, { roster, partitions: [...view.partitions.keys()] });
-  if (problem !== null) throw new RangeError(`${problem}, nor ${clientTarget.form}`);
+  if (problem !== null) throw new RangeError(`${problem}, or ${clientTarget.form}`);
   return { machines: resolveTarget(target, stage), client: null };
 }
 
-const ofTrialsOnly = /<client>|<process>|member of|^rack|who asked/;
+const ofTrialsOnly = /<client>|<process>|member of|^rack|trigger client/;
 
 export const liveTargets = [
   ...targetKinds.filter(({ form }) => !ofTrialsOnly.test(form)),

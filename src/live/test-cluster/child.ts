@@ -107,7 +107,9 @@ function identityOf(directory: string, brokers: number): string {
   }
   const kept = JSON.parse(readFileSync(file, 'utf8')) as { clusterId: string; brokers: number };
   if (kept.brokers === brokers) return kept.clusterId;
-  throw new RangeError(`brokers: ${file} was made with ${kept.brokers}, not ${brokers}`);
+  throw new RangeError(
+    `brokers: ${file} was created with ${kept.brokers} brokers, not ${brokers}: use that number or another data directory`,
+  );
 }
 
 /** Loaded only where it is wanted: HTTP takes longer to load than a node does to start. */

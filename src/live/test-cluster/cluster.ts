@@ -12,39 +12,46 @@ import type { FaultReport } from '../strikes.ts';
 import type { Answer, Call, Started } from './messages.ts';
 import type { ClusterOptions } from './options.ts';
 
-/** A fault that has struck. With `await using` it ends with its block. */
-export interface FaultInForce extends FaultReport, AsyncDisposable {
-  /** Ends it, and tells what it did. */
+/** An injected fault. With `await using`, it ends at the end of the block. */
+export interface InjectedFault extends FaultReport, AsyncDisposable {
+  /** Ends the fault and returns its effect. */
   end(): Promise<FaultReport>;
 }
 
+/** @deprecated Use `InjectedFault`. */
+export type FaultInForce = InjectedFault;
+
+/** A live cluster on this computer, as `cluster()` returns it. */
 export interface Cluster extends AsyncDisposable {
   /** `127.0.0.1:20001`, one for each broker. */
   readonly brokers: readonly string[];
   /** The same for `bootstrap.servers`: `127.0.0.1:20001,127.0.0.1:20002`. */
   readonly bootstrap: string;
-  /** Where the brokers keep their files. */
+  /** The brokers' data directory. */
   readonly data: string;
-  /** Address of the control door; null where none was asked for. */
+  /** The URL of the control API; null unless the option `control` was set. */
   readonly control: string | null;
   /**
-   * Strikes a fault now: it ends after `durationMs`, or when it is ended. Kinds and targets are
-   * those of plans. Rejects where nobody is meant by the target.
+   * Injects a fault now. It lasts for `durationMs`, or until it is ended. Rejects with a RangeError
+   * if the target matches no broker.
    */
-  strike(fault: LiveFaultInput): Promise<FaultInForce>;
-  /** Plays the faults of a plan, each at its `atMs` from now, and does not wait for them. */
+  inject(fault: LiveFaultInput): Promise<InjectedFault>;
+  /** @deprecated Use `inject`. */
+  strike(fault: LiveFaultInput): Promise<InjectedFault>;
+  /** Schedules the faults of a plan, each `atMs` from now. Does not wait for them. */
   play(plan: { readonly faults: readonly LiveFaultInput[] }): Promise<FaultReport[]>;
-  /** All faults so far, and what each did. */
+  /** Lists all faults so far, with their effects. */
   faults(): Promise<FaultReport[]>;
+  /** Ends all active faults and cancels the scheduled ones. */
   endFaults(): Promise<FaultReport[]>;
   state(): Promise<ClusterState>;
-  /** Resolves as soon as all of the condition holds; rejects after `timeoutMs`, 30 s by default. */
+  /** Resolves when the condition holds. Rejects after `timeoutMs`, 30 s by default. */
   waitFor(condition: Condition, options?: { readonly timeoutMs?: number }): Promise<ClusterState>;
-  /** Ends the cluster; temporary data go with it. */
+  /** Stops the cluster and deletes its data directory if that is temporary. */
   close(): Promise<void>;
 }
 
-/** Starts a cluster of three brokers, or as `options` say, and resolves when it serves. */
+/** Starts a live cluster, with three brokers by default. Resolves when it is ready for clients. */
 export async function cluster(options: ClusterOptions = {}): Promise<Cluster> {
   const link = new Link();
   try {
@@ -62,16 +69,18 @@ function clusterOver(link: Link, { bootstrap, directory, isTemporary, control }:
     if (!isTemporary && link.isOpen) await ask('stop');
     await link.end();
   };
+  const inject = async (fault: LiveFaultInput): Promise<InjectedFault> => {
+    const report = await ask<FaultReport>('strike', fault);
+    const end = () => ask<FaultReport>('end', { id: report.id });
+    return { ...report, end, [Symbol.asyncDispose]: async () => void (await end()) };
+  };
   return {
     brokers: bootstrap.split(','),
     bootstrap,
     data: directory,
     control,
-    async strike(fault) {
-      const report = await ask<FaultReport>('strike', fault);
-      const end = () => ask<FaultReport>('end', { id: report.id });
-      return { ...report, end, [Symbol.asyncDispose]: async () => void (await end()) };
-    },
+    inject,
+    strike: inject,
     play: ({ faults }) => ask('play', { faults }),
     faults: () => ask('faults'),
     endFaults: () => ask('endAll'),
@@ -118,7 +127,7 @@ class Link {
     this.#ended = new Promise((resolve) => {
       const over = (): void => {
         for (const { reject } of this.#waiting.values()) {
-          reject(new Error('the process of the cluster has ended'));
+          reject(new Error('the cluster process has exited'));
         }
         this.#waiting.clear();
         this.onExit();

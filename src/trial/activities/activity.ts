@@ -22,7 +22,7 @@ const baseFields = {
   /** Milliseconds since chaos began. */
   atMs: z.int().min(0).max(mostMs).default(0),
   /** Who does it: `a1` the administrator, `p1` a producer, `c1` a consumer, `m1` a member of a group. */
-  by: z.string().regex(/^[apcm][1-9][0-9]{0,2}$/, 'a client: a1, p1, c1, m1'),
+  by: z.string().regex(/^[apcm][1-9][0-9]{0,2}$/, 'expected a built-in client: a1, p1, c1, m1'),
 };
 
 type BaseFields = typeof baseFields;

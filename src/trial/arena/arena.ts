@@ -26,3 +26,17 @@ export interface Arena {
   /** Told when a machine's disk is replaced by an empty one. */
   readonly onDiskReplaced: (machine: string) => void;
 }
+
+/** What a fault kind's `inject` can act on. */
+export interface FaultContext extends Arena {
+  /** The names of the trial's machines, by role. */
+  readonly topology: Roster;
+  /** Whether the brokers are registered and their partitions fully replicated. */
+  readonly health: Wholeness;
+}
+
+export const contextOf = (arena: Arena): FaultContext => ({
+  ...arena,
+  topology: arena.roster,
+  health: arena.wholeness,
+});

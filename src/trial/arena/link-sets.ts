@@ -1,6 +1,7 @@
 /** Which links lie between whom: what faults of the network act on. */
 import type { Link } from '../../sim/link.ts';
 import type { Arena } from './arena.ts';
+import { profileOf } from './profile.ts';
 
 export type Whom = 'brokers' | 'nodes' | 'clients' | 'everybody';
 
@@ -26,8 +27,9 @@ export function linksOf(machine: string, arena: Arena): Link[] {
   return [...linksBetween(others, [machine], arena), ...linksBetween([machine], others, arena)];
 }
 
-/** The nodes, beginning with the target. */
+/** The nodes, or the instances of the target's service, beginning with the target. */
 export function ringFrom(target: string, { roster }: Arena): string[] {
-  const start = Math.max(0, roster.nodes.indexOf(target));
+  const start = roster.nodes.indexOf(target);
+  if (start < 0) return [...profileOf(target, roster).instances];
   return [...roster.nodes.slice(start), ...roster.nodes.slice(0, start)];
 }

@@ -50,9 +50,9 @@ export class LinkFaults {
 export const obstructionWords = {
   segmentsHeld: 'held % segments',
   bytesHeld: '% bytes in all',
-  connectionsReset: 'gave up % connections',
-  connectsFailed: 'left % connects unanswered',
-  resetsLost: 'kept % resets from arriving',
+  connectionsReset: 'timed out % connections',
+  connectsFailed: 'blocked % connection attempts',
+  resetsLost: 'dropped % resets',
 } as const;
 
 export type LinkCounts = Record<keyof typeof obstructionWords, number>;

@@ -1,6 +1,7 @@
 import type { Host } from '../../host/host.ts';
 import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
 import { showAnswered } from '../../kafka/rpc/tap.ts';
+import type { Roster } from './roster.ts';
 
 /** A request that a node has read and not taken up yet. */
 export interface Arrival {
@@ -39,6 +40,21 @@ export class RequestsUnderFault {
     this.#catchers.set(machine, catchers);
     return catchers;
   }
+}
+
+/** Offers the catcher the requests that a node receives, or that a client sends to brokers. */
+export function catchRequestsOf(
+  machine: string,
+  { requests, roster }: { readonly requests: RequestsUnderFault; readonly roster: Roster },
+  catcher: Catcher,
+): () => void {
+  if (roster.nodes.includes(machine)) return requests.catch(machine, catcher);
+  const sent: Catcher = (arrival) =>
+    machineOfPeer(arrival.request.session.peer) === machine && catcher(arrival);
+  const releases = roster.brokers.map((broker) => requests.catch(broker, sent));
+  return () => {
+    for (const release of releases) release();
+  };
 }
 
 /** The same request; in place of its answer, whichever, `end` runs. Checkers still see that. */

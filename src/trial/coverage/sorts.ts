@@ -2,6 +2,7 @@
 import { marks } from '../../kafka/marks.ts';
 import { kafkaPoints } from '../../kafka/points.ts';
 import { worldMarks } from '../../sim/marks.ts';
+import { storedName } from '../faults/aliases.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { properties } from '../properties/registry.ts';
 import { targetKinds } from '../targets/registry.ts';
@@ -71,14 +72,14 @@ const fault = {
 const kind = {
   name: 'kind',
   title: 'fault kinds that took effect',
-  members: membersOf(faultKinds.map(({ name, does }) => [name, does])),
+  members: membersOf(faultKinds.map(({ name, does }) => [storedName(name), does])),
   shows: 'missing',
 } as const satisfies Sort;
 
 const target = {
   name: 'target',
   title: 'fault targets that were affected',
-  members: membersOf(targetKinds.map(({ form, means }) => [form, means])),
+  members: membersOf(targetKinds.map(({ form, means }) => [storedName(form), means])),
   shows: 'missing',
 } as const satisfies Sort;
 

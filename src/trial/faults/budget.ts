@@ -14,6 +14,19 @@ import type { ClusterView } from '../history/cluster-view.ts';
 import type { AnyFaultKind } from './kind.ts';
 import { type Fault, kindOf } from './registry.ts';
 
+/** Why a fault is skipped. */
+export interface Skip {
+  /** Part of the digest, so its wording is fixed. */
+  readonly label: string;
+  /** What the user reads. */
+  readonly reason: string;
+}
+
+const overBudget = (label: string, reason: string = label): Skip => ({
+  label: `beyond the budget while ${label}`,
+  reason: `it would exceed the fault budget: ${reason}`,
+});
+
 export class Budget {
   readonly #wholeness: Wholeness;
   readonly #view: ClusterView;
@@ -55,7 +68,7 @@ export class Budget {
   }
 
   /** Why the budget does not allow this fault now; null when it does. */
-  unmetNeed(fault: Fault, machines: readonly string[]): string | null {
+  unmetNeed(fault: Fault, machines: readonly string[]): Skip | null {
     const { needs } = fault;
     if (!this.#concerns(machines)) return null;
     if (kindOf(fault, this.#kinds).harm === 'replaces-disk' && needs !== 'nothing') {
@@ -63,15 +76,21 @@ export class Budget {
       const { voters } = this.#roster;
       const lost = voters.filter((voter) => replaced.has(voter)).length;
       if (lost > 0 && !sparesVoter(voters.length, lost))
-        return 'beyond the budget while so many other voters have new disks';
+        return overBudget(
+          'so many other voters have new disks',
+          'too many voters have replaced disks',
+        );
     }
     if (needs === 'nothing' || (needs === 'recovered' && this.#hasRecovered())) return null;
     // That of a dead process counts as an unclean return, and costs the living one its eligibility.
-    if (this.#lateRegistrations.size > 0) return 'beyond the budget while registrations come late';
-    if (needs !== 'whole') return this.#missingCopy(machines);
+    if (this.#lateRegistrations.size > 0)
+      return overBudget('registrations come late', 'broker registrations are delayed');
+    if (needs !== 'whole' && needs !== 'healthy') return this.#missingCopy(machines);
     const threat = this.#threat(destroysData) ?? this.#threat((harm) => harm === 'ends-process');
-    const obstacle = threat === null ? this.#wholeness.obstacle() : `${threat.kind} is in force`;
-    return obstacle === null ? null : `beyond the budget while ${obstacle}`;
+    if (threat !== null)
+      return overBudget(`${threat.kind} is in force`, `${threat.kind} is active`);
+    const obstacle = this.#wholeness.obstacle();
+    return obstacle === null ? null : overBudget(obstacle);
   }
 
   /** The cluster loses nothing with a machine that is none of its nodes. */
@@ -86,7 +105,7 @@ export class Budget {
    * left as the ISR. So no good one is struck together with such a one either. One of the others
    * must stay, whether a reassignment ends or is taken back.
    */
-  #missingCopy(machines: readonly string[]): string | null {
+  #missingCopy(machines: readonly string[]): Skip | null {
     const { machineOf } = this.#roster;
     const endangered = new Set(machines);
     for (const strike of this.#inForce.values()) for (const name of strike) endangered.add(name);
@@ -99,7 +118,10 @@ export class Budget {
       const struck = isr.filter((node) => !others.includes(node));
       const takesGoodOne = struck.length > 1 && !struck.every(isPresent);
       if (!others.some(stays) || !others.every(isSafe) || takesGoodOne)
-        return `beyond the budget while others may lack ${partition}`;
+        return overBudget(
+          `others may lack ${partition}`,
+          `${partition} has no other safe in-sync replica`,
+        );
     }
     return null;
   }

@@ -3,7 +3,7 @@ import type { Arena } from '../arena/arena.ts';
 import type { ActiveFault } from './kind.ts';
 
 export const powerWords = {
-  powerCut: 'took the power',
+  powerCut: 'cut the power',
   connectionsSilenced: 'silenced % connections',
   writesLost: 'lost % writes',
   writesTorn: 'tore % writes',

@@ -1,5 +1,6 @@
 /** What kinds that damage stored bytes have in common. */
 import * as z from 'zod';
+import type { Roster } from '../arena/roster.ts';
 
 const logFile = /\.log$/;
 const quorumFile = /^__cluster_metadata-0\//;
@@ -28,4 +29,6 @@ export const findsDamage = ({
 /** Records unless a plan says otherwise: what else is damaged nobody heals. */
 export const placeField = z.enum(placeNames).default('records');
 
-export const isAt = (place: Place): ((path: string) => boolean) => places[place];
+/** A user's machine has no Kafka logs: its records are whatever it stores. */
+export const isAt = (place: Place, machine: string, { own }: Roster): ((path: string) => boolean) =>
+  places[[...own.values()].flat().includes(machine) ? 'anything' : place];

@@ -7,27 +7,29 @@ import { microsToMs, msToMicros } from '../../base/time.ts';
 import type { Arena } from '../arena/arena.ts';
 import { resolveTarget } from '../targets/registry.ts';
 import type { Stage } from '../targets/target.ts';
+import { storedName } from './aliases.ts';
 import { Budget } from './budget.ts';
 import type { ActiveFault, AnyFaultKind, Effect } from './kind.ts';
+import { type Placement, place } from './placement.ts';
 import { completeFault, type Fault, type FaultKindName, kindOf } from './registry.ts';
 import type { Moment } from './sights.ts';
-import { subjectOf, triggerInWords, Watch } from './trigger.ts';
+import { subjectOf, triggerNeverFired, Watch } from './trigger.ts';
 
-/** What became of one fault of the plan: plain data. */
+/** The outcome of one fault of the plan. */
 export interface FaultReport {
-  /** Its place in the plan. */
+  /** Its index in the plan. */
   readonly id: number;
   readonly kind: FaultKindName;
-  /** Virtual milliseconds since the trial began; −1 when its trigger was never seen. */
+  /** Virtual milliseconds since the trial began; −1 if its trigger never fired. */
   readonly at: number;
   /** As planned: a machine or a role. */
   readonly target: string;
-  /** Whom it struck, and what it did there, counted by name; empty when it did not strike. */
+  /** The affected machines, with counters of the effect on each. Empty if it was skipped. */
   readonly struck: readonly { readonly machine: string; readonly effect: Effect }[];
-  /** Why it did not strike; null when it did. */
+  /** Why it was skipped; null if it was injected. */
   readonly withheld: string | null;
   readonly tookEffect: boolean;
-  /** Of a kind that the scenario brings: its words, since nobody else has them. */
+  /** The `messages` of a custom kind. */
   readonly words?: AnyFaultKind['words'];
 }
 
@@ -36,6 +38,7 @@ interface Strike {
   readonly fault: Fault;
   readonly atMs: number;
   readonly struck: readonly { readonly machine: string; readonly active: ActiveFault }[];
+  readonly placed: Placement;
   readonly withheld: string | null;
 }
 
@@ -51,7 +54,7 @@ interface Armed {
 export interface FaultFact {
   readonly is: 'fault';
   readonly step: 'strikes' | 'ends' | 'withheld';
-  /** Its place in the plan. */
+  /** Its index in the plan. */
   readonly id: number;
   readonly kind: FaultKindName;
   readonly target: string;
@@ -67,6 +70,16 @@ const faultFact = (
   { kind, target }: Fault,
   more: Partial<FaultFact>,
 ): FaultFact => ({ is: 'fault', step, id, kind, target, ...more });
+
+/** Part of the digest: the same for a current name and its former one. */
+const labelOf = ({ kind, target }: Fault): string => `${storedName(kind)} on ${storedName(target)}`;
+
+const nowhere: Placement = {
+  counted: [],
+  injected: [],
+  affected: [],
+  reason: 'no machine has that role',
+};
 
 export class FaultExecutor {
   readonly #arena: Arena;
@@ -90,7 +103,7 @@ export class FaultExecutor {
     for (const [id, planned] of faults.entries()) {
       if (planned.byHand === true) continue;
       const fault = completeFault(planned, this.#kinds);
-      const label = `fault ${fault.kind} on ${fault.target}`;
+      const label = `fault ${labelOf(fault)}`;
       this.#arena.world.schedule(msToMicros(fault.atMs), label, () => this.#begin(id, fault));
     }
   }
@@ -114,7 +127,7 @@ export class FaultExecutor {
     const seen = { seen: [machineOf(subjectOf(observation))], asked };
     this.#armed = this.#armed.filter((one) => one !== armed);
     const { id, fault, afterMs } = armed;
-    const label = `fault ${fault.kind} on ${fault.target}`;
+    const label = `fault ${labelOf(fault)}`;
     this.#arena.world.schedule(msToMicros(afterMs), label, () => this.#strike(id, fault, seen));
   }
 
@@ -122,15 +135,18 @@ export class FaultExecutor {
   endAll(): void {
     this.#over = true;
     for (const { id, fault } of this.#armed) {
-      this.#withhold(id, fault, -1, `${triggerInWords(fault.when!)} never came`);
+      this.#withhold(id, fault, -1, triggerNeverFired(fault.when!));
     }
     this.#armed = [];
     for (const strike of [...this.#inForce]) this.#end(strike);
   }
 
   reports(): FaultReport[] {
-    return this.#strikes.map(({ id, fault, atMs, struck, withheld }) => {
-      const effects = struck.map(({ machine, active }) => ({ machine, effect: active.effect() }));
+    return this.#strikes.map(({ id, fault, atMs, struck, placed, withheld }) => {
+      const effects = placed.affected.map((machine) => {
+        const { active } = struck.find((one) => one.machine === machine)!;
+        return { machine, effect: active.effect() };
+      });
       return {
         id,
         kind: fault.kind,
@@ -155,7 +171,8 @@ export class FaultExecutor {
       return;
     }
     const { roster, view } = this.#arena;
-    const watch = new Watch(fault.when, roster.machineOf, view);
+    const instances = roster.own.get(fault.when.of ?? '');
+    const watch = new Watch(fault.when, roster.machineOf, view, instances);
     this.#armed.push({ id, fault, afterMs: fault.when.afterMs, watch });
   }
 
@@ -165,44 +182,51 @@ export class FaultExecutor {
     const atMs = microsToMs(world.now);
     const stage = { roster, view, lastStruck: this.#lastStruck, ...seen };
     const machines = resolveTarget(fault.target, stage);
-    const withheld =
-      machines.length === 0 ? 'nobody has that role' : this.#budget.unmetNeed(fault, machines);
-    if (withheld !== null) {
-      const told = `${fault.kind} on ${fault.target}: ${withheld}`;
-      world.note('fault withheld', told, () => faultFact('withheld', id, fault, { withheld }));
-      this.#withhold(id, fault, atMs, withheld);
+    const kind = kindOf(fault, this.#kinds);
+    const placed = machines.length === 0 ? nowhere : place(kind, fault, machines, roster);
+    const { counted, injected, affected, reason } = placed;
+    const skip =
+      counted.length === 0
+        ? { label: 'nobody has that role', reason: reason! }
+        : this.#budget.unmetNeed(fault, counted);
+    const skipped = (withheld: string) => () => faultFact('withheld', id, fault, { withheld });
+    if (skip !== null) {
+      world.note('fault withheld', `${labelOf(fault)}: ${skip.label}`, skipped(skip.reason));
+      this.#withhold(id, fault, atMs, skip.reason);
       return;
     }
+    const { durationMs } = fault;
     world.note(
       'fault',
-      `${fault.kind} on ${fault.target} (${machines.join(', ')}) for ${fault.durationMs} ms`,
-      () => faultFact('strikes', id, fault, { machines, durationMs: fault.durationMs }),
+      `${labelOf(fault)} (${counted.join(', ')}) for ${durationMs} ms`,
+      reason === null
+        ? () => faultFact('strikes', id, fault, { machines: affected, durationMs })
+        : skipped(reason),
     );
-    this.#lastStruck = machines;
-    const kind = kindOf(fault, this.#kinds);
-    const struck = machines.map((name) => {
-      const strike = { fault, machine: world.machine(name), machines, arena: this.#arena };
+    this.#lastStruck = counted;
+    const struck = injected.map((name) => {
+      const strike = { fault, machine: world.machine(name), machines: counted, arena: this.#arena };
       return { machine: name, active: kind.strike(strike) };
     });
-    const strike: Strike = { id, fault, atMs, struck, withheld: null };
+    const strike: Strike = { id, fault, atMs, struck, placed, withheld: reason };
     this.#strikes.push(strike);
     this.#inForce.add(strike);
-    this.#budget.struck(fault, machines);
-    world.schedule(msToMicros(fault.durationMs), `end of ${fault.kind} on ${fault.target}`, () =>
-      this.#end(strike),
-    );
+    this.#budget.struck(fault, counted);
+    world.schedule(msToMicros(durationMs), `end of ${labelOf(fault)}`, () => this.#end(strike));
   }
 
   #withhold(id: number, fault: Fault, atMs: number, withheld: string): void {
-    this.#strikes.push({ id, fault, atMs, struck: [], withheld });
+    this.#strikes.push({ id, fault, atMs, struck: [], placed: nowhere, withheld });
   }
 
   #end(strike: Strike): void {
     if (!this.#inForce.delete(strike)) return;
-    const { id, fault } = strike;
-    const machines = strike.struck.map(({ machine }) => machine);
-    this.#arena.world.note('fault ends', `${fault.kind} on ${machines.join(', ')}`, () =>
-      faultFact('ends', id, fault, { machines }),
+    const { id, fault, placed } = strike;
+    const { counted, affected: machines } = placed;
+    this.#arena.world.note(
+      'fault ends',
+      `${storedName(fault.kind)} on ${counted.join(', ')}`,
+      machines.length === 0 ? undefined : () => faultFact('ends', id, fault, { machines }),
     );
     for (const { active } of strike.struck) active.end();
     this.#budget.ended(strike.fault);

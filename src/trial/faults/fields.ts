@@ -4,26 +4,34 @@
  */
 import * as z from 'zod';
 import { apiByKey } from '../../kafka/protocol/apis.ts';
-import { triggerSchema } from './trigger.ts';
+import { whenSchema } from './trigger.ts';
 
 /** Half a day to begin in and half a day to last: chaos is over within a day of virtual time. */
 const time = z.int().min(0).max(43_200_000);
 
+/** `whole` is the former name of `healthy`. */
+export const needsField = z
+  .enum(['nothing', 'recovered', 'copy', 'healthy', 'whole'], {
+    error: 'expected nothing, recovered, copy or healthy',
+  })
+  .default('nothing');
+
 export const commonFields = {
-  /** Milliseconds since chaos began; with `when`, from when on it may be seen. */
+  /** Milliseconds since the chaos phase began. With `when`, the time at which the trigger is armed. */
   atMs: time.default(0),
-  when: triggerSchema.optional(),
-  /** A machine or a role; as long as the longest name of a topic allows. */
+  /** Injects the fault after an event instead of at a fixed time. */
+  when: whenSchema.optional(),
+  /** A machine (`b1`) or a role (`leader of orders-0`). */
   target: z.string().min(1).max(300),
   durationMs: time,
-  /** Struck between two events, as by a hand (`ordeal play`), and not by an event of its own. */
+  /** Set on faults that were injected manually in `ordeal play`. */
   byHand: z.literal(true).optional(),
   /**
-   * The budget: a fault may need nothing; that no destroyed data is still being recovered, or else
-   * a copy; a copy: another replica in sync that has each record of the machine's; or that the
-   * cluster is whole. Otherwise it is withheld.
+   * A precondition; the fault is skipped if it does not hold. `copy`: another in-sync replica has
+   * each of the target's records. `recovered`: no destroyed data is still being recovered, or `copy`
+   * holds. `healthy`: all nodes are up and all partitions are fully replicated.
    */
-  needs: z.enum(['nothing', 'recovered', 'copy', 'whole']).default('nothing'),
+  needs: needsField,
 };
 
 export type CommonFields = typeof commonFields;

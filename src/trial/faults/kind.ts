@@ -1,78 +1,112 @@
 /**
- * The contract of a kind of fault: one object in one file, listed in `registry.ts`. Schema, drawing,
- * budget, execution and the documentation all read it; nothing else knows a kind by its name.
+ * The contract of a fault kind: one object in one file, listed in `registry.ts`. Plan schemas,
+ * generation, the fault budget, execution and the reference docs all read it.
  */
 import * as z from 'zod';
 import type { RandomStream } from '../../host/random.ts';
 import type { Machine } from '../../sim/machine.ts';
-import type { Arena } from '../arena/arena.ts';
+import { type Arena, contextOf, type FaultContext } from '../arena/arena.ts';
+import type { MachineProfile } from '../arena/profile.ts';
+import type { Roster } from '../arena/roster.ts';
 import type { Guarantees } from '../guarantees/guarantees.ts';
 import type { Harm } from '../guarantees/harm.ts';
 import { type CommonFields, commonFields } from './fields.ts';
 import type { FaultInput } from './registry.ts';
 
-/**
- * What a fault has done so far, counted by name; counts of zero may be left out. Nothing counted
- * means that it touched nothing.
- */
+/** Counters of what a fault has done so far. A fault with only zero counts had no effect. */
 export type Effect = Readonly<Record<string, number>>;
 
-/** A fault in force on one machine: a guard that ends it, and the count of what it did. */
+/** A fault that is active on one machine. */
 export interface ActiveFault {
-  /** Called once. Puts everything back; of overlapping faults only the last sets a thing free. */
+  /** Undoes the fault. Called once. */
   end(): void;
   effect(): Effect;
 }
 
-/** The fields of a fault of a plan, whatever its kind. */
+/** The fields that every fault in a plan has. */
 export type AnyFault = z.output<z.ZodObject<CommonFields>> & { readonly kind: string };
 
 interface Strike<Fault> {
   readonly fault: Fault;
-  /** The machine struck; a fault on several strikes each in turn. */
+  /** The target machine. If the target is several machines, `inject` runs once for each. */
   readonly machine: Machine;
-  /** All machines that this fault strikes. */
+  /** The names of all target machines. */
   readonly machines: readonly string[];
   readonly arena: Arena;
 }
 
-/** What a kind says of itself; `F` are the zod schemas of the parameters that are its own. */
-export interface FaultKindInput<Name extends string, F extends z.ZodRawShape> {
-  readonly name: Name;
-  /** What happens, in a line of the documentation. */
-  readonly does: string;
-  /**
-   * What one sees when it strikes, in a failure's story: `% is|are cut off for ~`. `%` are the
-   * machines, of which several want the second word; `~` is how long it lasts. Where a kind has
-   * none, its name is told.
-   */
-  readonly seen?: string;
-  /** What the cluster may lose by it; read by the budget. */
+/** The argument of a kind's `inject`. */
+export interface Injection<Fault> extends Strike<Fault> {
+  /** The simulated world and the controls for processes, links, disks and clocks. */
+  readonly context: FaultContext;
+  /** @deprecated Use `context`. */
+  readonly arena: FaultContext;
+}
+
+/** How seeds and the fault budget treat a kind. */
+interface Traits {
+  /** What the cluster can lose by this fault. The fault budget reads it. */
   readonly harm: Harm;
-  /** Why no seed draws it, where none does; it may still be scripted. */
-  readonly notDrawn?: string;
   /**
-   * Whether it means something on a client's machine too; `own`: only where that runs a process of
-   * the scenario's own, which may keep files and answer others.
+   * Whether seeds aim it at clients when `faults.random.targets` is not set. `'own'`: only at the
+   * scenario's `machines`.
    */
   readonly onClients?: boolean | 'own';
-  /** It has a field `api`, by which it strikes single requests. */
+  /** Set if the kind acts on single requests, selected by its field `api`. */
   readonly onRequests?: 'holds' | 'loses' | 'scatters';
-  /** Who leads, and is struck by it for long enough, leads no more. */
+  /** A leader loses its leadership if the fault lasts long enough. */
   readonly unseats?: boolean;
-  /** It touches nothing where brokers have one log directory. */
+  /** It needs brokers with more than one log directory. */
   readonly onSpareDirectories?: boolean;
-  /** It damages what is stored, which brokers find that read their records again soon enough. */
+  /** It corrupts stored data, which brokers detect only by scrubbing their logs. */
   readonly damages?: boolean;
+}
+
+interface Described<Fault> extends Traits {
+  /** Why the configuration does not survive this fault, regardless of `harm`; null if it does. */
+  beyond?(fault: Fault, guarantees: Guarantees): string | null;
+  /**
+   * Why the fault does not apply to this machine, with a remedy; null if it applies. A scenario
+   * that names such a machine is rejected. A target that resolves to one at run time is skipped.
+   */
+  unsupported?(fault: Fault, machine: MachineProfile, topology: Roster): string | null;
+}
+
+type Messages = Readonly<Record<string, string>>;
+type Parameters<F extends z.ZodRawShape> = { readonly [Field in keyof F]?: z.input<F[Field]> };
+
+/** The argument of `faultKind`. `F` holds the zod schemas of the kind's own parameters. */
+export interface FaultKindInput<Name extends string, F extends z.ZodRawShape>
+  extends Described<FaultOf<Name, F>> {
+  readonly name: Name;
+  /** What the fault does, in one line. */
+  readonly description?: string;
+  /**
+   * Its line in a failure's story, such as `% is|are isolated for ~`. `%` stands for the machines,
+   * `~` for the duration, and `a|b` for the singular and the plural.
+   */
+  readonly story?: string;
+  /** If set, seeds never generate this kind, for this reason. It can still be scripted. */
+  readonly notGenerated?: string;
   readonly fields: F;
-  /** Why a configuration does not survive this very fault, whatever the harm of its kind. */
-  beyond?(fault: FaultOf<Name, F>, guarantees: Guarantees): string | null;
-  /** Draws its own parameters; also where there are none. `api`: it is aimed at such requests. */
-  draw(random: RandomStream, api?: string): { readonly [Field in keyof F]?: z.input<F[Field]> };
-  /** Puts it in force. Draws nothing. */
-  strike(strike: Strike<FaultOf<Name, F>>): ActiveFault;
-  /** Counts of its effect in words, `%` for the number. */
-  readonly words: Readonly<Record<string, string>>;
+  /** Generates the kind's own parameters. `api` is set if the fault is aimed at one API. */
+  generate?(random: RandomStream, api?: string): Parameters<F>;
+  /** Starts the fault. Required. It must not use randomness. */
+  inject?(injection: Injection<FaultOf<Name, F>>): ActiveFault;
+  /** A message for each counter of the effect. `%` stands for the count. */
+  readonly messages?: Messages;
+  /** @deprecated Use `description`. */
+  readonly does?: string;
+  /** @deprecated Use `story`. */
+  readonly seen?: string;
+  /** @deprecated Use `notGenerated`. */
+  readonly notDrawn?: string;
+  /** @deprecated Use `generate`. */
+  draw?(random: RandomStream, api?: string): Parameters<F>;
+  /** @deprecated Use `inject`. */
+  strike?(injection: Injection<FaultOf<Name, F>>): ActiveFault;
+  /** @deprecated Use `messages`. */
+  readonly words?: Messages;
 }
 
 type FaultOf<Name extends string, F extends z.ZodRawShape> = z.output<SchemaOf<Name, F>>;
@@ -81,52 +115,63 @@ type SchemaOf<Name extends string, F extends z.ZodRawShape> = z.ZodObject<
   z.core.$strict
 >;
 
+interface Defined<Fault, Generated> extends Described<Fault> {
+  readonly does: string;
+  readonly seen?: string;
+  readonly notDrawn?: string;
+  readonly words: Messages;
+  draw(random: RandomStream, api?: string): Generated;
+  strike(strike: Strike<Fault>): ActiveFault;
+}
+
+/** A fault kind, as `faultKind` returns it. List it in a scenario's `faults.kinds`. */
 export interface FaultKind<Name extends string = string, F extends z.ZodRawShape = z.ZodRawShape>
-  extends FaultKindInput<Name, F> {
-  /** Schema of such a fault in a plan. */
+  extends Defined<FaultOf<Name, F>, Parameters<F>> {
+  readonly name: Name;
+  readonly fields: F;
+  /** The schema of such a fault in a plan. */
   readonly schema: SchemaOf<Name, F>;
-  /** Such a fault as data, for the script of a scenario. */
+  /** Creates such a fault for a scenario's `faults.script`. */
   fault(fields: Omit<z.input<SchemaOf<Name, F>>, 'kind'>): FaultInput;
 }
 
-/** Any kind, its parameters unknown: for who lists kinds and strikes by a plan that was parsed. */
-export interface AnyFaultKind {
+/** A kind whose parameters are unknown. */
+export interface AnyFaultKind extends Defined<AnyFault, object> {
   readonly name: string;
-  readonly does: string;
-  readonly seen?: string;
-  readonly harm: Harm;
-  readonly notDrawn?: string;
-  readonly onClients?: boolean | 'own';
-  readonly onRequests?: 'holds' | 'loses' | 'scatters';
-  readonly unseats?: boolean;
-  readonly onSpareDirectories?: boolean;
-  readonly damages?: boolean;
-  readonly words: Readonly<Record<string, string>>;
   readonly schema: z.ZodType;
-  beyond?(fault: AnyFault, guarantees: Guarantees): string | null;
-  draw(random: RandomStream, api?: string): object;
-  strike(strike: Strike<AnyFault>): ActiveFault;
 }
 
+/** Defines a custom fault kind. Throws a TypeError if `inject` is missing. */
 export function faultKind<const Name extends string, F extends z.ZodRawShape>(
   kind: FaultKindInput<Name, F>,
 ): FaultKind<Name, F> {
+  const { description, story, notGenerated, generate, inject, messages, ...rest } = kind;
+  const start = inject ?? kind.strike;
+  if (typeof start !== 'function')
+    throw new TypeError(`fault kind "${kind.name}": inject must be a function`);
   const schema = z.strictObject({ kind: z.literal(kind.name), ...commonFields, ...kind.fields });
-  return {
-    ...kind,
+  const defined: FaultKind<Name, F> = {
+    ...rest,
+    does: description ?? kind.does ?? kind.name,
+    ...(story === undefined ? {} : { seen: story }),
+    ...(notGenerated === undefined ? {} : { notDrawn: notGenerated }),
+    words: messages ?? kind.words ?? {},
+    draw: generate ?? kind.draw ?? (() => ({})),
+    strike(strike) {
+      const context = contextOf(strike.arena);
+      return start.call({ ...kind, ...defined }, { ...strike, context, arena: context });
+    },
     schema: schema as unknown as SchemaOf<Name, F>,
     fault: (fields) => ({ kind: kind.name, ...fields }) as unknown as FaultInput,
   };
+  return defined;
 }
 
 export const isFaultKind = (given: unknown): boolean =>
   typeof (given as AnyFaultKind | null)?.strike === 'function' &&
   (given as AnyFaultKind).schema instanceof z.ZodType;
 
-/** For kinds without parameters of their own. */
-export const nothingToDraw = (): Record<string, never> => ({});
-
-/** `took the power, lost 3 writes`: an effect in its kind's words; empty when it touched nothing. */
+/** `cut the power, lost 3 writes`: an effect in its kind's messages; empty if there was none. */
 export function effectInWords({ words }: Pick<AnyFaultKind, 'words'>, effect: Effect): string {
   return Object.entries(words)
     .filter(([name]) => (effect[name] ?? 0) !== 0)

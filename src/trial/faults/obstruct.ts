@@ -17,12 +17,13 @@ export function obstruct(links: readonly Link[], how: Obstruction, arena: Arena)
   };
 }
 
-/** The first so many of `machines` and the others do not reach each other. */
-export function separate(
-  machines: readonly string[],
-  firstHalf: number,
-  arena: Arena,
-): ActiveFault {
-  const [a, b] = [machines.slice(0, firstHalf), machines.slice(firstHalf)];
+/** The first half, which is the larger one, and the second. */
+export function halves(machines: readonly string[]): [string[], string[]] {
+  const size = Math.ceil(machines.length / 2);
+  return [machines.slice(0, size), machines.slice(size)];
+}
+
+/** Partitions the machines `a` from the machines `b`, in both directions. */
+export function separate(a: readonly string[], b: readonly string[], arena: Arena): ActiveFault {
   return obstruct([...linksBetween(a, b, arena), ...linksBetween(b, a, arena)], 'block', arena);
 }

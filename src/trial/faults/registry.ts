@@ -5,6 +5,7 @@
  */
 import * as z from 'zod';
 import { issueInWords } from '../settings/issue.ts';
+import { storedName } from './aliases.ts';
 import { commonFields } from './fields.ts';
 import type { AnyFaultKind } from './kind.ts';
 import { bitRot } from './kinds/bit-rot.ts';
@@ -13,7 +14,6 @@ import { clockDrift } from './kinds/clock-drift.ts';
 import { clockJump } from './kinds/clock-jump.ts';
 import { clog } from './kinds/clog.ts';
 import { crash } from './kinds/crash.ts';
-import { cutLink } from './kinds/cut-link.ts';
 import { failedDirectory } from './kinds/failed-directory.ts';
 import { failedSync } from './kinds/failed-sync.ts';
 import { flappingLink } from './kinds/flapping-link.ts';
@@ -21,7 +21,8 @@ import { fullDisk } from './kinds/full-disk.ts';
 import { ignoredSync } from './kinds/ignored-sync.ts';
 import { isolate } from './kinds/isolate.ts';
 import { lateRequest } from './kinds/late-request.ts';
-import { lostAnswer } from './kinds/lost-answer.ts';
+import { cutLink, linkPartition } from './kinds/link-partition.ts';
+import { lostAnswer, lostResponse } from './kinds/lost-response.ts';
 import { majorityRing } from './kinds/majority-ring.ts';
 import { misdirectedWrite } from './kinds/misdirected-write.ts';
 import { oneWayPartition } from './kinds/one-way-partition.ts';
@@ -50,7 +51,7 @@ const kinds = [
   restart,
   wipe,
   isolate,
-  cutLink,
+  linkPartition,
   oneWayPartition,
   split,
   bridge,
@@ -65,7 +66,7 @@ const kinds = [
   readError,
   clockJump,
   clockDrift,
-  lostAnswer,
+  lostResponse,
   lateRequest,
   stragglers,
   slowConnection,
@@ -88,6 +89,7 @@ const stockSchema = z.discriminatedUnion('kind', [
   restart.schema,
   wipe.schema,
   isolate.schema,
+  linkPartition.schema,
   cutLink.schema,
   oneWayPartition.schema,
   split.schema,
@@ -103,6 +105,7 @@ const stockSchema = z.discriminatedUnion('kind', [
   readError.schema,
   clockJump.schema,
   clockDrift.schema,
+  lostResponse.schema,
   lostAnswer.schema,
   lateRequest.schema,
   stragglers.schema,
@@ -119,20 +122,27 @@ const stockSchema = z.discriminatedUnion('kind', [
   ignoredSync.schema,
 ]);
 
-/** A fault of a plan. `docs/scenarios.md` has the kinds and what each takes. */
+/** A fault in a plan. The fault reference lists the kinds and their parameters. */
 export type Fault = z.output<typeof stockSchema>;
 export type FaultInput = z.input<typeof stockSchema>;
 export type FaultKindName = Fault['kind'];
 
 export const faultKinds: readonly AnyFaultKind[] = kinds;
-export const faultKindNames: readonly FaultKindName[] = kinds.map(({ name }) => name);
+
+/** One name for each kind, spelled as the plans of built-in scenarios store it. */
+export const faultKindNames = kinds.map(({ name }) => storedName(name)) as readonly FaultKindName[];
 
 /** Those that a seed may draw. */
-export const drawnKindNames: readonly FaultKindName[] = kinds
-  .filter((kind: AnyFaultKind) => kind.notDrawn === undefined)
-  .map(({ name }) => name);
+export const drawnKindNames: readonly FaultKindName[] = faultKindNames.filter(
+  (_, at) => kinds[at]!.notDrawn === undefined,
+);
 
-const byName = new Map<string, AnyFaultKind>(kinds.map((kind) => [kind.name, kind]));
+const byName = new Map<string, AnyFaultKind>(
+  [...kinds, cutLink, lostAnswer].map((kind) => [kind.name, kind]),
+);
+
+/** Current and former names. */
+export const acceptedKindNames: readonly string[] = [...byName.keys()];
 
 /** `own`: the kinds that a scenario brings. */
 export function kindOf(
@@ -169,8 +179,8 @@ export function ownFaultProblems(fault: Fault, own: readonly AnyFaultKind[]): st
     const issues = kind.schema.safeParse(fault).error?.issues ?? [];
     return issues.map(issueInWords);
   }
-  const known = [...faultKindNames, ...own.map(({ name }) => name)].join(', ');
-  return [`kind: "${fault.kind}" is none of ${known}`];
+  const known = [...kinds, ...own].map(({ name }) => name).join(', ');
+  return [`kind: "${fault.kind}" is not a fault kind. Use one of ${known}`];
 }
 
 /** With the defaults of its kind. */

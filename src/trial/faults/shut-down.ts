@@ -5,7 +5,7 @@ import type { ActiveFault } from './kind.ts';
 
 export const shutDownWords = {
   shutDown: 'shut down and started again',
-  asked: 'asked for a shutdown that is still under way',
+  asked: 'requested a shutdown that has not finished',
 };
 
 /** Asks for a clean shutdown; the machine starts again when the fault ends. */

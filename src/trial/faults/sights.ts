@@ -1,6 +1,7 @@
 /** What a trigger can wait for: each sight says which moments are it. A new one is a line here. */
 import type { NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
+import { currentName, type faultAliases, storedName } from './aliases.ts';
 
 /** A node has written its answer to a request; who asked has not heard it yet. */
 export interface Answered {
@@ -68,28 +69,37 @@ const sights = {
   'quorum-candidate': shown('nodes', 'quorum-state', (o) => o.role === 'candidate'),
   'vote-granted': shown('nodes', 'vote-granted'),
   'quorum-high-watermark-moved': shown('nodes', 'quorum-high-watermark'),
-  'fetch-answered': answered('nodes', 'Fetch'),
-  'produce-answered': answered('nodes', 'Produce'),
+  'fetch-response': answered('nodes', 'Fetch'),
+  'produce-response': answered('nodes', 'Produce'),
   'groups-loaded': shown('groups', 'groups-loaded', (o) => o.groups > 0),
-  'join-answered': answered('groups', 'JoinGroup'),
-  'sync-answered': answered('groups', 'SyncGroup'),
+  'join-group-response': answered('groups', 'JoinGroup'),
+  'sync-group-response': answered('groups', 'SyncGroup'),
   'member-revoking': shown('groups', 'member-assigned', (o) => !o.found && o.revoking.length > 0),
-  'offsets-answered': answered('groups', 'OffsetFetch'),
-  'commit-answered': answered('groups', 'OffsetCommit', 'TxnOffsetCommit'),
-  'producer-id-answered': answered('transactions', 'InitProducerId'),
+  'offset-fetch-response': answered('groups', 'OffsetFetch'),
+  'offset-commit-response': answered('groups', 'OffsetCommit', 'TxnOffsetCommit'),
+  'init-producer-id-response': answered('transactions', 'InitProducerId'),
   'transaction-ongoing': shown('transactions', 'transaction', (o) => o.status === 'Ongoing'),
   'transaction-prepared': shown('transactions', 'transaction', (o) =>
     o.status.startsWith('Prepare'),
   ),
-  'end-answered': answered('transactions', 'EndTxn'),
+  'end-txn-response': answered('transactions', 'EndTxn'),
   'marker-appended': shown('transactions', 'marker-appended'),
 } as const satisfies Record<string, Sight>;
 
-export type SightName = keyof typeof sights;
+type CurrentName = keyof typeof sights;
+type FormerName = Extract<keyof typeof faultAliases, `${string}-answered`>;
+
+export type SightName = CurrentName | FormerName;
 
 export const sightNames = Object.keys(sights) as SightName[];
 
-export const sightOf = (name: SightName): Sight => sights[name];
+/** Current and former names. */
+export const acceptedSightNames = [
+  ...new Set([...sightNames, ...sightNames.map(storedName)]),
+] as SightName[];
 
+export const sightOf = (name: SightName): Sight => sights[currentName(name) as CurrentName];
+
+/** Spelled as generated plans store them. */
 export const sightsOf = (...fields: readonly Field[]): SightName[] =>
-  sightNames.filter((name) => fields.includes(sights[name].field));
+  sightNames.filter((name) => fields.includes(sightOf(name).field)).map(storedName) as SightName[];

@@ -6,19 +6,60 @@
 import * as z from 'zod';
 import type { NodeId } from '../../base/ids.ts';
 import type { ClusterView } from '../history/cluster-view.ts';
-import { type Moment, type Sight, type SightName, sightNames, sightOf } from './sights.ts';
+import { currentName } from './aliases.ts';
+import {
+  acceptedSightNames,
+  type Moment,
+  type Sight,
+  type SightName,
+  sightNames,
+  sightOf,
+} from './sights.ts';
 
+const eventName = z.enum(acceptedSightNames as [SightName, ...SightName[]], {
+  error: `expected one of ${sightNames.join(', ')}`,
+});
+
+/** A trigger as plans store it. */
 export const triggerSchema = z.strictObject({
-  seen: z.enum(sightNames as [SightName, ...SightName[]]),
-  /** A partition (`orders-0`) or a machine (`b1`), also one that asks; anything when not given. */
+  seen: eventName,
+  /** Only events of this partition (`orders-0`), machine (`b1`) or service (`billing`). */
   of: z.string().min(1).max(300).optional(),
-  /** The how manieth time, counted from the fault's `atMs` on. */
+  /** Which occurrence fires the trigger, counted from the fault's `atMs`. */
   nth: z.int().min(1).max(10_000).default(1),
-  /** From when it was seen to the strike. */
+  /** The delay between the event and the injection. */
   afterMs: z.int().min(0).max(600_000).default(0),
 });
 
 export type Trigger = z.output<typeof triggerSchema>;
+
+export const eventFields = {
+  /** The event to wait for, such as `leader-elected` or `produce-response`. */
+  event: eventName.optional(),
+  /** @deprecated Use `event`. */
+  seen: eventName.optional(),
+};
+
+/** Moves `event` to `seen`, the field that plans store. Exactly one of them must be given. */
+export function withStoredEvent<
+  T extends { event?: SightName | undefined; seen?: SightName | undefined },
+>(
+  { event, seen, ...rest }: T,
+  context: z.core.$RefinementCtx,
+): Omit<T, 'event' | 'seen'> & { seen: SightName } {
+  if ((event === undefined) !== (seen === undefined)) return { seen: (event ?? seen)!, ...rest };
+  const message =
+    event === undefined
+      ? `required: one of ${sightNames.join(', ')}`
+      : 'seen is the former name of this field: set only event';
+  context.issues.push({ code: 'custom', path: ['event'], message, input: event });
+  return z.NEVER;
+}
+
+/** A trigger as users write it. */
+export const whenSchema = triggerSchema
+  .extend(eventFields)
+  .transform((given, context): Trigger => withStoredEvent(given, context));
 
 /**
  * Counts what is seen, and says when it is time. What the metadata log says is seen once, not by
@@ -29,14 +70,17 @@ export class Watch {
   readonly #sight: Sight;
   readonly #machineOf: (node: NodeId) => string;
   readonly #view: Pick<ClusterView, 'isNews'>;
+  readonly #instances: readonly string[];
   #seen = 0;
 
-  /** `view` is told of each observation first. */
+  /** `view` is told of each observation first. `instances`: of the service that `of` names. */
   constructor(
     trigger: Trigger,
     machineOf: (node: NodeId) => string,
     view: Pick<ClusterView, 'isNews'>,
+    instances: readonly string[] = [],
   ) {
+    this.#instances = instances;
     this.#trigger = trigger;
     this.#sight = sightOf(trigger.seen);
     this.#machineOf = machineOf;
@@ -55,6 +99,7 @@ export class Watch {
 
   #isOf(name: string, observation: Moment): boolean {
     if (observation.kind === 'answered' && observation.asker === name) return true;
+    if (observation.kind === 'answered' && this.#instances.includes(observation.asker)) return true;
     if ('partition' in observation && observation.partition === name) return true;
     return this.#machineOf(subjectOf(observation)) === name;
   }
@@ -79,9 +124,9 @@ export function subjectOf(observation: Moment): NodeId {
   }
 }
 
-/** `when isr-expanding of orders-0 is seen (3.)`: a trigger in words. */
-export function triggerInWords({ seen, of, nth, afterMs }: Trigger): string {
+/** Why a fault was skipped whose trigger did not fire. */
+export function triggerNeverFired({ seen, of, nth }: Trigger): string {
   const whose = of === undefined ? '' : ` of ${of}`;
-  const which = nth === 1 ? '' : ` (${nth}.)`;
-  return `${afterMs} ms after ${seen}${whose}${which}`;
+  const which = nth === 1 ? '' : ` (occurrence ${nth})`;
+  return `its trigger never fired: ${currentName(seen)}${whose}${which}`;
 }

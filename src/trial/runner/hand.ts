@@ -5,7 +5,7 @@
 import { msToMicros } from '../../base/time.ts';
 import type { Fault } from '../faults/registry.ts';
 import { InvalidInputError } from '../scenario/scenario.ts';
-import { checkPlan } from './check-plan.ts';
+import { checkApplies, checkPlan } from './check-plan.ts';
 import type { Experiment } from './experiment.ts';
 
 /** What is done next: time goes on to `atMs` of chaos, then a fault strikes, or none. */
@@ -51,6 +51,7 @@ function strike(experiment: Experiment, asked: Fault): string | null {
   const played = { ...plan, faults: [...plan.faults, fault] };
   try {
     checkPlan(scenario, played);
+    checkApplies(scenario, fault, `faults.${plan.faults.length}`);
   } catch (error) {
     if (error instanceof InvalidInputError) return error.message;
     throw error;

@@ -5,7 +5,7 @@
 import { TopicNames, topicNameProblem } from '../../kafka/controller/topic-names.ts';
 import { topicConfigsProblem } from '../../kafka/metadata/topic-configs.ts';
 import type { Activity } from '../activities/registry.ts';
-import { type Fault, faultKindNames, ownFaultProblems } from '../faults/registry.ts';
+import { acceptedKindNames, type Fault, ownFaultProblems } from '../faults/registry.ts';
 import { groupsOf } from '../groups/group.ts';
 import { groupProblems } from '../groups/problems.ts';
 import { machineProblems } from '../processes/own-machines.ts';
@@ -268,9 +268,9 @@ function judgeProblems({ judge, breaks, mayBreak }: Scenario): string[] {
 /** Kinds of fault that nobody knows, and what those of the scenario's own say of their fields. */
 function ownKindProblems({ faults }: Scenario, planned: readonly Fault[]): string[] {
   const { kinds, random } = faults;
-  const known = [...faultKindNames, ...kinds.map(({ name }) => name)] as readonly string[];
+  const known = [...acceptedKindNames, ...kinds.map(({ name }) => name)] as readonly string[];
   const twice = kinds.flatMap(({ name }, index) =>
-    known.indexOf(name) === faultKindNames.length + index
+    known.indexOf(name) === acceptedKindNames.length + index
       ? []
       : [`faults.kinds.${index}: "${name}" is there twice: give another name`],
   );

@@ -35,7 +35,7 @@ const machinesOf = (group: string, { groups }: Roster): readonly string[] =>
   groups.get(group) ?? [];
 
 export const coordinatorOf = groupTarget('coordinator', {
-  means: 'the broker that leads the partition in which the consumer group is kept',
+  means: 'the coordinator of a built-in consumer group',
   many: false,
   resolve(group, { roster, view }) {
     const leader = view.partitions.get(coordinatorPartition(group, view))?.leader ?? -1;
@@ -47,7 +47,7 @@ export const coordinatorOf = groupTarget('coordinator', {
 /** Transactional ids are called as their producers' machines: `p1`, `m1`. */
 export const transactionCoordinatorOf: TargetKind = {
   form: 'transaction coordinator of <client>',
-  means: 'the broker that leads the partition in which the transactions of that client are kept',
+  means: 'the coordinator of the transactional id that equals the client name',
   many: false,
   match: (text) => (text.startsWith(ofTransactions) ? text.slice(ofTransactions.length) : null),
   names: ({ roster }) => roster.clients,
@@ -61,14 +61,14 @@ export const transactionCoordinatorOf: TargetKind = {
 };
 
 export const memberOf = groupTarget('a member', {
-  means: 'the last machine of its members',
+  means: 'the last member of a built-in consumer group',
   many: false,
   resolve: (group, { roster }) => machinesOf(group, roster).slice(-1),
   candidates: machinesOf,
 });
 
 export const everyMemberOf = groupTarget('every member', {
-  means: 'the machines of all its members',
+  means: 'all members of a built-in consumer group',
   many: true,
   resolve: (group, { roster }) => machinesOf(group, roster),
   candidates: machinesOf,

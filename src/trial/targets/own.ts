@@ -27,13 +27,13 @@ function ownTarget(
 }
 
 export const anyOwn = ownTarget('a', {
-  means: 'the last of the `machines` that run it',
+  means: 'the last instance of that entry of `machines`',
   many: false,
   choose: (machines) => machines.slice(-1),
 });
 
 export const everyOwn = ownTarget('every', {
-  means: 'all of the `machines` that run it',
+  means: 'all instances of that entry of `machines`',
   many: true,
   choose: (machines) => machines,
 });

@@ -7,17 +7,17 @@ export const leaderOf = partitionTarget('leader', {
 });
 
 export const followerOf = partitionTarget('a follower', {
-  means: 'the last of its other replicas',
+  means: 'the last replica that is not the leader',
   nodes: ({ replicas, leader }) => replicas.filter((node) => node !== leader).toReversed(),
 });
 
 export const nextLeaderOf = partitionTarget('the next leader', {
-  means: 'the first other member of its ISR: who leads when the leader is gone',
+  means: 'the first in-sync follower, which takes over if the leader fails',
   nodes: ({ replicas, isr, leader }) =>
     replicas.filter((node) => node !== leader && isr.includes(node)),
 });
 
 export const laggardOf = partitionTarget('a laggard', {
-  means: 'the first of its replicas outside the ISR',
+  means: 'the first replica outside the ISR',
   nodes: ({ replicas, isr }) => replicas.filter((node) => !isr.includes(node)),
 });

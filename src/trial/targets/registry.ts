@@ -68,12 +68,13 @@ export function targetProblem(target: string, cast: Cast): string | null {
   if (readings(target).some(({ kind, name }) => kind.names(cast).includes(name))) return null;
   const machines = [...cast.roster.nodes, ...cast.roster.clients].join(', ');
   const roles = targetKinds.map(({ form }) => form).filter((form) => !form.startsWith('<'));
-  return `"${target}" is none of ${machines}, ${roles.join(', ')}, or names what is not there`;
+  return `"${target}" matches nothing in this cluster. Use a machine (${machines}) or a role (${roles.join(', ')})`;
 }
 
-/** The form of target that it is of: `leader of <partition>`. */
+/** The form of the target, spelled as coverage counts store it: `leader of <partition>`. */
 export function formOf(target: string, { clients }: Roster): string {
   // The names of nodes and of clients look alike.
   if (clients.includes(target)) return client.form;
-  return readings(target)[0]!.kind.form;
+  const { alias, form } = readings(target)[0]!.kind;
+  return alias ?? form;
 }

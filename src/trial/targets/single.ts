@@ -23,15 +23,19 @@ function named(form: string, means: string, sort: (roster: Roster) => readonly s
   return target;
 }
 
-export const node = named('<node>', 'the machine of that name, `b1` or `k1`', (r) => r.nodes);
+export const node = named(
+  '<node>',
+  'a broker (`b1`) or dedicated controller (`k1`) by name',
+  (r) => r.nodes,
+);
 export const client = named(
   '<client>',
-  'a client: `p1` a producer, `c1` a consumer, `m1` a member of a group, or one of the `machines`',
+  'one of your `machines` (`billing1`), or a built-in producer (`p1`), consumer (`c1`) or group member (`m1`)',
   (r) => [...r.clients],
 );
 
 export const controller = plainTarget('controller', {
-  means: 'the leader of the quorum',
+  means: 'the active controller',
   many: false,
   resolve: ({ view, roster }) => (view.controller < 0 ? [] : [roster.machineOf(view.controller)]),
   candidates: (roster) => roster.voters,
@@ -39,8 +43,9 @@ export const controller = plainTarget('controller', {
 });
 
 /** For repeats: whoever had the role when the fault before struck, may have lost it by it. */
-export const lastStruck = plainTarget('last struck', {
-  means: 'the machines that the fault before struck',
+export const lastStruck = plainTarget('previous target', {
+  alias: 'last struck',
+  means: 'the machines that the previous fault was injected on',
   many: true,
   resolve: (stage) => stage.lastStruck,
   candidates: (roster) => [...roster.nodes, ...roster.clients],
@@ -48,17 +53,19 @@ export const lastStruck = plainTarget('last struck', {
 });
 
 /** The moment of a trigger is most dangerous to whoever has just done what was seen. */
-export const whoWasSeen = plainTarget('who was seen', {
-  means: 'the node that the trigger of the fault was about: who has just voted, registered or led',
+export const whoWasSeen = plainTarget('trigger node', {
+  alias: 'who was seen',
+  means: 'the node that the trigger event is about, such as the newly elected leader',
   many: false,
   resolve: (stage) => stage.seen,
   candidates: (roster) => roster.nodes,
   drawn: false,
 });
 
-export const whoAsked = plainTarget('who asked', {
+export const whoAsked = plainTarget('trigger client', {
+  alias: 'who asked',
   means:
-    'the client whose answer the trigger of the fault has seen, and which has not heard it yet',
+    'the client or service that a `*-response` trigger event is addressed to. It has not received the response yet',
   many: false,
   resolve: (stage) => stage.asked ?? [],
   candidates: (roster) => roster.clients,
@@ -67,4 +74,4 @@ export const whoAsked = plainTarget('who asked', {
 
 /** Whether it means anybody only in a fault with a trigger. */
 export const isOfTrigger = (target: string): boolean =>
-  target === whoWasSeen.form || target === whoAsked.form;
+  whoWasSeen.match(target) !== null || whoAsked.match(target) !== null;

@@ -29,6 +29,8 @@ export interface Cast {
 export interface TargetKind {
   /** `leader of <partition>`: how it is written. */
   readonly form: string;
+  /** Its former spelling, which is still accepted. */
+  readonly alias?: string;
   /** Whom it means, in a line of the documentation. */
   readonly means: string;
   /** True when it may mean several machines at once. */
@@ -51,7 +53,7 @@ export interface TargetKind {
 /** A role that stands for itself: `controller`. */
 export function plainTarget(
   form: string,
-  kind: Pick<TargetKind, 'means' | 'many'> & {
+  kind: Pick<TargetKind, 'means' | 'many' | 'alias'> & {
     resolve(stage: Stage): readonly string[];
     candidates(roster: Roster): readonly string[];
     readonly drawn: boolean;
@@ -61,7 +63,8 @@ export function plainTarget(
     form,
     means: kind.means,
     many: kind.many,
-    match: (text) => (text === form ? '' : null),
+    ...(kind.alias === undefined ? {} : { alias: kind.alias }),
+    match: (text) => (text === form || text === kind.alias ? '' : null),
     names: () => [''],
     resolve: (_, stage) => kind.resolve(stage),
     candidates: (_, roster) => kind.candidates(roster),

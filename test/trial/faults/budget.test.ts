@@ -21,7 +21,7 @@ function budgetOf(state: object, isPresent: (node: number) => boolean): Budget {
 }
 
 const whyNot = (adding: number[], removing: number[]): string | null =>
-  budgetWhile(adding, removing).unmetNeed(wipe, ['b1']);
+  budgetWhile(adding, removing).unmetNeed(wipe, ['b1'])?.label ?? null;
 
 it.each([
   ['late-request', 'BrokerRegistration', 'beyond the budget while registrations come late'],
@@ -32,7 +32,7 @@ it.each([
   const budget = budgetWhile([], []);
   const fault = { kind, api } as Fault;
   budget.struck(fault, ['b3']);
-  expect(budget.unmetNeed(wipe, ['b1'])).toBe(why);
+  expect(budget.unmetNeed(wipe, ['b1'])?.label ?? null).toBe(why);
   budget.ended(fault);
   expect(budget.unmetNeed(wipe, ['b1'])).toBeNull();
 });
@@ -44,7 +44,7 @@ it.each([
   const replicas = [1, 2, 3];
   const state = { partition: 'orders-0', replicas, isr: replicas, adding: [], removing: [] };
   const budget = budgetOf(state, (node) => node !== 3);
-  expect(budget.unmetNeed(wipe, machines)).toBe(why);
+  expect(budget.unmetNeed(wipe, machines)?.label ?? null).toBe(why);
 });
 
 describe('during a reassignment the budget', () => {

@@ -9,7 +9,7 @@ import { scenario } from '../../../src/trial/scenario/scenario.ts';
 import { faultEffectInWords } from '../../../src/trial/words.ts';
 
 /** One fault on a busy cluster, and the words in which its report says that it struck. */
-const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
+const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
   crash: { fault: strike('crash'), effect: /killed the process, reset [1-9]\d* connections/ },
   'power-loss': {
     fault: strike('power-loss'),
@@ -17,7 +17,7 @@ const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
   },
   pause: { fault: strike('pause'), effect: /froze the process for 6000 ms/ },
   restart: { fault: strike('restart'), effect: /shut down and started again/ },
-  wipe: { fault: strike('wipe', { target: 'b4' }), effect: /took the power, silenced [1-9]/ },
+  wipe: { fault: strike('wipe', { target: 'b4' }), effect: /cut the power, silenced [1-9]/ },
   isolate: { fault: strike('isolate'), effect: /held [1-9]\d* segments/ },
   'cut-link': { fault: strike('cut-link', { to: 'p1' }), effect: /held [1-9]\d* segments/ },
   'one-way-partition': { fault: strike('one-way-partition'), effect: /held [1-9]\d* segments/ },
@@ -30,9 +30,12 @@ const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
     fault: strike('slow-network', { factor: 50 }),
     effect: /slowed [1-9]\d* segments/,
   },
-  'full-disk': { fault: strike('full-disk'), effect: /refused [1-9]\d* writes/ },
-  'slow-disk': { fault: strike('slow-disk', { factor: 50 }), effect: /held [1-9]\d* calls up/ },
-  'stalled-disk': { fault: strike('stalled-disk'), effect: /held [1-9]\d* calls up/ },
+  'full-disk': { fault: strike('full-disk'), effect: /rejected [1-9]\d* writes/ },
+  'slow-disk': {
+    fault: strike('slow-disk', { factor: 50 }),
+    effect: /delayed [1-9]\d* disk operations/,
+  },
+  'stalled-disk': { fault: strike('stalled-disk'), effect: /delayed [1-9]\d* disk operations/ },
   'failed-sync': { fault: strike('failed-sync'), effect: /failed 1 syncs/ },
   'read-error': { fault: strike('read-error'), effect: /failed 1 reads/ },
   'clock-jump': {
@@ -40,12 +43,12 @@ const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
     effect: /moved the wall clock by -5000 ms/,
   },
   'clock-drift': { fault: strike('clock-drift'), effect: /drift by 50000 parts per million/ },
-  'lost-answer': { fault: strike('lost-answer', { answers: 5 }), effect: /lost 5 answers/ },
+  'lost-answer': { fault: strike('lost-answer', { answers: 5 }), effect: /lost 5 responses/ },
   'late-request': {
     fault: strike('late-request', { requests: 2 }),
-    effect: /held 2 requests of Produce/,
+    effect: /held 2 Produce requests/,
   },
-  stragglers: { fault: strike('stragglers'), effect: /made [1-9]\d* requests of Produce late/ },
+  stragglers: { fault: strike('stragglers'), effect: /delayed [1-9]\d* Produce requests/ },
   'slow-connection': {
     fault: strike('slow-connection', { nth: 3, lagMs: 200 }),
     effect: /slowed [1-9]\d* segments of one connection/,
@@ -61,11 +64,11 @@ const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
   },
   'replaced-disk': {
     fault: strike('replaced-disk', { target: 'k2', needs: 'whole' }),
-    effect: /took the power, silenced [1-9]/,
+    effect: /cut the power, silenced [1-9]/,
   },
   'slow-start': {
     fault: strike('slow-start'),
-    effect: /killed the process, slowed [1-9]\d* syncs, held [1-9]\d* calls up/,
+    effect: /killed the process, slowed [1-9]\d* syncs, delayed [1-9]\d* disk operations/,
   },
   // What nobody reads any more is borne: the records of a replica that never leads.
   'bit-rot': { fault: damage('bit-rot', { bytes: 3 }), effect: /flipped a bit in 3 bytes/ },
@@ -78,7 +81,7 @@ const cases: Record<FaultKindName, { fault: FaultInput; effect: RegExp }> = {
     effect: /made 1 sectors unreadable/,
   },
   'ignored-sync': { fault: strike('ignored-sync'), effect: /ignored [1-9]\d* syncs/ },
-  'failed-directory': { fault: strike('failed-directory'), effect: /refused [1-9]\d* calls/ },
+  'failed-directory': { fault: strike('failed-directory'), effect: /rejected [1-9]\d* calls/ },
 };
 
 function strike(kind: FaultKindName, parameters: object = {}): FaultInput {
@@ -125,7 +128,7 @@ describe('faults', () => {
     };
     const { result } = await runTrial(oneFault(first, second), '1');
     expect(faultEffectInWords(result.faults[1]!)).toBe(
-      'no effect: beyond the budget while crash is in force',
+      'no effect: it would exceed the fault budget: crash is active',
     );
   });
 
@@ -145,16 +148,14 @@ describe('faults', () => {
     expect(one.violations).toEqual([]);
     const others = [crash('b1'), crash('b2'), crash('b4')];
     const alone = (await runTrial(oneFault(...others, cut), '1')).result;
-    expect(alone.faults.at(-1)!.withheld).toMatch(
-      /beyond the budget while others may lack orders-/,
-    );
+    expect(alone.faults.at(-1)!.withheld).toMatch(/fault budget: orders-\d+ has no other safe/);
   });
 
   it('a broker that is still shutting down is no copy, though its fault is over', async () => {
     const stop: FaultInput = { kind: 'restart', atMs: 1_000, target: 'b2', durationMs: 0 };
     const cut: FaultInput = { ...stop, kind: 'wipe', atMs: 1_001, target: 'b3', needs: 'whole' };
     const { result } = await runTrial(oneFault(stop, cut), '1');
-    expect(result.faults[1]!.withheld).toBe('beyond the budget while b2 shuts down');
+    expect(result.faults[1]!.withheld).toBe('it would exceed the fault budget: b2 shuts down');
   });
 
   it('until a loss is known to the cluster, nobody is struck who may have to make up for it', async () => {
@@ -171,7 +172,7 @@ describe('faults', () => {
       oneFault(cut, next, { ...crash, atMs: 1_200 }, { ...crash, atMs: 1_300, target: 'k1' }),
       '1',
     );
-    const tooSoon = expect.stringMatching(/beyond the budget while others may lack orders-/);
+    const tooSoon = expect.stringMatching(/fault budget: orders-\d+ has no other safe/);
     const withheld = result.faults.map((fault) => fault.withheld);
     expect(withheld).toEqual([null, tooSoon, tooSoon, null]);
     expect(result.violations).toEqual([]);
@@ -203,7 +204,7 @@ describe('what several machines lose at once', () => {
     const { result } = await runTrial(oneFault(first, second, again), '1');
     expect(result.faults.map(({ withheld }) => withheld)).toEqual([
       null,
-      'beyond the budget while so many other voters have new disks',
+      'it would exceed the fault budget: too many voters have replaced disks',
       null,
     ]);
     expect(result.violations).toEqual([]);

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import { currentName } from '../../../src/trial/faults/aliases.ts';
 import type { FaultInput } from '../../../src/trial/faults/registry.ts';
 import { sightNames, sightsOf } from '../../../src/trial/faults/sights.ts';
 import { drawPlan } from '../../../src/trial/plan/draw.ts';
@@ -69,7 +70,7 @@ it('an answer is lost of the API that is named, and of no other', async () => {
     ...lost('JoinGroup'),
     atMs: 1,
   });
-  expect(faultEffectInWords(faults[0]!)).toContain('lost 1 answers of EndTxn');
+  expect(faultEffectInWords(faults[0]!)).toContain('lost 1 EndTxn responses');
   expect(faults[1]!.tookEffect).toBe(false);
   expect(broken).toEqual([]);
 });
@@ -125,7 +126,7 @@ describe('the steps of groups and transactions', () => {
       drawPlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/')),
     );
     const drawn = plans.flatMap(({ faults }) => faults.flatMap(({ when }) => when?.seen ?? []));
-    expect(new Set(drawn)).toEqual(new Set(sightNames));
+    expect(new Set(drawn.map(currentName))).toEqual(new Set(sightNames));
     expect(plans.filter((plan) => !survivesAll(swarm, plan))).toEqual([]);
   });
 });

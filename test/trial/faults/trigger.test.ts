@@ -106,7 +106,7 @@ describe('a fault with a trigger', () => {
     expect(pause!.at).toBeLessThan(shutDown!.at + 2_000);
     expect(pause!.struck[0]!.machine).not.toBe(shutDown!.struck[0]!.machine);
     expect(never).toMatchObject({ at: -1, tookEffect: false });
-    expect(never!.withheld).toContain('never came');
+    expect(never!.withheld).toContain('never fired');
     expect(result.violations).toEqual([]);
   });
 

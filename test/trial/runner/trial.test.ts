@@ -163,7 +163,7 @@ describe('a trial', () => {
     };
     await expect(runTrial(steady, '1', { plan: wrong })).rejects.toThrow(InvalidInputError);
     await expect(runTrial(steady, '1', { plan: wrong })).rejects.toThrow(
-      'faults.0.target: "b9" is none of b1',
+      'faults.0.target: "b9" matches nothing',
     );
   });
 

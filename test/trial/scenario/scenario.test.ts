@@ -31,7 +31,7 @@ describe('a scenario', () => {
         ...minimal,
         faults: { script: [{ kind: 'earthquake', atMs: 1, target: 'b1', durationMs: 1 }] },
       },
-      'faults 0 (earthquake): kind: "earthquake" is none of crash',
+      'faults 0 (earthquake): kind: "earthquake" is not a fault kind',
     ],
     [
       {

@@ -72,8 +72,8 @@ describe('roles in a consumer group', () => {
 
   it('are refused for a group that nobody is in', () => {
     expect(targetProblem('coordinator of billing', cast)).toBeNull();
-    expect(targetProblem('coordinator of audit', cast)).toContain('names what is not there');
-    expect(targetProblem('m4', cast)).toContain('names what is not there');
+    expect(targetProblem('coordinator of audit', cast)).toContain('matches nothing');
+    expect(targetProblem('m4', cast)).toContain('matches nothing');
   });
 
   it('are drawn where there are groups, and draw nothing where there are none', () => {

@@ -7,7 +7,7 @@ const most = 64;
 
 export const addPartitions = activityKind({
   name: 'add-partitions',
-  does: 'the administrator raises the number of partitions of `topic` to `partitions`',
+  does: 'the admin client increases the partition count of `topic` to `partitions`',
   by: 'administrator',
   fields: { topic: topicName, partitions: z.int().min(2).max(most) },
   draw(random, { topics }) {

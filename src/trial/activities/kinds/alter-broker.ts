@@ -13,12 +13,12 @@ const choices: Readonly<Record<string, readonly (string | null)[]>> = {
 
 export const alterBroker = activityKind({
   name: 'alter-broker',
-  does: 'the administrator sets `configs` of `broker`, or of all brokers where it is empty; null takes a value away',
+  does: 'the admin client sets `configs` on `broker`, or on all brokers if it is empty. A null value deletes the setting',
   by: 'administrator',
   fields: {
     broker: z
       .string()
-      .regex(/^[0-9]{0,4}$/, "a broker's id, or nothing for all")
+      .regex(/^[0-9]{0,4}$/, 'expected a broker id, or an empty string for all brokers')
       .default(''),
     configs: z.record(z.string(), z.string().nullable()),
   },

@@ -10,7 +10,7 @@ const choices: Readonly<Record<string, readonly (string | null)[]>> = {
 
 export const alterGroup = activityKind({
   name: 'alter-group',
-  does: 'the administrator sets `configs` of `group`, as consumer groups of KIP-848 follow them; null takes a value away',
+  does: 'the admin client sets `configs` on the KIP-848 consumer group `group`. A null value deletes the setting',
   by: 'administrator',
   ofGroups: true,
   fields: { group: groupName, configs: z.record(z.string(), z.string().nullable()) },

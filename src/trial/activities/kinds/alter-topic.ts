@@ -5,7 +5,7 @@ import { drawnChange } from '../drawn-configs.ts';
 
 export const alterTopic = activityKind({
   name: 'alter-topic',
-  does: 'the administrator sets `configs` of `topic`; null takes a value away (IncrementalAlterConfigs)',
+  does: 'the admin client sets `configs` on `topic` (IncrementalAlterConfigs). A null value deletes the setting',
   by: 'administrator',
   fields: { topic: topicName, configs: z.record(z.string(), z.string().nullable()) },
   draw(random, stage) {

@@ -5,7 +5,7 @@ import { onClient } from '../on-client.ts';
 
 export const burst = activityKind({
   name: 'burst',
-  does: 'a producer sends `records` at once, beside its steady rate',
+  does: 'a producer sends `records` records at once, in addition to its steady rate',
   by: 'producer',
   fields: { records: z.int().min(1).max(10_000) },
   draw(random, { producers, recordBytes, batchRecords }) {

@@ -6,7 +6,7 @@ const kind = 'change-directory';
 
 export const changeDirectory = activityKind({
   name: kind,
-  does: 'the administrator has `broker` move its replica of `partition` of `topic` to another of its log directories (AlterReplicaLogDirs), which `pick` chooses; nothing where it has no such replica, or one directory',
+  does: 'the admin client moves the replica of `partition` of `topic` on `broker` to the log directory that `pick` selects (AlterReplicaLogDirs). It does nothing if the broker has no such replica or only one directory',
   by: 'administrator',
   fields: {
     topic: topicName,

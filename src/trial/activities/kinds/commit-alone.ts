@@ -19,7 +19,7 @@ const transactionSchema = z.strictObject({
 
 export const commitAlone = activityKind({
   name: 'commit-alone',
-  does: 'a consumer commits `offset` for all partitions of `topic` to a group without members, as applications do that assign for themselves; in a `transaction`, which is open for `openMs` and `ends` by `commit` or `abort`, or `never`: its producer is gone for good',
+  does: 'a consumer without group membership commits `offset` for all partitions of `topic`, as with manual assignment. With `transaction`, the commit is in a transaction that stays open for `openMs`. `ends` is `commit`, `abort` or `never` (the producer disappears)',
   by: 'consumer',
   ofGroups: true,
   weight: 3,

@@ -9,7 +9,7 @@ const names = ['returns', 'stock', 'metrics'];
 
 export const createTopic = activityKind({
   name: 'create-topic',
-  does: 'the administrator creates `topic` with `partitions`, `replicationFactor` and `configs`; clients write and read it from then on',
+  does: 'the admin client creates `topic` with `partitions`, `replicationFactor` and `configs`. Clients then produce to it and consume it',
   by: 'administrator',
   fields: {
     topic: topicName,

@@ -5,7 +5,7 @@ import { drawWithinMs, insist } from '../insist.ts';
 
 export const deleteGroup = activityKind({
   name: 'delete-group',
-  does: 'the administrator deletes `group` with all that it has committed; refused while it has members, and tried again each second for `withinMs`',
+  does: 'the admin client deletes `group` and its committed offsets. While the group has members the request is rejected, and retried every second for `withinMs`',
   by: 'administrator',
   ofGroups: true,
   fields: { group: groupName, withinMs: duration.default(0) },

@@ -5,7 +5,7 @@ import { partitionsKnown } from '../partitions-known.ts';
 
 export const deleteOffsets = activityKind({
   name: 'delete-offsets',
-  does: 'the administrator deletes what `group` has committed in `topic`; refused while a member subscribes to it, and tried again each second for `withinMs`',
+  does: 'the admin client deletes the committed offsets of `group` for `topic`. While a member subscribes to it the request is rejected, and retried every second for `withinMs`',
   by: 'administrator',
   ofGroups: true,
   fields: { group: groupName, topic: topicName, withinMs: duration.default(0) },

@@ -7,7 +7,7 @@ const all = 1_000;
 
 export const deleteRecords = activityKind({
   name: kind,
-  does: 'the administrator deletes the oldest records of `partition` of `topic` (DeleteRecords): `perMille` of a thousand, 1000 is all that is committed by then',
+  does: 'the admin client deletes the oldest `perMille` thousandths of the committed records in `partition` of `topic` (DeleteRecords)',
   by: 'administrator',
   fields: {
     topic: topicName,

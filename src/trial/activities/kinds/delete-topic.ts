@@ -4,7 +4,7 @@ import { remove } from '../remove.ts';
 
 export const deleteTopic = activityKind({
   name: 'delete-topic',
-  does: 'the administrator deletes `topic`, by its id; what was in it is not owed any more, and producers leave it',
+  does: 'the admin client deletes `topic` by its id. Its records are no longer checked, and producers stop sending to it',
   by: 'administrator',
   fields: { topic: topicName },
   draw(random, { topics }) {

@@ -10,7 +10,7 @@ const kind = 'hand-over';
 
 export const handOver = activityKind({
   name: kind,
-  does: 'the administrator hands the lead of `partition` of `topic` to another replica in sync while all live, `times` one after the other with `gapMs` between them: the replicas are reordered, and the first one elected; `back` hands it to and fro between two, else it goes round',
+  does: 'the admin client moves the leadership of `partition` of `topic` to another in-sync replica `times` times, `gapMs` apart, by reordering the replicas and electing the first. With `back` it alternates between two replicas; otherwise it rotates through all',
   by: 'administrator',
   // Leaders change within milliseconds, and nobody leaves the ISR: logs part as by nothing else.
   weight: 4,

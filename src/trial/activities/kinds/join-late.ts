@@ -3,7 +3,7 @@ import { onMember } from '../on-client.ts';
 
 export const joinLate = activityKind({
   name: 'join-late',
-  does: 'a member joins its group only now',
+  does: 'a member joins its group at this time instead of at the start',
   by: 'member',
   ofGroups: true,
   fields: {},

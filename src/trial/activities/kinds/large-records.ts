@@ -8,7 +8,7 @@ const mostBytes = 900_000;
 
 export const largeRecords = activityKind({
   name: 'large-records',
-  does: 'a producer sends `records` of `recordBytes` each, up to 900 kB; a topic may refuse them',
+  does: 'a producer sends `records` records of `recordBytes` bytes each, up to 900 kB. The topic may reject them',
   by: 'producer',
   fields: {
     records: z.int().min(1).max(100).default(1),

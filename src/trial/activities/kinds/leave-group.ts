@@ -7,7 +7,7 @@ import { onMember } from '../on-client.ts';
 
 export const leaveGroup = activityKind({
   name: 'leave-group',
-  does: 'a member closes its consumer and joins its group with another after `durationMs`, from now on by `protocol` where it is given',
+  does: 'a member closes its consumer and rejoins with a new one after `durationMs`, using `protocol` if it is set',
   by: 'member',
   ofGroups: true,
   weight: 3,

@@ -5,7 +5,7 @@ import { onClient } from '../on-client.ts';
 
 export const lookUp = activityKind({
   name: 'look-up',
-  does: 'a consumer asks for the first record of `partition` of `topic` from `agoMs` ago on (ListOffsets)',
+  does: 'a consumer looks up the offset for the timestamp `agoMs` ago in `partition` of `topic` (ListOffsets)',
   by: 'consumer',
   fields: {
     topic: topicName,

@@ -7,7 +7,7 @@ const nothing = (): void => {};
 
 export const moveLeaders = activityKind({
   name: 'move-leaders',
-  does: 'the administrator has the preferred replicas of `topic` lead again (ElectLeaders)',
+  does: 'the admin client runs a preferred leader election for `topic` (ElectLeaders)',
   by: 'administrator',
   fields: { topic: topicName },
   draw: (random, { topics }) => ({ topic: drawOne(topics, random).name }),

@@ -21,7 +21,7 @@ const kind = 'move-partition';
 
 export const movePartition = activityKind({
   name: kind,
-  does: 'the administrator has `partition` of `topic`, or all of them one after the other (null), change its replicas (AlterPartitionReassignments): `reorder`, `replace` one, `add` one, `remove` one down to `atLeast`, or `cancel` what is under way; `pick` chooses among them, and `cancelAfterMs` takes it back soon',
+  does: 'the admin client reassigns `partition` of `topic`, or each partition in turn if it is null (AlterPartitionReassignments). It can `reorder` the replicas, `replace` one, `add` one, `remove` one down to `atLeast`, or `cancel` a reassignment. `pick` selects the replica, and `cancelAfterMs` cancels the change after that time',
   by: 'administrator',
   fields: {
     topic: topicName,

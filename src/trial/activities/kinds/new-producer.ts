@@ -3,7 +3,7 @@ import { onClient } from '../on-client.ts';
 
 export const newProducer = activityKind({
   name: 'new-producer',
-  does: 'a producer delivers what it holds and closes; another, with a producer id of its own, takes its place at once',
+  does: 'a producer flushes and closes. A new producer with a new producer id replaces it immediately',
   by: 'producer',
   fields: {},
   draw: (random, { producers }) => onClient('p', producers, random),

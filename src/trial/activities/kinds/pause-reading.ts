@@ -6,7 +6,7 @@ import { onClient } from '../on-client.ts';
 
 export const pauseReading = activityKind({
   name: 'pause-reading',
-  does: 'a consumer pauses `partition` of `topic` and resumes it after `durationMs`, at the place where it was',
+  does: 'a consumer pauses `partition` of `topic` and resumes at the same position after `durationMs`',
   by: 'consumer',
   fields: { topic: topicName, partition: z.int().min(0).max(63), durationMs: duration },
   draw(random, stage) {

@@ -4,7 +4,7 @@ import { readView } from '../read-view.ts';
 
 export const readMetadata = activityKind({
   name: 'read-metadata',
-  does: 'the administrator reads what broker number `broker` tells of the cluster, topics, partitions and settings',
+  does: 'the admin client reads the cluster, topics, partitions and configs from broker number `broker`',
   by: 'administrator',
   fields: { broker: z.int().min(1).max(9) },
   draw: (random, { brokers }) => ({ broker: 1 + random.int(brokers) }),

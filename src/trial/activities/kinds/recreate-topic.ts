@@ -7,7 +7,7 @@ import { remove } from '../remove.ts';
 
 export const recreateTopic = activityKind({
   name: 'recreate-topic',
-  does: 'the administrator deletes `topic` and, `pauseMs` later, creates another one of that name under its clients',
+  does: 'the admin client deletes `topic` and creates it again after `pauseMs`, while clients are using it',
   by: 'administrator',
   fields: {
     topic: topicName,

@@ -6,7 +6,7 @@ import { partitionsKnown } from '../partitions-known.ts';
 
 export const resetOffsets = activityKind({
   name: 'reset-offsets',
-  does: 'the administrator sets what `group` has committed in `topic` to the `earliest` or `latest` offset of each partition; refused while the group has members, and tried again each second for `withinMs`',
+  does: 'the admin client resets the offsets of `group` for `topic` to `earliest` or `latest`. While the group has members the request is rejected, and retried every second for `withinMs`',
   by: 'administrator',
   ofGroups: true,
   fields: {

@@ -4,7 +4,7 @@ import { onClient } from '../on-client.ts';
 
 export const rest = activityKind({
   name: 'rest',
-  does: 'a consumer closes, and another takes its place after `durationMs`, from the beginning',
+  does: 'a consumer closes. After `durationMs` a new one replaces it and reads from the beginning',
   by: 'consumer',
   fields: { durationMs: duration },
   draw(random, { consumers }) {

@@ -5,7 +5,7 @@ import { onMember } from '../on-client.ts';
 
 export const resubscribe = activityKind({
   name: 'resubscribe',
-  does: 'a member subscribes to `topics` from now on, or to all topics that `pattern` matches',
+  does: 'a member changes its subscription to `topics`, or to all topics that match `pattern`',
   by: 'member',
   ofGroups: true,
   fields: {

@@ -8,7 +8,7 @@ const mostBack = 1_000_000;
 
 export const seek = activityKind({
   name: 'seek',
-  does: 'a consumer goes to another place in all partitions of `topic`: `to` the `beginning`, the `end`, so many records `back`, or the first one of the last `agoMs`',
+  does: 'a consumer seeks in all partitions of `topic`: `to` the `beginning` or the `end`, `back` by a number of records, or to the timestamp `agoMs` ago',
   by: 'consumer',
   fields: {
     topic: topicName,

@@ -7,7 +7,7 @@ const changes = ['upgrade', 'safeDowngrade'] as const;
 
 export const setTransactionVersion = activityKind({
   name: 'set-transaction-version',
-  does: 'the administrator sets `transaction.version` to `version`; who connects from then on speaks that protocol, beside others that go on with theirs. `change` is `upgrade` or `safeDowngrade`: the other way is refused',
+  does: 'the admin client sets `transaction.version` to `version`. Clients that connect later use that version, and connected clients keep theirs. `change` is `upgrade` or `safeDowngrade`; a change in the other direction is rejected',
   by: 'administrator',
   fields: { version: z.int().min(0).max(2), change: z.enum(changes).default('upgrade') },
   draw(random, { coordinators }) {

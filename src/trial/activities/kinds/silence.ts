@@ -4,7 +4,7 @@ import { onClient } from '../on-client.ts';
 
 export const silence = activityKind({
   name: 'silence',
-  does: 'a producer sends nothing for `durationMs`, and goes on with the identity it has',
+  does: 'a producer sends nothing for `durationMs`, then continues with the same producer id',
   by: 'producer',
   fields: { durationMs: duration },
   draw: (random, { producers }) => ({

@@ -3,7 +3,7 @@ import { onMember } from '../on-client.ts';
 
 export const stallProcessing = activityKind({
   name: 'stall-processing',
-  does: "a member's application is not done with the records that it is handed next before `durationMs` have passed, perhaps longer than `max.poll.interval.ms` allows",
+  does: 'a member takes `durationMs` to process its next records, which may exceed `max.poll.interval.ms`',
   by: 'member',
   ofGroups: true,
   fields: { durationMs: duration },

@@ -3,7 +3,7 @@ import { onClient } from '../on-client.ts';
 
 export const startLate = activityKind({
   name: 'start-late',
-  does: 'a consumer begins only now, and reads everything from the beginning',
+  does: 'a consumer starts at this time instead of at the start, and reads from the beginning',
   by: 'consumer',
   fields: {},
   draw: (random, { consumers }) => (consumers < 2 ? null : onClient('c', consumers, random)),

@@ -6,7 +6,7 @@ import { onClient } from '../on-client.ts';
 
 export const vanish = activityKind({
   name: 'vanish',
-  does: 'a consumer joins a group of its own by `protocol`, reads `topic`, and after `durationMs` is gone for good without a word: only the end of its `sessionTimeoutMs` puts it out',
+  does: 'a consumer joins a new group using `protocol` and reads `topic`. After `durationMs` it disappears without leaving, so it is removed only after `sessionTimeoutMs`',
   by: 'consumer',
   ofGroups: true,
   fields: {

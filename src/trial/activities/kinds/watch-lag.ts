@@ -11,7 +11,7 @@ const timeoutMs = 2_000;
 
 export const watchLag = activityKind({
   name: 'watch-lag',
-  does: 'a consumer does what a monitor of lag does: `times`, `everyMs` apart, it asks where the partitions of `topic` end (ListOffsets) and, with a `group`, what that has committed (OffsetFetch)',
+  does: "a consumer acts as a lag monitor: `times` times, `everyMs` apart, it reads the end offsets of `topic` (ListOffsets) and, with `group`, that group's committed offsets (OffsetFetch)",
   by: 'consumer',
   weight: 2,
   fields: {

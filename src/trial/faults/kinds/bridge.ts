@@ -1,18 +1,26 @@
 import { ringFrom } from '../../arena/link-sets.ts';
 import { obstructionWords } from '../../arena/links.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
-import { separate } from '../obstruct.ts';
+import { everyOwn } from '../../targets/own.ts';
+import { faultKind } from '../kind.ts';
+import { halves, separate } from '../obstruct.ts';
+import { withoutInstances } from '../unsupported.ts';
 
 export const bridge = faultKind({
   name: 'bridge',
-  does: 'as a split, but the target reaches both halves',
-  seen: 'the nodes fall into two halves for ~, and only % reaches both',
+  description:
+    'like `split`, but the target still reaches both halves. On a service with at least 2 instances, the other instances form the halves and the brokers join the second',
+  story: 'the network splits in two for ~, and only % reaches both sides',
   harm: 'nothing',
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine: { name }, arena }) {
-    const others = ringFrom(name, arena).slice(1);
-    return separate(others, Math.ceil(others.length / 2), arena);
+  unsupported: ({ target }, machine) =>
+    withoutInstances(2, machine) ??
+    (everyOwn.match(target) === null
+      ? null
+      : `only one machine can be the bridge: target ${machine.name}`),
+  inject({ machine: { name }, context }) {
+    const [first, second] = halves(ringFrom(name, context).slice(1));
+    const { nodes, brokers } = context.topology;
+    return separate(first, nodes.includes(name) ? second : [...second, ...brokers], context);
   },
-  words: obstructionWords,
+  messages: obstructionWords,
 });

@@ -1,16 +1,15 @@
 import { linksOf } from '../../arena/link-sets.ts';
 import { obstructionWords } from '../../arena/links.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
 import { obstruct } from '../obstruct.ts';
 
 export const clog = faultKind({
   name: 'clog',
-  does: 'bytes between the target and everybody wait until the end',
-  seen: 'nothing gets to or from % for ~',
+  description: 'all traffic to and from the target is held, and delivered when the fault ends',
+  story: 'traffic to and from % is held for ~',
   harm: 'nothing',
   onClients: true,
   fields: {},
-  draw: nothingToDraw,
-  strike: ({ machine: { name }, arena }) => obstruct(linksOf(name, arena), 'clog', arena),
-  words: obstructionWords,
+  inject: ({ machine: { name }, context }) => obstruct(linksOf(name, context), 'clog', context),
+  messages: obstructionWords,
 });

@@ -1,16 +1,15 @@
 import { isUp } from '../is-up.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
 
 export const crash = faultKind({
   name: 'crash',
-  does: 'the process dies; the page cache survives; peers see resets',
-  seen: '% crashes|crash, and is|are back after ~',
+  description: 'kills the process (SIGKILL). The page cache survives, and peers see connection resets',
+  story: '% crashes|crash, and is|are back after ~',
   harm: 'ends-process',
   onClients: true,
   unseats: true,
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine, arena: { supervisor } }) {
+  inject({ machine, context: { supervisor } }) {
     const killed = isUp(machine) ? 1 : 0;
     const before = machine.effects.connectionsReset;
     supervisor.hold(machine);
@@ -21,5 +20,5 @@ export const crash = faultKind({
       effect: () => ({ killed, connectionsReset }),
     };
   },
-  words: { killed: 'killed the process', connectionsReset: 'reset % connections' },
+  messages: { killed: 'killed the process', connectionsReset: 'reset % connections' },
 });

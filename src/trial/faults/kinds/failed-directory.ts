@@ -4,20 +4,23 @@ import type { Machine } from '../../../sim/machine.ts';
 import { countsSince } from '../disk-counts.ts';
 import { faultKind } from '../kind.ts';
 
-const words = { callsRefused: 'refused % calls', writesLost: 'lost % writes' };
+const words = { callsRefused: 'rejected % calls', writesLost: 'lost % writes' };
 const mostDirectories = 8;
 
 export const failedDirectory = faultKind({
   name: 'failed-directory',
-  does:
-    'one of several log directories fails, as a disk of its own does; the broker goes on without ' +
-    'it, and is started anew at the end. `directory`: 2 is the first beside the data directory',
-  seen: 'a log directory of % fails for ~',
+  description:
+    "one of a broker's log directories fails. The broker continues without it and restarts when the fault ends. `directory: 2` is the first after the data directory",
+  story: 'a log directory of % fails for ~',
   harm: 'destroys-unsynced',
   onSpareDirectories: true,
   fields: { directory: z.int().min(2).max(mostDirectories).default(2) },
-  draw: (random) => ({ directory: 2 + random.int(2) }),
-  strike({ fault, machine, arena: { disks, supervisor } }) {
+  generate: (random) => ({ directory: 2 + random.int(2) }),
+  unsupported: (_, { name, role }) =>
+    role === 'broker'
+      ? null
+      : `only brokers have several log directories, and ${name} is not a broker: target a broker`,
+  inject({ fault, machine, context: { disks, supervisor } }) {
     const { disk } = machine;
     const effect = countsSince(disk.effects, words);
     const spare = spareDirectories(machine);
@@ -33,7 +36,7 @@ export const failedDirectory = faultKind({
       effect,
     };
   },
-  words,
+  messages: words,
 });
 
 /** `disk2`, `disk3`, …, as far as its processes have made them. */

@@ -1,20 +1,21 @@
 import { countsSince } from '../disk-counts.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
+import { withoutDisk } from '../unsupported.ts';
 
 const words = { syncsRefused: 'failed % syncs', writesLost: 'lost % writes' };
 
 export const failedSync = faultKind({
   name: 'failed-sync',
-  does: 'the next sync fails; the dirty pages are gone and reported clean',
-  seen: 'a sync of % fails, and its unsynced writes are gone',
+  description: 'the next fsync fails. The dirty pages are lost and marked clean',
+  story: 'an fsync on % fails, and its unsynced writes are lost',
   harm: 'destroys-unsynced',
   onClients: 'own',
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine: { disk }, arena: { disks } }) {
+  unsupported: withoutDisk,
+  inject({ machine: { disk }, context: { disks } }) {
     const effect = countsSince(disk.effects, words);
     disks.failSync(disk);
     return { end: () => disks.endFailSync(disk), effect };
   },
-  words,
+  messages: words,
 });

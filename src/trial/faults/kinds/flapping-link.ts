@@ -8,34 +8,36 @@ import { obstruct } from '../obstruct.ts';
 
 export const flappingLink = faultKind({
   name: 'flapping-link',
-  does:
-    "the target's links with `from` `brokers`, all `nodes` or `everybody` are blocked for " +
-    '`periodMs`, open for as long, and so on',
-  seen: 'the links of % come and go for ~',
+  description:
+    "the target's links go down and up every `periodMs`. `from` selects the peers: `brokers`, `nodes` or `everybody`",
+  story: 'the links of % flap for ~',
   harm: 'nothing',
   onClients: true,
   fields: {
     periodMs: z.int().min(20).max(60_000).default(500),
     from: z.enum(['brokers', 'nodes', 'everybody']).default('nodes'),
   },
-  draw: (random) => ({
+  generate: (random) => ({
     periodMs: 20 + random.int(drawOne([200, 2_000], random)),
     from: drawOne(['brokers', 'nodes', 'everybody'] as const, random),
   }),
-  strike({ fault: { periodMs, from }, machine: { name }, arena }) {
-    const others = counterparts(name, from, arena);
-    const links = [...linksBetween(others, [name], arena), ...linksBetween([name], others, arena)];
+  inject({ fault: { periodMs, from }, machine: { name }, context }) {
+    const others = counterparts(name, from, context);
+    const links = [
+      ...linksBetween(others, [name], context),
+      ...linksBetween([name], others, context),
+    ];
     const tally = new LinkTally(links);
     let blocked: ActiveFault | null = null;
     let over = false;
     const flap = (): void => {
       if (over) return;
-      if (blocked === null) blocked = obstruct(links, 'block', arena);
+      if (blocked === null) blocked = obstruct(links, 'block', context);
       else {
         blocked.end();
         blocked = null;
       }
-      arena.world.schedule(msToMicros(periodMs), `link of ${name} flaps`, flap);
+      context.world.schedule(msToMicros(periodMs), `link of ${name} flaps`, flap);
     };
     flap();
     return {
@@ -47,5 +49,5 @@ export const flappingLink = faultKind({
       effect: () => tally.obstructions,
     };
   },
-  words: obstructionWords,
+  messages: obstructionWords,
 });

@@ -1,20 +1,21 @@
 import { countsSince } from '../disk-counts.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
+import { withoutDisk } from '../unsupported.ts';
 
-const words = { writesRefused: 'refused % writes' };
+const words = { writesRefused: 'rejected % writes' };
 
 export const fullDisk = faultKind({
   name: 'full-disk',
-  does: 'no byte more fits on the disk',
-  seen: 'the disk of % is full for ~',
+  description: 'the disk is full: writes that need more space fail',
+  story: 'the disk of % is full for ~',
   harm: 'ends-process',
   onClients: 'own',
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine: { disk }, arena: { disks } }) {
+  unsupported: withoutDisk,
+  inject({ machine: { disk }, context: { disks } }) {
     const effect = countsSince(disk.effects, words);
     disks.fill(disk);
     return { end: () => disks.endFill(disk), effect };
   },
-  words,
+  messages: words,
 });

@@ -1,21 +1,22 @@
 import { countsSince } from '../disk-counts.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
+import { withoutDisk } from '../unsupported.ts';
 
 const words = { syncsIgnored: 'ignored % syncs' };
 
 export const ignoredSync = faultKind({
   name: 'ignored-sync',
-  does: 'the disk answers syncs, and makes nothing durable; who is told so cannot notice',
-  seen: 'the disk of % ignores syncs for ~',
+  description: 'fsync reports success but makes nothing durable',
+  story: 'the disk of % ignores fsync for ~',
   harm: 'destroys-unsynced',
-  notDrawn: 'nothing that relies on a sync survives it once power is lost',
+  notGenerated: 'no system that relies on fsync survives it after a power loss',
   onClients: 'own',
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine: { disk }, arena: { disks } }) {
+  unsupported: withoutDisk,
+  inject({ machine: { disk }, context: { disks } }) {
     const effect = countsSince(disk.effects, words);
     disks.ignoreSyncs(disk);
     return { end: () => disks.endIgnoreSyncs(disk), effect };
   },
-  words,
+  messages: words,
 });

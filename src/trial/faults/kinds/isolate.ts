@@ -7,19 +7,21 @@ import { obstruct } from '../obstruct.ts';
 
 export const isolate = faultKind({
   name: 'isolate',
-  does:
-    'the target is cut off, both ways, `from` other `brokers`, all other `nodes`, `clients` or ' +
-    '`everybody`',
-  seen: '% is|are cut off for ~',
+  description:
+    'partitions the target in both directions. `from` selects the peers: `brokers`, `nodes`, `clients` or `everybody`',
+  story: '% is|are cut off for ~',
   harm: 'nothing',
   onClients: true,
   unseats: true,
   fields: { from: z.enum(['brokers', 'nodes', 'clients', 'everybody']).default('nodes') },
-  draw: (random) => ({ from: drawOne(['brokers', 'nodes', 'everybody'] as const, random) }),
-  strike({ fault, machine: { name }, arena }) {
-    const others = counterparts(name, fault.from, arena);
-    const links = [...linksBetween(others, [name], arena), ...linksBetween([name], others, arena)];
-    return obstruct(links, 'block', arena);
+  generate: (random) => ({ from: drawOne(['brokers', 'nodes', 'everybody'] as const, random) }),
+  inject({ fault, machine: { name }, context }) {
+    const others = counterparts(name, fault.from, context);
+    const links = [
+      ...linksBetween(others, [name], context),
+      ...linksBetween([name], others, context),
+    ];
+    return obstruct(links, 'block', context);
   },
-  words: obstructionWords,
+  messages: obstructionWords,
 });

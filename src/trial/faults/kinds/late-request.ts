@@ -1,17 +1,16 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
-import { type Arrival, takeUp } from '../../arena/requests.ts';
+import { type Arrival, catchRequestsOf, takeUp } from '../../arena/requests.ts';
 import { whyNotLate } from '../../guarantees/guarantees.ts';
 import { apiName, askedEverywhere, wordsByApi } from '../fields.ts';
 import { faultKind } from '../kind.ts';
+import { withoutApi } from '../unsupported.ts';
 
 export const lateRequest = faultKind({
   name: 'late-request',
-  does:
-    'the next `requests` of `api` that reach the target are taken up only when the fault ends, ' +
-    'while other connections go on; with `hangsUp` theirs is closed at once, so that who asked ' +
-    'asks again and overtakes itself',
-  seen: 'requests to % are held for up to ~',
+  description:
+    'holds the next `requests` requests of `api` until the fault ends: those that a node receives, or those that a client sends. With `hangsUp` the connection closes at once, so a retry overtakes the original',
+  story: 'requests to or from % are held for up to ~',
   harm: 'nothing',
   onRequests: 'holds',
   fields: {
@@ -20,14 +19,15 @@ export const lateRequest = faultKind({
     hangsUp: z.boolean().default(false),
   },
   beyond: ({ api }, guarantees) => whyNotLate(guarantees, api),
-  draw: (random) => ({
+  generate: (random) => ({
     api: drawOne(askedEverywhere, random),
     requests: drawOne([1, 1, 2, 5], random),
     hangsUp: random.int(2) === 0,
   }),
-  strike({ fault: { api, requests, hangsUp }, machine, arena }) {
+  unsupported: withoutApi,
+  inject({ fault: { api, requests, hangsUp }, machine, context }) {
     const held: Arrival[] = [];
-    const release = arena.requests.catch(machine.name, (arrival) => {
+    const release = catchRequestsOf(machine.name, context, (arrival) => {
       if (arrival.request.api.name !== api || held.length === requests) return false;
       held.push(arrival);
       if (hangsUp) arrival.request.disconnect();
@@ -41,5 +41,5 @@ export const lateRequest = faultKind({
       effect: () => ({ [api]: held.length }),
     };
   },
-  words: wordsByApi((api) => `held % requests of ${api}`),
+  messages: wordsByApi((api) => `held % ${api} requests`),
 });

@@ -1,22 +1,26 @@
 import { linksBetween, ringFrom } from '../../arena/link-sets.ts';
 import { obstructionWords } from '../../arena/links.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
 import { obstruct } from '../obstruct.ts';
+import { withoutInstances } from '../unsupported.ts';
 
 export const majorityRing = faultKind({
   name: 'majority-ring',
-  does: 'each node reaches a majority, no two nodes the same one',
-  seen: 'each node reaches another majority for ~',
+  description:
+    'each node reaches a different majority of the nodes. On a service with at least 3 instances, the instances form the ring',
+  story: 'each machine in the ring of % reaches a different majority for ~',
   harm: 'nothing',
   fields: {},
-  draw: nothingToDraw,
+  unsupported: (_, machine) => withoutInstances(3, machine),
   /**
    * Both ways, for a node whose questions arrive and whose answers do not reaches nobody: each
    * reaches those that stand near it in the ring, on either side. Of three all would be near, and
    * the two beside the target do not reach each other.
    */
-  strike({ machine: { name }, arena }) {
-    const ring = ringFrom(name, arena);
+  inject({ machine: { name }, machines, context }) {
+    // All instances of a service share one ring; each blocks its own inbound links.
+    const isShared = machines.length > 1 && !context.topology.nodes.includes(name);
+    const ring = ringFrom(isShared ? machines[0]! : name, context);
     const near = Math.ceil(Math.floor(ring.length / 2) / 2);
     const isCut = (i: number, j: number): boolean => {
       if (ring.length === 3) return i !== j && i > 0 && j > 0;
@@ -24,10 +28,11 @@ export const majorityRing = faultKind({
       return Math.min(apart, ring.length - apart) > near;
     };
     const links = ring.flatMap((node, i) => {
+      if (isShared && node !== name) return [];
       const others = ring.filter((_, j) => isCut(i, j));
-      return linksBetween(others, [node], arena);
+      return linksBetween(others, [node], context);
     });
-    return obstruct(links, 'block', arena);
+    return obstruct(links, 'block', context);
   },
-  words: obstructionWords,
+  messages: obstructionWords,
 });

@@ -7,10 +7,9 @@ import { obstruct } from '../obstruct.ts';
 
 export const oneWayPartition = faultKind({
   name: 'one-way-partition',
-  does:
-    "nothing gets in (`direction: 'inbound'`) or out (`'outbound'`), " +
-    '`from` `nodes`, `clients` or `everybody`',
-  seen: 'the links of % go silent in one direction for ~',
+  description:
+    "blocks the target's `inbound` or `outbound` traffic, as set by `direction`. `from` selects the peers: `nodes`, `clients` or `everybody`",
+  story: 'the links of % are blocked in one direction for ~',
   harm: 'nothing',
   onClients: true,
   unseats: true,
@@ -18,17 +17,17 @@ export const oneWayPartition = faultKind({
     direction: z.enum(['inbound', 'outbound']).default('inbound'),
     from: z.enum(['nodes', 'clients', 'everybody']).default('nodes'),
   },
-  draw: (random) => ({
+  generate: (random) => ({
     direction: drawOne(['inbound', 'outbound'] as const, random),
     from: drawOne(['nodes', 'clients', 'everybody'] as const, random),
   }),
-  strike({ fault, machine: { name }, arena }) {
-    const others = counterparts(name, fault.from, arena);
+  inject({ fault, machine: { name }, context }) {
+    const others = counterparts(name, fault.from, context);
     const links =
       fault.direction === 'inbound'
-        ? linksBetween(others, [name], arena)
-        : linksBetween([name], others, arena);
-    return obstruct(links, 'block', arena);
+        ? linksBetween(others, [name], context)
+        : linksBetween([name], others, context);
+    return obstruct(links, 'block', context);
   },
-  words: obstructionWords,
+  messages: obstructionWords,
 });

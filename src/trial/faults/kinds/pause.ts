@@ -1,17 +1,16 @@
 import { microsToMs } from '../../../base/time.ts';
 import { isUp } from '../is-up.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
 
 export const pause = faultKind({
   name: 'pause',
-  does: 'the process freezes, as in a long collection; later it goes on, its timers late',
-  seen: '% freezes|freeze for ~',
+  description: 'freezes the process, like a long garbage collection pause. Its timers fire late',
+  story: '% freezes|freeze for ~',
   harm: 'nothing',
   onClients: true,
   unseats: true,
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine, arena: { supervisor, world } }) {
+  inject({ machine, context: { supervisor, world } }) {
     const strikes = isUp(machine);
     const since = world.now;
     let until: number | null = null;
@@ -24,5 +23,5 @@ export const pause = faultKind({
       effect: () => (strikes ? { frozenMs: microsToMs((until ?? world.now) - since) } : {}),
     };
   },
-  words: { frozenMs: 'froze the process for % ms' },
+  messages: { frozenMs: 'froze the process for % ms' },
 });

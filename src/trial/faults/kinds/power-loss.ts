@@ -1,15 +1,15 @@
 import { cutPower, powerWords } from '../cut-power.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
 
 export const powerLoss = faultKind({
   name: 'power-loss',
-  does: 'the machine dies; each unsynced write is kept, dropped or torn; peers see silence',
-  seen: '% loses|lose power for ~, and what was not synced',
+  description:
+    'the machine loses power. Each unsynced write is kept, dropped or torn, and peers get no reset',
+  story: '% loses|lose power for ~, and unsynced writes with it',
   harm: 'destroys-unsynced',
   unseats: true,
   onClients: 'own',
   fields: {},
-  draw: nothingToDraw,
-  strike: ({ machine, arena }) => cutPower(machine, arena, () => machine.powerLoss()),
-  words: powerWords,
+  inject: ({ machine, context }) => cutPower(machine, context, () => machine.powerLoss()),
+  messages: powerWords,
 });

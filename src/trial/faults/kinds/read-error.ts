@@ -1,19 +1,20 @@
 import { countsSince } from '../disk-counts.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
+import { withoutDisk } from '../unsupported.ts';
 
 const words = { readsFailed: 'failed % reads' };
 
 export const readError = faultKind({
   name: 'read-error',
-  does: 'the next read fails',
-  seen: 'a read of % fails',
+  description: 'the next disk read fails',
+  story: 'a disk read on % fails',
   harm: 'ends-process',
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine: { disk }, arena: { disks } }) {
+  unsupported: withoutDisk,
+  inject({ machine: { disk }, context: { disks } }) {
     const effect = countsSince(disk.effects, words);
     disks.failRead(disk);
     return { end: () => disks.endFailRead(disk), effect };
   },
-  words,
+  messages: words,
 });

@@ -1,5 +1,6 @@
 import { drawOne } from '../../../base/draw.ts';
 import type { RandomStream } from '../../../host/random.ts';
+import { isNode } from '../../arena/profile.ts';
 import { changeableSchema, type SettingsOverrides } from '../../settings/settings.ts';
 import { faultKind } from '../kind.ts';
 import { shutDown, shutDownWords } from '../shut-down.ts';
@@ -30,19 +31,20 @@ const mostChanged = 3;
 
 export const reconfigure = faultKind({
   name: 'reconfigure',
-  does:
-    'a clean shutdown, and a new start with `settings` in place of what the scenario says; they ' +
-    'hold until the next such fault',
-  seen: '% starts|start again with other settings',
+  description:
+    "restarts a node cleanly with `settings` overriding the scenario's. They apply until the next `reconfigure`",
+  story: '% restarts|restart with different settings',
   harm: 'ends-process',
   fields: { settings: changeableSchema.prefault({}) },
-  draw: (random) => ({ settings: drawSettings(random) }),
-  strike({ fault: { settings }, machine, arena }) {
-    const down = shutDown(machine, arena);
-    arena.reconfigure(machine, settings);
+  generate: (random) => ({ settings: drawSettings(random) }),
+  unsupported: (_, machine) =>
+    isNode(machine) ? null : `${machine.name} has no broker settings: use restart`,
+  inject({ fault: { settings }, machine, context }) {
+    const down = shutDown(machine, context);
+    context.reconfigure(machine, settings);
     return down;
   },
-  words: shutDownWords,
+  messages: shutDownWords,
 });
 
 function drawSettings(random: RandomStream): SettingsOverrides {

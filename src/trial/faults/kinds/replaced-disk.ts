@@ -1,15 +1,13 @@
 import { powerWords, replaceDisk } from '../cut-power.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
 
 export const replacedDisk = faultKind({
   name: 'replaced-disk',
-  does:
-    'as `wipe`, also of a voter: it returns as another replica, follows, and never votes again ' +
-    '(KIP-853)',
-  seen: '% comes|come back as another replica, with an empty disk',
+  description:
+    'like `wipe`, but also allowed on a quorum voter, which returns as an observer and never votes again (KIP-853)',
+  story: '% comes|come back with a new, empty disk',
   harm: 'replaces-disk',
   fields: {},
-  draw: nothingToDraw,
-  strike: ({ machine, arena }) => replaceDisk(machine, arena),
-  words: powerWords,
+  inject: ({ machine, context }) => replaceDisk(machine, context),
+  messages: powerWords,
 });

@@ -1,31 +1,29 @@
 import { msToMicros } from '../../../base/time.ts';
-import { type ActiveFault, faultKind, nothingToDraw } from '../kind.ts';
+import { type ActiveFault, faultKind } from '../kind.ts';
 import { shutDown, shutDownWords } from '../shut-down.ts';
 
 export const rollingRestart = faultKind({
   name: 'rolling-restart',
-  does:
-    "the target's machines are shut down and started again one after the other, nobody waits " +
-    'until one has recovered; each is down for half of its share of the time',
-  seen: '% restart one after the other',
+  description:
+    "restarts the target's machines one after another without waiting for recovery. Each is down for half of its share of the duration",
+  story: '% restarts|restart in a rolling restart',
   harm: 'ends-process',
   fields: {},
-  draw: nothingToDraw,
-  strike({ fault: { durationMs }, machine, machines, arena }) {
+  inject({ fault: { durationMs }, machine, machines, context }) {
     const shareUs = Math.floor(msToMicros(durationMs) / machines.length);
     let down: ActiveFault | null = null;
     let isDown = false;
     let over = false;
     const stop = (): void => {
       if (over) return;
-      down = shutDown(machine, arena);
+      down = shutDown(machine, context);
       isDown = true;
     };
     const start = (): void => {
       if (isDown) down?.end();
       isDown = false;
     };
-    const { world } = arena;
+    const { world } = context;
     const turnUs = shareUs * machines.indexOf(machine.name);
     if (turnUs === 0) stop();
     else world.schedule(turnUs, `turn of ${machine.name}`, stop);
@@ -38,5 +36,5 @@ export const rollingRestart = faultKind({
       effect: () => down?.effect() ?? {},
     };
   },
-  words: shutDownWords,
+  messages: shutDownWords,
 });

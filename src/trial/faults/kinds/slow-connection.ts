@@ -5,22 +5,21 @@ import { faultKind } from '../kind.ts';
 
 export const slowConnection = faultKind({
   name: 'slow-connection',
-  does:
-    "what goes over one of the target's connections takes `lagMs` longer, both ways; others " +
-    'between the same machines are as before. `nth` says which, the last used first',
-  seen: 'a connection of % is slow for ~',
+  description:
+    "adds `lagMs` of latency in both directions to one of the target's connections. `nth` selects it, most recently used first",
+  story: 'a connection of % is slow for ~',
   harm: 'nothing',
   onClients: true,
   fields: {
     nth: z.int().min(1).max(1_000).default(1),
     lagMs: z.int().min(1).max(60_000).default(500),
   },
-  draw: (random) => ({
+  generate: (random) => ({
     nth: 1 + random.int(30),
     lagMs: 1 + random.int(drawOne([50, 3_000], random)),
   }),
-  strike({ fault: { nth, lagMs }, machine: { name }, arena }) {
-    const open = [...arena.world.network.node(name)!.ends]
+  inject({ fault: { nth, lagMs }, machine: { name }, context }) {
+    const open = [...context.world.network.node(name)!.ends]
       .filter(({ state }) => state === 'open')
       .sort((a, b) => b.lastUse - a.lastUse);
     const chosen = open[(nth - 1) % Math.max(1, open.length)];
@@ -38,5 +37,5 @@ export const slowConnection = faultKind({
       effect: () => ({ segmentsSlowed: (after ?? lagged()) - before }),
     };
   },
-  words: { segmentsSlowed: 'slowed % segments of one connection' },
+  messages: { segmentsSlowed: 'slowed % segments of one connection' },
 });

@@ -1,21 +1,23 @@
 import * as z from 'zod';
 import { countsSince } from '../disk-counts.ts';
 import { faultKind } from '../kind.ts';
+import { withoutDisk } from '../unsupported.ts';
 
-const words = { syncsSlowed: 'slowed % syncs', callsBlocked: 'held % calls up' };
+const words = { syncsSlowed: 'slowed % syncs', callsBlocked: 'delayed % disk operations' };
 
 export const slowDisk = faultKind({
   name: 'slow-disk',
-  does: 'every disk call takes `factor` times as long',
-  seen: 'the disk of % is slow for ~',
+  description: 'every disk operation takes `factor` times as long',
+  story: 'the disk of % is slow for ~',
   harm: 'nothing',
   onClients: 'own',
   fields: { factor: z.int().min(2).max(10_000).default(100) },
-  draw: (random) => ({ factor: 2 + random.int(200) }),
-  strike({ fault: { factor }, machine: { disk }, arena: { disks } }) {
+  generate: (random) => ({ factor: 2 + random.int(200) }),
+  unsupported: withoutDisk,
+  inject({ fault: { factor }, machine: { disk }, context: { disks } }) {
     const effect = countsSince(disk.effects, words);
     disks.slow(disk, factor);
     return { end: () => disks.endSlow(disk, factor), effect };
   },
-  words,
+  messages: words,
 });

@@ -5,23 +5,23 @@ import { faultKind } from '../kind.ts';
 
 export const slowNetwork = faultKind({
   name: 'slow-network',
-  does: "the target's links take `factor` times as long",
-  seen: 'the links of % are slow for ~',
+  description: "multiplies the latency of the target's links by `factor`",
+  story: 'the links of % are slow for ~',
   harm: 'nothing',
   onClients: true,
   fields: { factor: z.int().min(2).max(1000).default(20) },
-  draw: (random) => ({ factor: 2 + random.int(100) }),
-  strike({ fault: { factor }, machine: { name }, arena }) {
-    const links = linksOf(name, arena);
+  generate: (random) => ({ factor: 2 + random.int(100) }),
+  inject({ fault: { factor }, machine: { name }, context }) {
+    const links = linksOf(name, context);
     const tally = new LinkTally(links);
-    for (const link of links) arena.links.slow(link, factor);
+    for (const link of links) context.links.slow(link, factor);
     return {
       end() {
         tally.close();
-        for (const link of links) arena.links.endSlow(link, factor);
+        for (const link of links) context.links.endSlow(link, factor);
       },
       effect: () => ({ segmentsSlowed: tally.segments }),
     };
   },
-  words: { segmentsSlowed: 'slowed % segments' },
+  messages: { segmentsSlowed: 'slowed % segments' },
 });

@@ -3,20 +3,21 @@ import { msToMicros } from '../../../base/time.ts';
 import { countsSince } from '../disk-counts.ts';
 import { isUp } from '../is-up.ts';
 import { faultKind } from '../kind.ts';
+import { withoutDisk } from '../unsupported.ts';
 
-const diskWords = { syncsSlowed: 'slowed % syncs', callsBlocked: 'held % calls up' };
+const diskWords = { syncsSlowed: 'slowed % syncs', callsBlocked: 'delayed % disk operations' };
 
 export const slowStart = faultKind({
   name: 'slow-start',
-  does:
-    'the process dies, and starts again when a third of the time is over; until the end every ' +
-    'disk call then takes `factor` times as long',
-  seen: '% crashes|crash, and starts|start again slowly',
+  description:
+    'kills the process and restarts it after a third of the duration. Disk operations then take `factor` times as long until the fault ends',
+  story: '% crashes|crash, and restarts|restart slowly',
   harm: 'ends-process',
   unseats: true,
   fields: { factor: z.int().min(2).max(10_000).default(1_000) },
-  draw: (random) => ({ factor: 50 + random.int(2_000) }),
-  strike({ fault: { factor, durationMs }, machine, arena: { supervisor, disks, world } }) {
+  generate: (random) => ({ factor: 50 + random.int(2_000) }),
+  unsupported: withoutDisk,
+  inject({ fault: { factor, durationMs }, machine, context: { supervisor, disks, world } }) {
     const { disk } = machine;
     const killed = isUp(machine) ? 1 : 0;
     const counts = countsSince(disk.effects, diskWords);
@@ -40,5 +41,5 @@ export const slowStart = faultKind({
       effect: () => ({ killed, ...counts() }),
     };
   },
-  words: { killed: 'killed the process', ...diskWords },
+  messages: { killed: 'killed the process', ...diskWords },
 });

@@ -1,18 +1,24 @@
 import { ringFrom } from '../../arena/link-sets.ts';
 import { obstructionWords } from '../../arena/links.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
-import { separate } from '../obstruct.ts';
+import { faultKind } from '../kind.ts';
+import { halves, separate } from '../obstruct.ts';
 
 export const split = faultKind({
   name: 'split',
-  does: 'the nodes fall into two halves that do not reach each other; the target is in the first',
-  seen: 'the nodes fall into two halves for ~, % in the first',
+  description:
+    "partitions the nodes into two halves, with the target in the first. On a client or service, it partitions the target's half of the instances from the other instances and the brokers",
+  story: 'the network splits in two for ~, with % on one side',
   harm: 'nothing',
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine: { name }, arena }) {
-    const ring = ringFrom(name, arena);
-    return separate(ring, Math.ceil(ring.length / 2), arena);
+  inject({ machine: { name }, machines, context }) {
+    const ring = ringFrom(name, context);
+    const [first, second] = halves(ring);
+    const { nodes, brokers } = context.topology;
+    if (nodes.includes(name)) return separate(first, second, context);
+    if (machines.length === 1) return separate(first, [...second, ...brokers], context);
+    // Several targets form one side together.
+    const others = ring.filter((other) => !machines.includes(other));
+    return separate([name], [...others, ...brokers], context);
   },
-  words: obstructionWords,
+  messages: obstructionWords,
 });

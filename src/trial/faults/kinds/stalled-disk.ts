@@ -1,21 +1,22 @@
 import { countsSince } from '../disk-counts.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
+import { withoutDisk } from '../unsupported.ts';
 
-const words = { syncsStalled: 'stalled % syncs', callsBlocked: 'held % calls up' };
+const words = { syncsStalled: 'stalled % syncs', callsBlocked: 'delayed % disk operations' };
 
 export const stalledDisk = faultKind({
   name: 'stalled-disk',
-  does: 'no disk call completes until the end',
-  seen: 'the disk of % stands still for ~',
+  description: 'no disk operation completes until the fault ends',
+  story: 'the disk of % stalls for ~',
   harm: 'nothing',
   unseats: true,
   onClients: 'own',
   fields: {},
-  draw: nothingToDraw,
-  strike({ machine: { disk }, arena: { disks } }) {
+  unsupported: withoutDisk,
+  inject({ machine: { disk }, context: { disks } }) {
     const effect = countsSince(disk.effects, words);
     disks.stall(disk);
     return { end: () => disks.endStall(disk), effect };
   },
-  words,
+  messages: words,
 });

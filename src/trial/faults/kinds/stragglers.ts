@@ -1,21 +1,20 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import { msToMicros } from '../../../base/time.ts';
-import { type Arrival, takeUp } from '../../arena/requests.ts';
+import { type Arrival, catchRequestsOf, takeUp } from '../../arena/requests.ts';
 import { whyNotLate } from '../../guarantees/guarantees.ts';
 import { apiName, askedEverywhere, wordsByApi } from '../fields.ts';
 import { faultKind } from '../kind.ts';
+import { withoutApi } from '../unsupported.ts';
 
 /** Shares of the longest delay, in turn: whatever step follows a request, one of them meets it. */
 const percents = [20, 100, 5, 50, 10, 70, 2, 30];
 
 export const stragglers = faultKind({
   name: 'stragglers',
-  does:
-    'of the requests of `api` that reach the target one in `oneIn` loses its connection, and is ' +
-    'taken up all the same, each after a time of its own of up to `lateMs`: as behind a proxy ' +
-    'that gives up too early',
-  seen: 'requests to % are given up and arrive late, for ~',
+  description:
+    'one in `oneIn` requests of `api` loses its connection but is still handled, up to `lateMs` later, as behind a proxy that times out. It acts on the requests that a node receives or a client sends',
+  story: 'requests to or from % lose their connection and arrive late, for ~',
   harm: 'nothing',
   onRequests: 'scatters',
   fields: {
@@ -24,19 +23,20 @@ export const stragglers = faultKind({
     lateMs: z.int().min(1).max(60_000).default(1_000),
   },
   beyond: ({ api }, guarantees) => whyNotLate(guarantees, api),
-  draw: (random) => ({
+  generate: (random) => ({
     api: drawOne(askedEverywhere, random),
     oneIn: drawOne([2, 3, 5], random),
     lateMs: drawOne([400, 2_000], random),
   }),
-  strike({ fault: { api, lateMs, oneIn }, machine, arena }) {
+  unsupported: withoutApi,
+  inject({ fault: { api, lateMs, oneIn }, machine, context }) {
     const held = new Set<Arrival>();
     const letGo = (arrival: Arrival): void => {
       if (held.delete(arrival)) takeUp(arrival, true);
     };
     let seen = 0;
     let late = 0;
-    const release = arena.requests.catch(machine.name, (arrival) => {
+    const release = catchRequestsOf(machine.name, context, (arrival) => {
       if (arrival.request.api.name !== api || seen++ % oneIn !== 0) return false;
       held.add(arrival);
       arrival.request.disconnect();
@@ -52,5 +52,5 @@ export const stragglers = faultKind({
       effect: () => ({ [api]: late }),
     };
   },
-  words: wordsByApi((api) => `made % requests of ${api} late`),
+  messages: wordsByApi((api) => `delayed % ${api} requests`),
 });

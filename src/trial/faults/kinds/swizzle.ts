@@ -1,33 +1,38 @@
 import { msToMicros } from '../../../base/time.ts';
 import { linksOf, ringFrom } from '../../arena/link-sets.ts';
 import { LinkTally, obstructionWords } from '../../arena/links.ts';
-import { type ActiveFault, faultKind, nothingToDraw } from '../kind.ts';
+import { type ActiveFault, faultKind } from '../kind.ts';
 import { obstruct } from '../obstruct.ts';
 
 export const swizzle = faultKind({
   name: 'swizzle',
-  does: 'node after node is clogged over the first half of the time, and unclogged in the opposite order',
-  seen: 'node after node is held up, first %',
+  description:
+    'clogs the nodes, or the instances of a service, one by one during the first half of the duration, then unclogs them in reverse order',
+  story: 'machines are clogged one by one, starting with %',
   harm: 'nothing',
   fields: {},
-  draw: nothingToDraw,
-  strike({ fault, machine: { name }, arena }) {
-    const ring = ringFrom(name, arena);
-    const tally = new LinkTally(ring.flatMap((node) => linksOf(node, arena)));
+  inject({ fault, machine: { name }, machines, context }) {
+    // Several clients share one sequence; each clogs its own links in its turn.
+    const isShared = machines.length > 1 && !context.topology.nodes.includes(name);
+    const ring = isShared ? machines : ringFrom(name, context);
+    const own = isShared ? [name] : ring;
+    const tally = new LinkTally(own.flatMap((node) => linksOf(node, context)));
     const clogged: ActiveFault[] = [];
     const pauseUs = Math.floor(msToMicros(fault.durationMs) / (2 * ring.length));
     let over = false;
     const inTime = (step: number, label: string, act: () => void): void => {
-      arena.world.schedule(pauseUs * step, label, () => {
+      context.world.schedule(pauseUs * step, label, () => {
         if (!over) act();
       });
     };
     for (const [i, node] of ring.entries()) {
+      if (!own.includes(node)) continue;
       const clogNode = (): void => {
-        clogged.push(obstruct(linksOf(node, arena), 'clog', arena));
+        clogged.push(obstruct(linksOf(node, context), 'clog', context));
       };
       inTime(i, `swizzle: clog ${node}`, clogNode);
-      inTime(ring.length + i, 'swizzle: unclog', () => clogged.pop()?.end());
+      const unclogStep = isShared ? 2 * ring.length - 1 - i : ring.length + i;
+      inTime(unclogStep, 'swizzle: unclog', () => clogged.pop()?.end());
     }
     return {
       end() {
@@ -38,5 +43,5 @@ export const swizzle = faultKind({
       effect: () => tally.obstructions,
     };
   },
-  words: obstructionWords,
+  messages: obstructionWords,
 });

@@ -1,14 +1,13 @@
 import { powerWords, replaceDisk } from '../cut-power.ts';
-import { faultKind, nothingToDraw } from '../kind.ts';
+import { faultKind } from '../kind.ts';
 
 export const wipe = faultKind({
   name: 'wipe',
-  does: 'the machine dies and returns with an empty disk',
-  seen: '% dies|die, and comes|come back with an empty disk',
+  description: 'the machine loses power and returns with an empty disk',
+  story: '% dies|die, and comes|come back with an empty disk',
   harm: 'destroys-disk',
   onClients: 'own',
   fields: {},
-  draw: nothingToDraw,
-  strike: ({ machine, arena }) => replaceDisk(machine, arena),
-  words: powerWords,
+  inject: ({ machine, context }) => replaceDisk(machine, context),
+  messages: powerWords,
 });
