@@ -205,6 +205,9 @@ function addExplain(ordeal: Command, done: Done): void {
     .addOption(single('--seed <seed>', 'failing seed, when <result> is a scenario'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
     .addOption(
+      single('--budget <time>', 'stop and print the findings after this time').default('60s'),
+    )
+    .addOption(
       single('--futures <count>', 'random continuations to try from each point in time').default(
         '8',
       ),
