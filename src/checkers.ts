@@ -20,6 +20,18 @@ export {
   sendEvidence,
 } from './trial/checkers/evidence.ts';
 export type { History, OwnRecord, Poll, Send } from './trial/history/history.ts';
+export type {
+  AssignmentEvent,
+  CommitEvent,
+  DeliveryEvent,
+  HttpEvent,
+  MembershipEvent,
+  ObservedEvent,
+  ObservedHistory,
+  ProcessEvent,
+  ProduceEvent,
+  TransactionEvent,
+} from './trial/history/observed.ts';
 export type { Operation } from './trial/history/operations.ts';
 export type { ProcessEnd, ProcessReport } from './trial/history/processes.ts';
 export type { Seen as ClusterEvent, Seen } from './trial/history/seen.ts';

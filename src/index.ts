@@ -16,3 +16,13 @@ export {
   type ScenarioInput,
   scenario,
 } from './trial/scenario/scenario.ts';
+export {
+  type Flow,
+  type FlowDestination,
+  type FlowEnd,
+  type FlowRecord,
+  flow,
+  type HttpCall,
+} from './trial/services/flow/flow.ts';
+export type { LoadContext, LoadRecord } from './trial/services/load/load.ts';
+export type { Warning } from './trial/services/warnings.ts';

@@ -7,7 +7,7 @@ import { installGuard } from './sim/guard.ts';
 import { Coverage } from './trial/coverage/coverage.ts';
 import { Hunt, roundSize } from './trial/hunt/hunt.ts';
 import type { Plan } from './trial/plan/plan.ts';
-import { runTrial, type TrialOptions, type TrialOutcome } from './trial/runner/trial.ts';
+import { runLocated, type TrialOptions, type TrialOutcome } from './trial/runner/trial.ts';
 import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
 
 export interface TrialInput {
@@ -89,9 +89,10 @@ async function guarded(
   seed: string,
   options: Pick<TrialOptions, 'plan' | 'coverage' | 'watch'>,
 ): Promise<TrialOutcome> {
+  const sourceRoot = process.cwd();
   const lift = installGuard();
   try {
-    return await runTrial(given, seed, options);
+    return await runLocated(given, seed, { ...options, sourceRoot });
   } finally {
     lift();
   }

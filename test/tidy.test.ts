@@ -31,6 +31,7 @@ const trialOrder = [
   'history',
   'checkers',
   'processes',
+  'services',
   'clients',
   'arena',
   'targets',

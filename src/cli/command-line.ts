@@ -136,6 +136,7 @@ function addReplay(ordeal: Command, done: Done): void {
       '--verify',
       'check determinism: run again without tracing in another process and compare',
     )
+    .option('--logs', 'print what the services wrote to stdout and stderr, with time and machine')
     .option('--inspect', 'print the cluster state at the end, or at --until')
     .option('--step', 'step through the trace one event at a time, from the start or from --until')
     .addOption(single('--until <seconds>', 'virtual time for --inspect and --step'))

@@ -13,6 +13,7 @@ import { planOfScenario } from '../trial/plan/regression.ts';
 import type { RunRecord, Strikes } from '../trial/runner/result.ts';
 import {
   checkTrial,
+  runLocated,
   runTrial,
   type TrialOptions,
   type TrialOutcome,
@@ -120,8 +121,8 @@ function configurationOf({ cluster, topics, workload, phases, network }: Scenari
   return createHash('sha256').update(text).digest('hex').slice(0, 12);
 }
 
-function bringsCode({ machines, faults, judge }: Scenario): boolean {
-  const own = [Object.keys(machines), faults.kinds, ...Object.values(judge)];
+function bringsCode({ machines, load, faults, judge }: Scenario): boolean {
+  const own = [Object.keys(machines), load, faults.kinds, ...Object.values(judge)];
   return own.some(({ length }) => length > 0);
 }
 
@@ -131,7 +132,7 @@ export async function runJob(job: Job, watch?: Watch): Promise<JobResult> {
   return checked(file, async () => {
     const coverage = job.counts ? new Coverage() : null;
     const options = { recordDigests: job.digestsFile !== null, watch, coverage };
-    const { record, outcome } = await timedTrial(scenario, job.seed, options);
+    const { record, outcome } = await timedTrial(scenario, job.seed, options, runLocated);
     const folder = runFolder(job.outputDirectory, scenario.name, job.seed);
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
     const brokeSomething = record.verdict !== 'pass' || record.violations.length > 0;
@@ -154,13 +155,9 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
   await checked(blamed, async () => checkTrial(scenario, job.seed, { plan }));
   const trace = openTrace(job.trace, scenario.name, job.seed);
   try {
-    const { record, outcome } = await timedTrial(scenario, job.seed, {
-      plan,
-      trace,
-      watch,
-      recordDigests: job.digestsFile !== null,
-      ...rulesOf(job.bug),
-    });
+    const recordDigests = job.digestsFile !== null;
+    const options = { plan, trace, watch, recordDigests, ...rulesOf(job.bug) };
+    const { record, outcome } = await timedTrial(scenario, job.seed, options, runLocated);
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
     const unsaved = saveRun(job.folder, kept, outcome.history);
     const unkept = trace.close() ?? unsaved;
@@ -194,7 +191,7 @@ export async function searchJob(job: SearchJob, watch?: Watch): Promise<SearchRe
     // Nobody learns from what an exhibit reaches.
     const how = bug === null ? { coverage, ...dissent.rules } : rulesOf(bug);
     const options = { plan, watch, until: 'anything', ...how } as const;
-    const { record, outcome } = await timedTrial(scenario, seed, options);
+    const { record, outcome } = await timedTrial(scenario, seed, options, runLocated);
     const { features, reached } = coverage;
     const failure = failureIn(record, outcome.plan, scenario);
     const dissenting = [...dissent.ids];
@@ -239,9 +236,11 @@ export async function timedTrial(
   scenario: Scenario,
   seed: string,
   options: TrialOptions,
+  run: typeof runLocated = runTrial,
 ): Promise<TimedTrial> {
   const begun = performance.now();
-  const outcome = await guarded(() => runTrial(scenario, seed, options));
+  const sourceRoot = process.cwd();
+  const outcome = await guarded(() => run(scenario, seed, { sourceRoot, ...options }));
   const wallMs = Math.round(performance.now() - begun);
   const strikes = strikesOf(outcome.result.faults);
   return { record: { ...outcome.result, wallMs, strikes }, outcome };

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { DigestRecording } from '../sim/trace.ts';
 import type { History } from '../trial/history/history.ts';
+import { eventAsJson } from '../trial/history/observed.ts';
 import type { Plan } from '../trial/plan/plan.ts';
 import type { RunRecord } from '../trial/runner/result.ts';
 import { UsageError } from './exit.ts';
@@ -64,6 +65,10 @@ function historyLines(history: History): string {
     ...history.operations.all.map((one) => JSON.stringify({ type: 'operation', ...one })),
     ...history.views.map((view) => JSON.stringify({ type: 'broker-view', ...view })),
     ...history.finalReads.map((read) => JSON.stringify({ type: 'final-read', ...read })),
+    // The built-in workload alone is already described by its sends and polls.
+    ...(history.othersWrite ? history.observed.events : []).map((event) =>
+      JSON.stringify({ type: 'observed', ...eventAsJson(event) }),
+    ),
   ];
   return `${lines.join('\n')}\n`;
 }

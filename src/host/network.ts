@@ -67,6 +67,8 @@ export interface ConnectionHandler {
 export interface Connection {
   /** Name of the other end, for messages: `host:port`. */
   readonly peer: string;
+  /** The port of this end. Only the simulated network tells it. */
+  readonly port?: number;
   /**
    * Sends bytes; the connection owns the array from here on. False when more than 1 MiB waits
    * unsent: a sender with manners then waits for `onDrain`. Dropped without a word once the

@@ -57,5 +57,7 @@ function runOf(record: RunRecord) {
     faults: faults.map((fault) => ({ ...fault, effect: faultEffectInWords(fault) })),
     violations: violations.map((one) => ({ ...one, message: violationInWords(one) })),
     expected,
+    ...(record.processes === undefined ? {} : { processes: record.processes }),
+    ...(record.warnings === undefined ? {} : { warnings: record.warnings }),
   };
 }

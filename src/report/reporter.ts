@@ -86,8 +86,10 @@ export interface Reporter {
 }
 
 /** In the order in which scenarios first appear. */
-export function groupByScenario(records: readonly RunRecord[]): Map<string, RunRecord[]> {
-  const groups = new Map<string, RunRecord[]>();
+export function groupByScenario<Run extends Pick<RunRecord, 'scenario'>>(
+  records: readonly Run[],
+): Map<string, Run[]> {
+  const groups = new Map<string, Run[]>();
   for (const record of records) {
     const group = groups.get(record.scenario);
     if (group === undefined) groups.set(record.scenario, [record]);

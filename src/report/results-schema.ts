@@ -54,6 +54,22 @@ const run = z.looseObject({
   faults: z.array(fault).describe('for a passing run, present only with --keep all'),
   violations: z.array(violation),
   expected: z.string().nullable().describe('the property that the scenario expects to be violated'),
+  processes: z
+    .array(z.looseObject({ machine: z.string(), started: count, output: z.array(z.string()) }))
+    .optional()
+    .describe('the starts, exits, traffic and last output of each machine of a service'),
+  warnings: z
+    .array(
+      z.looseObject({
+        rule: z.string(),
+        kind: z.enum(['allowed', 'excused', 'warning']),
+        subject: z.string().describe('the service or flow'),
+        count,
+        message: z.string().describe('the first case, in one sentence'),
+      }),
+    )
+    .optional()
+    .describe('anomalies of services that fail no trial'),
   next: z
     .object({ reproduce: z.string(), shrink: z.string().optional() })
     .optional()

@@ -11,6 +11,7 @@ import {
 } from '../trial/words.ts';
 import { coverageTables } from './coverage.ts';
 import { atSecond, counted, duration, grouped, inShort, table } from './format.ts';
+import { printable } from './printable.ts';
 import {
   type Difference,
   type DistinctFailure,
@@ -20,6 +21,7 @@ import {
   type Reproduce,
   type SweepEnd,
 } from './reporter.ts';
+import { serviceTable, stepsOf, storyLines, warningLines } from './services.ts';
 
 export interface TerminalOptions {
   /** Adds a line for each passing run too. */
@@ -53,7 +55,9 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       const coverage = end.coverage === null ? '' : `${coverageTables(end.coverage)}\n`;
       const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
       const summary = end.records.length === 0 ? '' : `${summaryTable(end.records)}\n\n`;
-      return `\n${summary}${coverage}${failures}${closing(end, planned)}`;
+      const warnings = warningLines(end.records);
+      const services = `${serviceTable(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
+      return `\n${summary}${services}${coverage}${failures}${closing(end, planned)}`;
     },
   };
 }
@@ -66,7 +70,9 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
   const properties = [...new Set(record.violations.map((violation) => violation.property))];
   const heads = properties.map((property) => describeProperty(record, property));
   if (record.reason !== null) {
-    heads.push(`${mark(record)} ${record.scenario}  seed ${record.seed}\n  ${record.reason}\n`);
+    heads.push(
+      `${mark(record)} ${record.scenario}  seed ${record.seed}\n  ${printable(record.reason)}\n`,
+    );
   }
   const faults = record.faults.length;
   const effective = record.faults.filter((fault) => fault.tookEffect).length;
@@ -77,11 +83,13 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
 function describeProperty(record: TrialResult, property: ViolationReport['property']): string {
   const [first, ...more] = record.violations.filter((violation) => violation.property === property);
   const violation = first!;
-  const timeline = timelineOf(record, violation).map((line) => `    ${line}\n`);
+  const steps = stepsOf(violation);
+  const lines = steps.length > 0 ? storyLines(steps) : timelineOf(record, violation).map(printable);
+  const timeline = lines.map((line) => (line === '' ? '\n' : `    ${line}\n`));
   const others =
     more.length === 0
       ? ''
-      : `    and ${more.length} more, for example: ${violationInWords(more.at(-1)!)}\n`;
+      : `    and ${more.length} more, for example: ${printable(violationInWords(more.at(-1)!))}\n`;
   const label = propertyLabel(property);
   const isAllowed = record.verdict === 'pass';
   const prefix = property === record.expected ? 'expected' : isAllowed ? 'allowed' : null;
@@ -89,7 +97,7 @@ function describeProperty(record: TrialResult, property: ViolationReport['proper
   return (
     `${mark(record)} ${title}  ${record.scenario}  seed ${record.seed}  ` +
     `(${atSecond(violation.at)})\n  ${propertyInWords(violation)}:\n` +
-    `  ${violationInWords(violation)}\n${timeline.join('')}${others}`
+    `  ${printable(violationInWords(violation))}\n${timeline.join('')}${others}`
   );
 }
 

@@ -2,6 +2,7 @@
 
 import { observationInWords } from '../trial/observation-words.ts';
 import type { TraceRecord } from '../trial/trace/record.ts';
+import { printable } from './printable.ts';
 
 /** Event, virtual seconds, machine and what happened, with tabs between them. */
 export function traceLine(record: TraceRecord): string {
@@ -21,6 +22,8 @@ export function traceInWords(record: TraceRecord): string {
       return rpcInWords(record);
     case 'observation':
       return observationInWords(record.observation);
+    case 'observed':
+      return observedInWords(record.observed);
     case 'fault':
       return faultInWords(record);
     case 'phase':
@@ -33,6 +36,15 @@ export function traceInWords(record: TraceRecord): string {
 }
 
 type Of<Is extends TraceRecord['is']> = Extract<TraceRecord, { is: Is }>;
+
+/** `commit: group billing, partition orders-0, offset 7, outcome acknowledged`. */
+function observedInWords({ is, ...facts }: Of<'observed'>['observed']): string {
+  const hidden = ['atUs', 'respondedUs', 'topic', 'records', 'headers'];
+  const shown = Object.entries(facts).filter(
+    ([name, fact]) => fact !== null && !hidden.includes(name),
+  );
+  return printable(`${is}: ${shown.map(([name, fact]) => `${name} ${fact}`).join(', ')}`);
+}
 
 function diskInWords({ call, path, position, bytes, to, error }: Of<'disk'>): string {
   const size = bytes === undefined ? '' : ` ${bytes} bytes`;

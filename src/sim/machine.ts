@@ -96,6 +96,11 @@ export class Machine {
     return this.#incarnation;
   }
 
+  /** Which process opened the connection from this port: its requests can arrive after its end. */
+  incarnationOfPort(port: number): number {
+    return this.#node.portOwners.get(port) ?? this.#incarnation;
+  }
+
   /** How the previous process ended; null if there was none. */
   get lastEnd(): ProcessEnd | null {
     return this.#lastEnd;
@@ -110,6 +115,7 @@ export class Machine {
     const owner = new SimProcess(nextProcessId(), this.name, kernel, this.effects);
     this.#owner = owner;
     const incarnation = ++this.#incarnation;
+    this.#node.incarnation = incarnation;
     if (!this.#node.powered) {
       this.#node.powered = true;
       network.onPowered(this.#node);

@@ -19,6 +19,10 @@ export class SimNode {
   offSince = 0;
   /** Answers that are to be lost; mostly none. */
   readonly answerLosses = new Set<AnswerLoss>();
+  /** The number of the machine's current process. */
+  incarnation = 0;
+  /** Which process was given each ephemeral port last. */
+  readonly portOwners = new Map<number, number>();
   #nextPort = lastPort;
 
   constructor(name: string) {
@@ -29,6 +33,7 @@ export class SimNode {
     do {
       this.#nextPort = this.#nextPort === lastPort ? firstPort : this.#nextPort + 1;
     } while (this.listeners.has(this.#nextPort));
+    this.portOwners.set(this.#nextPort, this.incarnation);
     return this.#nextPort;
   }
 

@@ -11,6 +11,7 @@ import { factsInWords } from './observation-words.ts';
 import { propertyOf } from './properties/registry.ts';
 import type { ViolationReport } from './runner/result.ts';
 import { answerInWords, seenInWords } from './seen-words.ts';
+import { stepInWords } from './service-words.ts';
 
 export { propertyLabel } from './properties/names.ts';
 
@@ -139,6 +140,8 @@ export function evidenceInWords(evidence: Evidence): string {
       const content = `${key === null ? '' : `${key}: `}${value ?? 'no value'}`;
       return `${partition} offset ${offset} contains ${cutAt(content, mostOfARecord)}`;
     }
+    case 'service':
+      return stepInWords(evidence);
     case 'highest-read':
       return `the highest offset read from ${evidence.partition} is ${evidence.offset}`;
   }

@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { atSecond } from '../../report/format.ts';
+import { serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
 import { clusterAt } from '../../report/walk.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
@@ -18,6 +19,7 @@ import { summaryWith } from '../pages/summary.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { scenarioFile } from '../scenarios.ts';
 import { seedsOf } from '../seeds.ts';
+import { serviceLogs } from '../service-logs.ts';
 import { traceTimeOf } from '../trace-time.ts';
 import type { Repetition } from '../verify.ts';
 import { walkTrace } from '../walk-trace.ts';
@@ -32,6 +34,7 @@ export interface ReplayFlags {
   readonly trace?: string;
   readonly bug?: string;
   readonly verify?: boolean;
+  readonly logs?: boolean;
   readonly inspect?: boolean;
   readonly step?: boolean;
   readonly until?: string;
@@ -87,6 +90,7 @@ async function replayIn(
   const again = flags.plan ?? (isKept ? join(folder, planName) : null);
   const outputDir = flags.outputDir ?? null;
   const reproduce = reproduceCommand(described.asked, seed, again, outputDir, bug);
+  if (flags.logs === true) printLogs(record, trace);
   process.stdout.write(`${told(record, reproduce)}results in ${folder}, trace in ${trace}\n`);
   if (isKept && record.violations.length > 0)
     await explainOnPage({
@@ -111,6 +115,12 @@ async function isTheSame(workers: Workers, repetition: Repetition): Promise<bool
     difference === null ? 'the same without a trace, event by event\n' : differenceLine(difference),
   );
   return difference === null;
+}
+
+function printLogs({ processes = [] }: RunRecord, trace: string): void {
+  const machines = processes.map(({ machine }) => machine);
+  if (machines.length === 0) process.stderr.write('ordeal: --logs: no service ran in this trial\n');
+  else for (const line of serviceLogs(traceLines(trace), machines)) process.stdout.write(line);
 }
 
 const recordsOf = (trace: string): TraceRecord[] =>
@@ -146,7 +156,10 @@ function told(record: RunRecord, reproduce: string): string {
   const failure = failed ? describeFailure(record, reproduce) : '';
   const { scenario, seed, verdict, digest } = record;
   const sum = digest === '' ? '' : `, digest ${digest}`;
-  return `${faults.join('')}${failure}${scenario} seed ${seed}: ${verdict}${sum}\n`;
+  // The story of a service has the faults that matter, and must fit the first screen.
+  const isOfService = record.violations.some((one) => stepsOf(one).length > 0);
+  const services = `${serviceTable([record])}${warningLines([record])}`;
+  return `${isOfService ? '' : faults.join('')}${failure}${services}${scenario} seed ${seed}: ${verdict}${sum}\n`;
 }
 
 function codeFor({ record: { verdict }, unsaved, internal }: JobResult): number {

@@ -4,6 +4,8 @@
  * it only reads. What was read is kept for the life of this runtime: all trials see the same code.
  */
 import { readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 type Kind = 'file' | 'directory' | 'nothing';
 
@@ -23,6 +25,18 @@ export function readBytes(path: string): Uint8Array {
     contents.set(path, bytes);
   }
   return bytes;
+}
+
+/** A data file of a scenario, by path or file URL. Throws an Error that says what is wrong. */
+export function readDataFile(file: string | URL, mostBytes: number): Uint8Array {
+  const path = String(file).startsWith('file:')
+    ? fileURLToPath(String(file))
+    : resolve(String(file));
+  const found = contents.has(path) ? null : statOf(path);
+  if (found === undefined || found?.isFile() === false) throw new Error(`${path} is not a file`);
+  if ((found?.size ?? 0) > mostBytes)
+    throw new Error(`${path} is larger than ${mostBytes / 1_048_576} MiB: use a part of it`);
+  return readBytes(path);
 }
 
 export function readText(path: string): string {

@@ -20,7 +20,7 @@ export interface ProbedConnection {
   /** The name of the peer's machine. */
   readonly remoteHost: string;
   readonly remotePort: number;
-  /** Always 0: the simulated network has no client ports. */
+  /** The port by which the peer knows the connection; 0 if the host does not tell it. */
   readonly localPort: number;
 }
 

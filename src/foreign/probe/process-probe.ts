@@ -94,8 +94,8 @@ export class ProcessProbe implements FrameEvents {
     this.#handles.delete(owner);
   }
 
-  newConnection(remoteHost: string, remotePort: number): ProbedConnection {
-    return { id: ++this.#connections, remoteHost, remotePort, localPort: 0 };
+  newConnection(remoteHost: string, remotePort: number, localPort: number): ProbedConnection {
+    return { id: ++this.#connections, remoteHost, remotePort, localPort };
   }
 
   wrote(connection: ProbedConnection, bytes: Uint8Array): void {

@@ -99,6 +99,8 @@ export interface Said extends End {
   readonly answer: unknown;
   /** The request has had its effect, but its connection is closed: the answer goes nowhere. */
   readonly isClosed?: boolean;
+  /** Set where a server shows it. */
+  readonly correlationId?: number;
 }
 
 type Readers = ReadonlyMap<string, (said: Said) => void>;
@@ -132,8 +134,10 @@ export function showSent(end: End, api: { readonly name: string }, request: unkn
 }
 
 /** Its handler gets it now, however long a fault held it. Its answer is shown with this body. */
-export function showTakenUp(machine: string, { api, body, session }: Request): void {
-  onTakenUp?.get(api.name)?.({ machine, peer: session.peer, request: body, answer: null });
+export function showTakenUp(machine: string, request: Request): void {
+  const { api, body, correlationId, session } = request;
+  const { peer } = session;
+  onTakenUp?.get(api.name)?.({ machine, peer, request: body, answer: null, correlationId });
 }
 
 /** The request itself is not kept. */
@@ -143,8 +147,8 @@ export function showTimedOut({ machine, peer }: End, api: { readonly name: strin
 
 export function showAnswered(
   { machine, peer, isClosed }: End & { readonly isClosed: boolean },
-  { api, body }: { readonly api: { readonly name: string }; readonly body: unknown },
+  { api, body, correlationId }: Pick<Request, 'api' | 'body' | 'correlationId'>,
   answer: unknown,
 ): void {
-  onAnswered?.get(api.name)?.({ machine, peer, request: body, answer, isClosed });
+  onAnswered?.get(api.name)?.({ machine, peer, request: body, answer, isClosed, correlationId });
 }

@@ -15,11 +15,13 @@ import {
 } from '../../trial/words.ts';
 import { explanationInWords } from '../explanation.ts';
 import { counted } from '../format.ts';
+import { stepsOf } from '../services.ts';
 import type { Story } from '../story/moment.ts';
 import { momentInWords } from '../story/words.ts';
 import { course } from './course.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { dataElement, html, Markup } from './markup.ts';
+import { sourceSection } from './source.ts';
 
 export interface FailurePage {
   readonly record: RunRecord;
@@ -49,6 +51,7 @@ export function failurePage(page: FailurePage): string {
 <main>
 ${firstScreen(page, title)}
 ${others(record)}
+${warnings(record)}
 <section id="explorer" aria-label="The whole trial" aria-busy="true">
   <noscript><p>The timeline of the trial needs JavaScript.</p></noscript>
 </section>
@@ -70,10 +73,12 @@ function focusOf({ record, story: { moments, turn } }: FailurePage): object {
 function firstScreen(page: FailurePage, title: string): Markup {
   const { record, story, reproduce } = page;
   const [first] = record.violations;
+  const steps = first === undefined ? [] : stepsOf(first);
+  const said = first === undefined ? null : violationInWords(first);
   return html`<section class="verdict" aria-labelledby="title">
   ${badge(record)}
   <h1 id="title">${title}</h1>
-  ${first === undefined ? null : html`<p class="case">${sentence(violationInWords(first))}</p>`}
+  ${said === null ? null : html`<p class="case">${steps.length > 0 ? `${said}.` : sentence(said)}</p>`}
   ${explanation(page)}
 </section>
 <div class="columns">
@@ -82,7 +87,7 @@ function firstScreen(page: FailurePage, title: string): Markup {
     <ol class="story">${story.moments.map((_, at) => storyLine(story, at))}</ol>
   </section>
   <div>
-    ${first === undefined ? null : proof(first)}
+    ${first === undefined || steps.length > 0 ? sourceSection(steps) : proof(first)}
     <section aria-labelledby="again">
       <h2 id="again">See it again</h2>
       <div class="command"><code id="command">${reproduce}</code>
@@ -113,7 +118,9 @@ function explanation({ record, summary }: FailurePage): Markup {
 function storyLine({ moments, turn }: Story, at: number): Markup {
   const moment = moments[at]!;
   const isTurn = at === turn;
-  const after = html`<strong class="turn">From here on the promise cannot be kept.</strong>`;
+  const isStep = moment.is === 'evidence' && moment.evidence.is === 'service';
+  const why = isStep ? 'Look here first.' : 'From here on the promise cannot be kept.';
+  const after = html`<strong class="turn">${why}</strong>`;
   return html`<li${isTurn ? new Markup(' class="is-turn"') : null}>
   ${link(moment.atUs, moment.place)} <span>${momentInWords(moment)} ${isTurn ? after : null}</span></li>`;
 }
@@ -175,6 +182,16 @@ function others({ violations }: RunRecord): Markup | null {
   );
   return html`<details class="others"><summary>${counted(more.length, 'more violation')} in this
 trial</summary><ul>${lines}</ul></details>`;
+}
+
+function warnings({ warnings: all = [] }: RunRecord): Markup | null {
+  if (all.length === 0) return null;
+  const lines = all.map(
+    ({ kind, rule, count, message }) =>
+      html`<li>${kind}: <code>${rule}</code> (${count}×) ${message}</li>`,
+  );
+  return html`<details class="others"><summary>${counted(all.length, 'warning')}</summary>
+<ul>${lines}</ul></details>`;
 }
 
 /** With a capital, but for names of machines, and a full stop. */

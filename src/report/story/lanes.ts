@@ -62,6 +62,11 @@ export class Lanes {
     }
   }
 
+  /** For a service, whose members are not named after their machines. */
+  owners(machines: ReadonlySet<string>, atUs: number): void {
+    this.#now('owns', machines, atUs);
+  }
+
   of(machines: readonly string[]): Lane[] {
     return machines.map((machine) => ({ machine, bars: this.#bars.get(machine) ?? [] }));
   }

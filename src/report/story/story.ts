@@ -7,6 +7,7 @@ import type { ViolationReport } from '../../trial/runner/result.ts';
 import type { TraceRecord } from '../../trial/trace/record.ts';
 import { violationInWords } from '../../trial/words.ts';
 import { ClusterState } from '../cluster/state.ts';
+import { stepsOf } from '../services.ts';
 import { Causes } from './causes.ts';
 import { GroupLife } from './group-life.ts';
 import { Lanes } from './lanes.ts';
@@ -14,6 +15,7 @@ import type { Moment, Story } from './moment.ts';
 import { proofOf } from './proof.ts';
 import { QuorumLife } from './quorum-life.ts';
 import { type Others, RecordLife } from './record-life.ts';
+import { serviceStoryOf } from './service-story.ts';
 import { type RecordSubject, type Subject, subjectOf } from './subject.ts';
 import { isTrouble, troubleOf } from './trouble.ts';
 import { isLossShown, turnOf } from './turn.ts';
@@ -22,6 +24,8 @@ export const mostMoments = 7;
 const mostLanes = 7;
 
 export function storyOf(violation: ViolationReport, trace: Iterable<TraceRecord>): Story {
+  const steps = stepsOf(violation);
+  if (steps.length > 0) return serviceStoryOf(steps, trace);
   const subject = subjectOf(violation);
   const state = new ClusterState();
   const lives = livesOf(subject, state);

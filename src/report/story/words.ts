@@ -8,6 +8,8 @@ type Of<Is extends Fact['is']> = Extract<Fact, { is: Is }>;
 
 export function momentInWords(moment: Moment): string {
   const told = tell(moment);
+  // Such a step begins with a name of the user's, which keeps its case.
+  if (moment.is === 'evidence' && moment.evidence.is === 'service') return told;
   return `${told[0]!.toUpperCase()}${told.slice(1)}.`.replace(/^([A-Z])(\d+\b)/, (name) =>
     name.toLowerCase(),
   );

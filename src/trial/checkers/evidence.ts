@@ -11,6 +11,7 @@ import type { BrokerView, Facts, Operation } from '../history/operations.ts';
 import type { Outcome } from '../history/outcome.ts';
 import type { ProcessReport } from '../history/processes.ts';
 import type { Seen } from '../history/seen.ts';
+import type { ServiceStep } from '../history/steps.ts';
 import type { BatchFact } from './replica-log.ts';
 import type { Place, SeenRecord } from './version-order.ts';
 
@@ -120,6 +121,8 @@ export type Evidence =
       readonly key: string | null;
       readonly value: string | null;
     }
+  /** A step in the story of a user's service. */
+  | ServiceStep
   /** The highest offset that anybody read of the partition. */
   | { readonly is: 'highest-read'; readonly partition: string; readonly offset: Offset };
 

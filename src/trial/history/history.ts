@@ -9,6 +9,7 @@ import { type Micros, type Offset, type Uuid, type WallMs, zeroUuid } from '../.
 import type { Receipt } from '../../kafka/client/produce/producer-types.ts';
 import { GroupHistory } from './groups.ts';
 import { Incarnations } from './incarnations.ts';
+import { ObservedHistory } from './observed.ts';
 import { type BrokerView, Operations } from './operations.ts';
 import type { Outcome } from './outcome.ts';
 import { ProcessHistory } from './processes.ts';
@@ -99,7 +100,12 @@ export class History {
   readonly transactions = new Transactions();
   readonly views: BrokerView[] = [];
   readonly processes = new ProcessHistory();
-  /** What processes of the scenario's own have written, in the order of each partition. */
+  /** What every client did, as the brokers saw it. */
+  readonly observed = new ObservedHistory();
+  /**
+   * What services and the load wrote, in the order of each partition. Only committed records,
+   * unless `workload.isolation` is `read_uncommitted`.
+   */
   readonly records: OwnRecord[] = [];
   /** Whether others than the workload may write: then a value that nobody sent is theirs. */
   othersWrite = false;
@@ -196,6 +202,12 @@ export class History {
   isOthers(value: number): boolean {
     return this.othersWrite && !(value >= 0 && value < this.sends.length);
   }
+
+  /** Whether a service or the load wrote it. It may be a copy of a record of the workload. */
+  isWrittenByOthers: (
+    partition: string,
+    record: { offset: Offset; value: Uint8Array | null },
+  ) => boolean = () => false;
 
   finalRead(read: FinalRead): void {
     this.finalReads.push(read);

@@ -37,6 +37,7 @@ import { withLongOutage } from './long-outage.ts';
 import type { Plan } from './plan.ts';
 import { drawPoints, type PlannedPoint } from './points.ts';
 import { drawProducers } from './producers.ts';
+import { drawServiceFaults } from './service-faults.ts';
 import { beyondBudget, concernsNodes } from './survives.ts';
 import { drawConfiguration, isFastNetwork } from './swarm.ts';
 import { withTransactions } from './transactions.ts';
@@ -50,7 +51,10 @@ export function drawPlan(scenario: Scenario, seed: string, random: RandomSource)
   ].sort((a, b) => a.atMs - b.atMs);
   const drawn = { ...shape, activities: { script: activities } };
   const { cluster, topics, phases, network, workload, faults } = drawn;
-  const strikes = faults.random === undefined ? [] : drawFaults(drawn, random);
+  const strikes = [
+    ...(faults.random === undefined ? [] : drawFaults(drawn, random)),
+    ...drawServiceFaults(drawn, castOf(drawn), random.stream('service-faults')),
+  ];
   const holds = faults.random !== undefined && faults.points === 'drawn';
   const limp =
     shape.limp === 'drawn' && isFastNetwork(shape.network)

@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import type { Host, RunningProgram } from '../../host/host.ts';
+import { machineProperties } from '../properties/services.ts';
 import type { ProcessTrial } from './process-trial.ts';
 
 /** A program on the port, made anew for each process. */
@@ -18,22 +19,37 @@ export interface FileAddress extends URL {
 
 const mostInstances = 16;
 const mostMachines = 32;
+const hourMs = 3_600_000;
 
 /** One of `entry` and `program` says what runs. */
 const machineSchema = z.strictObject({
-  /** Ordinary JavaScript for Node: `new URL('./billing.mjs', import.meta.url)`, or a path. */
+  /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
   entry: z
+    .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
+    .optional(),
+  /** The working directory. The default is the nearest folder above `entry` with a package.json. */
+  cwd: z
     .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
     .optional(),
   /** `process.argv` behind the entry. */
   args: z.array(z.string()).max(100).default([]),
-  /** `process.env`, beside what tells it of the trial: BROKERS, MACHINE, INSTANCE. */
+  /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
   env: z.record(z.string(), z.string()).default({}),
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
     .optional(),
-  /** So many machines: `billing`, or `billing1`, `billing2`, … */
+  /** The number of instances: `billing`, or `billing1`, `billing2`, … */
   count: z.int().min(1).max(mostInstances).default(1),
+  /** Whether to restart after exit code 0. By default, only a consumer is restarted then. */
+  restart: z.enum(['always', 'on-failure']).optional(),
+  /** The time that its consumers get to reach the end of their partitions once the load ends. */
+  catchUpWithinMs: z.int().min(1_000).max(hourMs).default(90_000),
+  /** The grace period between SIGTERM and SIGKILL. */
+  stopWithinMs: z.int().min(100).max(hourMs).default(30_000),
+  /** If true, a trial in which it does nothing is not inconclusive. */
+  mayIdle: z.boolean().default(false),
+  /** Properties that this service may violate. Each violation becomes a warning. */
+  mayBreak: z.array(z.enum(machineProperties.map(({ name }) => name))).default([]),
 });
 
 const machineName = z
@@ -60,7 +76,7 @@ export function ownMachinesOf({ machines }: HasMachines): ReadonlyMap<string, re
 }
 
 /** Names of the trial's own machines and of roles. */
-const taken = /^([abckmp]\d+|admin|controller|final|inspector)$/;
+const taken = /^([abckmp]\d+|admin|auditor|controller|final|inspector)$/;
 
 export function machineProblems(given: HasMachines): string[] {
   const all = [...ownMachinesOf(given)].flatMap(([name, machines]) =>

@@ -81,6 +81,7 @@ import {
   noTruncationBelowHighWatermark,
   retentionSafe,
 } from './replicas.ts';
+import { flowProperties, machineProperties } from './services.ts';
 import {
   ackedWhenCommitted,
   answersInEpoch,
@@ -228,6 +229,8 @@ const all = [
   transactionGoesOn,
   completeWhenMarked,
   neverSpins,
+  ...machineProperties,
+  ...flowProperties,
   latencyPromised,
   availabilityPromised,
 ] as const;

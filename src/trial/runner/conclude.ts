@@ -12,7 +12,7 @@ import { unhandledException } from '../properties/cluster.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { obstacleToConvergence } from './convergence.ts';
 import type { Experiment } from './experiment.ts';
-import type { TrialResult, ViolationReport } from './result.ts';
+import type { Traffic, TrialResult, ViolationReport } from './result.ts';
 import { verdictOf } from './verdict.ts';
 
 export interface TrialOutcome {
@@ -34,6 +34,9 @@ export function conclude(experiment: Experiment, reason: string | null): TrialOu
   experiment.coverage?.faults(faults, experiment.cluster.roster);
   experiment.coverage?.points(world.points.held);
   const expected = scenario.breaks ?? null;
+  const findings = experiment.services?.context.findings;
+  const unchecked = findings?.inconclusive ?? [];
+  const own = trafficOf(experiment, (name) => !experiment.observer.isWorkload(name));
   return {
     plan,
     history,
@@ -43,19 +46,20 @@ export function conclude(experiment: Experiment, reason: string | null): TrialOu
     result: {
       scenario: scenario.name,
       seed,
-      ...verdictOf({ violations, expected, reason, history, known: scenario.mayBreak }),
+      ...verdictOf({ violations, expected, reason, history, known: scenario.mayBreak, unchecked }),
       digest: world.digest,
       virtualMs: microsToMs(world.now),
       events: world.events,
       operations: {
-        produced: history.sends.length,
-        acknowledged: history.acknowledged,
-        consumed: history.consumed,
+        produced: history.sends.length + own.produced,
+        acknowledged: history.acknowledged + own.acknowledged,
+        consumed: history.consumed + own.delivered,
       },
       faults,
       points: Object.fromEntries(world.points.held),
       violations: violations.map((violation) => reportOf(violation, scenario)),
       ...processesOf(experiment),
+      ...(findings === undefined ? {} : { warnings: findings.warnings.all }),
       expected,
     },
   };
@@ -115,7 +119,21 @@ function reportOf(violation: Violation, { judge }: Scenario): ViolationReport {
   return { ...report, words: { sentence: own.sentence, said: own.say(about as never) } };
 }
 
-function processesOf({ scenario, world, history }: Experiment): Pick<TrialResult, 'processes'> {
+function trafficOf({ history, services }: Experiment, isOf: (machine: string) => boolean): Traffic {
+  const traffic = { produced: 0, acknowledged: 0, delivered: 0, commits: 0 };
+  for (const event of services === null ? [] : history.observed.events) {
+    if (!isOf(event.machine)) continue;
+    if (event.is === 'delivery') traffic.delivered += event.count;
+    if (event.is === 'commit' && event.outcome === 'acknowledged') traffic.commits++;
+    if (event.is !== 'produce') continue;
+    traffic.produced += event.count;
+    if (event.outcome === 'acknowledged') traffic.acknowledged += event.count;
+  }
+  return traffic;
+}
+
+function processesOf(experiment: Experiment): Pick<TrialResult, 'processes'> {
+  const { scenario, world, history } = experiment;
   // Where the topics were not created, nothing of them ever began.
   if (!history.othersWrite) return {};
   const names = [...ownMachinesOf(scenario).values()].flat();
@@ -127,6 +145,7 @@ function processesOf({ scenario, world, history }: Experiment): Pick<TrialResult
       .filter((end) => end.machine === machine)
       .map(({ atUs, code, reason }) => ({ at: microsToMs(atUs), code, reason })),
     output: output.get(machine) ?? [],
+    traffic: trafficOf(experiment, (name) => name === machine),
   }));
   return { processes };
 }

@@ -47,11 +47,14 @@ import { neverSpins } from '../properties/processes.ts';
 import type { PropertyName } from '../properties/registry.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { leastTransactionTimeoutMs } from '../scenario/workload.ts';
+import type { Observer } from '../services/observe/observer.ts';
+import type { Services } from '../services/services.ts';
 import { nodeSettings } from '../settings/settings.ts';
 import { checkPlan, checkScenario } from './check-plan.ts';
 import { skewMs } from './convergence.ts';
 import { checkClient } from './foreign-clients.ts';
 import type { Hand } from './hand.ts';
+import { observerOf, servicesOf } from './make-services.ts';
 import { Nodes, type NodesWatch } from './nodes.ts';
 import { overhear } from './overhear.ts';
 import { checkEntries } from './own-machines.ts';
@@ -80,6 +83,10 @@ export interface TrialOptions extends Partial<RulesOnTrial> {
   readonly recordDigests?: boolean;
   /** Is told what the trial reaches; without it marks cost next to nothing. */
   readonly coverage?: Coverage | null;
+  /** Instruments the services' code, so that violations name its lines. The digest is the same. */
+  readonly callSites?: boolean;
+  /** Source paths in results are relative to this folder, if they are below it. */
+  readonly sourceRoot?: string;
 }
 
 /** The trial ends there, and is judged by what is known: code threw, or enough was seen. */
@@ -104,6 +111,12 @@ export class Experiment {
   readonly coverage: Coverage | null;
   readonly clientRules: Partial<ClientRules>;
   readonly hand: Hand | null;
+  readonly observer: Observer;
+  /** Null for a scenario without `machines`, `load` or `expect`. */
+  readonly services: Services | null;
+  readonly findsCallSites: boolean;
+  /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
+  finalStop: 'checked' | 'unchecked' | null = null;
   /** Virtual time at which chaos begins; −1 until it does. */
   chaosUs: Micros = -1;
   readonly #until: PropertyName | 'anything' | null;
@@ -169,6 +182,9 @@ export class Experiment {
     this.nodes = new Nodes(this.cluster, this.scenario, supervisor, watch, rules);
     this.arena = this.#arena(supervisor);
     this.faults = new FaultExecutor(this.arena, this.scenario.faults.kinds);
+    this.findsCallSites = options.callSites === true;
+    this.observer = observerOf(this);
+    this.services = servicesOf(this, options.sourceRoot ?? null);
     options.watch?.(
       () => this.world.now,
       (reason) => this.world.end(reason),
@@ -206,10 +222,15 @@ export class Experiment {
 
   /** What the trial was to go on until has been seen. */
   get isEnough(): boolean {
+    if (this.services?.isHopeless === true) return true;
     if (this.#until === null) return false;
     return this.#until === 'anything'
       ? this.judge.hasFoundCause(this.scenario.mayBreak, this.world.now)
       : this.judge.hasFound(this.#until);
+  }
+
+  get #mayEndEarly(): boolean {
+    return this.#until !== null || this.services !== null;
   }
 
   async runUntil(time: Micros): Promise<void> {
@@ -220,13 +241,13 @@ export class Experiment {
       this.world.random.reseed(future.seed);
       this.faults.endAll();
     }
-    if (this.#until === null) await this.world.runUntil(time);
+    if (!this.#mayEndEarly) await this.world.runUntil(time);
     else await this.world.runWhile(() => !this.isEnough, time);
     this.#endEarly();
   }
 
   async runWhile(condition: () => boolean, limit: Micros): Promise<void> {
-    const isWanted = this.#until === null ? condition : () => condition() && !this.isEnough;
+    const isWanted = this.#mayEndEarly ? () => condition() && !this.isEnough : condition;
     await this.world.runWhile(isWanted, limit);
     this.#endEarly();
   }
@@ -333,6 +354,7 @@ export class Experiment {
     this.arena.wholeness.observe(observation);
     this.faults.observe(observation);
     this.judge.observe(observation, this.world.now, boot);
+    this.observer.observe(observation);
     this.coverage?.observe(observation);
     if (this.#isTraced) this.#trace(observation);
   }

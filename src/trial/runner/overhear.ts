@@ -14,6 +14,7 @@ import { type Answered, sightOf } from '../faults/sights.ts';
 import type { ClusterPlan } from '../plan/cluster.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Scenario } from '../scenario/scenario.ts';
+import type { Observer } from '../services/observe/observer.ts';
 
 interface Overheard {
   readonly scenario: Scenario;
@@ -21,6 +22,7 @@ interface Overheard {
   readonly world: World;
   readonly cluster: ClusterPlan;
   readonly judge: Judge;
+  readonly observer: Observer;
   readonly faults: FaultExecutor;
   readonly coverage: Coverage | null;
   readonly healingUs: Micros;
@@ -60,6 +62,9 @@ export function overhear(trial: Overheard): () => void {
       show({ atUs: world.now, node: nodes.get(machine), request, answer, isClosed } as Statement),
     );
   }
+  trial.observer.listen((when, api, show) =>
+    read(when === 'request' ? takenUp : answered, api, show),
+  );
   read(answered, 'InitProducerId', ({ isClosed, request }) => {
     const { transactionalId } = request as InitProducerIdRequest;
     if (isClosed === true && transactionalId !== null) trial.lateFencingUs = world.now;

@@ -23,8 +23,8 @@ import { playOn, strikeAsPlanned } from './hand.ts';
 import { keepsHouse } from './keeps-house.ts';
 import { limp } from './limp.ts';
 import { lookAround } from './look-around.ts';
-import { startOwnMachines, stopOwnMachines } from './own-machines.ts';
 import { readFinally } from './read-finally.ts';
+import { finishServices, startServices, watchLag } from './service-phases.ts';
 import { staysQuiet } from './stays-quiet.ts';
 
 /** A trial that cannot go on: its reason is the verdict's. */
@@ -58,14 +58,16 @@ export async function runPhases(experiment: Experiment): Promise<void> {
   orders.producersIdle = false;
   begins(experiment, 'calm');
   await calm(experiment);
+  await watchLag(experiment);
   orders.producersFinished = true;
   begins(experiment, 'final-reading');
-  await stopOwnMachines(experiment);
+  await finishServices(experiment, experiment.calmUs <= experiment.world.now);
   const isWhole = obstacle(experiment) === null;
   const hasGroups = experiment.history.groups.stays.length > 0;
   if (isWhole && hasGroups) await lookAround(experiment, 'operator', ofGroups);
   await closeMembers(experiment);
   const isRead = await readFinally(experiment);
+  experiment.services?.conclude(isWhole && isRead && experiment.finalStop === 'checked');
   if (!isWhole || !isRead) return;
   await lookAround(experiment, 'auditor', ofAllElse);
   await keepsHouse(experiment);
@@ -96,7 +98,7 @@ async function setUp(experiment: Experiment): Promise<void> {
 
 async function warmUp(experiment: Experiment, orders: Orders): Promise<void> {
   await startClients(experiment, orders);
-  await startOwnMachines(experiment, orders);
+  await startServices(experiment, orders);
   const { scenario, world } = experiment;
   await experiment.runUntil(Math.max(world.now, msToMicros(scenario.phases.warmUpMs)));
 }

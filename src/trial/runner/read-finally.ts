@@ -36,7 +36,9 @@ export async function readFinally(experiment: Experiment): Promise<boolean> {
     index: plan.workload.consumers + membersOf(plan.workload).length + 1,
     topics,
     bootstrap: cluster.bootstrap,
-    isolation: isolationOf(plan.workload),
+    isolation: history.othersWrite
+      ? (plan.workload.isolation ?? 'read_committed')
+      : isolationOf(plan.workload),
     history,
     now: () => world.now,
     onDone: (problem) => {

@@ -6,6 +6,7 @@ import type { Evidence } from '../checkers/evidence.ts';
 import type { FaultReport } from '../faults/executor.ts';
 import type { About } from '../properties/property.ts';
 import type { PropertyName } from '../properties/registry.ts';
+import type { Warning } from '../services/warnings.ts';
 
 /**
  * pass: everything promised held (or the one property that must break did, and no other). fail: a
@@ -27,6 +28,15 @@ export interface ViolationReport {
   readonly words?: { readonly sentence: string; readonly said: string };
 }
 
+/** What a machine sent to the brokers and got from them. Retries and redeliveries count again. */
+export interface Traffic {
+  readonly produced: number;
+  readonly acknowledged: number;
+  readonly delivered: number;
+  /** Acknowledged offset commits, one for each partition of a request. */
+  readonly commits: number;
+}
+
 /** How a process of the scenario's own fared. */
 export interface ProcessRecord {
   readonly machine: string;
@@ -36,6 +46,8 @@ export interface ProcessRecord {
   readonly ends: readonly { readonly at: number; readonly code: number; readonly reason: string }[];
   /** The last lines that it wrote. */
   readonly output: readonly string[];
+  /** Missing in results of earlier versions. */
+  readonly traffic?: Traffic;
 }
 
 export interface TrialResult {
@@ -59,6 +71,8 @@ export interface TrialResult {
   readonly violations: readonly ViolationReport[];
   /** Processes of the scenario's own, where it brings any. */
   readonly processes?: readonly ProcessRecord[];
+  /** Anomalies of services that fail no trial. Only with `machines`, `load` or `expect`. */
+  readonly warnings?: readonly Warning[];
   /** The property that must break; null where all must hold. */
   readonly expected: PropertyName | null;
 }

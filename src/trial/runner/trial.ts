@@ -28,6 +28,26 @@ export async function runTrial(
 }
 
 /**
+ * Like `runTrial`, but a violation of a service names the lines of its code. They come from a second
+ * run with instrumented code, so a trial that passes costs nothing extra.
+ */
+export async function runLocated(
+  scenario: Scenario,
+  seed: string,
+  options: TrialOptions,
+): Promise<TrialOutcome> {
+  const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
+  if (options.trace) return runTrial(scenario, seed, { ...options, callSites: hasCode });
+  const outcome = await runTrial(scenario, seed, options);
+  const { violations, digest } = outcome.result;
+  if (!hasCode || !violations.some(({ evidence }) => evidence[0]?.is === 'service')) return outcome;
+  const again = { ...options, coverage: null, recordDigests: false, callSites: true };
+  const located = await runTrial(scenario, seed, again);
+  // A callback of the scenario that keeps state can make the second run another trial.
+  return located.result.digest === digest ? { ...located, digests: outcome.digests } : outcome;
+}
+
+/**
  * Throws InvalidInputError for what only cluster and plan together tell, such as a target that
  * nobody can be. Runs nothing.
  */

@@ -12,6 +12,8 @@ export function verdictOf(trial: {
   /** Why the trial could not be carried out; null when it was. */
   readonly reason: string | null;
   readonly history: History;
+  /** Why the checks of services saw too little. */
+  readonly unchecked?: readonly string[];
 }): { verdict: Verdict; reason: string | null } {
   const { violations, expected, reason, history, known = [] } = trial;
   const unexpected = violations.find(
@@ -25,6 +27,8 @@ export function verdictOf(trial: {
   // What broke is proof enough, whatever little was done.
   if (violations.some(({ property }) => property === expected))
     return { verdict: 'pass', reason: null };
+  const [unchecked] = trial.unchecked ?? [];
+  if (unchecked !== undefined) return { verdict: 'inconclusive', reason: unchecked };
   if (!gotAnythingDone(history)) {
     return { verdict: 'inconclusive', reason: whyNothingWasAcknowledged(history) };
   }
@@ -33,11 +37,13 @@ export function verdictOf(trial: {
 }
 
 /** By the workload, or by processes of the scenario's own. */
-function gotAnythingDone({ acknowledged, othersWrite, operations, records }: History): boolean {
+function gotAnythingDone(history: History): boolean {
+  const { acknowledged, othersWrite, operations, observed, processes, records } = history;
   if (acknowledged > 0) return true;
-  return (
-    othersWrite && (records.length > 0 || operations.all.some(({ outcome }) => outcome === 'ok'))
-  );
+  if (!othersWrite) return false;
+  const wasWritten = observed.of('produce').some(({ offset }) => offset >= 0);
+  const facts = records.length + processes.reports.length + observed.of('http').length;
+  return wasWritten || facts > 0 || operations.all.some(({ outcome }) => outcome === 'ok');
 }
 
 /** Names the error that dominated; the earlier one where two are equal. */

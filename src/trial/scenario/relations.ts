@@ -15,6 +15,7 @@ import { nodeSettings, type SettingsOverrides } from '../settings/settings.ts';
 import { activityProblems, drawnActivityProblems, loadOf } from './activity-relations.ts';
 import { clientProblems } from './foreign-relations.ts';
 import type { Scenario } from './scenario.ts';
+import { serviceProblems } from './service-fields.ts';
 import { sometimesProblems } from './sometimes.ts';
 import {
   hasTransactions,
@@ -51,6 +52,7 @@ export function relationProblems(
     ...workloadsProblems(scenario.workload),
     ...clientProblems(scenario),
     ...machineProblems(scenario),
+    ...serviceProblems(scenario),
     ...judgeProblems(scenario),
     ...groupProblems(
       scenario.workload,
@@ -286,6 +288,9 @@ function ownKindProblems({ faults }: Scenario, planned: readonly Fault[]): strin
 }
 
 function faultProblems({ faults, phases }: Scenario): string[] {
+  const leastEveryMs = Math.ceil((4 * phases.chaosMs) / mostDrawnFaults);
+  if ((faults.service?.everyMs ?? leastEveryMs) < leastEveryMs)
+    return [`faults.service.everyMs: it would make too many faults: give at least ${leastEveryMs}`];
   if (faults.random === undefined) return [];
   const { durationMs, everyMs } = faults.random;
   const [shortest, longest] = durationMs;

@@ -13,10 +13,13 @@ import { promiseSchema } from '../guarantees/promises.ts';
 import { machinesSchema } from '../processes/own-machines.ts';
 import { isProperty, type OwnProperty } from '../properties/property.ts';
 import type { PropertyName } from '../properties/registry.ts';
+import { flowSchema } from '../services/flow/flow.ts';
+import { loadSchema } from '../services/load/load.ts';
 import { issueInWords } from '../settings/issue.ts';
 import { settingsSchema } from '../settings/settings.ts';
 import { randomOrNone, resolveAliases } from './aliases.ts';
 import { relationProblems } from './relations.ts';
+import { withServiceDefaults } from './service-fields.ts';
 import { sometimesSchema } from './sometimes.ts';
 import { type Workload, workloadSchema } from './workload.ts';
 
@@ -103,6 +106,11 @@ const faultsSchema = z.strictObject({
         .default([1_000, 12_000]),
     })
     .optional(),
+  /**
+   * The service mix: faults aimed at the `machines` and at the leaders of the topics, about one
+   * every `everyMs`. It is the default of a scenario with `load` and no `faults`.
+   */
+  service: z.strictObject({ everyMs: z.int().min(500).max(dayMs).default(8_000) }).optional(),
   /** Whether the seed draws delay points beside random faults. */
   points: randomOrNone.default('drawn'),
 });
@@ -154,6 +162,10 @@ export const scenarioSchema = z.strictObject({
   workload: workloadSchema.prefault({}),
   /** Processes of the scenario's own, by name: services, or a workload that is not ours. */
   machines: machinesSchema.default({}),
+  /** Your own records, written at a steady rate. It turns the built-in workload off by default. */
+  load: z.array(loadSchema).max(20).default([]),
+  /** What the services must do with their inputs: a list of `flow({ … })`. */
+  expect: z.array(flowSchema).max(20).default([]),
   phases: phasesSchema.prefault({}),
   faults: faultsSchema.prefault({}),
   /** What clients do beside sending and reading at a steady rate. */
@@ -202,7 +214,7 @@ export class InvalidInputError extends Error {
  * Checks a scenario and fills in its defaults. Throws InvalidInputError naming each wrong field.
  */
 export function scenario(input: ScenarioInput): Scenario {
-  const parsed = scenarioSchema.safeParse(input);
+  const parsed = scenarioSchema.safeParse(withServiceDefaults(input));
   if (parsed.success) parsed.data = resolveAliases(parsed.data);
   const problems = parsed.success
     ? relationProblems(parsed.data)

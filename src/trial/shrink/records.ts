@@ -9,6 +9,7 @@ import { fewest } from './subset.ts';
  * matter.
  */
 export const fewerRecords: Pass = async (failing, attempts) => {
+  if (failing.plan.workload.producers === 0) return failing;
   const scripted = await writtenDown(failing, attempts);
   if (scripted === null) return failing;
   return fewest(recordsOf, await thinned(scripted, attempts), attempts);

@@ -4,6 +4,7 @@
  * kind of thing proves it, and what was said in words, does not.
  */
 import type { Evidence } from '../checkers/evidence.ts';
+import { causeOf } from '../history/steps.ts';
 import type { PropertyName } from '../properties/registry.ts';
 import type { TrialResult, ViolationReport } from '../runner/result.ts';
 
@@ -30,6 +31,12 @@ export function signatureOf({
   about,
   evidence,
 }: Pick<ViolationReport, 'property' | 'about' | 'evidence'>): Signature {
+  if (evidence[0]!.is === 'service') {
+    const { file, text } = causeOf(evidence)?.site ?? {};
+    // The text of the line, unlike its number, survives edits elsewhere in the file.
+    const line = file === undefined ? '' : `${atLine}${file.split(/[\\/]/).at(-1)}: ${text}`;
+    return { property, shape: `${about.service}: ${about.cause}${line}` };
+  }
   // What a thrown error says tells causes apart; other words follow the moment of the failure.
   const isThrown = evidence[0]!.is === 'exception';
   const said = Object.values(about).filter(
@@ -46,9 +53,14 @@ export function breaks(
 ): boolean {
   return violations.some((violation) => {
     if (violation.property !== wanted.property) return false;
-    return signatureOf(violation).shape === wanted.shape;
+    return withoutLine(signatureOf(violation)) === withoutLine(wanted);
   });
 }
+
+const atLine = ' @ ';
+
+/** Only a run with call sites knows the line, and shrinking runs without them. */
+const withoutLine = ({ shape }: Signature): string => shape.split(atLine)[0]!;
 
 /** Whether it is a text of several words: names and numbers have none. */
 const isSaid = (fact: string): boolean => fact.includes(' ');

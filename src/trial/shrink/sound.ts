@@ -2,6 +2,7 @@ import { type Plan, parsePlan } from '../plan/plan.ts';
 import { survivesAll } from '../plan/survives.ts';
 import { checkTrial } from '../runner/trial.ts';
 import { InvalidInputError, type Scenario } from '../scenario/scenario.ts';
+import { hasServices } from '../scenario/service-fields.ts';
 
 /**
  * Whether a changed plan can be run and, where its configuration must survive every fault, does:
@@ -24,8 +25,9 @@ export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean
  * What is a user's own relies on what his scenario says: his programs name topics and partitions,
  * his checkers know what records are read, and that all was calm for a while when they look.
  */
-function keepsGround({ judge, machines, phases, topics, workload }: Scenario, plan: Plan): boolean {
-  const hasMachines = Object.keys(machines).length > 0;
+function keepsGround(scenario: Scenario, plan: Plan): boolean {
+  const { judge, phases, topics, workload } = scenario;
+  const hasMachines = hasServices(scenario);
   const isOwn = hasMachines || judge.checkers.length > 0;
   if (isOwn && plan.phases !== undefined && plan.phases.calmMs < phases.calmMs) return false;
   if (!hasMachines) return true;

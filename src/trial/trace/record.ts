@@ -83,6 +83,13 @@ const observationSchema = z.strictObject({
   observation: z.looseObject({ kind: z.string(), node: z.int() }),
 });
 
+/** An event of the observed history, for a service or the load. */
+const observedSchema = z.strictObject({
+  ...place,
+  is: z.literal('observed'),
+  observed: z.looseObject({ is: z.string(), incarnation: count, atUs: count }),
+});
+
 const faultSchema = z.strictObject({
   ...place,
   is: z.literal('fault'),
@@ -132,6 +139,7 @@ export const traceRecordSchema = z.discriminatedUnion('is', [
   diskSchema,
   rpcSchema,
   observationSchema,
+  observedSchema,
   faultSchema,
   phaseSchema,
   logSchema,
@@ -151,6 +159,7 @@ export const traceSorts: Readonly<Record<TraceSort, string>> = {
   rpc: 'a request or response, as seen from either end of its connection',
   observation: 'the cluster emits an event: a leader change, a vote, a high watermark, an append',
   fault: 'a fault starts, ends or is skipped',
+  observed: 'a service or the load produces, is delivered records, commits, joins a group or exits',
   phase: 'a phase of the trial begins',
   log: 'a process writes a log line',
   note: 'the trial adds a note',

@@ -56,7 +56,8 @@ function keepOthers(
   const text = (bytes: Uint8Array | null): string | null =>
     bytes === null ? null : new TextDecoder().decode(bytes);
   for (const record of records) {
-    if (!history.isOthers(valueIn(record))) continue;
+    const name = history.incarnations.newestOf(topic, partition);
+    if (!history.isOthers(valueIn(record)) && !history.isWrittenByOthers(name, record)) continue;
     const { offset, timestamp } = record;
     const [key, value] = [text(record.key), text(record.value)];
     history.records.push({ topic, partition, offset, timestamp, key, value });

@@ -14,7 +14,8 @@ export function handedOver(
   const values: number[] = new Array(records.length);
   for (let i = 0; i < records.length; i++) {
     const record = records[i]!;
-    const value = valueIn(record);
+    const isOthers = history.othersWrite && history.isWrittenByOthers(poll.partition, record);
+    const value = isOthers ? -1 : valueIn(record);
     offsets[i] = record.offset;
     values[i] = value;
     const shape = history.shapes[value];

@@ -41,7 +41,7 @@ describe('machines of a scenario', () => {
     const { result, history } = await trial(small);
     expect(result.verdict).toBe('pass');
     const ends = [{ at: expect.any(Number), code: 0, reason: 'asked to' }];
-    expect(result.processes).toEqual([
+    expect(result.processes).toMatchObject([
       { machine: 'clock1', started: 1, ends, output: [] },
       { machine: 'clock2', started: 1, ends, output: [] },
     ]);

@@ -18,9 +18,9 @@ export function probeSockets(prototype: object, probe: ProcessProbe): void {
   const methods = prototype as Record<string, Method>;
   const sockets = new WeakMap<Socket, Watched>();
   const flush = (socket: Socket, watched: Watched): void => {
-    const { peer } = socket.wire;
+    const { peer, connection: open } = socket.wire;
     if (peer === null) return;
-    watched.connection ??= probe.newConnection(peer.machine, peer.port);
+    watched.connection ??= probe.newConnection(peer.machine, peer.port, open?.port ?? 0);
     const { connection } = watched;
     for (const { bytes, site } of watched.early.splice(0)) {
       withSite(site, () => probe.wrote(connection, bytes));

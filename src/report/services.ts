@@ -1,0 +1,94 @@
+/** The user's services in terminal output: a violation's story, their traffic, and warnings. */
+import { microsToMs } from '../base/time.ts';
+import type { ServiceStep } from '../trial/history/steps.ts';
+import type { TrialResult, ViolationReport } from '../trial/runner/result.ts';
+import { siteInWords, stepInWords } from '../trial/service-words.ts';
+import type { Warning } from '../trial/services/warnings.ts';
+import { atSecond, grouped, table } from './format.ts';
+import { printable } from './printable.ts';
+import { groupByScenario } from './reporter.ts';
+
+/** The steps of a violation by a service; empty for any other violation. */
+export const stepsOf = ({ evidence }: Pick<ViolationReport, 'evidence'>): ServiceStep[] =>
+  evidence.filter((one) => one.is === 'service');
+
+/** The story, and then the source around the line at fault. */
+export function storyLines(steps: readonly ServiceStep[]): string[] {
+  const story = steps.flatMap((step) => {
+    const time = step.did === 'no-output' ? 'at the end' : atSecond(microsToMs(step.atUs));
+    const text = stepInWords(step);
+    const [first, ...more] = step.did === 'print' ? text.split('\n') : [text];
+    return [
+      `${time.padEnd(11)}  ${printable(first!)}`,
+      ...more.map((line) => `  | ${printable(line)}`),
+    ];
+  });
+  const { site, excerpt } = steps.find(({ isCause }) => isCause) ?? {};
+  if (site === undefined) return story;
+  const { firstLine, lines } = excerpt ?? { firstLine: site.line, lines: [site.text] };
+  const width = String(firstLine + lines.length).length;
+  const source = lines.map((text, index) => {
+    const number = firstLine + index;
+    return `${number === site.line ? '>' : ' '} ${String(number).padStart(width)} | ${printable(text)}`.trimEnd();
+  });
+  return [...story, '', printable(siteInWords(site)), ...source];
+}
+
+/** A row for each machine of each scenario, summed over its trials. Empty if there is none. */
+export function serviceTable(records: readonly TrialResult[]): string {
+  const rows = [...groupByScenario(records)].flatMap(([scenario, runs]) => {
+    const all = runs.flatMap(({ processes = [] }) => processes);
+    return [...new Set(all.map(({ machine }) => machine))].map((machine) => {
+      const own = all.filter((one) => one.machine === machine);
+      const total = (pick: (one: (typeof own)[number]) => number | undefined): string =>
+        grouped(own.reduce((sum, one) => sum + (pick(one) ?? 0), 0));
+      return [
+        machine,
+        scenario,
+        total(({ started }) => started),
+        total(
+          ({ ends }) =>
+            ends.filter(({ code, reason }) => code !== 0 && reason !== 'SIGTERM').length,
+        ),
+        total(({ traffic }) => traffic?.delivered),
+        total(({ traffic }) => traffic?.acknowledged),
+        total(({ traffic }) => traffic?.commits),
+      ];
+    });
+  });
+  const header = [
+    'service',
+    'scenario',
+    'starts',
+    'error exits',
+    'received',
+    'acknowledged',
+    'commits',
+  ];
+  return rows.length === 0 ? '' : `${table(header, rows)}\n\n`;
+}
+
+/** A line for each rule and subject, with its number of cases and its first example. */
+export function warningLines(records: readonly TrialResult[]): string {
+  const found = new Map<string, { first: Warning; where: string; cases: number; trials: number }>();
+  for (const { scenario, seed, warnings = [] } of records) {
+    for (const warning of warnings) {
+      const key = JSON.stringify([scenario, warning.rule, warning.subject, warning.detail]);
+      const sum = found.get(key) ?? {
+        first: warning,
+        where: `${scenario} seed ${seed}`,
+        cases: 0,
+        trials: 0,
+      };
+      found.set(key, { ...sum, cases: sum.cases + warning.count, trials: sum.trials + 1 });
+    }
+  }
+  const lines = [...found.values()].map(({ first, where, cases, trials }) => {
+    const count =
+      records.length === 1
+        ? `${grouped(cases)}×`
+        : `${grouped(cases)}× in ${trials} of the trials, first in ${where}`;
+    return `! ${first.kind}: ${first.rule} (${count}): ${printable(first.message)}\n`;
+  });
+  return lines.join('');
+}

@@ -1,0 +1,135 @@
+/**
+ * What the phases of a trial add for the user's services: the load starts once they listen, and at
+ * the end they get time to catch up before they are stopped and checked.
+ */
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { CatchUp } from '../services/catch-up.ts';
+import { endpointProgram, endpointsOf } from '../services/flow/endpoint.ts';
+import { loadMachine } from '../services/load/load.ts';
+import { loadProgram } from '../services/load/program.ts';
+import type { ObservedTransaction } from '../services/observe/transactions.ts';
+import type { Services } from '../services/services.ts';
+import { abortProgram } from '../workload/abort-transactions.ts';
+import { brokersOf, type Orders } from './clients.ts';
+import type { Experiment } from './experiment.ts';
+import { startOwnMachines, stopOwnMachines } from './own-machines.ts';
+
+const stepUs = secondsToMicros(0.5);
+/** A consumer that starts at the latest offset would miss records that are written before this. */
+const listenWithinUs = secondsToMicros(30);
+/** So that the services have work when the first fault comes. */
+const loadBeforeChaosUs = secondsToMicros(2);
+/** The load goes on for up to this long while a consumer lags, to see whether the lag grows. */
+const watchLagUs = secondsToMicros(30);
+/** For operations and sends that are under way when no new ones begin. */
+const finishWithinUs = secondsToMicros(60);
+/** A producer that never stops always leaves something for the next round. */
+const mostRounds = 8;
+
+async function pollWhile(experiment: Experiment, condition: () => boolean, forUs = Infinity) {
+  const { world } = experiment;
+  const deadlineUs = world.now + forUs;
+  while (world.now < deadlineUs && condition()) await experiment.runUntil(world.now + stepUs);
+}
+
+export async function startServices(experiment: Experiment, orders: Orders): Promise<void> {
+  const { services, scenario, world, cluster } = experiment;
+  if (services === null) return;
+  experiment.history.othersWrite = true;
+  startEndpoints(experiment, services);
+  await startOwnMachines(experiment, services, orders);
+  if (scenario.load.length === 0) return;
+  const hasMachines = Object.keys(scenario.machines).length > 0;
+  await pollWhile(experiment, () => hasMachines && !services.areListening, listenWithinUs);
+  const role = { loads: scenario.load, bootstrap: cluster.bootstrap, state: services.load };
+  world
+    .addMachine(loadMachine)
+    .start(loadProgram({ ...role, isPaused: () => orders.producersIdle }));
+  await experiment.runUntil(world.now + loadBeforeChaosUs);
+}
+
+function startEndpoints({ scenario, world }: Experiment, { context }: Services): void {
+  for (const [name, ends] of endpointsOf(scenario.expect)) {
+    const program = endpointProgram({
+      ends,
+      onProblem: (problem) => void context.findings.inconclusive.push(problem),
+      onCall(call, status, peer) {
+        const [machine, port] = peer.split(':') as [string, string];
+        const incarnation = world.machine(machine).incarnationOfPort(Number(port));
+        const site = context.observer.processes
+          .of({ machine, incarnation })
+          ?.code.siteOfLastWrite(Number(port));
+        const origin = { machine, incarnation, atUs: world.now, ...(site ? { site } : {}) };
+        context.observer.recorder.add({ is: 'http', ...origin, ...call, status });
+      },
+    });
+    world.addMachine(name).start(program);
+  }
+}
+
+/** Call it at the end of the steady state, while the load still runs. */
+export async function watchLag(experiment: Experiment): Promise<void> {
+  const { services } = experiment;
+  if (services === null) return;
+  const isLagging = (): boolean => {
+    abort(experiment, services.takeOrphans());
+    return services.isLagging;
+  };
+  await pollWhile(experiment, isLagging, watchLagUs);
+}
+
+/** Progress is required only of services on a healthy cluster. */
+export async function finishServices(experiment: Experiment, isHealthy: boolean): Promise<void> {
+  const { services, scenario, world, history } = experiment;
+  if (services === null) return;
+  const { load, context } = services;
+  load.isFinished = true;
+  const loadEndUs = world.now;
+  const isBusy = (): boolean => history.operations.open > 0 || load.pending > 0;
+  await experiment.runWhile(isBusy, world.now + finishWithinUs);
+  // Checkers of the scenario may rely on this pause: they can wait for things that no flow
+  // declares.
+  await experiment.runUntil(world.now + msToMicros(scenario.phases.calmMs));
+  if (isHealthy) {
+    await catchUp(experiment, services);
+    services.checkPace(loadEndUs);
+  }
+  await stopOwnMachines(experiment, isHealthy);
+  const leftOpen = (): ObservedTransaction[] =>
+    context.observer.transactions.open.filter(({ begin }) => context.observer.processes.of(begin));
+  const abortsAgain = (): boolean => abort(experiment, leftOpen());
+  await pollWhile(experiment, abortsAgain, finishWithinUs);
+}
+
+async function catchUp(experiment: Experiment, services: Services): Promise<void> {
+  const settled = new Set<string>();
+  let goal: string | null = null;
+  for (let rounds = 0; rounds < mostRounds; rounds++) {
+    const round = new CatchUp(services, settled);
+    if (round.goal === goal) return;
+    goal = round.goal;
+    await pollWhile(experiment, () => {
+      abort(experiment, services.takeOrphans());
+      return round.isWaiting();
+    });
+    if (round.isOverdue) return;
+  }
+}
+
+/**
+ * An open transaction blocks readers until its timeout, which may be 15 minutes. Returns whether
+ * there was one to abort.
+ */
+function abort(experiment: Experiment, open: readonly ObservedTransaction[]): boolean {
+  if (open.length === 0) return false;
+  const { view, world } = experiment;
+  const transactions = open.map(({ begin: { transactionalId } }) => {
+    const { producerId, producerEpoch, coordinator } = view.transactions.get(transactionalId)!;
+    const leader = view.partitions.get(coordinator)?.leader ?? -1;
+    return { transactionalId, producerId, producerEpoch, coordinator: leader };
+  });
+  // No machine of a scenario can have an underscore in its name.
+  const name = `abort_${world.machines.length}`;
+  world.addMachine(name).start(abortProgram(transactions, brokersOf(experiment)));
+  return true;
+}

@@ -1,0 +1,57 @@
+/** The places that a flow connects, in one shape. */
+import type { Flow, FlowDestination, FlowEnd, IdOf, Respond } from './flow.ts';
+
+export interface End {
+  readonly kind: 'topic' | 'report' | 'http';
+  /** The topic, the kind of fact, or the URL. */
+  readonly name: string;
+  readonly id: IdOf;
+  readonly method?: string | undefined;
+  readonly respond?: Respond | undefined;
+}
+
+export interface Ends {
+  readonly name: string;
+  readonly from: readonly End[];
+  /** Each destination lists its alternatives. */
+  readonly to: readonly (readonly End[])[];
+  readonly deadLetter: readonly End[];
+}
+
+const listOf = <T>(given: T | readonly T[]): readonly T[] =>
+  Array.isArray(given) ? given : [given as T];
+
+export const nameOfEnds = (ends: readonly End[]): string =>
+  ends.map(({ kind, name }) => (kind === 'report' ? `report "${name}"` : name)).join(' or ');
+
+export function endsOf(flow: Flow): Ends {
+  const endOf = (given: FlowEnd): End => {
+    if (typeof given === 'string') return { kind: 'topic', name: given, id: flow.id };
+    const id = given.id ?? flow.id;
+    if ('topic' in given) return { kind: 'topic', name: given.topic, id };
+    if ('report' in given) return { kind: 'report', name: given.report, id };
+    return { kind: 'http', name: given.http, id, method: given.method, respond: given.respond };
+  };
+  const alternatives = (given: FlowDestination): readonly FlowEnd[] =>
+    typeof given !== 'string' && 'anyOf' in given ? given.anyOf : [given];
+  const from = listOf(flow.from).map(endOf);
+  const to = listOf(flow.to).map((one) => alternatives(one).map(endOf));
+  const name = flow.name ?? `${nameOfEnds(from)} -> ${to.map(nameOfEnds).join(' and ')}`;
+  return { name, from, to, deadLetter: flow.deadLetter ? [endOf(flow.deadLetter)] : [] };
+}
+
+export function allEndsOf(flow: Flow): End[] {
+  const { from, to, deadLetter } = endsOf(flow);
+  return [...from, ...to.flat(), ...deadLetter];
+}
+
+/** A request matches if it has the end's origin and method, and its path starts with the end's. */
+export function isCallOf(end: End, call: { method: string; url: string }): boolean {
+  const [wanted, called] = [new URL(end.name), new URL(call.url)];
+  const path = wanted.pathname.replace(/\/$/, '');
+  return (
+    called.origin === wanted.origin &&
+    (called.pathname === path || called.pathname.startsWith(`${path}/`)) &&
+    (end.method === undefined || end.method.toUpperCase() === call.method)
+  );
+}

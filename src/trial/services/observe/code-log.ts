@@ -1,0 +1,131 @@
+/**
+ * What the probe reports about the code of one process: which line sent each request, threw, or
+ * waited. It stays empty unless the trial runs with call sites.
+ */
+import type { Micros } from '../../../base/ids.ts';
+import { secondsToMicros } from '../../../base/time.ts';
+import type { CodeProbe, ProbedProcess, SourceSite } from '../../../foreign/probe/probe.ts';
+
+export interface Thrown {
+  readonly atUs: Micros;
+  readonly error: string;
+  readonly site: SourceSite;
+}
+
+export interface Wait {
+  readonly site: SourceSite;
+  readonly fromUs: Micros;
+  /** Infinity while it lasts. */
+  toUs: Micros;
+}
+
+/** Shorter waits explain nothing and are not kept. */
+const longWaitUs = secondsToMicros(1);
+/** Of exceptions and of long waits. */
+const mostKept = 10_000;
+
+/** Size, API key, API version and correlation id. */
+const requestHeadBytes = 12;
+
+/** Finds the start of each Kafka request in the bytes that are written to one connection. */
+class RequestFramer {
+  #head: number[] = [];
+  #site: SourceSite | null = null;
+  #left = 0;
+
+  write(
+    bytes: Uint8Array,
+    site: SourceSite | null,
+    onRequest: (correlationId: number, site: SourceSite) => void,
+  ): void {
+    for (let at = 0; at < bytes.length; ) {
+      const skipped = Math.min(this.#left, bytes.length - at);
+      this.#left -= skipped;
+      at += skipped;
+      if (at === bytes.length) return;
+      if (this.#head.length === 0) this.#site = site;
+      this.#head.push(bytes[at++]!);
+      if (this.#head.length < requestHeadBytes) continue;
+      const head = new DataView(Uint8Array.from(this.#head).buffer);
+      this.#left = Math.max(0, head.getUint32(0) + 4 - requestHeadBytes);
+      this.#head = [];
+      if (this.#site !== null) onRequest(head.getInt32(8), this.#site);
+    }
+  }
+}
+
+export class CodeLog {
+  readonly thrown: Thrown[] = [];
+  readonly #waiting = new Set<Wait>();
+  readonly #longWaits: Wait[] = [];
+  readonly #framers = new Map<number, RequestFramer>();
+  readonly #requestSites = new Map<string, SourceSite>();
+  readonly #lastWrites = new Map<number, SourceSite | null>();
+  lastCall: { readonly atUs: Micros; readonly site: SourceSite } | null = null;
+  signalHandlers: readonly SourceSite[] = [];
+  handles: ProbedProcess | null = null;
+
+  wrote(localPort: number, bytes: Uint8Array, site: SourceSite | null, isKafka: boolean): void {
+    this.#lastWrites.set(localPort, site);
+    if (!isKafka) return;
+    const framer = this.#framers.get(localPort) ?? new RequestFramer();
+    this.#framers.set(localPort, framer);
+    framer.write(bytes, site, (id, found) => this.#requestSites.set(`${localPort}/${id}`, found));
+  }
+
+  siteOfRequest(localPort: number, correlationId: number): SourceSite | undefined {
+    return this.#requestSites.get(`${localPort}/${correlationId}`);
+  }
+
+  siteOfLastWrite(localPort: number): SourceSite | null {
+    return this.#lastWrites.get(localPort) ?? null;
+  }
+
+  awaits(site: SourceSite, now: () => Micros): () => void {
+    const wait: Wait = { site, fromUs: now(), toUs: Number.POSITIVE_INFINITY };
+    this.#waiting.add(wait);
+    return () => {
+      this.#waiting.delete(wait);
+      wait.toUs = now();
+      const isLong = wait.toUs - wait.fromUs >= longWaitUs;
+      if (isLong && this.#longWaits.length < mostKept) this.#longWaits.push(wait);
+    };
+  }
+
+  /** Long or unfinished waits that began in this span, by their start: the innermost comes last. */
+  waitsBegun(fromUs: Micros, toUs: Micros): Wait[] {
+    // An inner await is evaluated before the outer one that waits for it.
+    return [...this.#longWaits, ...this.#waiting]
+      .filter((wait) => wait.fromUs >= fromUs && wait.fromUs <= toUs)
+      .reverse()
+      .sort((a, b) => a.fromUs - b.fromUs);
+  }
+}
+
+/** `current` returns the log of the machine's running process. */
+export function probeOf(
+  current: () => CodeLog,
+  now: () => Micros,
+  isBroker: (host: string) => boolean,
+): CodeProbe {
+  return {
+    started(handles) {
+      current().handles = handles;
+    },
+    wrote({ localPort, remoteHost }, bytes, site) {
+      current().wrote(localPort, bytes, site, isBroker(remoteHost));
+    },
+    called(site) {
+      current().lastCall = { atUs: now(), site };
+    },
+    threw({ name, message }, site) {
+      const { thrown } = current();
+      if (thrown.length < mostKept)
+        thrown.push({ atUs: now(), error: `${name}: ${message}`, site });
+    },
+    awaits: (site) => current().awaits(site, now),
+    onSignal(_, { handlers }) {
+      current().signalHandlers = handlers;
+    },
+  };
+}

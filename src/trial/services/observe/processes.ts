@@ -1,0 +1,118 @@
+/** What is known about one process of a service. The observers write it; the checks read it. */
+import type { Micros, Offset } from '../../../base/ids.ts';
+import type { Crash } from '../../../foreign/probe/probe.ts';
+import type { SourceSite } from '../../history/observed.ts';
+import { CodeLog } from './code-log.ts';
+
+export interface Membership {
+  readonly joinedUs: Micros;
+  /** The current subscription. */
+  readonly topics: Set<string>;
+  /** Also those of earlier subscriptions. */
+  readonly everTopics: Set<string>;
+  assigned: readonly string[];
+  sessionTimeoutMs: number;
+  /** A JoinGroup request waits for its response. */
+  isJoining: boolean;
+  /** Null while it has not left the group, or has joined again. */
+  leftUs: Micros | null;
+}
+
+/** `code` is null if the process was killed. */
+export interface ProcessEnding {
+  readonly atUs: Micros;
+  readonly code: number | null;
+  readonly reason: string;
+}
+
+export interface Position {
+  readonly offset: Offset;
+  readonly atUs: Micros;
+}
+
+const mostLines = 40;
+const mostColumns = 300;
+
+export class ServiceProcess {
+  /** The entry of `machines` that it runs. */
+  readonly service: string;
+  readonly machine: string;
+  readonly incarnation: number;
+  readonly startedUs: Micros;
+  readonly code = new CodeLog();
+  readonly groups = new Map<string, Membership>();
+  /** The last fetch offset, by partition and then by connection. */
+  readonly positions = new Map<string, Map<string, Position>>();
+  /** Addresses that refused a connection. */
+  readonly refused = new Set<string>();
+  sigtermUs: Micros | null = null;
+  end: ProcessEnding | null = null;
+  crash: Crash | null = null;
+  exitSite: SourceSite | null = null;
+  /** The last lines that it printed. */
+  output: string[] = [];
+  /** When it last produced, reported, administered or served something; -1 if it never did. */
+  workedUs: Micros = -1;
+  /** When it was last delivered a record; -1 if it never was. */
+  deliveredUs: Micros = -1;
+
+  constructor(service: string, machine: string, incarnation: number, startedUs: Micros) {
+    this.service = service;
+    this.machine = machine;
+    this.incarnation = incarnation;
+    this.startedUs = startedUs;
+  }
+
+  get isConsumer(): boolean {
+    return this.groups.size > 0 || this.positions.size > 0;
+  }
+
+  get isJoining(): boolean {
+    return [...this.groups.values()].some(({ isJoining }) => isJoining);
+  }
+
+  /** It exited with an error although nobody had asked it to stop. */
+  get hasFailed(): boolean {
+    return this.sigtermUs === null && (this.end?.code ?? 0) !== 0;
+  }
+
+  /** Why it exited, in a few words. */
+  get error(): string {
+    if (this.crash !== null) return `${this.crash.name}: ${this.crash.message}`;
+    return `exit code ${this.end?.code}`;
+  }
+
+  printed(text: string): void {
+    const lines = text.trimEnd().split('\n', mostLines);
+    this.output = [...this.output, ...lines.map((line) => line.slice(0, mostColumns))].slice(
+      -mostLines,
+    );
+  }
+
+  /** The latest of its fetch offsets for a partition. */
+  positionOf(partition: string): Position | null {
+    const all = [...(this.positions.get(partition)?.values() ?? [])];
+    return all.toSorted((a, b) => a.atUs - b.atUs).at(-1) ?? null;
+  }
+}
+
+export class ServiceProcesses {
+  /** In order of their starts. */
+  readonly all: ServiceProcess[] = [];
+  readonly #byMachine = new Map<string, Map<number, ServiceProcess>>();
+
+  add(started: ServiceProcess): void {
+    this.all.push(started);
+    const known = this.#byMachine.get(started.machine) ?? new Map<number, ServiceProcess>();
+    this.#byMachine.set(started.machine, known.set(started.incarnation, started));
+  }
+
+  /** Undefined for a machine that is no service. */
+  of(origin: { machine: string; incarnation: number }): ServiceProcess | undefined {
+    return this.#byMachine.get(origin.machine)?.get(origin.incarnation);
+  }
+
+  on(machine: string): ServiceProcess[] {
+    return [...(this.#byMachine.get(machine)?.values() ?? [])];
+  }
+}

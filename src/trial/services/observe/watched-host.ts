@@ -1,0 +1,52 @@
+/** The host of a service's process, which also notes its exit and its traffic outside Kafka. */
+import type { Micros } from '../../../base/ids.ts';
+import type { Host } from '../../../host/host.ts';
+import type { ConnectionHandler, Network } from '../../../host/network.ts';
+import type { ServiceProcess } from './processes.ts';
+
+export interface HostWatch {
+  readonly watched: ServiceProcess;
+  now(): Micros;
+  isBroker(host: string): boolean;
+  /** Called before the process ends. */
+  onExit(code: number, reason: string): void;
+}
+
+export function watchedHost(host: Host, watch: HostWatch): Host {
+  const { machine, clock, timers, random, disk, points } = host;
+  return {
+    ...{ machine, clock, timers, random, disk, points },
+    network: watchedNetwork(host.network, watch),
+    log: (level, message) => host.log(level, message),
+    exit(code, reason) {
+      watch.onExit(code, reason);
+      host.exit(code, reason);
+    },
+  };
+}
+
+function watchedNetwork(network: Network, { watched, now, isBroker }: HostWatch): Network {
+  /** `address` is null for an accepted connection. */
+  const noting = (handler: ConnectionHandler, address: string | null): ConnectionHandler => ({
+    onOpen: () => handler.onOpen?.(),
+    onDrain: () => handler.onDrain?.(),
+    // A handler with this method keeps half-closed connections open.
+    ...(handler.onEnd === undefined ? {} : { onEnd: () => handler.onEnd!() }),
+    onData(bytes) {
+      watched.workedUs = now();
+      handler.onData(bytes);
+    },
+    onClose(reason) {
+      if (reason === 'refused' && address !== null) watched.refused.add(address);
+      handler.onClose(reason);
+    },
+  });
+  return {
+    listen: (port, accept, ready) =>
+      network.listen(port, (connection) => noting(accept(connection), null), ready),
+    connect(address, handler) {
+      const name = `${address.host === watched.machine ? 'localhost' : address.host}:${address.port}`;
+      return network.connect(address, isBroker(address.host) ? handler : noting(handler, name));
+    },
+  };
+}

@@ -1,0 +1,179 @@
+/**
+ * The story of an input that has no output: who was delivered it, what committed its offset, and
+ * why nobody processed it again. In a chain of services it starts at the last topic that the record
+ * reached.
+ */
+import type { Offset } from '../../../base/ids.ts';
+import type { CommitEvent, DeliveryEvent, ProduceEvent } from '../../history/observed.ts';
+import type { ServiceStep } from '../../history/steps.ts';
+import type { FlowCase } from '../flow/check.ts';
+import { nameOfEnds } from '../flow/ends.ts';
+import { type Item, indexOfId } from '../flow/items.ts';
+import { failedSends, serviceOf, type Told, tellItem, tellSend } from './flow-stories.ts';
+import { isSameProcess, isStored, RecordTrail } from './record-trail.ts';
+import { Story } from './story.ts';
+
+interface Place {
+  readonly write: ProduceEvent;
+  readonly offset: Offset;
+}
+
+export function lostStory(given: FlowCase, id: string): Told {
+  const { context } = given;
+  const input = given.inputs.get(id)![0]!;
+  const story = new Story(context);
+  tellItem(story, input, id);
+  const relayed = lastRelay(given, input, id);
+  if (relayed !== undefined) tellSend(given, story, relayed.write, id);
+  const place = relayed ?? input.logged;
+  const service = suspect(given, place, input);
+  const written = [...given.outputs.values()].map(([first]) => first!);
+  const usual = written.findLast((one) => serviceOf(given, one) === service)?.origin;
+  const machine = usual?.machine ?? context.observer.processes.all[0]?.machine ?? service;
+  const to = nameOfEnds(given.destination);
+  const end = { machine, atUs: context.now(), site: usual?.site };
+  const missing = story.add(end, { did: 'no-output', record: id, to });
+  const sent = failedSends(given, id).at(-1);
+  const send = sent && tellSend(given, story, sent, id);
+  const fate = sent && given.logs(sent.partition).fateOf(sent);
+  const told = (cause: string): Told => ({ story, service, cause });
+  if (place === null) {
+    const trail = new RecordTrail(context, service, '', -1);
+    trail.tellInterruption(story, input.origin, input.origin.atUs + interruptedWithinUs);
+    story.blame(send, missing);
+    return told(fate === 'lost' ? 'output-lost' : 'unobserved');
+  }
+  const trail = new RecordTrail(context, service, place.write.partition, place.offset);
+  const { deliveries, commit } = trail;
+  const delivery = commit ? trail.deliveryBefore(commit) : deliveries.at(-1);
+  const received = trail.tellDelivery(story, delivery);
+  const committed = commit && story.commit(commit);
+  if (sent !== undefined && fate !== 'not-stored') {
+    const broker = `b${sent.broker}`;
+    const faults = context.disturbances(sent.atUs, sent.atUs + interruptedWithinUs);
+    const fault = faults.find(({ machines }) => machines.includes(broker));
+    if (fate === 'lost' && fault !== undefined) story.fault(fault, broker);
+    story.blame(send);
+    return told(`output-${fate}`);
+  }
+  if (delivery === undefined) {
+    story.blame(committed, trail.tellResumed(story));
+    return told(trail.resumed === undefined && commit === undefined ? 'unread' : 'skipped');
+  }
+  const steps = { received, committed, send, missing };
+  return told(whyDropped(given, story, trail, delivery, steps));
+}
+
+/** The steps that are already in the story. `send` is one that failed. */
+type Steps = Record<'received' | 'committed' | 'send' | 'missing', ServiceStep | undefined>;
+
+/** Tells why a record that the service was delivered has no output, and returns the cause. */
+function whyDropped(
+  given: FlowCase,
+  story: Story,
+  trail: RecordTrail,
+  delivery: DeliveryEvent,
+  { received, committed, send, missing }: Steps,
+): string {
+  const { context } = given;
+  const { deliveries, commit } = trail;
+  const holder = trail.processOf(delivery)!;
+  const thrown = story.thrown(holder, delivery.atUs, commit?.atUs ?? context.now());
+  if (commit === undefined) {
+    story.blame(thrown, send, received);
+    return 'unprocessed';
+  }
+  const habit = commitHabit(given, holder.service);
+  if (habit !== null) {
+    trail.tellInterruption(story, commit, commit.atUs + interruptedWithinUs);
+    trail.tellResumed(story);
+    if (habit === 'commit-before-output') story.blame(committed);
+    else story.blame(send, missing, committed);
+    return habit;
+  }
+  const [first] = deliveries;
+  if (first !== delivery && thrown === undefined) {
+    trail.tellDelivery(story, first);
+    const interrupted = trail.processOf(first!)!;
+    const hasEnded = !isSameProcess(first!, delivery) && interrupted.end !== null;
+    const waited = hasEnded ? story.unfinished(interrupted, first!.atUs) : undefined;
+    trail.tellInterruption(story, first!, delivery.atUs);
+    story.blame(send, missing, waited, committed);
+    return 'skipped-on-redelivery';
+  }
+  if (send !== undefined || thrown !== undefined)
+    trail.tellInterruption(story, delivery, commit.atUs);
+  story.blame(thrown, send, missing, committed);
+  return send === undefined ? 'dropped' : 'send-failed';
+}
+
+/** Work that a process had begun is over, one way or the other, within this time. */
+const interruptedWithinUs = 30_000_000;
+
+/**
+ * The last committed copy of the record that a service wrote to a topic between the flow's ends.
+ */
+function lastRelay({ context, ends, logs }: FlowCase, input: Item, id: string): Place | undefined {
+  const { history, observer } = context;
+  const own = new Set(
+    [...ends.from, ...ends.to.flat(), ...ends.deadLetter].map(({ name }) => name),
+  );
+  const read = new Set(observer.processes.all.flatMap(({ positions }) => [...positions.keys()]));
+  for (const write of history.observed.of('produce').toReversed()) {
+    if (own.has(write.topic) || !read.has(write.partition) || !observer.processes.of(write))
+      continue;
+    const index = indexOfId(write, input.end.id, id);
+    if (index >= 0 && logs(write.partition).fateOf(write) === 'committed')
+      return { write, offset: write.offset + index };
+  }
+  return undefined;
+}
+
+/** Of the services that read the partition: one that writes to the destination, or at all. */
+function suspect(given: FlowCase, place: Place | null, input: Item): string {
+  const { all } = given.context.observer.processes;
+  const writers = new Set([...given.outputs.values()].map(([first]) => serviceOf(given, first!)));
+  if (place === null) return [...writers][0] ?? serviceOf(given, input);
+  const readers = all.filter(({ positions }) => positions.has(place.write.partition));
+  const found =
+    readers.find(({ service }) => writers.has(service)) ??
+    readers.find(({ workedUs }) => workedUs >= 0) ??
+    readers[0];
+  return found?.service ?? [...writers][0] ?? all[0]?.service ?? 'no service';
+}
+
+/** A correct consumer does it for next to no record, and one with this bug for most. */
+const leastShare = 0.2;
+
+/** Whether the service usually commits before its output is safe, judged by the other records. */
+function commitHabit(given: FlowCase, service: string): string | null {
+  const { history, observer } = given.context;
+  const commits = new Map<string, CommitEvent[]>();
+  for (const commit of history.observed.of('commit')) {
+    if (!isStored(commit) || observer.processes.of(commit)?.service !== service) continue;
+    const rising = commits.get(commit.partition) ?? [];
+    if (commit.offset > (rising.at(-1)?.offset ?? -1)) rising.push(commit);
+    commits.set(commit.partition, rising);
+  }
+  let [all, before, during] = [0, 0, 0];
+  for (const [id, [input]] of given.inputs) {
+    const output = given.outputs.get(id)?.[0];
+    const commit = firstAbove(commits.get(input!.sequence) ?? [], input!.record.offset);
+    if (output === undefined || commit === undefined || commit.transactionalId !== null) continue;
+    all++;
+    if (commit.respondedUs <= output.origin.atUs) before++;
+    else if (commit.atUs < (output.logged?.write.respondedUs ?? output.origin.atUs)) during++;
+  }
+  if (all === 0 || before + during < leastShare * all) return null;
+  return before > during ? 'commit-before-output' : 'commit-before-ack';
+}
+
+function firstAbove(rising: readonly CommitEvent[], offset: Offset): CommitEvent | undefined {
+  let [low, high] = [0, rising.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (rising[middle]!.offset > offset) high = middle;
+    else low = middle + 1;
+  }
+  return rising[low];
+}

@@ -1,0 +1,60 @@
+/**
+ * Anomalies of a service that fail no trial. Each has a named rule, and the result counts its
+ * cases. `allowed`: the settings never promised otherwise. `excused`: something that had already
+ * happened explains it. `warning`: worth a look.
+ */
+
+export interface Warning {
+  readonly rule: string;
+  readonly kind: 'allowed' | 'excused' | 'warning';
+  /** The entry of `machines`, or the flow, that it is about. */
+  readonly subject: string;
+  /** What tells cases of one rule apart, such as a setting or a topic; often empty. */
+  readonly detail: string;
+  readonly count: number;
+  /** The first case, in one sentence. */
+  readonly message: string;
+}
+
+const kinds = {
+  'lost-by-setting': 'warning',
+  'relaxed-for-machine': 'allowed',
+  'lost-at-most-once': 'allowed',
+  'duplicate-at-least-once': 'allowed',
+  'dead-lettered': 'allowed',
+  'exit-during-fault': 'excused',
+  'killed-during-fault': 'excused',
+  'transaction-interrupted': 'excused',
+  'finished-reader': 'excused',
+  'input-after-cutoff': 'excused',
+  'unexplained-exit': 'warning',
+  'error-at-shutdown': 'warning',
+  'uncommitted-offsets': 'warning',
+  'unknown-topic': 'warning',
+  'load-not-sent': 'warning',
+  'key-in-several-partitions': 'warning',
+} as const satisfies Record<string, Warning['kind']>;
+
+export type WarningRule = keyof typeof kinds;
+
+export class Warnings {
+  readonly #cases = new Map<string, Warning>();
+
+  /** Cases with the same rule, subject and `detail` are counted together. */
+  add(rule: WarningRule, subject: string, message: string, count = 1, detail = ''): void {
+    const key = JSON.stringify([rule, subject, detail]);
+    const first = this.#cases.get(key) ?? {
+      rule,
+      kind: kinds[rule],
+      subject,
+      detail,
+      count: 0,
+      message,
+    };
+    this.#cases.set(key, { ...first, count: first.count + count });
+  }
+
+  get all(): Warning[] {
+    return [...this.#cases.values()];
+  }
+}
