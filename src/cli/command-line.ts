@@ -139,6 +139,10 @@ function addReplay(ordeal: Command, done: Done): void {
     .option('--logs', 'print what the services wrote to stdout and stderr, with time and machine')
     .option('--inspect', 'print the cluster state at the end, or at --until')
     .option('--step', 'step through the trace one event at a time, from the start or from --until')
+    .option(
+      '--debug',
+      'wait for a debugger, then run the trial so that it stops at your breakpoints',
+    )
     .addOption(single('--until <seconds>', 'virtual time for --inspect and --step'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
     .addOption(outputDir())

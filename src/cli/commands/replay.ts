@@ -8,6 +8,7 @@ import { clusterAt } from '../../report/walk.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
 import type { TraceRecord } from '../../trial/trace/record.ts';
 import { faultInWords } from '../../trial/words.ts';
+import { runUnderDebugger } from '../debug/debug-session.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { type Interruption, interruption } from '../interruption.ts';
 import type { JobResult } from '../job.ts';
@@ -37,6 +38,7 @@ export interface ReplayFlags {
   readonly logs?: boolean;
   readonly inspect?: boolean;
   readonly step?: boolean;
+  readonly debug?: boolean;
   readonly until?: string;
   readonly outputDir?: string;
 }
@@ -74,6 +76,7 @@ async function replayIn(
   const untilUs = traceTimeOf(flags.until, '--until', Number.POSITIVE_INFINITY);
   const plan = flags.plan ?? null;
   const digestsFile = flags.verify === true ? join(folder, '.digests') : null;
+  if (flags.debug) await runUnderDebugger({ scenario: file, seed, plan, bug }, interrupt.signal);
   const begun = performance.now();
   const result = await workers
     .ask(0, 'replay', { scenario: file, name, seed, plan, trace, folder, bug, digestsFile })

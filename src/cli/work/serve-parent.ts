@@ -1,4 +1,5 @@
 /** The worker's side: does what the parent asks, one task at a time, until the parent goes away. */
+import { debugTrial } from '../debug/debug-trial.ts';
 import { UsageError } from '../exit.ts';
 import { probe } from '../explain/probe.ts';
 import { describeScenario, replayJob, runJob, searchJob } from '../job.ts';
@@ -18,6 +19,7 @@ const tasks: Tasks = {
   probe,
   play,
   repeat,
+  debug: debugTrial,
 };
 
 export function serveParent(parent: number): void {

@@ -1,6 +1,7 @@
 /** What a parent asks its workers for, and what the two say to each other. */
 import type { Difference } from '../../report/reporter.ts';
 import type { Outcome } from '../../trial/explain/needs.ts';
+import type { DebugJob } from '../debug/debug-trial.ts';
 import type { Probe } from '../explain/probe.ts';
 import type { Job, JobResult, ReplayJob, SearchJob, SearchResult, Watch } from '../job.ts';
 import type { PlayMove, PlayNews } from '../play/session.ts';
@@ -40,6 +41,8 @@ export interface Tasks {
   play(move: PlayMove): Promise<PlayNews>;
   /** The second run of `--verify`. */
   repeat(repetition: Repetition, watch: Watch): Promise<Difference | null>;
+  /** The run of `replay --debug`. */
+  debug(job: DebugJob): Promise<null>;
 }
 
 export type TaskName = keyof Tasks;
