@@ -45,10 +45,23 @@ describe('pages that tell why', () => {
 
 describe('ordeal explain', () => {
   it('names the fault without which the promise is kept, and since when it was too late', async () => {
-    const words = ['explain', 'unhealed', '--seed', '7', '-j', '1', '--futures', '1'];
-    const { code, stdout } = await here(...words);
+    const words = [
+      'explain',
+      'unhealed',
+      '--seed',
+      '7',
+      '-j',
+      '1',
+      '--futures',
+      '1',
+      '--budget',
+      '1h',
+    ];
+    const { code, stdout, stderr } = await here(...words);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/Without "crash .+" \(b1\) at t=.+ the promise is kept\./);
+    expect(stdout).toMatch(/Without "crash .+" \(b1\) at t=.+, the failure does not occur\./);
+    expect(stderr).toMatch(/^shrinking the plan: 0 trials, \d+ of 3600 s$/m);
+    expect(stdout).not.toContain('Not finished');
     const { faults, futures } = JSON.parse(folder.read('reports/unhealed/7/why/explanation.json'));
     expect(faults).toMatchObject([{ kind: 'crash', isNeeded: true }]);
     expect(futures.length).toBeGreaterThan(0);
@@ -58,6 +71,11 @@ describe('ordeal explain', () => {
   it('has nothing to say where nothing broke', async () => {
     const { code, stdout } = await here('explain', 'calm', '--seed', '7', '-j', '1');
     expect(code).toBe(0);
-    expect(stdout).toContain('nothing broke');
+    expect(stdout).toContain('nothing to explain');
+  });
+
+  it('rejects a budget that is not a time', async () => {
+    const { code, stderr } = await here('explain', 'calm', '--seed', '7', '--budget', '500t');
+    expect([code, stderr]).toEqual([64, expect.stringContaining('"500t" is not a time')]);
   });
 });

@@ -7,11 +7,16 @@ import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
+import type { Story } from '../../report/story/moment.ts';
 import { momentInWords } from '../../report/story/words.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
+import { OutOfTime } from '../../trial/explain/needs.ts';
+import type { ViolationReport } from '../../trial/runner/result.ts';
 import { headlineOf, violationInWords } from '../../trial/words.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { explainFailure } from '../explain/explain-failure.ts';
+import { ExplainProgress } from '../explain/progress.ts';
+import { type Reduced, shrinkWithin } from '../explain/shrink-within.ts';
+import { TimedWorkers } from '../explain/timed-workers.ts';
 import { interruption } from '../interruption.ts';
 import { runFolder, smallestName } from '../output.ts';
 import { pageName, storyFrom, writeFailurePage } from '../pages/failure-file.ts';
@@ -19,12 +24,11 @@ import { summaryWith } from '../pages/summary.ts';
 import { loadPlan } from '../plan-file.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { keptTrial } from '../result-folder.ts';
+import { parseBudget } from '../search.ts';
 import { parseCount, seedsOf } from '../seeds.ts';
-import { shrinkingLine } from '../shrink/progress.ts';
-import { shrinkFailure } from '../shrink/shrink-failure.ts';
 import { describe } from '../work/describe.ts';
 import type { DescribedScenario } from '../work/tasks.ts';
-import { Workers } from '../work/workers.ts';
+import { type Crew, Workers } from '../work/workers.ts';
 import { writeAside } from '../write-aside.ts';
 import { workersOf } from './hunt.ts';
 
@@ -32,41 +36,71 @@ export interface ExplainFlags {
   readonly seed?: string;
   readonly bug?: string;
   readonly futures: string;
+  readonly budget: string;
   readonly workers?: string;
   readonly outputDir?: string;
 }
 
-/** For a plan that nobody has shrunk yet. */
-const shrinkLimits = { runs: 1000, wallMs: 60_000 };
+/** Shrinking gets this share of the time budget; the analysis gets the rest. */
+const shrinkShare = 0.5;
+
+/** What the steps of one command share. */
+interface Session {
+  readonly workers: Crew;
+  readonly progress: ExplainProgress;
+  readonly beganMs: number;
+  readonly budgetMs: number;
+  readonly interrupted: AbortSignal;
+}
 
 export async function explain(asked: string, flags: ExplainFlags): Promise<number> {
   const futures = flags.futures === '0' ? 0 : parseCount(flags.futures, '--futures');
+  const budgetMs = budgetOf(flags.budget);
   const about = subjectOf(asked, flags);
   const workers = new Workers(workersOf(flags.workers));
   const interrupt = interruption();
   interrupt.signal.addEventListener('abort', () => workers.kill());
+  const progress = new ExplainProgress(budgetMs);
+  const timed = new TimedWorkers(workers, budgetMs, () => progress.runs++);
+  const beganMs = performance.now();
+  const session = { workers: timed, progress, beganMs, budgetMs, interrupted: interrupt.signal };
   try {
-    const described = await describe(workers, about.scenario);
+    const described = await timed.inTime(describe(workers, about.scenario));
     const bug = flags.bug ?? null;
     const folder =
       about.folder ?? runFolder(flags.outputDir ?? 'reports', described.name, about.seed, bug);
     const given = { ...about, folder, bug };
-    const plan = await smallestPlan(workers, described, given, interrupt.signal);
-    if (plan === null) {
+    const reduced = await smallestPlan(session, described, given);
+    if (reduced === null) {
+      progress.clear();
       process.stdout.write(
-        `${described.name} seed ${about.seed}: nothing broke, so there is nothing to explain\n`,
+        `${described.name} seed ${about.seed}: no property was violated, so there is nothing to explain\n`,
       );
       return exitCode.ok;
     }
-    await tell(workers, described, { ...given, plan, futures });
+    await tell(session, described, { ...given, ...reduced, futures });
     return exitCode.ok;
   } catch (error) {
+    progress.clear();
     if (interrupt.signal.aborted) return exitCode.interrupted;
-    throw error;
+    if (!(error instanceof OutOfTime)) throw error;
+    process.stdout.write(
+      `The time budget of ${flags.budget} ran out before the failure was replayed. ` +
+        'Run explain with a longer --budget.\n',
+    );
+    return exitCode.inconclusive;
   } finally {
+    progress.end();
+    timed.end();
     workers.end();
     interrupt.release();
   }
+}
+
+function budgetOf(text: string): number {
+  if (!/^[1-9]\d{0,5}[smh]$/.test(text))
+    throw new UsageError(`--budget: "${text}" is not a time. Use a value such as 90s, 10m or 2h`);
+  return parseBudget(text).wallMs;
 }
 
 interface Given {
@@ -85,37 +119,34 @@ function subjectOf(
   const kept = keptTrial(asked);
   if (kept !== null) return { ...kept, folder: asked };
   if (seed === undefined)
-    throw new UsageError(`${asked} is no folder of results: with a scenario name its --seed too`);
+    throw new UsageError(`${asked} is not a result directory. To explain a scenario, add --seed`);
   return { scenario: asked, seed: seedsOf({ seed: [seed] })[0]!, plan: null, folder: null };
 }
 
-/** Null where nothing broke. */
+/** Null if the trial passes. A plan that was not shrunk to the end is not saved. */
 async function smallestPlan(
-  workers: Workers,
+  { workers, progress, beganMs, budgetMs, interrupted }: Session,
   { file, name }: DescribedScenario,
   { seed, plan, folder, bug }: Given,
-  interrupted: AbortSignal,
-): Promise<Plan | null> {
+): Promise<Reduced | null> {
   const smallest = join(folder, smallestName);
-  if (existsSync(smallest)) return loadPlan(smallest, name, seed);
+  if (existsSync(smallest)) return { plan: loadPlan(smallest, name, seed), isSmallest: true };
   const given = plan === null ? null : loadPlan(plan, name, seed);
   const subject = { scenario: file, seed, plan: given, bug };
-  const progress = shrinkingLine();
-  const limits = { ...shrinkLimits, interrupted };
-  const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
-  progress.clear();
-  if (shrunk === null) return null;
-  writeAside(folder, { [smallestName]: `${JSON.stringify(shrunk.plan, null, 2)}\n` });
-  return shrunk.plan;
+  progress.step('shrinking the plan');
+  const untilMs = beganMs + budgetMs * shrinkShare;
+  const reduced = await shrinkWithin(workers, subject, untilMs, interrupted);
+  if (reduced?.isSmallest === true)
+    writeAside(folder, { [smallestName]: `${JSON.stringify(reduced.plan, null, 2)}\n` });
+  return reduced;
 }
 
-interface Told extends Omit<Given, 'plan'> {
-  readonly plan: Plan;
+interface Told extends Omit<Given, 'plan'>, Reduced {
   readonly futures: number;
 }
 
-async function tell(workers: Workers, described: DescribedScenario, told: Told): Promise<void> {
-  const begun = performance.now();
+async function tell(session: Session, described: DescribedScenario, told: Told): Promise<void> {
+  const { workers, progress, beganMs } = session;
   const { seed, plan, bug, futures } = told;
   const folder = join(told.folder, 'why');
   const trace = join(folder, 'trace.jsonl');
@@ -125,31 +156,49 @@ async function tell(workers: Workers, described: DescribedScenario, told: Told):
   const summary = summaryWith(described.summary, bug);
   const planFile = join(folder, 'plan.json');
   const job = { scenario, name, seed, plan: planFile, trace, folder, bug, digestsFile: null };
+  progress.step('replaying the failure');
   const { record } = await workers.ask(0, 'replay', job);
   const [violation] = record.violations;
   if (violation === undefined)
     throw new UsageError(
-      `${planFile} breaks nothing any more: remove ${join(told.folder, smallestName)}, ` +
-        'and the trial is looked at anew',
+      `${planFile} no longer fails. Delete ${join(told.folder, smallestName)} and run explain again`,
     );
   const story = storyFrom(violation, trace);
-  const subject = { scenario, seed, plan, bug, property: violation.property };
-  const momentsUs = [...new Set(story.moments.map(({ atUs }) => atUs))];
-  const explanation = await explainFailure(workers, subject, { momentsUs, futures });
+  progress.clear();
+  process.stdout.write(storyInWords(violation, story));
+  const found = await explainFailure(
+    workers,
+    { scenario, seed, plan, bug, property: violation.property },
+    {
+      momentsUs: [...new Set(story.moments.map(({ atUs }) => atUs))],
+      futures,
+      hitsNodes: record.faults.some(({ struck }) => struck.some(({ machine }) => isNode(machine))),
+      onStep: (step) => progress.step(step),
+    },
+  );
+  const unfinished = [...(told.isSmallest ? [] : ['shrink' as const]), ...found.unfinished];
+  const explanation = { ...found, unfinished };
+  progress.clear();
+  const needs = explanationInWords(explanation, record.faults).map((line) => `  ${line}\n`);
+  process.stdout.write(`What the failure depends on\n${needs.join('')}\n`);
   const reproduce = reproduceCommand(described.asked, seed, planFile, null, bug);
   writeAside(folder, { 'explanation.json': `${JSON.stringify(explanation, null, 2)}\n` });
   const unwritten = await writeFailurePage({
     ...{ record, folder, trace, reproduce, summary, explanation },
   });
-  const lines = story.moments.map((moment, at) => {
-    const turn = at === story.turn ? ' From here on the promise cannot be kept.' : '';
-    return `  ${atSecond(microsToMs(moment.atUs)).padEnd(13)} ${momentInWords(moment)}${turn}\n`;
+  const runs = `${counted(progress.runs, 'trial')} in ${duration(performance.now() - beganMs)}`;
+  const page = unwritten === null ? `report: ${join(folder, pageName)}` : `no report: ${unwritten}`;
+  process.stdout.write(`${runs}; ${page}\n`);
+}
+
+/** A user's machine cannot have the name of a broker or controller. */
+const isNode = (machine: string): boolean => /^[bk]\d+$/.test(machine);
+
+function storyInWords(violation: ViolationReport, { moments, turn }: Story): string {
+  const lines = moments.map((moment, at) => {
+    const note = at === turn ? ' The property is violated from here on.' : '';
+    return `  ${atSecond(microsToMs(moment.atUs)).padEnd(13)} ${momentInWords(moment)}${note}\n`;
   });
-  const needs = explanationInWords(explanation, record.faults).map((line) => `  ${line}\n`);
-  const runs = `${counted(explanation.runs, 'run')} in ${duration(performance.now() - begun)}`;
-  process.stdout.write(
-    `${headlineOf(violation)}: ${violationInWords(violation)}\n\nWhat happened\n${lines.join('')}\n` +
-      `What it needs\n${needs.join('')}\n${runs}; ` +
-      `${unwritten === null ? `report: ${join(folder, pageName)}` : `no page: ${unwritten}`}\n`,
-  );
+  const headline = `${headlineOf(violation)}: ${violationInWords(violation)}`;
+  return `${headline}\n\nWhat happened\n${lines.join('')}\n`;
 }

@@ -1,7 +1,7 @@
 /** Explains one failure over the workers: what it needs, and since when it could not be helped. */
-import type { Explanation, Futures } from '../../trial/explain/explanation.ts';
-import { needsOf, type Outcome, settingsOf } from '../../trial/explain/needs.ts';
-import type { Workers } from '../work/workers.ts';
+import type { Explanation, Futures, Part } from '../../trial/explain/explanation.ts';
+import { inTime, needsOf, type Outcome, settingsOf, type Try } from '../../trial/explain/needs.ts';
+import type { Crew } from '../work/workers.ts';
 import type { Probe } from './probe.ts';
 
 export type Subject = Omit<Probe, 'future'>;
@@ -10,29 +10,41 @@ export interface Asked {
   /** From which moments futures are tried, and how many from each. */
   readonly momentsUs: readonly number[];
   readonly futures: number;
+  /** Whether a fault affected a broker or controller. */
+  readonly hitsNodes: boolean;
+  onStep(step: string): void;
 }
 
+/** Returns what is known when the workers run out of time. */
 export async function explainFailure(
-  workers: Workers,
+  workers: Crew,
   subject: Subject,
-  { momentsUs, futures }: Asked,
-): Promise<Explanation> {
+  { momentsUs, futures, hitsNodes, onStep }: Asked,
+): Promise<Required<Explanation>> {
   const queue = new Queue(workers);
+  const unfinished = new Set<Part>();
+  const cutShort = (part: Part): void => void unfinished.add(part);
+  const run: Try = (plan) => queue.try({ ...subject, plan, future: null });
+  onStep('varying faults and settings');
   const [faults, settings] = await Promise.all([
-    needsOf(subject.plan, (plan) => queue.try({ ...subject, plan, future: null })),
-    settingsOf(subject.plan, (plan) => queue.try({ ...subject, plan, future: null })),
+    needsOf(subject.plan, run, cutShort),
+    settingsOf(subject.plan, run, cutShort, hitsNodes),
   ]);
-  const from = (atUs: number): Promise<Futures> => futuresFrom(queue, subject, atUs, futures);
+  const from = (atUs: number): Promise<Futures | null> =>
+    inTime(futuresFrom(queue, subject, atUs, futures), 'futures', cutShort);
   // Where no fault struck, none can end earlier.
   const isAsked = futures > 0 && subject.plan.faults.length > 0;
-  const curve = isAsked ? await Promise.all(momentsUs.map(from)) : [];
+  if (isAsked && unfinished.size === 0) onStep('finding when the failure became inevitable');
+  const tried = isAsked ? await Promise.all(momentsUs.map(from)) : [];
+  const curve = tried.filter((one) => one !== null);
   for (let i = 0; i < mostHalvings; i++) {
     const middleUs = middleOfStep(curve);
-    if (middleUs === null) break;
-    curve.push(await from(middleUs));
+    const middle = middleUs === null ? null : await from(middleUs);
+    if (middle === null) break;
+    curve.push(middle);
     curve.sort((a, b) => a.atUs - b.atUs);
   }
-  return { faults, settings, futures: curve, runs: queue.runs };
+  return { faults, settings, futures: curve, runs: queue.runs, unfinished: [...unfinished] };
 }
 
 /** The step of the curve is looked at more closely so many times, unless it is this short. */
@@ -65,20 +77,21 @@ async function futuresFrom(
 /** Each worker does one thing at a time; the others wait. */
 class Queue {
   runs = 0;
-  readonly #workers: Workers;
+  readonly #workers: Crew;
   readonly #free: number[];
   readonly #waiting: ((worker: number) => void)[] = [];
 
-  constructor(workers: Workers) {
+  constructor(workers: Crew) {
     this.#workers = workers;
     this.#free = Array.from({ length: workers.count }, (_, index) => index);
   }
 
   async try(probe: Probe): Promise<Outcome> {
     const worker = this.#free.pop() ?? (await new Promise<number>((go) => this.#waiting.push(go)));
-    this.runs++;
     try {
-      return await this.#workers.ask(worker, 'probe', probe);
+      const outcome = await this.#workers.ask(worker, 'probe', probe);
+      this.runs++;
+      return outcome;
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#free.push(worker);

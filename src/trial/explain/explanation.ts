@@ -18,8 +18,8 @@ export interface FaultNeed {
   readonly target: string;
   readonly atMs: number;
   readonly durationMs: number;
-  /** Whether the promise is kept without it. */
-  readonly isNeeded: boolean;
+  /** Whether the failure disappears without it. Null if the time budget ran out first. */
+  readonly isNeeded: boolean | null;
   /** How long it must last; null where any time is enough, or was not looked for. */
   readonly lasting: Edge | null;
   /** Whether it was tried at other times. */
@@ -50,10 +50,15 @@ export interface Futures {
   readonly of: number;
 }
 
+/** A part of the analysis. `limits`: how long, how strong and when each fault must be. */
+export type Part = 'shrink' | 'faults' | 'limits' | 'settings' | 'futures';
+
 export interface Explanation {
   /** Null where they are too many to leave out each. */
   readonly faults: readonly FaultNeed[] | null;
   readonly settings: readonly SettingNeed[];
   readonly futures: readonly Futures[];
   readonly runs: number;
+  /** The parts that the time budget cut short. Absent in files of earlier versions. */
+  readonly unfinished?: readonly Part[];
 }

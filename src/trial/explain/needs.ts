@@ -4,7 +4,7 @@
  */
 import { commonFields } from '../faults/fields.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { Edge, FaultNeed, ParameterNeed, SettingNeed } from './explanation.ts';
+import type { Edge, FaultNeed, ParameterNeed, Part, SettingNeed } from './explanation.ts';
 import { saferSettings } from './settings.ts';
 
 /** `impossible`: the plan cannot be run. */
@@ -24,44 +24,82 @@ const nearMs = 20;
 
 type Fault = Plan['faults'][number];
 
+/** Thrown by a `Try` when the time budget is used up. */
+export class OutOfTime extends Error {}
+
+/** Called with each part of the analysis that was cut short. */
+export type OnUnfinished = (part: Part) => void;
+
+/** The result of `work`, or null if time ran out. */
+export async function inTime<T>(
+  work: Promise<T>,
+  part: Part,
+  onUnfinished: OnUnfinished,
+): Promise<T | null> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof OutOfTime)) throw error;
+    onUnfinished(part);
+    return null;
+  }
+}
+
 /** Null where there are too many. */
-export const needsOf = async (plan: Plan, run: Try): Promise<FaultNeed[] | null> =>
+export const needsOf = async (
+  plan: Plan,
+  run: Try,
+  onUnfinished: OnUnfinished = () => {},
+): Promise<FaultNeed[] | null> =>
   plan.faults.length > mostLeftOut
     ? null
-    : Promise.all(plan.faults.map((_, at) => needOf(plan, at, run)));
+    : Promise.all(plan.faults.map((_, at) => needOf(plan, at, run, onUnfinished)));
 
-export async function settingsOf(plan: Plan, run: Try): Promise<SettingNeed[]> {
+/** `hitsNodes`: whether a fault of the plan affects a broker or controller. */
+export async function settingsOf(
+  plan: Plan,
+  run: Try,
+  onUnfinished: OnUnfinished = () => {},
+  hitsNodes = true,
+): Promise<SettingNeed[]> {
   const tried = await Promise.all(
-    saferSettings(plan).map(async ({ plan: changed, ...what }) => {
-      const outcome = await run(changed);
-      return outcome === 'impossible' ? [] : [{ ...what, holds: outcome === 'holds' }];
+    saferSettings(plan, hitsNodes).map(async ({ plan: changed, ...what }) => {
+      const outcome = await inTime(run(changed), 'settings', onUnfinished);
+      if (outcome === null || outcome === 'impossible') return [];
+      return [{ ...what, holds: outcome === 'holds' }];
     }),
   );
   return tried.flat();
 }
 
-async function needOf(plan: Plan, at: number, run: Try): Promise<FaultNeed> {
+async function needOf(
+  plan: Plan,
+  at: number,
+  run: Try,
+  onUnfinished: OnUnfinished,
+): Promise<FaultNeed> {
   const { kind, target, atMs, durationMs, when } = plan.faults[at]!;
   const without = { ...plan, faults: plan.faults.filter((_, other) => other !== at) };
-  const isNeeded = (await run(without)) === 'holds';
+  const outcome = await inTime(run(without), 'faults', onUnfinished);
+  const isNeeded = outcome === null ? null : outcome === 'holds';
   const none = { isMoved: false, lasting: null, earliest: null, latest: null, parameters: [] };
-  const found = { kind, target, atMs, durationMs, isNeeded };
-  if (!isNeeded || plan.faults.length > mostLookedAt) return { ...found, ...none };
+  const found = { kind, target, atMs, durationMs, isNeeded, ...none };
+  if (isNeeded !== true || plan.faults.length > mostLookedAt) return found;
   const breaksWith = async (change: Partial<Fault>): Promise<boolean> =>
     (await run(withFault(plan, at, change))) !== 'holds';
-  const weaker = parametersOf(plan, at, run);
-  const lasting = edge(durationMs, 1, (ms) => breaksWith({ durationMs: ms }));
-  if (when !== undefined)
-    return { ...found, ...none, lasting: await lasting, parameters: await weaker };
+  const limit = <T>(work: Promise<T>): Promise<T | null> => inTime(work, 'limits', onUnfinished);
   const moved = (ms: number): Promise<boolean> => breaksWith({ atMs: ms });
   const latestMs = Math.max(atMs + laterMs, (plan.phases?.chaosMs ?? 0) - durationMs);
-  const [shortest, earliest, latest] = await Promise.all([
-    lasting,
-    edge(atMs, 0, moved),
-    edge(atMs, latestMs, moved),
+  const [parameters, lasting, times] = await Promise.all([
+    limit(parametersOf(plan, at, run)),
+    limit(edge(durationMs, 1, (ms) => breaksWith({ durationMs: ms }))),
+    when === undefined
+      ? limit(Promise.all([edge(atMs, 0, moved), edge(atMs, latestMs, moved)]))
+      : null,
   ]);
-  const times = { isMoved: true, earliest, latest };
-  return { ...found, ...times, lasting: shortest, parameters: await weaker };
+  const [earliest, latest] = times ?? [null, null];
+  const isMoved = times !== null;
+  return { ...found, isMoved, lasting, earliest, latest, parameters: parameters ?? [] };
 }
 
 /** Halves each number that the kind has of its own, until the promise is kept. */

@@ -9,7 +9,11 @@ export interface SettingChange {
   readonly plan: Plan;
 }
 
-export function saferSettings(plan: Plan): SettingChange[] {
+/**
+ * Leaves out what cannot be a cause: settings of built-in clients that do not run, and a topic's
+ * durability if only a user's machines run and fail. Those change timing, and hide failures by luck.
+ */
+export function saferSettings(plan: Plan, hitsNodes: boolean): SettingChange[] {
   const { workload, topics = [] } = plan;
   const changes: SettingChange[] = [];
   const ofWorkload = (setting: string, from: string, to: string, change: object): void => {
@@ -17,8 +21,10 @@ export function saferSettings(plan: Plan): SettingChange[] {
     const changed = { ...workload, ...change, ...(each && { each }) };
     changes.push({ setting, from, to, plan: { ...plan, workload: changed } });
   };
-  if (workload.acks !== 'all') ofWorkload('acks', String(workload.acks), 'all', { acks: 'all' });
-  if (!workload.idempotent)
+  const produces = workload.producers > 0;
+  if (produces && workload.acks !== 'all')
+    ofWorkload('acks', String(workload.acks), 'all', { acks: 'all' });
+  if (produces && !workload.idempotent)
     ofWorkload('enable.idempotence', 'false', 'true', { acks: 'all', idempotent: true });
   if (workload.isolation === 'read_uncommitted' && hasTransactions(workload))
     ofWorkload('isolation.level', 'read_uncommitted', 'read_committed', {
@@ -31,6 +37,7 @@ export function saferSettings(plan: Plan): SettingChange[] {
     const words = (when: string): string => `${when} processing`;
     ofWorkload('offsets committed', words(commits), words(to), { groups });
   }
+  if (!produces && !hitsNodes) return changes;
   for (const [name, safe, isRisky] of topicSettings) {
     const found = topics.find(({ configs }) => isRisky(configs[name]));
     if (found === undefined) continue;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { explanationInWords } from '../../../src/report/explanation.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { needsOf, type Outcome, settingsOf } from '../../../src/trial/explain/needs.ts';
+import { needsOf, type Outcome, OutOfTime, settingsOf } from '../../../src/trial/explain/needs.ts';
 import { drawPlan } from '../../../src/trial/plan/draw.ts';
 import type { Plan } from '../../../src/trial/plan/plan.ts';
 import { scenario } from '../../../src/trial/scenario/scenario.ts';
@@ -61,6 +62,40 @@ describe('what a failure needs', () => {
       given?.kind === 'slow-disk' && given.factor >= 30 ? 'breaks' : 'holds',
     );
     expect(needs![0]!.parameters).toEqual([{ name: 'factor', breaks: 30, holds: 29 }]);
+  });
+
+  it.each([
+    [1, [false, null], ['faults']],
+    [4, [false, true], ['limits']],
+  ])(
+    'is what was found in the first %i trials when time runs out',
+    async (trials, needed, parts) => {
+      let left = trials;
+      const unfinished = new Set<string>();
+      const run = (tried: Plan) =>
+        left-- > 0 ? breaksLate(tried) : Promise.reject(new OutOfTime());
+      const faults = await needsOf(plan, run, (part) => unfinished.add(part));
+      expect(faults!.map(({ isNeeded }) => isNeeded)).toEqual(needed);
+      expect(faults![1]).toMatchObject({ isMoved: false, lasting: null });
+      expect([...unfinished]).toEqual(parts);
+      const explanation = {
+        faults,
+        settings: [],
+        futures: [],
+        runs: trials,
+        unfinished: parts as never,
+      };
+      expect(explanationInWords(explanation, []).at(-1)).toMatch(/^Not finished within the time/);
+    },
+  );
+
+  it('is no Kafka setting when only a service runs and fails', async () => {
+    const service = { ...plan, workload: { ...plan.workload, producers: 0 } };
+    const tried = async (hitsNodes: boolean): Promise<string[]> =>
+      (await settingsOf(service, breaksLate, undefined, hitsNodes)).map(({ setting }) => setting);
+    expect(await tried(false)).toEqual([]);
+    expect(await tried(true)).toContain('flush.messages');
+    expect(await tried(true)).not.toContain('acks');
   });
 
   it('is a setting, where a safer one keeps the promise; what cannot be run is left out', async () => {

@@ -1,0 +1,43 @@
+import { OutOfTime } from '../../trial/explain/needs.ts';
+import type { Plan } from '../../trial/plan/plan.ts';
+import type { Subject } from '../shrink/attempt.ts';
+import { shrinkFailure } from '../shrink/shrink-failure.ts';
+import type { Crew } from '../work/workers.ts';
+
+const mostRuns = 1_000;
+
+export interface Reduced {
+  readonly plan: Plan;
+  /** False if time ran out, so that a smaller plan may exist. */
+  readonly isSmallest: boolean;
+}
+
+/**
+ * Shrinks a failure until `untilMs` (of `performance.now()`). Null if the trial passes. Throws
+ * OutOfTime if the workers are stopped before the first trial has finished.
+ */
+export async function shrinkWithin(
+  workers: Crew,
+  subject: Subject,
+  untilMs: number,
+  interrupted: AbortSignal,
+): Promise<Reduced | null> {
+  const isLate = (): boolean => performance.now() >= untilMs;
+  let isFirst = true;
+  let best: Plan | null = null;
+  const ask: Crew['ask'] = (index, task, input) => {
+    // A shrink ends by running its result three more times. The replay that follows checks it too.
+    if (task === 'examine' && !isFirst) best = (input as Subject).plan;
+    if (!isFirst && isLate()) return Promise.reject(new OutOfTime());
+    isFirst = false;
+    return workers.ask(index, task, input);
+  };
+  const limits = { runs: mostRuns, wallMs: untilMs - performance.now(), interrupted };
+  try {
+    const shrunk = await shrinkFailure({ count: workers.count, ask }, subject, limits);
+    return shrunk === null ? null : { plan: shrunk.plan, isSmallest: true };
+  } catch (error) {
+    if (!(error instanceof OutOfTime) || best === null) throw error;
+    return { plan: best, isSmallest: false };
+  }
+}
