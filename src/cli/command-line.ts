@@ -9,7 +9,7 @@ import type { BugsFlags } from './commands/bugs.ts';
 import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';
 import type { HuntFlags } from './commands/hunt.ts';
-import { init } from './commands/init.ts';
+import type { InitFlags } from './commands/init.ts';
 import type { MergeFlags } from './commands/merge.ts';
 import type { PlayFlags } from './commands/play.ts';
 import type { ReplayFlags } from './commands/replay.ts';
@@ -366,9 +366,23 @@ function addFirstSteps(ordeal: Command, done: Done): void {
   };
   ordeal
     .command('init')
-    .description('add a scenario, a test and a CI workflow to a project; never overwrites a file')
+    .description(
+      'add an example service with a bug, its scenario, a test and a CI workflow; never overwrites a file',
+    )
     .argument('[folder]', 'project directory', '.')
-    .action((folder: string) => say(init(folder)));
+    .addOption(
+      single('--entry <file>', 'your service: run it to find its topics, and write its scenario'),
+    )
+    .option(
+      '--env <NAME=value>',
+      'an environment variable for that service (repeatable)',
+      (pair: string, before: string[] = []) => [...before, pair],
+    )
+    .action(async (folder: string, flags: InitFlags) => {
+      const { init, initService } = await import('./commands/init.ts');
+      const isOwn = flags.entry !== undefined || flags.env !== undefined;
+      say(isOwn ? await initService(folder, flags) : init(folder));
+    });
 
   ordeal
     .command('docs')

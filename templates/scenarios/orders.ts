@@ -1,38 +1,26 @@
-import { scenario } from 'ordeal';
-import { type Checker, property, sendEvidence } from 'ordeal/checkers';
-
-/**
- * A promise of your own. Ordeal checks Kafka's beside it: nothing acknowledged is lost, and so on.
- */
-const promptly = property({
-  name: 'acknowledged-promptly',
-  sentence: 'an order waited for more than five seconds',
-  say: ({ order, seconds }: { order: number; seconds: number }) =>
-    `order ${order} was acknowledged after ${seconds} s`,
-});
-
-const noLongWait: Checker = ({ history }, report) => {
-  for (const send of history.sends) {
-    const seconds = Math.round((send.completedUs - send.invokedUs) / 1_000_000);
-    if (send.outcome !== 'ok' || seconds <= 5) continue;
-    report(promptly, {
-      about: { order: send.value, seconds },
-      atUs: send.completedUs,
-      partition: send.partition,
-      evidence: [sendEvidence(send)],
-    });
-  }
-};
+import { flow, scenario } from 'ordeal';
 
 export default scenario({
   name: 'orders',
-  description: 'A broker dies while orders come in. None is lost, and none waits for long.',
-  topics: [{ name: 'orders', partitions: 3, configs: { 'min.insync.replicas': '2' } }],
-  // This promise breaks, for Kafka notices a dead broker after nine seconds. With these it holds:
-  // cluster: { settings: { brokerSessionTimeoutMs: 1_000, brokerHeartbeatIntervalMs: 200 } },
-  faults: {
-    script: [{ kind: 'crash', target: 'leader of orders-0', atMs: 10_000, durationMs: 15_000 }],
-    // Then let each seed draw its own: random: { everyMs: 10_000, kinds: ['crash', 'isolate'] },
-  },
-  judge: { properties: [promptly], checkers: [noLongWait] },
+  description: 'Every order is paid, in the order of its account.',
+  topics: [{ name: 'orders' }, { name: 'payments' }],
+  machines: { billing: { entry: new URL('../service/billing.ts', import.meta.url), count: 2 } },
+  load: [
+    {
+      topic: 'orders',
+      perSecond: 10,
+      record: (n) => ({ key: `a${n % 8}`, value: JSON.stringify({ id: `o${n}` }) }),
+    },
+  ],
+  expect: [
+    flow({
+      from: 'orders',
+      to: 'payments',
+      id: (record) => JSON.parse(record.value).id,
+      delivery: 'at-least-once',
+      order: 'per-key',
+    }),
+  ],
+  // Each seed injects its own crashes, pauses and partitions for this long.
+  phases: { chaosMs: 30_000 },
 });

@@ -9,6 +9,7 @@ import type {
   EachMessagePayload,
   Producer,
   ProducerConfig,
+  Transaction,
 } from 'kafkajs';
 import { charge, orderOf } from './payments.ts';
 
@@ -26,15 +27,23 @@ const correct: Variant = {
   }),
 };
 
+function offsetsAfter({ topic, partition, message }: EachMessagePayload) {
+  const partitions = [{ partition, offset: String(Number(message.offset) + 1) }];
+  return { consumerGroupId: 'billing', topics: [{ topic, partitions }] };
+}
+
 /** Commits the payment and the offset together. With one instance, that is exactly-once. */
 async function payInTransaction(producer: Producer, payload: EachMessagePayload): Promise<void> {
-  const { topic, partition, message } = payload;
-  const offset = String(Number(message.offset) + 1);
   const transaction = await producer.transaction();
-  await transaction.send(await charge(orderOf(message)));
-  const topics = [{ topic, partitions: [{ partition, offset }] }];
-  await transaction.sendOffsets({ consumerGroupId: 'billing', topics });
+  await transaction.send(await charge(orderOf(payload.message)));
+  await transaction.sendOffsets(offsetsAfter(payload));
   await transaction.commit();
+}
+
+/** The next process aborts the transaction, and goes on from the last commit. */
+function exit(error: Error): never {
+  console.error(error.message);
+  process.exit(1);
 }
 
 const transactional = { transactionalId: 'billing', idempotent: true, maxInFlightRequests: 1 };
@@ -43,11 +52,10 @@ export const variants: Record<string, Variant> = {
   correct,
 
   'exactly-once': {
-    // A retry inside a transaction is not safe in kafkajs: exit, and let the next process abort it.
-    producer: { ...transactional, retry: { retries: 1 } },
+    producer: transactional,
     run: (producer) => ({
       autoCommit: false,
-      eachMessage: (payload) => payInTransaction(producer, payload).catch(() => process.exit(1)),
+      eachMessage: (payload) => payInTransaction(producer, payload).catch(exit),
     }),
   },
 
@@ -173,15 +181,19 @@ export const variants: Record<string, Variant> = {
 
   'open-transaction': {
     producer: { ...transactional, transactionTimeout: 300_000 },
-    run: (producer) => ({
-      async eachMessage({ message }) {
-        const order = orderOf(message);
-        const transaction = await producer.transaction();
-        await transaction.send(await charge(order)); // bug: open-transaction
-        if (order.price === undefined) return; // without a commit or an abort
-        await transaction.commit();
-      },
-    }),
+    run(producer) {
+      let open: Transaction | null = null;
+      let count = 0;
+      async function pay(payload: EachMessagePayload): Promise<void> {
+        open ??= await producer.transaction();
+        await open.send(await charge(orderOf(payload.message))); // bug: open-transaction
+        await open.sendOffsets(offsetsAfter(payload));
+        if (++count % 50 !== 0) return; // nothing commits when no more orders come
+        await open.commit();
+        open = null;
+      }
+      return { autoCommit: false, eachMessage: (payload) => pay(payload).catch(exit) };
+    },
   },
 
   'swallowed-error': {

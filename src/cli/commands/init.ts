@@ -1,62 +1,124 @@
 /**
  * `ordeal init [folder]`: writes a scenario, a test, a workflow and a section for agents into a
- * project. What is there stays as it is; the section is added to an AGENTS.md that has none.
+ * project. The scenario is for a small example service or, with `--entry`, for the project's own.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { printable } from '../../report/printable.ts';
+import { isReservedName } from '../../trial/processes/own-machines.ts';
 import { UsageError } from '../exit.ts';
-import { commandWords, packageRoot, runtime } from '../self.ts';
+import type { Discovered, ServiceToRun } from '../init/discover.ts';
+import { templateFiles, writeFiles } from '../init/project-files.ts';
+import { matchedOutputs, scenarioText } from '../init/scenario-text.ts';
+import { commandWords, runtime } from '../self.ts';
+import { Workers } from '../work/workers.ts';
 
-const templates = join(packageRoot, 'templates');
-const forAgents = 'AGENTS.md';
+export interface InitFlags {
+  readonly entry?: string;
+  /** `NAME=value`. */
+  readonly env?: readonly string[];
+}
 
-type Fate = 'written' | 'added to' | 'left as it is';
+const ordeal = commandWords[runtime].join(' ');
 
 export function init(project: string): string {
-  if (!existsSync(join(project, 'package.json'))) {
-    throw new UsageError(`init: there is no package.json in ${project}: run npm init there first`);
-  }
-  const fates = readdirSync(templates, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => relative(templates, join(entry.parentPath, entry.name)))
-    .sort()
-    .map((file) => `${placed(file, project).padEnd(15)}${file}\n`);
-  const ordeal = commandWords[runtime].join(' ');
-  const next = [
-    `${ordeal} run scenarios/orders.ts --runs 3   # it fails: read why, then mend it as the file says`,
-    ...(hasVitest(project) ? [] : ['npm install --save-dev vitest   # for the test']),
-    'npx vitest run test/orders.test.ts',
-    `${ordeal} docs testing-your-app   # a real cluster for the tests of your application`,
+  const manifest = manifestOf(project);
+  const steps = [
+    ...(manifest.includes('"kafkajs"')
+      ? []
+      : ['npm install kafkajs   # the example service uses it']),
+    `${ordeal} run scenarios/orders.ts --runs 5   # it fails, and shows the line with the bug`,
+    '# fix service/billing.ts: send the payment first, then commit the offset; run it again',
+    ...testSteps(manifest, 'orders'),
   ];
-  return `${fates.join('')}\nNext:\n${next.map((line) => `  ${line}\n`).join('')}`;
+  return `${writeFiles(project, templateFiles())}${nextSteps(steps)}`;
 }
 
-/** Throws a UsageError where the project cannot be written to. */
-function placed(file: string, project: string): Fate {
-  try {
-    return place(file, project);
-  } catch (error) {
-    throw new UsageError(`init: ${file} cannot be written: ${(error as Error).message}`);
+/** Throws a UsageError, and writes nothing, if the service uses no topic. */
+export async function initService(project: string, flags: InitFlags): Promise<string> {
+  const manifest = manifestOf(project);
+  if (flags.entry === undefined) throw new UsageError('--env: it needs --entry, the file to run');
+  const given = [resolve(flags.entry), resolve(project, flags.entry)];
+  const entry = given.find(existsSync) ?? given[0]!;
+  const service = { entry, name: nameOf(manifest), env: variablesOf(flags.env ?? []) };
+  const found = await topicsOf(service);
+  const { name, env } = service;
+  const path = relative(resolve(project, 'scenarios'), entry).split(/[\\/]/);
+  const url = path.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
+  const files = new Map([[`scenarios/${name}.ts`, scenarioText({ name, env, entry: url }, found)]]);
+  for (const [file, text] of templateFiles()) {
+    if (file.startsWith('service/') || file.startsWith('scenarios/')) continue;
+    const renamed = text
+      .replaceAll('orders.ts', `${name}.ts`)
+      .replace(/\borders\b(?= from|,)/g, 'service');
+    files.set(file.replace('orders', name), renamed);
   }
+  const steps = [
+    ...(found.inputs.length === 0
+      ? []
+      : [`# edit scenarios/${name}.ts: give load records as your service expects them`]),
+    `${ordeal} run scenarios/${name}.ts --runs 20`,
+    ...testSteps(manifest, name),
+  ];
+  return `${summaryOf(found)}\n${writeFiles(project, files)}${nextSteps(steps)}`;
 }
 
-function place(file: string, project: string): Fate {
-  const target = join(project, file);
-  const text = readFileSync(join(templates, file), 'utf8');
-  if (!existsSync(target)) {
-    mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, text, { flag: 'wx' });
-    return 'written';
-  }
-  if (file !== forAgents) return 'left as it is';
-  const present = readFileSync(target, 'utf8');
-  const [heading] = text.split('\n', 1) as [string];
-  if (present.includes(heading)) return 'left as it is';
-  writeFileSync(target, `${present.trimEnd()}\n\n${text}`);
-  return 'added to';
+async function topicsOf(service: ServiceToRun): Promise<Discovered> {
+  const workers = new Workers(1);
+  const found = await workers.ask(0, 'discover', service).finally(() => workers.end());
+  if (found.inputs.length + found.outputs.length + found.others.length > 0) return found;
+  throw new UsageError(
+    `--entry: the service used no topic${found.problem === null ? '' : `: ${printable(found.problem)}`}. ` +
+      'It finds the brokers b1:9092, b2:9092 and b3:9092 in KAFKA_BROKERS; set other variables ' +
+      'with --env NAME=value',
+  );
 }
 
-function hasVitest(project: string): boolean {
-  const text = readFileSync(join(project, 'package.json'), 'utf8');
-  return text.includes('"vitest"');
+function summaryOf(found: Discovered): string {
+  const { inputs, outputs, problem } = found;
+  const lines = [
+    `reads:  ${inputs.join(', ') || 'no topic'}`,
+    `writes: ${outputs.map(({ topic }) => topic).join(', ') || 'no topic that the sample records led to'}`,
+    ...(problem === null ? [] : [`with sample records: ${printable(problem)}`]),
+  ];
+  if (inputs.length > 0 && matchedOutputs(found).length === 0)
+    lines.push('No flow could be derived, so lost records go unnoticed until you declare one.');
+  return lines.map((line) => `${line}\n`).join('');
 }
+
+function manifestOf(project: string): string {
+  const path = join(project, 'package.json');
+  if (existsSync(path)) return readFileSync(path, 'utf8');
+  throw new UsageError(`init: there is no package.json in ${project}: run npm init there first`);
+}
+
+/** The package's name, as far as a scenario and a machine can have it. */
+function nameOf(manifest: string): string {
+  const given = /"name"\s*:\s*"(?:@[^/"]*\/)?([^"]*)"/.exec(manifest)?.[1] ?? '';
+  const name = given
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .replace(/^[^a-z]+/, '')
+    .slice(0, 30);
+  const isTaken = [name, `${name}1`].some(isReservedName) || ['', 'latest', 'load'].includes(name);
+  return isTaken ? 'service' : name;
+}
+
+function variablesOf(pairs: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    pairs.map((pair, index) => {
+      const at = pair.indexOf('=');
+      if (at < 1) throw new UsageError(`--env: value ${index + 1} is not of the form NAME=value`);
+      return [pair.slice(0, at), pair.slice(at + 1)];
+    }),
+  );
+}
+
+const testSteps = (manifest: string, name: string): string[] => [
+  ...(manifest.includes('"vitest"') ? [] : ['npm install --save-dev vitest   # for the test']),
+  `npx vitest run test/${name}.test.ts   # the same scenario as a test`,
+  `${ordeal} docs simulate-your-service`,
+];
+
+const nextSteps = (steps: readonly string[]): string =>
+  `\nNext:\n${steps.map((line) => `  ${line}\n`).join('')}`;

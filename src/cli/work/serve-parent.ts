@@ -2,6 +2,7 @@
 import { debugTrial } from '../debug/debug-trial.ts';
 import { UsageError } from '../exit.ts';
 import { probe } from '../explain/probe.ts';
+import { discover } from '../init/discover.ts';
 import { describeScenario, replayJob, runJob, searchJob } from '../job.ts';
 import { play } from '../play/session.ts';
 import { attempt, examine } from '../shrink/attempt.ts';
@@ -18,6 +19,7 @@ const tasks: Tasks = {
   attempt,
   probe,
   play,
+  discover,
   repeat,
   debug: debugTrial,
 };

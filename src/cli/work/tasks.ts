@@ -3,6 +3,7 @@ import type { Difference } from '../../report/reporter.ts';
 import type { Outcome } from '../../trial/explain/needs.ts';
 import type { DebugJob } from '../debug/debug-trial.ts';
 import type { Probe } from '../explain/probe.ts';
+import type { Discovered, ServiceToRun } from '../init/discover.ts';
 import type { Job, JobResult, ReplayJob, SearchJob, SearchResult, Watch } from '../job.ts';
 import type { PlayMove, PlayNews } from '../play/session.ts';
 import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
@@ -39,6 +40,8 @@ export interface Tasks {
   probe(probe: Probe, watch: Watch): Promise<Outcome>;
   /** Goes on with the trial that somebody plays. */
   play(move: PlayMove): Promise<PlayNews>;
+  /** Runs a service to find its topics. */
+  discover(service: ServiceToRun, watch: Watch): Promise<Discovered>;
   /** The second run of `--verify`. */
   repeat(repetition: Repetition, watch: Watch): Promise<Difference | null>;
   /** The run of `replay --debug`. */

@@ -78,6 +78,8 @@ export function ownMachinesOf({ machines }: HasMachines): ReadonlyMap<string, re
 /** Names of the trial's own machines and of roles. */
 const taken = /^([abckmp]\d+|admin|auditor|controller|final|inspector)$/;
 
+export const isReservedName = (machine: string): boolean => taken.test(machine);
+
 export function machineProblems(given: HasMachines): string[] {
   const all = [...ownMachinesOf(given)].flatMap(([name, machines]) =>
     machines.map((machine) => ({ name, machine })),

@@ -34,8 +34,8 @@ export function conclude(experiment: Experiment, reason: string | null): TrialOu
   experiment.coverage?.faults(faults, experiment.cluster.roster);
   experiment.coverage?.points(world.points.held);
   const expected = scenario.breaks ?? null;
-  const findings = experiment.services?.context.findings;
-  const unchecked = findings?.inconclusive ?? [];
+  const { services } = experiment;
+  const unchecked = services?.context.findings.inconclusive ?? [];
   const own = trafficOf(experiment, (name) => !experiment.observer.isWorkload(name));
   return {
     plan,
@@ -59,7 +59,7 @@ export function conclude(experiment: Experiment, reason: string | null): TrialOu
       points: Object.fromEntries(world.points.held),
       violations: violations.map((violation) => reportOf(violation, scenario)),
       ...processesOf(experiment),
-      ...(findings === undefined ? {} : { warnings: findings.warnings.all }),
+      ...(services === null ? {} : { warnings: services.warnings() }),
       expected,
     },
   };

@@ -194,7 +194,7 @@ class Instance {
       env: { ...brokers, MACHINE: machine.name, INSTANCE: String(instance), ...env },
       onOutput: (_, text) => {
         experiment.history.processes.said(machine.name, text);
-        this.#current.printed(text);
+        this.#current.printed(text, now());
       },
       provide: { 'ordeal/process': () => trial },
       onCrash: (crash) => void Object.assign(this.#current, { crash }),

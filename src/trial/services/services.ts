@@ -23,6 +23,7 @@ import { LoadState } from './load/program.ts';
 import type { ServiceProcess } from './observe/processes.ts';
 import type { PartitionLog } from './observe/topic-logs.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
+import type { Warning } from './warnings.ts';
 
 export interface Declared {
   /** The instances of each service. */
@@ -138,7 +139,7 @@ export class Services {
   /** Call it when the services have stopped. `isHealthy`: every log is fully replicated. */
   conclude(isHealthy: boolean): void {
     const { context } = this;
-    const { findings, observer } = context;
+    const { findings } = context;
     const { instances } = this.#declared;
     if (this.load.problem !== null) findings.inconclusive.push(this.load.problem);
     if (!isHealthy) {
@@ -150,7 +151,7 @@ export class Services {
     const isBlocked = (service: string, cause: string): boolean =>
       this.#runs.hasFailed(service) ||
       (['unread', 'unprocessed'].includes(cause) && this.stuck.has(service)) ||
-      (['unread', 'output-open'].includes(cause) && this.#hasLeftTransactionOpen);
+      (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
     checkCommits(context);
     for (const flow of this.flows) flow.conclude(logs, isBlocked);
     const services = new Map(
@@ -158,6 +159,15 @@ export class Services {
     );
     if (this.#declared.load.length > 0) services.set(loadMachine, loadMachine);
     checkWrites(context, logs, (machine) => services.get(machine));
+    for (const [index, unsent] of this.load.unsent) {
+      const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
+      if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);
+    }
+  }
+
+  /** Call it once, at the end: also a trial that ends early has warnings. */
+  warnings(): Warning[] {
+    const { findings, observer } = this.context;
     for (const [service, topics] of observer.unknownTopics) {
       for (const topic of topics) {
         if (observer.topics.partitionsOf(topic).length > 0) continue;
@@ -165,10 +175,7 @@ export class Services {
         findings.warnings.add('unknown-topic', service, message, 1, topic);
       }
     }
-    for (const [index, unsent] of this.load.unsent) {
-      const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
-      if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);
-    }
+    return findings.warnings.all;
   }
 
   /** A client that fetches ahead has "read" records that its handler may never have finished. */

@@ -143,7 +143,7 @@ function tellWhy(
   const thrown = story.thrown(holder, sinceUs, untilUs);
   if (holder.hasFailed) {
     story.blame(thrown, story.end(holder));
-    story.output(holder, holder.end!.atUs);
+    story.output(holder, sinceUs);
     return 'exits';
   }
   const evicted = delivery && trail.tellEviction(story, delivery, untilUs);
@@ -159,7 +159,7 @@ function tellWhy(
     ? undefined
     : story.add({ machine, ...code.lastCall! }, { did: 'last-call' });
   story.blame(thrown, waited, last, left, evicted, received);
-  story.output(holder, nowUs);
+  story.output(holder, sinceUs);
   if (deliveries.length > 1 && isFetching) return evicted ? 'evicted' : 'redelivered';
   return left === undefined ? 'stopped-reading' : 'left-group';
 }

@@ -5,12 +5,14 @@
  * Excuse `exit-during-fault`: an exit with an error is explained by a fault on a broker or a
  * service if the process had started by 15 s after that fault's end, and exits within 90 s of it.
  */
+import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import { serviceRuns } from '../../properties/services.ts';
 import type { Disturbance, ServiceContext } from '../context.ts';
 import type { ServiceProcess } from '../observe/processes.ts';
-import { Story } from '../story/story.ts';
+import { RecordTrail } from '../story/record-trail.ts';
+import { labelOf, Story } from '../story/story.ts';
 
 /** Leaders are elected, and coordinators load, within this time after a fault. */
 const recoveryUs = secondsToMicros(15);
@@ -105,26 +107,36 @@ export class RunsCheck {
     if (this.#reported.has(service)) return false;
     this.#reported.add(service);
     const story = new Story(this.#context);
-    const first = exits[0]!;
-    story.add({ machine: first.machine, atUs: first.startedUs }, { did: 'start' });
-    const delivery = this.#context.history.observed
-      .of('delivery')
-      .findLast((one) => this.#context.observer.processes.of(one) === first);
-    if (delivery !== undefined) {
-      const { partition, from: offset } = delivery;
-      story.add(delivery, { did: 'receive', partition, offset, times: 1 });
-    }
-    const firstEndUs = first.end!.atUs;
-    const thrown =
-      crash === null ? story.thrown(first, delivery?.atUs ?? 0, firstEndUs) : undefined;
-    story.blame(thrown, story.end(first));
-    story.end(last);
-    story.output(last, last.end!.atUs);
+    story.add({ machine, atUs: last.startedUs }, { did: 'start' });
+    const sinceUs = this.#tellRecord(story, last) ?? 0;
+    const thrown = crash === null ? story.thrown(last, sinceUs, last.end!.atUs) : undefined;
+    story.blame(thrown, story.end(last));
+    story.output(last, sinceUs);
     const when = exits.some(hasStarted) ? 'crash-loop' : 'start-up';
     const cause = `${when} ${crash?.name ?? error}`;
     const about = { service, cause, machine, exits: exits.length, error, hint: this.#hint(last) };
     const subject = exits.every((one) => one.machine === machine) ? machine : service;
     return this.#context.findings.violation(serviceRuns, { ...about, machine: subject }, story);
+  }
+
+  /** Tells the oldest record that the process was delivered and did not commit, and returns when. */
+  #tellRecord(story: Story, failed: ServiceProcess): Micros | undefined {
+    const { committedOffset, observer } = this.#context;
+    const pending = [...failed.positions.keys()].flatMap((partition) => {
+      const committed = [...failed.groups.keys()].map((group) => committedOffset(group, partition));
+      const from = Math.max(...committed, failed.positionOf(partition)!.offset);
+      const record = observer.topics.read(partition).records.find(({ offset }) => offset >= from);
+      if (record === undefined) return [];
+      const trail = new RecordTrail(this.#context, failed.service, partition, record.offset);
+      const delivery = trail.deliveries.findLast((one) => trail.processOf(one) === failed);
+      return delivery === undefined ? [] : [{ record, trail, delivery }];
+    });
+    const [oldest] = pending.sort((a, b) => a.record.write.atUs - b.record.write.atUs);
+    if (oldest === undefined) return undefined;
+    const { record, trail, delivery } = oldest;
+    story.produce(record.write, labelOf(record.content), record.offset, 'committed');
+    trail.tellDelivery(story, delivery);
+    return delivery.atUs;
   }
 
   /** The two usual mistakes of a first scenario. */
@@ -139,7 +151,6 @@ export class RunsCheck {
 }
 
 function lastWords(all: readonly ServiceProcess[], machine: string): string {
-  const lines = all.flatMap((one) => (one.machine === machine ? one.output : []));
-  const line = lines.findLast((text) => !/^\s+at |^\s*[{}]?$/.test(text));
-  return line === undefined ? '' : `. Its last output: ${line}`;
+  const line = all.flatMap((one) => (one.machine === machine ? one.output : [])).at(-1);
+  return line === undefined ? '' : `. Its last output: ${line.text}`;
 }

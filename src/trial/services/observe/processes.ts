@@ -30,7 +30,7 @@ export interface Position {
   readonly atUs: Micros;
 }
 
-const mostLines = 40;
+const mostLines = 5;
 const mostColumns = 300;
 
 export class ServiceProcess {
@@ -50,7 +50,7 @@ export class ServiceProcess {
   crash: Crash | null = null;
   exitSite: SourceSite | null = null;
   /** The last lines that it printed. */
-  output: string[] = [];
+  output: { readonly atUs: Micros; readonly text: string }[] = [];
   /** When it last produced, reported, administered or served something; -1 if it never did. */
   workedUs: Micros = -1;
   /** When it was last delivered a record; -1 if it never was. */
@@ -82,11 +82,12 @@ export class ServiceProcess {
     return `exit code ${this.end?.code}`;
   }
 
-  printed(text: string): void {
-    const lines = text.trimEnd().split('\n', mostLines);
-    this.output = [...this.output, ...lines.map((line) => line.slice(0, mostColumns))].slice(
-      -mostLines,
-    );
+  printed(output: string, atUs: Micros): void {
+    // Stories have the source line, and stack frames differ between runtimes.
+    const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
+    for (const line of lines.slice(-mostLines))
+      this.output.push({ atUs, text: line.slice(0, mostColumns) });
+    this.output = this.output.slice(-mostLines);
   }
 
   /** The latest of its fetch offsets for a partition. */

@@ -31,9 +31,9 @@ export function lostStory(given: FlowCase, id: string): Told {
   const usual = written.findLast((one) => serviceOf(given, one) === service)?.origin;
   const machine = usual?.machine ?? context.observer.processes.all[0]?.machine ?? service;
   const to = nameOfEnds(given.destination);
-  const end = { machine, atUs: context.now(), site: usual?.site };
-  const missing = story.add(end, { did: 'no-output', record: id, to });
   const sent = failedSends(given, id).at(-1);
+  const end = { machine, atUs: context.now(), site: sent === undefined ? usual?.site : null };
+  const missing = story.add(end, { did: 'no-output', record: id, to });
   const send = sent && tellSend(given, story, sent, id);
   const fate = sent && given.logs(sent.partition).fateOf(sent);
   const told = (cause: string): Told => ({ story, service, cause });

@@ -1,5 +1,6 @@
 /** Finds what one service did with one record: its deliveries, and the commit that passed it. */
 import type { Micros, Offset } from '../../../base/ids.ts';
+import { secondsToMicros } from '../../../base/time.ts';
 import type { CommitEvent, DeliveryEvent, EventOrigin } from '../../history/observed.ts';
 import type { ServiceStep } from '../../history/steps.ts';
 import type { ServiceContext } from '../context.ts';
@@ -12,6 +13,19 @@ export const isSameProcess = (one: EventOrigin, other: EventOrigin): boolean =>
 /** Whether the coordinator stored it, even if its response was lost. */
 export const isStored = ({ respondedUs, error }: CommitEvent): boolean =>
   respondedUs >= 0 && error === null;
+
+/** A commit in a transaction counts only if the transaction commits. */
+function tookEffect({ observer }: ServiceContext, commit: CommitEvent): boolean {
+  const { transactionalId, respondedUs } = commit;
+  if (!isStored(commit) || transactionalId === null) return isStored(commit);
+  const transaction = observer.transactions.all.findLast(
+    ({ begin }) => begin.transactionalId === transactionalId && begin.atUs <= respondedUs,
+  );
+  return transaction?.end?.step === 'commit';
+}
+
+/** Requests to a broker can fail for this long after its fault has ended. */
+const brokerAftermathUs = secondsToMicros(10);
 
 export class RecordTrail {
   readonly deliveries: DeliveryEvent[];
@@ -37,7 +51,7 @@ export class RecordTrail {
       (one) => one.from > offset && (!last || (one.atUs > last.atUs && !isSameProcess(one, last))),
     );
     const commits = observed.of('commit').filter(isIts);
-    this.commit = commits.find((one) => isStored(one) && one.offset > offset);
+    this.commit = commits.find((one) => one.offset > offset && tookEffect(context, one));
   }
 
   processOf(event: EventOrigin): ServiceProcess | undefined {
@@ -73,7 +87,11 @@ export class RecordTrail {
     if (end !== null && end.atUs <= toUs) return story.end(interrupted);
     const faults = this.#context.disturbances(event.atUs, toUs);
     const own = faults.find(({ machines }) => machines.includes(machine));
-    const fault = own ?? faults[0];
+    const { processes } = this.#context.observer;
+    const ofBroker = this.#context
+      .disturbances(event.atUs - brokerAftermathUs, toUs)
+      .findLast(({ machines }) => processes.on(machines[0]!).length === 0);
+    const fault = own ?? ofBroker ?? faults[0];
     const step = fault === undefined ? undefined : story.fault(fault, own && machine);
     return this.tellEviction(story, event, toUs) ?? step;
   }

@@ -16,7 +16,6 @@ interface Where {
 
 const linesAround = 2;
 const mostColumns = 160;
-const mostOutputLines = 6;
 
 export class Story {
   readonly #context: ServiceContext;
@@ -102,10 +101,11 @@ export class Story {
     return this.add({ machine, atUs: wait.fromUs, site: wait.site }, { did: 'await', ms: null });
   }
 
-  output({ machine, output }: ServiceProcess, atUs: Micros): void {
-    // The story has the source line, and stack frames differ between runtimes.
-    const lines = output.filter((line) => !/^\s+at |^\s*[{}]?$/.test(line)).slice(-mostOutputLines);
-    if (lines.length > 0) this.add({ machine, atUs }, { did: 'print', lines });
+  /** The last lines that a process printed, if they are from `fromUs` or later. */
+  output({ machine, output }: ServiceProcess, fromUs: Micros): void {
+    const recent = output.filter(({ atUs }) => atUs >= fromUs);
+    const lines = [...new Set(recent.map(({ text }) => text))];
+    if (lines.length > 0) this.add({ machine, atUs: recent.at(-1)!.atUs }, { did: 'print', lines });
   }
 
   /** The time of the last step that still contributes to the failure. */
