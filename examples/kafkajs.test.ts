@@ -2,7 +2,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { cluster } from 'ordeal/cluster';
 import { expect, it } from 'vitest';
 
-it('an order that is sent while the leader is dead is there afterwards', async () => {
+it('an order sent while the leader is down is not lost', async () => {
   await using kafka = await cluster({ topics: ['orders'] });
   const shop = new Kafka({
     clientId: 'shop',
@@ -13,7 +13,7 @@ it('an order that is sent while the leader is dead is there afterwards', async (
   const producer = shop.producer();
   await producer.connect();
 
-  await kafka.strike({ kind: 'crash', target: 'leader of orders-0', durationMs: 2_000 });
+  await kafka.inject({ kind: 'crash', target: 'leader of orders-0', durationMs: 2_000 });
   await producer.send({ topic: 'orders', messages: [{ value: 'a book' }] });
   await producer.disconnect();
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '..');
 
-/** Which wings a wing may import, as docs/architecture.md has it. */
+/** Which wings a wing may import, as docs/internals.md has it. */
 const mayImport: Record<string, readonly string[]> = {
   base: [],
   host: ['base'],

@@ -6,7 +6,7 @@
  * scenario's are held; the wings that face the outside (`cli`, `real`, `report`) are always free.
  *
  * What a runtime does not let be replaced stays open: see "What the guard cannot see" in
- * docs/scenarios.md. `--verify` finds what came through.
+ * docs/limits.md. `--verify` finds what came through.
  */
 import { type Door, findDoors, syncNamedImports } from './doors.ts';
 import { inSimulation } from './pump.ts';

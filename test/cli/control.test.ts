@@ -47,7 +47,7 @@ describe('the control door of serve', () => {
 
   it('loses an acknowledgement, so that kcat sends its record again', async (context) => {
     if (findKcat() === null) context.skip('kcat is not installed');
-    const env = { ...process.env, DOOR: door, BROKER: cluster.brokers[0]! };
+    const env = { ...process.env, CONTROL: door, BROKER: cluster.brokers[0]! };
     const { stdout } = await run('examples/kcat.sh', { env });
     expect(stdout).toBe('a book\na book\n');
     const { body: faults } = await ask<FaultReport[]>('GET', '/faults');
@@ -81,13 +81,7 @@ describe('the control door of serve', () => {
       ['POST', '/faults', { kind: 'crash' }, 400, 'target: '],
       ['POST', '/faults', { kind: 'bit-rot', target: 'b1' }, 400, 'only in a simulated'],
       ['POST', '/faults', { kind: 'crash', target: 'b9' }, 409, 'Use a machine (b1, b2, b3)'],
-      [
-        'POST',
-        '/faults',
-        { kind: 'crash', target: 'b1', atMs: 9 },
-        409,
-        'put it in a plan',
-      ],
+      ['POST', '/faults', { kind: 'crash', target: 'b1', atMs: 9 }, 409, 'put it in a plan'],
       [
         'POST',
         '/plans',

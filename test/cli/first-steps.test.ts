@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { docs } from '../../src/cli/commands/docs.ts';
+import { docs, formerPages } from '../../src/cli/commands/docs.ts';
 import { init } from '../../src/cli/commands/init.ts';
 
 let project: string;
@@ -53,9 +53,15 @@ describe('ordeal init', () => {
 
 describe('ordeal docs', () => {
   it('lists the pages, and prints one', () => {
-    expect(docs(undefined)).toMatch(/^ordeal docs scenarios +Scenarios$/m);
-    expect(docs('scenarios')).toMatch(/^# Scenarios\n/);
-    expect(docs('docs/scenarios.md')).toBe(docs('scenarios'));
-    expect(() => docs('../README')).toThrow('is none of api, architecture, ');
+    expect(docs(undefined)).toMatch(/^ordeal docs reference\/scenario +Scenario fields$/m);
+    expect(docs('reference/scenario')).toMatch(/^# Scenario fields\n/);
+    expect(docs('docs/reference/scenario.md')).toBe(docs('scenario'));
+    expect(() => docs('../README')).toThrow('is not one of ');
+  });
+
+  it('accepts the page names of earlier versions', () => {
+    const unchanged = ['api', 'ci', 'clients', 'data-directory'];
+    for (const name of [...unchanged, ...formerPages.keys()]) expect(docs(name)).toMatch(/^# /);
+    expect(docs('docs/scenarios.md')).toBe(docs('reference/scenario'));
   });
 });

@@ -72,7 +72,7 @@ describe('ordeal trace', () => {
       expect(stderr).toContain(problem);
     }
     const history = await captured('trace', 'reports/orders/1/history.jsonl.gz');
-    expect(history.stderr).toContain('is a history, which --to json and --to edn tell');
+    expect(history.stderr).toContain('this is a history: export it');
     expect((await captured('trace', folder.file('nowhere.jsonl'))).stderr).toContain('ENOENT');
   });
 });

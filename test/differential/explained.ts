@@ -74,7 +74,7 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'better',
     what: '`queued.max.request.bytes`',
-    why: 'Bounded by default (docs/configs.md), so that requests cannot fill the memory; Apache’s default is no bound.',
+    why: 'Bounded by default (see Settings), so that requests cannot fill the memory; Apache’s default is no bound.',
     cases: /^DescribeConfigs v\d: broker 1, all keys$/,
     path: /\.configs\[queued\.max\.request\.bytes\]\.value$/,
     ours: /^268435456$/,

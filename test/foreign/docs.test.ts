@@ -1,4 +1,4 @@
-/** The examples of docs/foreign-code.md run, and its tables are those of the registries. */
+/** The examples of docs/node-runtime.md run, and its tables are those of the registries. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,7 +9,7 @@ import * as simulation from '../../src/sim.ts';
 import { writePackage } from './stage.ts';
 
 const root = join(import.meta.dirname, '../..');
-const page = readFileSync(join(root, 'docs/foreign-code.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/node-runtime.md'), 'utf8');
 
 /** The files of the page, by the names in their first lines. */
 const files = Object.fromEntries(
@@ -47,9 +47,8 @@ describe('the page on foreign code', () => {
     expect(await run('cluster.mjs')).toBe(printed('cluster.mjs'));
   });
 
-  it('lists what is refused, as the errors say it', () => {
-    const rows = Object.entries(advice).map(([name, text]) => `| \`${name}\` | ${text} |\n`);
-    expect(page).toContain(rows.join(''));
+  it('names every rejected module', () => {
+    expect(Object.keys(advice).filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });
 
   it('names every module of the runtime', () => {

@@ -9,7 +9,7 @@
  *   --hunt-budget T    how long a hunt looks, 60s by default
  *   --skip-unit, --skip-hunt
  *   --out FILE         JSON lines; what stands there is not judged again
- *   --score FILE       the score as JSON, as docs/museum.md tells it
+ *   --score FILE       the score as JSON, for docs/reference/bugs.md
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

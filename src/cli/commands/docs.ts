@@ -1,6 +1,6 @@
-/** `ordeal docs [page]`: the documentation of this very version, in the terminal. */
+/** `ordeal docs [page]`: the manual of the installed version, in the terminal. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { table } from '../../report/format.ts';
 import { UsageError } from '../exit.ts';
 import { packageRoot } from '../self.ts';
@@ -8,19 +8,50 @@ import { packageRoot } from '../self.ts';
 const folder = join(packageRoot, 'docs');
 const ending = '.md';
 
+/** The page that now has the content of each page of earlier versions. */
+export const formerPages: ReadonlyMap<string, string> = new Map([
+  ['architecture', 'internals'],
+  ['configs', 'reference/settings'],
+  ['differences', 'reference/kafka-differences'],
+  ['foreign-code', 'node-runtime'],
+  ['museum', 'reference/bugs'],
+  ['performance', 'results'],
+  ['scale', 'guides/ci'],
+  ['scenarios', 'reference/scenario'],
+  ['searching', 'guides/search'],
+  ['seeing-why', 'guides/debug'],
+  ['sweeps', 'guides/search'],
+  ['testing-your-app', 'guides/live-cluster'],
+  ['writing', 'guides/custom-checks'],
+]);
+
+/** A page can be named with or without its directory. */
 export function docs(page: string | undefined): string {
-  const pages = readdirSync(folder)
-    .filter((file) => file.endsWith(ending))
-    .map((file) => file.slice(0, -ending.length))
-    .sort();
+  const pages = pageNames();
   if (page === undefined) {
     const rows = pages.map((name) => [`ordeal docs ${name}`, titleOf(name)]);
     return `${table(['page', 'about'], rows)}\n`;
   }
-  const name = page.replace(/^docs\//, '').replace(/\.md$/, '');
-  if (!pages.includes(name)) throw new UsageError(`docs: "${page}" is none of ${pages.join(', ')}`);
-  return readFileSync(join(folder, name + ending), 'utf8');
+  const given = page.replace(/^docs\//, '').replace(/\.md$/, '');
+  const name =
+    formerPages.get(given) ??
+    pages.find((one) => one === given) ??
+    pages.find((one) => one.endsWith(`/${given}`));
+  if (name === undefined) throw new UsageError(`docs: "${page}" is not one of ${pages.join(', ')}`);
+  return read(name);
 }
 
-const titleOf = (name: string): string =>
-  /^# (.+)$/m.exec(readFileSync(join(folder, name + ending), 'utf8'))?.[1] ?? name;
+/** In reading order. */
+function pageNames(): string[] {
+  const order = [/^getting-started$/, /^concepts$/, /^guides\//, /^reference\//, /^[^/]+$/, /./];
+  const rank = (name: string): number => order.findIndex((pattern) => pattern.test(name));
+  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith(ending))
+    .map((file) => file.slice(0, -ending.length).replaceAll(sep, '/'))
+    .sort()
+    .sort((a, b) => rank(a) - rank(b));
+}
+
+const read = (name: string): string => readFileSync(join(folder, name + ending), 'utf8');
+
+const titleOf = (name: string): string => /^# (.+)$/m.exec(read(name))?.[1] ?? name;

@@ -51,12 +51,15 @@ replacing one decision rule in its own cluster. \`ordeal bugs\` lists the bugs, 
 \`ordeal bugs --hunt\` searches for them blind: no scenario, seed or trigger is written for a bug.
 
 These results come from \`ordeal bugs --hunt --trials ${trials} --seed ${seed} --page ${facts.folder}.md\`.
-*Random* is the number of the first failing trial with plain seeds, and the time until then. *Guided* is the same for
-\`ordeal hunt\`. Both searches run on the correct cluster, so no bug guides them. A trial is rerun with each bug that
-would have changed a decision in it; a bug that was not found shows in how many trials it did so. Times are for one worker.
+*Random* is the number of the first failing trial with plain seeds, and the time until then.
+*Guided* is the same for \`ordeal hunt\`. Both searches run on the correct cluster, so no bug
+guides them. A trial is rerun with each bug that would have changed a decision in it. Times are
+for one worker.
 
-Faults and checks were added after earlier searches had missed some of these bugs. The rates therefore overstate
-the chance of finding an unknown bug. Mutation testing estimates that chance.
+Faults and checks were added after earlier searches had missed some of these bugs, including
+KAFKA-19446, Redpanda-31483 and KAFKA-15489. The rates therefore overstate the chance of finding
+an unknown bug. Mutation testing estimates that chance. KAFKA-19012 (a reused send buffer) is not
+in the catalogue, because Ordeal's client has no buffer pool.
 
 ${summary(open, trials)}${head}${open.map((one) => row(one, facts)).join('')}${coveredSection(covered, facts)}${shrunkSection(facts.shrunk)}
 ## Not detectable in a trial
@@ -141,8 +144,9 @@ function coveredSection(covered: readonly Shown[], facts: PageFacts): string {
   return `
 ## Partly masked by another rule
 
-Another rule often compensates for each of these bugs, so the table above lists it in combination with a second bug.
-This table shows what the searches found with the bug alone. These rows do not count towards the rates.
+Another rule often compensates for each of these bugs, so the table above lists it together with
+a second bug. This table shows what the searches found with the bug alone, and many were found.
+These rows do not count towards the rates.
 ${head}${covered.map((one) => row(one, facts)).join('')}`;
 }
 
@@ -166,8 +170,8 @@ function mutationSection(score: MutationScore | null): string {
 ## Mutation testing
 
 \`npm run mutate -- ${flags}\`
-makes ${sample} mutants, one at a time, in the log, replication, quorum, controller, broker, client and
-records code. Detected by the module's unit tests: ${told(score.unit)};
+makes ${sample} mutants, one at a time, in the log, replication, quorum, controller, broker,
+client and records code. Detected by the module's unit tests: ${told(score.unit)};
 by a blind hunt of ${secondsOf(huntBudgetMs)}: ${told(score.hunt)};
 by either: ${told(score.either)}.
 ${setAside === 0 ? '' : aside}`;

@@ -12,7 +12,8 @@ export function shrunkSection(shrunk: readonly ShrunkFailure[]): string {
   return `
 ## Minimized failures
 
-One failure of each of these went through \`ordeal shrink\`, with a limit of ${mostRuns} plans. The median result has
+One failure of each of these went through \`ordeal shrink\`, with a limit of ${mostRuns} plans.
+The median result has
 ${counted(faults, 'fault')} and took ${seconds.toFixed(0)} s.
 
 | failure | violated | faults | records | plans tried | seconds | replay |

@@ -202,7 +202,7 @@ export const scenarioSchema = z.strictObject({
 
 /** A scenario that was checked, with its defaults. */
 export type Scenario = z.output<typeof scenarioSchema>;
-/** What a scenario file gives. `docs/scenarios.md` has the fields. */
+/** What a scenario file gives. `docs/reference/scenario.md` has the fields. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
 
 /** What is wrong with a scenario or plan, field by field. */

@@ -93,7 +93,7 @@ describe('a folder of results that another version left', () => {
     mkdirSync(join(folder, 'latest'));
     writeFileSync(results, '{ "version": "0.0.1", "runs": [{ "scenario": "calm" }] }');
     const told = await captured('report', folder);
-    expect(told).toMatchObject({ code: 64, stderr: expect.stringContaining('is of ordeal 0.0.1') });
+    expect(told).toMatchObject({ code: 64, stderr: expect.stringContaining('by ordeal 0.0.1') });
     expect(() => lastFailed(folder, [])).toThrow(
       `${results}: runs.0.seed: Invalid input: expected string, received undefined; runs.0.ver`,
     );

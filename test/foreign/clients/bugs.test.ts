@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Scenario, trial } from '../../../src/index.ts';
 import { parsePlan } from '../../../src/trial/plan/plan.ts';
+import { propertyLabel } from '../../../src/trial/words.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');
@@ -19,6 +20,6 @@ describe('the page on clients', () => {
     const plan =
       file === undefined ? {} : { plan: parsePlan(readFileSync(join(root, file), 'utf8'), file) };
     const { result } = await trial(given, { seed, ...plan });
-    expect(result.violations.map((one) => one.property)).toContain(property);
+    expect(result.violations.map((one) => propertyLabel(one.property))).toContain(property);
   });
 });

@@ -177,7 +177,11 @@ const table: Record<string, Row> = {
   restart: { shows: stops },
   wipe: { shows: disk('replacements') },
   isolate: { shows: cut },
-  'link-partition': { shows: cut, fields: { to: 'b1' }, on: { broker: { to: 'b2' }, service: { to: 'kv2' } } },
+  'link-partition': {
+    shows: cut,
+    fields: { to: 'b1' },
+    on: { broker: { to: 'b2' }, service: { to: 'kv2' } },
+  },
   'one-way-partition': { shows: cut },
   split: { shows: cut },
   // The others are partitioned, which the fault's effect shows.

@@ -3,7 +3,8 @@ import { faultKind } from '../kind.ts';
 
 export const crash = faultKind({
   name: 'crash',
-  description: 'kills the process (SIGKILL). The page cache survives, and peers see connection resets',
+  description:
+    'kills the process (SIGKILL). The page cache survives, and peers see connection resets',
   story: '% crashes|crash, and is|are back after ~',
   harm: 'ends-process',
   onClients: true,

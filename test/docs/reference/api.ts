@@ -1,0 +1,104 @@
+/** The API reference: what each entry of the package exports, with its doc comments. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Node, SyntaxKind } from 'typescript/unstable/ast';
+import { type Symbol as Name, SymbolFlags, type Type } from 'typescript/unstable/sync';
+import { page } from './markdown.ts';
+import { root, type Sources } from './types.ts';
+
+/** A declaration with its comment, without its implementation. */
+function signature(node: Node): string {
+  const { text } = node.getSourceFile();
+  const { body, initializer, type, members } = node as Node & {
+    readonly body?: Node;
+    readonly initializer?: Node;
+    readonly type?: Node;
+    readonly members?: readonly Node[];
+  };
+  const lines = (from: number, to: number): string =>
+    text
+      .slice(from, to)
+      .replace(/^\s*\n/, '')
+      .trimEnd();
+  if (node.kind === SyntaxKind.ClassDeclaration) {
+    const open = members!.filter((member) => !/^(private|(async )?#)/.test(member.getText()));
+    return [lines(node.pos, members!.at(0)!.pos), ...open.map(signature), '}'].join('\n');
+  }
+  if (body !== undefined) return `${lines(node.pos, body.pos)};`;
+  if (initializer !== undefined && type !== undefined) return `${lines(node.pos, type.end)};`;
+  return lines(node.pos, node.end);
+}
+
+/** Unions of many members, which have a table elsewhere. */
+const tables: Readonly<Record<string, string>> = {
+  'ordeal Fault': 'One fault of a plan. See [Faults](faults.md).',
+  'ordeal FaultKindName': 'The name of a built-in [fault kind](faults.md#kinds).',
+  'ordeal Scenario':
+    'The result of `scenario()`: the [scenario fields](scenario.md) with their defaults.',
+  'ordeal ScenarioInput': 'The argument of `scenario()`. See [Scenario fields](scenario.md).',
+  'ordeal/cluster Fault': 'One fault on a live cluster. See [Live cluster](live.md#faults).',
+};
+
+/** Not truncated, and not by its own alias. */
+const inFull = 1 | 8_388_608;
+const longestInline = 200;
+
+/** Writes out a type that is inferred from a value, such as a schema. */
+function expanded(sources: Sources, type: Type, at: Node): string {
+  const { checker } = sources;
+  const text = checker.typeToString(type, at, inFull);
+  if (!text.startsWith('{') || type.isUnionType()) return text;
+  const fields = checker.getPropertiesOfType(type).map((field) => {
+    const comment = sources.comment(field);
+    const own = checker
+      .typeToString(checker.getTypeOfSymbol(field)!, at, inFull)
+      .replaceAll(' | undefined', '');
+    const short = own.length <= longestInline ? own : own.endsWith('[]') ? '{ … }[]' : '{ … }';
+    const mark = (field.flags & SymbolFlags.Optional) === 0 ? '' : '?';
+    return `${comment === '' ? '' : `  /** ${comment} */\n`}  ${field.name}${mark}: ${short};\n`;
+  });
+  return `{\n${fields.join('')}}`;
+}
+
+function declarationOf(sources: Sources, name: Name): string {
+  const { checker } = sources;
+  const node = name.declarations[0]!.resolve()!;
+  const isValue = node.kind === SyntaxKind.VariableDeclaration;
+  if (!isValue && !/^export type \w+ =[^;{]*\bz\./m.test(node.getText())) return signature(node);
+  const type = isValue ? checker.getTypeOfSymbol(name)! : checker.getDeclaredTypeOfSymbol(name);
+  const comment = sources.comment(name);
+  const start = isValue ? `const ${name.name}:` : `type ${name.name} =`;
+  return `${comment === '' ? '' : `/** ${comment} */\n`}${start} ${expanded(sources, type, node)};`;
+}
+
+/** Exports that the page of aliases lists. */
+const oldNames = ['seenEvidence', 'Seen', 'FaultInForce'];
+
+function section(sources: Sources, entry: string, exported: Name): string {
+  const name = sources.original(exported);
+  const described = tables[`${entry} ${exported.name}`];
+  if (described !== undefined) return `### ${exported.name}\n\n${described}`;
+  const text = declarationOf(sources, name)
+    .replace(/^export /m, '')
+    .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${exported.name}`)
+    .replaceAll(/^ *\/\*\* Alias of .*\n.*\n/gm, '');
+  return `### ${exported.name}\n\n\`\`\`ts\n${text}\n\`\`\``;
+}
+
+export function apiPage(sources: Sources): string {
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const sections = Object.entries(exports as Record<string, { default: string }>).flatMap(
+    ([path, { default: built }]) => {
+      const entry = path.replace('.', 'ordeal');
+      const source = built.replace('/dist', '').replace('.js', '.ts');
+      const [, head] = /^\/\*\*([\s\S]*?)\*\//.exec(readFileSync(join(root, source), 'utf8'))!;
+      const names = sources.exportsOf(source).filter(({ name }) => !oldNames.includes(name));
+      return [
+        `## ${entry}`,
+        head!.replaceAll(/\s+(\* )?/g, ' ').trim(),
+        ...names.map((name) => section(sources, entry, name)),
+      ];
+    },
+  );
+  return page('API', 'The exports of each entry point of the package.', ...sections);
+}

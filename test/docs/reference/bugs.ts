@@ -1,0 +1,27 @@
+/** The bug catalogue, from the stored results of `ordeal bugs --hunt --page docs/museum.md`. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Findings } from '../../../src/cli/museum/findings.ts';
+import { type MutationScore, museumPage } from '../../../src/cli/museum/page.ts';
+import { stockScenarioNames } from '../../../src/cli/scenarios.ts';
+import { exhibits } from '../../../src/trial/museum/registry.ts';
+import { generatedNote } from './markdown.ts';
+import { root } from './types.ts';
+
+const read = <T>(path: string): T => JSON.parse(readFileSync(join(root, path), 'utf8'));
+
+export function bugsPage(): string {
+  const { seed, searched, shrunk } = read<Findings>('docs/museum/findings.json');
+  const shown = exhibits.flatMap((exhibit) => {
+    const fates = searched[exhibit.id];
+    return fates === undefined ? [] : [{ exhibit, ...fates }];
+  });
+  const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
+  return museumPage(shown, {
+    folder: 'docs/museum',
+    trials: Math.max(...shown.map(({ drawn }) => drawn.trials)),
+    seed,
+    mutation: read<MutationScore>('docs/mutation-score.json'),
+    shrunk: ids.flatMap((id) => shrunk[id] ?? []),
+  }).replace('\n\n', `\n\n${generatedNote}\n\n`);
+}

@@ -1,0 +1,84 @@
+import * as z from 'zod';
+import { kafkaPoints } from '../../../src/kafka/points.ts';
+import { operations } from '../../../src/live/control/operations.ts';
+import { liveKinds } from '../../../src/live/faults/registry.ts';
+import { liveTargets } from '../../../src/live/faults/targets.ts';
+import { clusterOptionsSchema } from '../../../src/live/test-cluster/options.ts';
+import { commonFields } from '../../../src/trial/faults/fields.ts';
+import { faultKinds } from '../../../src/trial/faults/registry.ts';
+import { sightsOf } from '../../../src/trial/faults/sights.ts';
+import { targetKinds } from '../../../src/trial/targets/registry.ts';
+import { fieldsOf, fieldTable, parametersOf } from './fields.ts';
+import { code, glossary, page, table } from './markdown.ts';
+import type { Sources } from './types.ts';
+
+const isLive = (kind: string): boolean => liveKinds.some(({ name }) => name === kind);
+const aliasFields = ['answers', 'when.seen', 'byHand'];
+
+export function faultsPage(sources: Sources): string {
+  const input = sources.exportedType('src/trial/faults/registry.ts', 'FaultInput');
+  const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
+  const events = (['partitions', 'nodes', 'groups', 'transactions'] as const).map((subject) => [
+    subject,
+    sightsOf(subject).map(code).join(', '),
+  ]);
+  return page(
+    'Faults',
+    'Every fault has a `kind` and these fields. The report says which machines it affected and what it did there.',
+    fieldTable(common, ({ path }) => sources.commentAt(input, path)),
+    '## Kinds',
+    `A simulation supports all ${faultKinds.length} kinds. The ${faultKinds.filter(({ name }) => isLive(name)).length} marked *live* also work on a [live cluster](live.md).`,
+    table(
+      ['kind', 'description', 'fields', 'live'],
+      faultKinds.map(({ name, does, notDrawn, schema }) => [
+        code(name),
+        notDrawn === undefined ? does : `${does}. Only in scripts: ${notDrawn}`,
+        parametersOf(schema, [...Object.keys(commonFields), ...aliasFields]),
+        isLive(name) ? 'yes' : '',
+      ]),
+    ),
+    'Seeds generate `bit-rot`, `misdirected-write` and `unreadable-sector` only if `cluster.settings.logScrubIntervalMs` is at most 5000, and `failed-directory` only with several log directories.',
+    '## Targets',
+    'A role is resolved to machines when the fault is injected.',
+    glossary(
+      'target',
+      targetKinds.map(({ form, means }) => [form, means]),
+    ),
+    '## Trigger events',
+    'A `*-response` event fires after the broker writes the response and before the client receives it, whether or not it is an error. Its `of` can also name the client. An event of the metadata log counts once, however many nodes read it.',
+    table(['subject', 'events'], events),
+    '## Delay points',
+    "A delay point is a place where Kafka's broker hands work to another thread. A plan's `points` delay `perMille` of the passes by up to `longestMs`, on one `machine` or on all.",
+    glossary('point', Object.entries(kafkaPoints)),
+  );
+}
+
+export function livePage(sources: Sources): string {
+  const options = sources.exportedType('src/cluster.ts', 'ClusterOptions');
+  return page(
+    'Live cluster',
+    'For an introduction see [Test against a live cluster](../guides/live-cluster.md). The [API](api.md#ordealcluster) lists the methods and wait conditions.',
+    '## Options of cluster()',
+    fieldTable(
+      fieldsOf(clusterOptionsSchema, (name) => name === 'settings'),
+      ({ path }) => sources.commentAt(options, path),
+    ),
+    '## Faults',
+    'An `api` is a Kafka API name such as `Produce`. A count applies to each affected broker. Other kinds work only in a simulation and are rejected here.',
+    glossary(
+      'kind',
+      liveKinds.map(({ name, does }) => [name, does]),
+    ),
+    '## Targets',
+    glossary(
+      'target',
+      liveTargets.map(({ form, means }) => [form, means]),
+    ),
+    '## Control API',
+    '`GET /openapi.json` describes the request and response bodies.',
+    glossary(
+      'request',
+      Object.values(operations).map(({ method, path, does }) => [`${method} ${path}`, does]),
+    ),
+  );
+}

@@ -1,0 +1,61 @@
+import { activityKinds, activitySchema } from '../../../src/trial/activities/registry.ts';
+import { scenarioSchema } from '../../../src/trial/scenario/scenario.ts';
+import { settingsSchema } from '../../../src/trial/settings/settings.ts';
+import { type Field, fieldsOf, fieldTable, parametersOf } from './fields.ts';
+import { code, page, table } from './markdown.ts';
+import type { Sources } from './types.ts';
+
+/** Fields whose parts are documented elsewhere. */
+const links: Readonly<Record<string, string>> = {
+  'cluster.settings': '[Node settings](#node-settings)',
+  'faults.script': '[Faults](faults.md)',
+  'activities.script': '[Activities](#activities)',
+  expect: '[Flow](api.md#flow)',
+  sometimes: '[Coverage](../guides/search.md#coverage)',
+};
+
+/** Each entry of `workload.each` repeats fields of the workload. */
+const isLeaf = (name: string): boolean =>
+  name in links || name === 'judge' || name === 'workload.each';
+
+export function scenarioFields(sources: Sources): (Field & { readonly comment: string })[] {
+  const input = sources.exportedType('src/index.ts', 'ScenarioInput');
+  return fieldsOf(scenarioSchema, isLeaf)
+    .filter(({ name }) => name !== 'judge')
+    .map((field) => ({ ...field, comment: sources.commentAt(input, field.path) }));
+}
+
+export function scenarioPage(sources: Sources): string {
+  const fields = scenarioFields(sources);
+  const describe = ({ name }: Field): string => {
+    const { comment } = fields.find((field) => field.name === name)!;
+    return name in links ? `${comment} See ${links[name]}.` : comment;
+  };
+  const top = fields.filter(({ path }) => path.length === 1);
+  const sections = top.flatMap(({ name }) => {
+    const inner = fields.filter(({ path }) => path.length > 1 && path[0] === name);
+    return inner.length === 0 ? [] : [`## ${name}`, fieldTable(inner, describe)];
+  });
+  return page(
+    'Scenario fields',
+    'A scenario file is a module with `export default scenario({ … })`. `scenario()` validates every field and the relations between fields. Its error names the field, the value and the limit. Times are virtual.',
+    fieldTable(top, describe),
+    ...sections,
+    '## Activities',
+    'An activity is a scripted client operation. It has `kind`, `atMs` (milliseconds from the start of chaos) and `by`: `a1` is the admin client, `p1` a producer, `c1` a consumer and `m1` a group member. The history records its outcome as `ok`, `fail` or `info` (unknown).',
+    table(
+      ['kind', 'description', 'fields'],
+      activityKinds.map(({ name, does }, index) => [
+        code(name),
+        does,
+        parametersOf(activitySchema.options[index]!, ['atMs', 'by']),
+      ]),
+    ),
+    '## Node settings',
+    "`cluster.settings` uses Kafka's names in camel case and Kafka 4's defaults. [Settings](settings.md) describes them.",
+    table(
+      ['field', 'values', 'default'],
+      fieldsOf(settingsSchema).map(({ name, type, fallback }) => [code(name), type, fallback]),
+    ),
+  );
+}
