@@ -1,7 +1,7 @@
 /**
- * A partition of `payments` as the one process writes it that has the partition of `orders`. Who had
- * it before may still be at work, and not know that it has lost it: so each payment is a transaction
- * under the name of the partition. Kafka lets only the newest process of that name write.
+ * Opens the partition of `payments` that belongs to a partition of `orders`. The previous owner may
+ * still be running, so each payment is a transaction with the partition's name as its transactional
+ * id. Kafka then fences every process but the newest.
  */
 export async function openBook(kafka, ledger, partition) {
   const transactionalId = `payments-${partition}`;

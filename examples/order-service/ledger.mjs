@@ -1,4 +1,4 @@
-/** What `payments` says, read from its beginning and followed from then on. */
+/** The contents of `payments`, read from the beginning and kept up to date. */
 import { randomUUID } from 'node:crypto';
 
 export async function openLedger(kafka) {

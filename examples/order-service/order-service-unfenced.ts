@@ -6,7 +6,6 @@ const { shop, service } = orderService.machines;
 export default scenario({
   ...orderService,
   name: 'order-service-unfenced',
-  description:
-    'The same service, but payments are no transactions: nobody keeps a former owner out.',
+  description: 'The same service without transactions, so a previous owner is not fenced.',
   machines: { shop: shop!, service: { ...service!, env: { FENCED: 'no' } } },
 });

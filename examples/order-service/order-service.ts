@@ -24,5 +24,5 @@ export default scenario({
       targets: ['service1', 'service2', 'leader of payments-0'],
     },
   },
-  judge: owed,
+  checks: owed,
 });

@@ -1,4 +1,4 @@
-/** What the service owes its customers, and how a trial sees whether it was kept. */
+/** The properties that the service must keep, and their checker. */
 import { property } from 'ordeal';
 import { type Checker, operationEvidence, recordEvidence } from 'ordeal/checkers';
 

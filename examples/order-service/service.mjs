@@ -1,6 +1,6 @@
 /**
- * Takes orders over HTTP into `orders`, and makes a payment of each in `payments`, which carries
- * what the customer has spent so far. Several such processes share the partitions.
+ * Writes orders from HTTP to `orders`, and a payment for each to `payments`. A payment includes the
+ * customer's total so far. Several processes share the partitions.
  */
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -39,7 +39,7 @@ const server = createServer(async (request, response) => {
 });
 server.listen(8080);
 
-/** Those of the partitions that this process has, each opened with the first order. */
+/** One book per owned partition, opened at its first order. */
 const books = new Map();
 orders.on(orders.events.GROUP_JOIN, () => {
   for (const book of books.values()) book.then(({ close }) => close());

@@ -1,4 +1,4 @@
-/** Customers who order from any of the services, and tell the trial what they were answered. */
+/** Customers who order from a random service instance and record the outcome. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { finished, operation } from 'ordeal/process';
 

@@ -3,18 +3,22 @@
  * `kafka/marks.ts`.
  */
 export const worldMarks = {
-  'write-torn': { means: 'a loss of power tears a write at a sector' },
-  'write-lost': { means: 'a loss of power takes an unsynced write' },
-  'entries-lost': { means: 'a loss of power takes unsynced creates, renames or removes' },
-  'sync-failed': { means: 'a sync fails, and what was dirty is gone' },
+  'write-torn': { means: 'a power loss tears a write at a sector boundary' },
+  'write-lost': { means: 'a power loss drops an unsynced write' },
+  'entries-lost': { means: 'a power loss drops unsynced creates, renames or removals' },
+  'sync-failed': { means: 'a sync fails and the dirty pages are lost' },
   'write-misdirected': {
     means: 'a write lands at another sector of its file',
-    excused: 'no seed draws misdirected writes',
+    excused: 'seeds do not generate misdirected writes',
   },
-  'process-stalled': { means: 'a process stands still in a disk call until its disk goes on' },
-  'timer-put-off': { means: 'a clock runs slower than when a timer was set, which waits on' },
-  'answer-lost': { means: 'an answer is lost after the work was done' },
-  'connection-given-up': { means: 'what was sent went unacknowledged for too long' },
-  'bytes-for-lost-connection': { means: 'bytes come for a connection that the other end lost' },
-  'shown-after-end': { means: 'a process that has ended itself goes on to the end of the event' },
+  'process-stalled': { means: 'a process blocks in a call to a stalled disk' },
+  'timer-put-off': { means: 'a timer is delayed because its clock slowed down' },
+  'answer-lost': { means: 'a response is lost after the request was handled' },
+  'connection-given-up': {
+    means: 'a connection times out because sent bytes are not acknowledged',
+  },
+  'bytes-for-lost-connection': {
+    means: 'bytes arrive for a connection that the receiver has lost',
+  },
+  'shown-after-end': { means: 'a process runs to the end of the event after it exits' },
 } as const;

@@ -43,7 +43,7 @@ export const rules: readonly Rule[] = [
     },
   },
   {
-    sentence: 'A topic id stands for its topic, one of a topic made by a case is “an id”.',
+    sentence: 'A topic id stands for its topic. The id of a topic that a case created is “an id”.',
     path: /\.topicId$/,
     general: (value, view) => {
       if (value === zeroUuid) return 'zero';
@@ -62,7 +62,7 @@ export const rules: readonly Rule[] = [
     },
   },
   {
-    sentence: 'An id that a broker gave to a member stands for the order in which the case met it.',
+    sentence: 'A member id stands for the order in which the case first saw it.',
     path: /\.(memberId|leader)$/,
     general: (value, { members }) => {
       const id = String(value);
@@ -79,7 +79,7 @@ export const rules: readonly Rule[] = [
   },
   {
     sentence:
-      'A time within the run is “now”; times that the dialogue itself chose lie outside it.',
+      'A timestamp within the run is “now”. Timestamps that a case chooses are outside the run.',
     path: /(Timestamp|TimeMs|\.timestamp)$/,
     general: (value, view) => {
       const aboutMs = Number(value) - view.startMs;
@@ -87,7 +87,7 @@ export const rules: readonly Rule[] = [
     },
   },
   {
-    sentence: 'Where a cluster chose the replicas, their number is compared, not who they are.',
+    sentence: 'If the cluster chose the replicas, only their number is compared.',
     path: /\.(leaderId|replicaNodes|isrNodes)$/,
     general: (value, view, path) => {
       const topic = /topics\[(.*?)\]/.exec(path)?.[1] ?? '';
@@ -97,7 +97,7 @@ export const rules: readonly Rule[] = [
     },
   },
   {
-    sentence: 'Where the data lies is compared as said or not.',
+    sentence: 'Data paths are compared only as present or absent.',
     path: /configs\[log\.dirs?\]\.value$/,
     general: (value) => (value === null || value === '' ? null : 'a folder'),
   },
@@ -110,8 +110,8 @@ export const rules: readonly Rule[] = [
 
 /** Rules that are not about one value. */
 export const otherRules: readonly string[] = [
-  'Elements of arrays are matched by name, id or index, not by place.',
-  'Of an answer about all topics or groups, those of the case are compared.',
+  'Array elements are matched by name, id or index, not by position.',
+  'In a response about all topics or groups, only those of the case are compared.',
   'Compressed batches are compared by their records, not by the codec’s bytes.',
 ];
 
