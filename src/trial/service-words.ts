@@ -62,7 +62,7 @@ function withoutSite(step: ServiceStep): string {
     case 'throw':
       return `${machine} throws ${step.error}${step.times > 1 ? `, ${step.times} times in all` : ''}`;
     case 'await':
-      if (step.ms === null) return `${machine} begins an await that never ends`;
+      if (step.ms === null) return `${machine} begins an await that it never finishes`;
       return `${machine} waits for ${seconds(step.ms)}`;
     case 'keep-alive':
       return `${machine} is kept alive by its ${step.handle}`;
@@ -86,6 +86,7 @@ function produceInWords(step: Of<'produce'>): string {
       : `is not acknowledged (acks=${acks})`;
     return `${wrote}; it ${how}, but the log does not keep it`;
   }
-  if (isAcknowledged || acks === 0) return wrote;
+  // The load retries until it is acknowledged, which is no part of a service's story.
+  if (isAcknowledged || acks === 0 || machine === 'load') return wrote;
   return `${wrote}, but ${error === null ? 'gets no response' : `the response is ${error}`}`;
 }

@@ -41,7 +41,12 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   if (scenario.load.length === 0) return;
   const hasMachines = Object.keys(scenario.machines).length > 0;
   await pollWhile(experiment, () => hasMachines && !services.areListening, listenWithinUs);
-  const role = { loads: scenario.load, bootstrap: cluster.bootstrap, state: services.load };
+  const role = {
+    loads: scenario.load,
+    topics: scenario.topics,
+    bootstrap: cluster.bootstrap,
+    state: services.load,
+  };
   world
     .addMachine(loadMachine)
     .start(loadProgram({ ...role, isPaused: () => orders.producersIdle }));
@@ -87,6 +92,7 @@ export async function finishServices(experiment: Experiment, isHealthy: boolean)
   const loadEndUs = world.now;
   const isBusy = (): boolean => history.operations.open > 0 || load.pending > 0;
   await experiment.runWhile(isBusy, world.now + finishWithinUs);
+  if (load.pending > 0) load.problem ??= `load: ${load.pending} records were never acknowledged`;
   // Checkers of the scenario may rely on this pause: they can wait for things that no flow
   // declares.
   await experiment.runUntil(world.now + msToMicros(scenario.phases.calmMs));

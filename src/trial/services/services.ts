@@ -127,8 +127,9 @@ export class Services {
     const { context } = this;
     const logs = this.snapshot();
     for (const reader of this.readers) {
+      if (this.stuck.has(reader.service)) continue;
       checkLag(context, reader, logs, loadEndUs);
-      if (!this.stuck.has(reader.service)) this.#noteUncommitted(reader, logs);
+      this.#noteUncommitted(reader, logs);
     }
     for (const transaction of context.observer.transactions.all) {
       if (context.observer.processes.of(transaction.begin)) atRisk(serviceEndsTransactions);

@@ -1,7 +1,7 @@
 /**
  * Verifies that every reader reaches the end of its partitions once faults and load have ended. It
- * does not verify that a record was handled correctly, and it cannot see into the buffer of a
- * client that fetches ahead: a `flow` does both.
+ * does not verify that a record was handled, least of all for a client that fetches ahead and
+ * never commits: a `flow` does that.
  *
  * Excuse `finished-reader`: a consumer that read what a topic held when it joined, stopped within
  * 30 s of that, and whose process went on with other work. Services load their state that way.
@@ -38,7 +38,10 @@ export function behindOf(context: ServiceContext, reader: Reader, targets: Targe
     if (log.readableEnd > 0) atRisk(serviceMakesProgress);
     const position = Math.max(positionOf(context, reader, partition), log.start);
     if (position >= log.readableEnd) return [];
-    return [{ reader, log, record: log.records.find(({ offset }) => offset >= position)! }];
+    // A client may have fetched further than its handler has come.
+    const committed = reader.group === null ? -1 : context.committedOffset(reader.group, partition);
+    const next = committed < 0 ? position : Math.max(committed, log.start);
+    return [{ reader, log, record: log.records.find(({ offset }) => offset >= next)! }];
   });
 }
 
@@ -152,7 +155,9 @@ function tellWhy(
   const isFetching = nowUs - (deliveries.at(-1)?.atUs ?? -nowUs) < stillFetchingUs;
   const leave = context.history.observed.of('leave').findLast(({ atUs }) => atUs === leftUs);
   const left =
-    leave && !isFetching ? story.add(leave, { did: 'leave', group: leave.group }) : undefined;
+    leave && nowUs - leave.atUs > silentUs
+      ? story.add(leave, { did: 'leave', group: leave.group })
+      : undefined;
   const { machine, code } = holder;
   const isClear = thrown !== undefined || waited !== undefined || code.lastCall === null;
   const last = isClear
@@ -160,8 +165,9 @@ function tellWhy(
     : story.add({ machine, ...code.lastCall! }, { did: 'last-call' });
   story.blame(thrown, waited, last, left, evicted, received);
   story.output(holder, sinceUs);
+  if (left !== undefined) return 'left-group';
   if (deliveries.length > 1 && isFetching) return evicted ? 'evicted' : 'redelivered';
-  return left === undefined ? 'stopped-reading' : 'left-group';
+  return 'stopped-reading';
 }
 
 /** Longer than a session timeout and a rebalance of common clients. */

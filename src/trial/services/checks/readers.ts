@@ -1,7 +1,7 @@
 /**
  * Who must read which partitions: each group that a service joined, and each consumer without a
  * group. A reader has caught up when its group has committed up to the target, or when a running
- * process has asked for the offset there.
+ * process has asked for the offset there and its commits are no further behind than usual.
  *
  * A group needs no reader any more if a later process replaced it with a new group (a random group
  * id), or if its machines ran to completion.
@@ -96,7 +96,37 @@ export function positionOf(context: ServiceContext, reader: Reader, partition: s
     .sort((a, b) => b.atUs - a.atUs)
     .slice(0, Math.max(1, readers.length));
   if (recent.length < Math.max(1, readers.length)) return committed;
-  return Math.max(committed, Math.min(...recent.map(({ offset }) => offset)));
+  const fetched = Math.min(...recent.map(({ offset }) => offset));
+  const isBuffered =
+    committed >= 0 && isUnusualGap(context, reader, partition, fetched - committed);
+  return isBuffered ? committed : Math.max(committed, fetched);
+}
+
+/** Offsets by which a commit may trail in any case, as with a commit of the last handled offset. */
+const usualGap = 5;
+
+/**
+ * A client that fetches ahead asks for the end while its handler is stuck. A group that commits
+ * rarely looks the same, but its gap is then like the steps between its earlier commits.
+ */
+function isUnusualGap(
+  context: ServiceContext,
+  reader: Reader,
+  partition: string,
+  gap: number,
+): boolean {
+  if (gap <= usualGap) return false;
+  const offsets = context.history.observed
+    .of('commit')
+    .filter(
+      ({ group, error, partition: of }) => group === reader.group && of === partition && !error,
+    )
+    .map(({ offset }) => offset);
+  const steps = offsets
+    .map((offset, at) => offset - (offsets[at - 1] ?? 0))
+    .filter((step) => step > 0);
+  const median = steps.sort((a, b) => a - b)[steps.length >> 1];
+  return median !== undefined && gap > 3 * median + usualGap;
 }
 
 /** When a process last showed interest in a reader's partitions. */

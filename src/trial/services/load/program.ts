@@ -20,6 +20,7 @@ export class LoadState {
 
 export interface LoadRole {
   readonly loads: readonly Load[];
+  readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   readonly bootstrap: readonly Address[];
   readonly state: LoadState;
   /** Whether producers pause, as they do under `phases.healsIdle`. */
@@ -42,6 +43,7 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const { topic, perSecond, record, file, count } = role.loads[index]!;
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);
+  const { partitions } = role.topics.find(({ name }) => name === topic)!;
   const pace = host.random.stream(`pace/${index}`);
   const contents = host.random.stream(`contents/${index}`);
   const make = (n: number): EncodedRecord =>
@@ -54,6 +56,8 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
     };
     try {
       const made = make(n);
+      if ((made.partition ?? 0) >= partitions)
+        throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
       state.pending++;
       producer.send({ topic, ...made }, (error) => {
         state.pending--;

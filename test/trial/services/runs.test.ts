@@ -1,0 +1,161 @@
+import { describe, expect, it } from 'vitest';
+import { billing, passes, program, run, script, topics } from './kit.ts';
+
+const dead = program(async () => {
+  throw new Error('no configuration');
+});
+const alone = { load: [], workload: { producers: 0, consumers: 0 } };
+
+/** Exits with an error at these virtual seconds, once each. */
+function exitsAt(...seconds) {
+  const due = [...seconds];
+  return billing((_, { host }) => {
+    if (host.clock.wallMs() - Date.UTC(2026, 0, 1) < due[0] * 1000 || due.length === 0)
+      return false;
+    due.shift();
+    throw new Error('gave up');
+  });
+}
+
+describe('service-runs', () => {
+  it('fails a service that cannot start, and ends the trial early', async () => {
+    const outcome = await run(dead);
+    expect(outcome.found).toEqual(['service-runs start-up exit code 1']);
+    expect(outcome.result.virtualMs).toBeLessThan(10_000);
+  });
+
+  it('fails a service that exits at one record, and shows that record', async () => {
+    const outcome = await run(billing(({ n }) => n === 7 && Promise.reject(new Error('bad'))));
+    expect(outcome.found).toEqual(['service-runs crash-loop exit code 1']);
+    expect(outcome.result.violations[0].evidence[0]).toMatchObject({ record: '{"id":"o7"}' });
+  });
+
+  it('only warns of a single exit', async () => {
+    expect(await run(exitsAt(5))).toMatchObject({ ...passes, warned: ['unexplained-exit'] });
+  });
+
+  describe('the excuse exit-during-fault', () => {
+    const phases = { warmUpMs: 0, chaosMs: 60_000, calmMs: 0 };
+    const pause = (target, durationMs) => ({
+      phases,
+      ...script({ kind: 'pause', target, durationMs }),
+    });
+
+    it('covers exits while a broker is under a fault', async () => {
+      const outcome = await run(exitsAt(10, 25, 40), pause('b1', 40_000));
+      expect(outcome).toMatchObject({
+        ...passes,
+        warnings: [{ rule: 'exit-during-fault', count: 3 }],
+      });
+    });
+
+    it('does not cover processes that started long after the fault', async () => {
+      const outcome = await run(exitsAt(25, 35, 45, 55), pause('b1', 1_000));
+      expect(outcome.found).toEqual(['service-runs crash-loop exit code 1']);
+    });
+
+    it('does not rest on a fault of a built-in client', async () => {
+      const workload = { producers: 0, consumers: 1 };
+      const outcome = await run(exitsAt(10, 25, 40), { ...pause('c1', 40_000), workload });
+      expect(outcome.found).toEqual(['service-runs crash-loop exit code 1']);
+    });
+  });
+
+  it('runs a one-shot program once, unless it is to be restarted always', async () => {
+    const once = program(async ({ send, host }) => {
+      await send('orders', { value: 'seed' });
+      host.exit(0, 'done');
+    });
+    expect(await run(once, alone)).toMatchObject({
+      ...passes,
+      result: { processes: [{ started: 1 }] },
+    });
+    const again = await run(once, { ...alone, machine: { restart: 'always' } });
+    expect(again.result.processes[0].started).toBeGreaterThan(3);
+  });
+
+  it('is inconclusive for a machine that does nothing, unless it may be idle', async () => {
+    const idle = { program: program(({ never }) => never()) };
+    const outcome = await run(billing(), { machines: { idle } });
+    expect(outcome).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringMatching(/^idle never did anything/),
+    });
+    expect(await run(billing(), { machines: { idle: { ...idle, mayIdle: true } } })).toMatchObject(
+      passes,
+    );
+  });
+
+  it('is inconclusive for a group that reads nothing', async () => {
+    const { reason } = await run(billing(undefined, { topic: 'empty' }), {
+      topics: topics('orders', 'empty'),
+    });
+    expect(reason).toMatch(/^billing was never delivered a record from empty/);
+  });
+
+  it('names a topic that the scenario lacks', async () => {
+    const { warnings, verdict } = await run(billing(undefined, { topic: 'ordres' }));
+    expect(verdict).toBe('inconclusive');
+    expect(warnings).toMatchObject([{ rule: 'unknown-topic', detail: 'ordres' }]);
+  });
+
+  it('can be relaxed for one machine, or for all', async () => {
+    const one = await run(billing(), {
+      machines: { dead: { program: dead, mayBreak: ['service-runs'], catchUpWithinMs: 1_000 } },
+    });
+    expect(one).toMatchObject({ ...passes, warned: ['relaxed-for-machine'] });
+    const other = await run(dead, {
+      machines: { fine: { program: billing(), mayBreak: ['service-runs'] } },
+    });
+    expect(other.verdict).toBe('fail');
+    const all = await run(dead, { mayBreak: ['service-runs'] });
+    expect(all).toMatchObject({ verdict: 'pass', found: ['service-runs start-up exit code 1'] });
+  });
+});
+
+describe('service-stops', () => {
+  const deaf = billing((_, { api }) => {
+    api.onStop = () => {};
+  });
+  /** Only its first process ignores SIGTERM. */
+  const deafOnce = () => {
+    let first = null;
+    return billing((_, { api }) => {
+      first ??= api;
+      first.onStop = () => {};
+    });
+  };
+  const machine = { stopWithinMs: 2_000 };
+  const restart = { kind: 'restart', target: 'billing' };
+
+  it('fails a process that ignores the final SIGTERM', async () => {
+    const outcome = await run(deaf, { machine });
+    expect(outcome).toMatchObject({
+      found: ['service-stops keeps-consuming'],
+      steps: ['sigterm', 'killed'],
+    });
+  });
+
+  it('passes a process that needs less than its grace period', async () => {
+    const slow = billing((_, { api, sleep, host }) => {
+      api.onStop = () => sleep(1_900).then(() => host.exit(0, 'stopped'));
+    });
+    expect(await run(slow, { machine })).toMatchObject(passes);
+  });
+
+  it('fails a process that ignores a restart, and starts the next', async () => {
+    const outcome = await run(deafOnce(), { machine, ...script(restart) });
+    expect(outcome).toMatchObject({
+      found: ['service-stops keeps-consuming'],
+      result: { processes: [{ started: 2 }] },
+    });
+  });
+
+  it('excuses that while another fault is in effect', async () => {
+    const outcome = await run(deafOnce(), {
+      machine,
+      ...script(restart, { kind: 'pause', target: 'b1' }),
+    });
+    expect(outcome).toMatchObject({ ...passes, warned: ['killed-during-fault'] });
+  });
+});
