@@ -200,6 +200,21 @@ describe('the order of callbacks', () => {
       ...['timer 1', 'timer 2'],
     ]);
   });
+
+  it('keeps the values of several AsyncLocalStorage instances apart', async () => {
+    expect(
+      await linesOf(`
+        const { AsyncLocalStorage, AsyncResource } = require('async_hooks');
+        const [a, b] = [new AsyncLocalStorage(), new AsyncLocalStorage()];
+        const say = () => console.log(a.getStore(), b.getStore());
+        const bound = a.run(1, () => b.run(2, () => (a.exit(say), AsyncResource.bind(say))));
+        bound();
+        process.nextTick(say);
+        a.enterWith(3);
+        setTimeout(() => (say(), a.disable(), say()));
+      `),
+    ).toEqual(['undefined 2', '1 2', 'undefined undefined', '3 undefined', 'undefined undefined']);
+  });
 });
 
 describe('chance', () => {

@@ -65,13 +65,12 @@ describe.each(['commonjs', 'module'])('TypeScript in a package of type %s', (typ
       @Injectable() class Service { constructor(store: Store, n: number, options: Options) {} }`;
     const store = `
       export class Store {}
-      (Reflect as any).metadata = (key: string, types: Function[]) => () => {
-        console.log(key, types.map(({ name }) => name).join());
-        delete (Reflect as any).metadata;
-      };`;
+      (Reflect as any).metadata = (key: string, types: Function[]) => () =>
+        console.log(key, types.map(({ name }) => name).join());`;
     const options = tsconfig({ experimentalDecorators: true, emitDecoratorMetadata: true });
     const files = { ...manifest, ...options, 'store.ts': store, 'options.d.ts': 'export {}' };
     expect(await run(source, files)).toEqual(['design:paramtypes Store,Number,Object']);
+    expect('metadata' in Reflect).toBe(false);
   });
 
   it('runs standard decorators and top-level await', async () => {

@@ -3,7 +3,11 @@
  * the code of the cluster is not. This is the only file of the wing that touches the outside, and
  * it only reads. What was read is kept for the life of this runtime: all trials see the same code.
  */
-import { readdirSync, readFileSync, realpathSync, type Stats, statSync } from 'node:fs';
+import fs, { type Stats } from 'node:fs';
+
+// Taken once: the guard lets this file pass, but captures a stack for each call to find that out.
+const { readdirSync, readFileSync, realpathSync, statSync } = fs;
+
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 

@@ -1,19 +1,28 @@
 /**
- * node:async_hooks: AsyncLocalStorage and AsyncResource are the runtime's own, which follow
- * promises; once a process uses them, its timers, ticks and calls carry their context too.
+ * node:async_hooks. All `AsyncLocalStorage` instances of simulated programs keep their values in
+ * one storage of the runtime, which follows promises. Timers, ticks and calls then carry a context
+ * by copying one reference; `AsyncResource.bind` for each of them would dominate a trial's time.
  */
 import type * as AsyncHooks from 'node:async_hooks';
 import type { MakeModule } from './context.ts';
 import { runtimeModule } from './runtime.ts';
 
+type Context = ReadonlyMap<object, unknown> | undefined;
+type AnyFunction = (...values: unknown[]) => unknown;
+
+const real = runtimeModule('async_hooks') as unknown as typeof AsyncHooks;
+const contexts = new real.AsyncLocalStorage<Context>();
+
 export const makeAsyncHooks: MakeModule = ({ realm }) => {
-  const real = runtimeModule('async_hooks') as unknown as typeof AsyncHooks;
-  const { AsyncLocalStorage, AsyncResource } = real;
-  realm.bind = <T extends () => void>(task: T): T => AsyncResource.bind(task) as T;
+  const bindBefore = realm.bind;
+  realm.bind = <T extends () => void>(task: T): T => {
+    const [context, bound] = [contexts.getStore(), bindBefore(task)];
+    return (() => (contexts.getStore() === context ? bound() : contexts.run(context, bound))) as T;
+  };
   const hook = { enable: () => hook, disable: () => hook };
   return {
-    AsyncLocalStorage,
-    AsyncResource,
+    AsyncLocalStorage: storageClass(),
+    AsyncResource: real.AsyncResource,
     createHook: () => hook,
     executionAsyncId: () => 1,
     triggerAsyncId: () => 0,
@@ -21,3 +30,42 @@ export const makeAsyncHooks: MakeModule = ({ realm }) => {
     asyncWrapProviders: {},
   };
 };
+
+function storageClass(): unknown {
+  return class AsyncLocalStorage {
+    /** Replaced by `disable`, which so forgets the values of every context. */
+    #key = {};
+
+    static bind(run: AnyFunction): AnyFunction {
+      return real.AsyncResource.bind(run);
+    }
+
+    static snapshot(): unknown {
+      return real.AsyncLocalStorage.snapshot();
+    }
+
+    getStore(): unknown {
+      return contexts.getStore()?.get(this.#key);
+    }
+
+    run(store: unknown, run: AnyFunction, ...values: unknown[]): unknown {
+      return contexts.run(this.#with(store), run, ...values);
+    }
+
+    exit(run: AnyFunction, ...values: unknown[]): unknown {
+      return contexts.run(this.#with(undefined), run, ...values);
+    }
+
+    enterWith(store: unknown): void {
+      contexts.enterWith(this.#with(store));
+    }
+
+    disable(): void {
+      this.#key = {};
+    }
+
+    #with(store: unknown): Context {
+      return new Map(contexts.getStore()).set(this.#key, store);
+    }
+  };
+}

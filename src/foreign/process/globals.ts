@@ -46,6 +46,8 @@ export function makeGlobals(parts: GlobalParts): Globals {
     __spins: Object.assign(() => realm.spins(), { forever: new Promise(() => {}) }),
     AbortSignal: abortSignal(parts.timers),
     ReadableStream: readableStreamClass(),
+    // reflect-metadata keeps its registry on this object, which must end with the process.
+    Reflect: Object.create(Object.prototype, Object.getOwnPropertyDescriptors(Reflect)),
     WeakRef: StrongRef,
     FinalizationRegistry: NoFinalization,
     MessageChannel: refusedClass('MessageChannel'),
