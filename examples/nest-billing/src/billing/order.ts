@@ -1,0 +1,5 @@
+export interface Order {
+  id: string;
+  account: string;
+  amount: number;
+}
