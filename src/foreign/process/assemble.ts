@@ -82,7 +82,8 @@ export function assemble({ realm, entry, project, args, env, provide }: Assembly
   });
   // Ordeal's own packages are not among the modules that foreign code sees.
   const inner = new ModuleLoader({ globals, costly, builtin, given });
-  const own = inner.createRequire(import.meta.url);
+  // Named as JavaScript: from a `.ts` file, resolving would load the compiler and a tsconfig.
+  const own = inner.createRequire(new URL('assemble.js', import.meta.url));
   const context: ModuleContext = {
     ...{ realm, host, chance, timers, process, project, globals, loader, own },
     module: builtin,
