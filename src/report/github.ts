@@ -1,5 +1,8 @@
+import type { SourceSite } from '../trial/history/observed.ts';
 import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
+import { printable } from './printable.ts';
 import type { Reporter, Reproduce } from './reporter.ts';
+import { stepsOf } from './services.ts';
 
 /**
  * GitHub workflow commands: an annotation for each thing that went wrong or was not the same.
@@ -21,7 +24,10 @@ export function githubReporter(reproduce: Reproduce): Reporter {
         again,
       ]);
       if (record.reason !== null) messages.push([record.verdict, record.reason, again]);
-      return messages.map(([title, ...lines]) => annotation(title!, record, lines)).join('');
+      const sites = firsts.map((one) => stepsOf(one).find(({ isCause }) => isCause)?.site);
+      return messages
+        .map(([title, ...lines], at) => annotation(title!, record, lines, sites[at]))
+        .join('');
     },
     end: ({ differences }) =>
       (differences ?? [])
@@ -34,9 +40,12 @@ function annotation(
   title: string,
   { scenario, seed }: { readonly scenario: string; readonly seed: string },
   lines: readonly string[],
+  site?: SourceSite,
 ): string {
   const name = encoded(`${title} (${scenario}, seed ${seed})`, /[%\r\n,:]/g);
-  return `::error title=${name}::${encoded(lines.join('\n'), /[%\r\n]/g)}\n`;
+  const place = site ? `file=${encoded(printable(site.file), /[%,:]/g)},line=${site.line},` : '';
+  const text = lines.flatMap((line) => line.split(/\r?\n/)).map(printable);
+  return `::error ${place}title=${name}::${encoded(text.join('\n'), /[%\r\n]/g)}\n`;
 }
 
 /** A command is one line, and its properties end at `,` and `:`; what may not be is `%XX`. */

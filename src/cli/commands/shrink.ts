@@ -44,7 +44,7 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const { file, name, bringsCode } = await describe(workers, scenario);
     const plan = planFile === null ? null : loadPlan(planFile, name, seed);
     const bug = flags.bug ?? null;
-    const subject = { scenario: file, seed, plan, bug };
+    const subject = { scenario: file, seed, plan, bug, locates: true };
     const limits = { runs, wallMs, interrupted: interrupt.signal };
     const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
     progress.clear();
@@ -104,7 +104,8 @@ function sum({ before, plan, runs, wallMs, cut }: Shrunk): string {
   const faults = `${plan.faults.length} of ${counted(before.plan.faults.length, 'fault')}`;
   const { script } = plan.workload;
   const records = script === undefined ? 'all' : grouped(script.length);
-  const left = `${records} of ${counted(before.records, 'record')}`;
+  const left =
+    plan.workload.producers === 0 ? '' : ` and ${records} of ${counted(before.records, 'record')}`;
   const early = cut ? '; a higher --runs or --budget may find a smaller plan' : '';
-  return `shrunk to ${faults} and ${left}, in ${counted(runs, 'run')} and ${duration(wallMs)}${early}\n`;
+  return `shrunk to ${faults}${left}, in ${counted(runs, 'run')} and ${duration(wallMs)}${early}\n`;
 }

@@ -7,7 +7,7 @@ import type { Plan } from '../../trial/plan/plan.ts';
 import { survivesAll } from '../../trial/plan/survives.ts';
 import { type PropertyName, propertyOf } from '../../trial/properties/registry.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
-import type { TrialOutcome } from '../../trial/runner/trial.ts';
+import { runLocated, runTrial, type TrialOutcome } from '../../trial/runner/trial.ts';
 import type { Scenario } from '../../trial/scenario/scenario.ts';
 import type { ScriptedRecord } from '../../trial/scenario/workload.ts';
 import type { Timing } from '../../trial/shrink/attempts.ts';
@@ -28,6 +28,8 @@ export interface Subject {
   readonly bug: string | null;
   /** It ends as soon as this property is seen to break; at its end where it is not given. */
   readonly until?: string;
+  /** Whether a violation of a service is to name its source lines, which takes a second run. */
+  readonly locates?: boolean;
 }
 
 export interface Attempt extends Subject {
@@ -62,7 +64,8 @@ export async function examine(subject: Subject, watch?: Watch): Promise<Examined
   const { seed, plan, bug, until = null } = subject;
   const coverage = new Coverage();
   const options = { plan, watch, coverage, until: until as PropertyName | null, ...rulesOf(bug) };
-  const { record, outcome } = await timedTrial(scenario, seed, options);
+  const run = subject.locates === true ? runLocated : runTrial;
+  const { record, outcome } = await timedTrial(scenario, seed, options, run);
   const failure = failureOf(record, scenario.mayBreak);
   const reached = (wanted: SortName): string[] =>
     coverage.reached.flatMap(([sort, name, times]) => (sort === wanted && times > 0 ? [name] : []));

@@ -39,7 +39,7 @@ export async function shrinkFailure(
   onRun: OnShrink = () => {},
 ): Promise<Shrunk | null> {
   const begun = performance.now();
-  const first = await workers.ask(0, 'examine', subject);
+  const first = await workers.ask(0, 'examine', { ...subject, locates: false });
   const { signature, survives, sent } = first;
   if (signature === null) return null;
   let now = { about: '', best: first.plan };
@@ -56,7 +56,11 @@ export async function shrinkFailure(
   limits.interrupted.throwIfAborted();
   const last = { ...subject, plan: smallest.plan };
   const { record, atRisk } = await proven(workers, last, signature);
-  const { marks } = await workers.ask(0, 'examine', { ...last, until: signature.property });
+  const { marks } = await workers.ask(0, 'examine', {
+    ...last,
+    locates: false,
+    until: signature.property,
+  });
   return {
     signature,
     before: { plan: first.plan, records: sent.length },

@@ -75,7 +75,9 @@ async function settleOne(
   }
   const { plan, record: last, atRisk, marks, ...how } = found!;
   const story = how.isShrunk ? storyOf(plan) : null;
-  const id = before?.id ?? idOf(signature, story ?? scenario);
+  // Equal symptoms of two scenarios with their own code are two bugs, whatever faults show them.
+  const { bringsCode } = settling.scenarios.get(scenario)!;
+  const id = before?.id ?? idOf(signature, bringsCode ? scenario : (story ?? scenario));
   const { name, problem } = addPlan(folder, id, plan);
   if (problem !== null) settling.onTrouble(problem);
   const seen: Seen = {

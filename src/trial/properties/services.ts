@@ -117,7 +117,7 @@ const lostBecause: Readonly<Record<string, string>> = {
   'commit-before-output': 'commits an offset before it sends the output',
   'commit-before-ack': 'commits an offset without waiting for the output to be acknowledged',
   'skipped-on-redelivery': 'was interrupted before the output, and skipped the redelivered record',
-  'send-failed': 'committed the offset although the send had failed',
+  'send-failed': 'committed the offset without an output while sends could fail',
   'output-lost': 'sent the output, but the cluster lost it after a change of leader',
   'output-aborted': 'did not process the record again after its transaction was aborted',
   'output-open': 'never committed the transaction that has the output',

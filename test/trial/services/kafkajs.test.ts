@@ -18,7 +18,7 @@ function short(variant, faults = [], { delivery, catchUpWithinMs = 2_000 } = {})
     cluster: base.cluster,
     topics: ['orders', 'payments'].map((name) => ({ name, partitions: 1 })),
     machines: { billing: { ...given.machines.billing, catchUpWithinMs, stopWithinMs: 2_000 } },
-    load: [{ ...load, count: 40, record: (n, context) => load.record(n + 90, context) }],
+    load: [{ ...load, count: 25, record: (n, context) => load.record(n + 90, context) }],
     faults: { script: faults.map((one) => ({ durationMs: 100, ...one })) },
     phases: { warmUpMs: 0, chaosMs: 1_000, calmMs: 0 },
   };
@@ -29,6 +29,8 @@ const crash = (api, afterMs = 0) => ({
   target: 'billing',
   when: { seen: `${api}-answered`, of: 'billing', afterMs },
 });
+/** The next process waits for the session of the last to expire. */
+const rejoins = { catchUpWithinMs: 8_000 };
 const lostResponse = { kind: 'lost-response', target: 'leader of payments-0', api: 'Produce' };
 const leaderDown = { kind: 'restart', target: 'leader of payments-0', durationMs: 1_000 };
 
@@ -36,10 +38,15 @@ describe('a bug of the billing example', () => {
   const shapes = new Map();
 
   it.each([
-    ['commit-first', 'flow-at-least-once', [crash('commit', 2)]],
-    ['no-outbox', 'flow-at-least-once', [crash('fetch', 3)]],
+    ['commit-first', 'flow-at-least-once', [crash('commit', 2)], rejoins],
+    ['no-outbox', 'flow-at-least-once', [crash('fetch', 3)], rejoins],
     ['swallowed-error', 'flow-at-least-once', [leaderDown]],
-    ['dedupe-in-memory', 'flow-at-most-once', [crash('produce')], { delivery: 'exactly-once' }],
+    [
+      'dedupe-in-memory',
+      'flow-at-most-once',
+      [crash('produce')],
+      { ...rejoins, delivery: 'exactly-once' },
+    ],
     ['poison-record', 'service-runs', [], { catchUpWithinMs: 30_000 }],
     ['crash-loop', 'service-runs', [], { catchUpWithinMs: 30_000 }],
     ['hang-at-sigterm', 'service-stops', []],

@@ -16,7 +16,7 @@ import {
 import type { Targets } from '../checks/progress.ts';
 import type { ServiceContext } from '../context.ts';
 import { duplicateStory, orderStory, unexpectedStory } from '../story/flow-stories.ts';
-import { lostStory } from '../story/lost-story.ts';
+import { typicalLoss } from '../story/lost-story.ts';
 import { type End, type Ends, endsOf, nameOfEnds } from './ends.ts';
 import type { Flow } from './flow.ts';
 import { CallbackError, type Item, Items, indexOfId } from './items.ts';
@@ -123,14 +123,15 @@ export class FlowCheck {
     }
     if (this.#flow.delivery !== 'at-most-once' && this.#required.length > 0)
       atRisk(flowAtLeastOnce);
-    const [id] = missing;
-    if (id === undefined) return;
+    if (missing.length === 0) return;
     if (this.#flow.delivery === 'at-most-once') {
-      findings.warnings.add('lost-at-most-once', name, `${id} never reached ${to}`, missing.length);
+      const message = `${missing[0]} never reached ${to}`;
+      findings.warnings.add('lost-at-most-once', name, message, missing.length);
       return;
     }
-    const { story, service, cause } = lostStory(given, id);
-    if (isBlocked(service, cause)) return;
+    const typical = typicalLoss(given, missing, isBlocked);
+    if (typical === undefined) return;
+    const { story, service, cause, id } = typical;
     const about = { service, cause, flow: name, id, to, count: missing.length };
     findings.violation(flowAtLeastOnce, about, story);
   }

@@ -18,7 +18,28 @@ interface Place {
   readonly offset: Offset;
 }
 
-export function lostStory(given: FlowCase, id: string): Told {
+/** Each story reads the whole history, so only this many are made. */
+const mostSampled = 16;
+
+/**
+ * The first loss with the most common cause: a single record can look like another bug by
+ * coincidence. Undefined if other violations already explain the losses.
+ */
+export function typicalLoss(
+  given: FlowCase,
+  ids: readonly string[],
+  isBlocked: (service: string, cause: string) => boolean,
+): (Told & { id: string }) | undefined {
+  const stride = Math.ceil(ids.length / mostSampled);
+  const losses = ids
+    .filter((_, at) => at % stride === 0)
+    .map((id) => ({ ...lostStory(given, id), id }))
+    .filter(({ service, cause }) => !isBlocked(service, cause));
+  const count = ({ cause }: Told): number => losses.filter((one) => one.cause === cause).length;
+  return losses.toSorted((a, b) => count(b) - count(a))[0];
+}
+
+function lostStory(given: FlowCase, id: string): Told {
   const { context } = given;
   const input = given.inputs.get(id)![0]!;
   const story = new Story(context);
@@ -67,7 +88,10 @@ export function lostStory(given: FlowCase, id: string): Told {
 /** The steps that are already in the story. `send` is one that failed. */
 type Steps = Record<'received' | 'committed' | 'send' | 'missing', ServiceStep | undefined>;
 
-/** Tells why a record that the service was delivered has no output, and returns the cause. */
+/**
+ * Tells why a record that the service was delivered has no output, and returns the cause. The cause
+ * is part of the failure's signature, so it must not depend on call sites.
+ */
 function whyDropped(
   given: FlowCase,
   story: Story,
@@ -92,19 +116,24 @@ function whyDropped(
     return habit;
   }
   const [first] = deliveries;
-  if (first !== delivery && thrown === undefined) {
+  // A send that never reached a broker leaves no event, but the fault that blocked it does.
+  const fault = trail.faultOnSends(delivery, commit.atUs);
+  if (send !== undefined || fault !== undefined) {
+    if (fault !== undefined) story.fault(fault);
+    story.blame(thrown, send, missing, committed);
+    return 'send-failed';
+  }
+  if (first !== delivery) {
     trail.tellDelivery(story, first);
     const interrupted = trail.processOf(first!)!;
     const hasEnded = !isSameProcess(first!, delivery) && interrupted.end !== null;
     const waited = hasEnded ? story.unfinished(interrupted, first!.atUs) : undefined;
     trail.tellInterruption(story, first!, delivery.atUs);
-    story.blame(send, missing, waited, committed);
+    story.blame(thrown, missing, waited, committed);
     return 'skipped-on-redelivery';
   }
-  if (send !== undefined || thrown !== undefined)
-    trail.tellInterruption(story, delivery, commit.atUs);
-  story.blame(thrown, send, missing, committed);
-  return send === undefined ? 'dropped' : 'send-failed';
+  story.blame(thrown, missing, committed);
+  return 'dropped';
 }
 
 /** Work that a process had begun is over, one way or the other, within this time. */

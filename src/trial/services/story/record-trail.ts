@@ -3,7 +3,7 @@ import type { Micros, Offset } from '../../../base/ids.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import type { CommitEvent, DeliveryEvent, EventOrigin } from '../../history/observed.ts';
 import type { ServiceStep } from '../../history/steps.ts';
-import type { ServiceContext } from '../context.ts';
+import type { Disturbance, ServiceContext } from '../context.ts';
 import type { ServiceProcess } from '../observe/processes.ts';
 import type { Story } from './story.ts';
 
@@ -26,6 +26,8 @@ function tookEffect({ observer }: ServiceContext, commit: CommitEvent): boolean 
 
 /** Requests to a broker can fail for this long after its fault has ended. */
 const brokerAftermathUs = secondsToMicros(10);
+
+const endsProcess = /crash|restart|power-loss/;
 
 export class RecordTrail {
   readonly deliveries: DeliveryEvent[];
@@ -87,13 +89,20 @@ export class RecordTrail {
     if (end !== null && end.atUs <= toUs) return story.end(interrupted);
     const faults = this.#context.disturbances(event.atUs, toUs);
     const own = faults.find(({ machines }) => machines.includes(machine));
-    const { processes } = this.#context.observer;
-    const ofBroker = this.#context
-      .disturbances(event.atUs - brokerAftermathUs, toUs)
-      .findLast(({ machines }) => processes.on(machines[0]!).length === 0);
-    const fault = own ?? ofBroker ?? faults[0];
+    const fault = own ?? this.faultOnSends(event, toUs) ?? faults[0];
     const step = fault === undefined ? undefined : story.fault(fault, own && machine);
     return this.tellEviction(story, event, toUs) ?? step;
+  }
+
+  /** A fault that could make the sends of `event`'s machine fail, from then until `toUs`. */
+  faultOnSends(event: EventOrigin, toUs: Micros): Disturbance | undefined {
+    const { disturbances, observer } = this.#context;
+    return disturbances(event.atUs - brokerAftermathUs, toUs).findLast(
+      ({ kind, machines, toUs: endUs }) => {
+        if (observer.processes.on(machines[0]!).length === 0) return true;
+        return machines.includes(event.machine) && endUs >= event.atUs && !endsProcess.test(kind);
+      },
+    );
   }
 
   tellEviction(story: Story, event: EventOrigin, toUs: Micros): ServiceStep | undefined {
