@@ -3,7 +3,7 @@
 import type { Replica } from '../report/cluster/replica.ts';
 import type { ClusterState, MachineState, PartitionState } from '../report/cluster/state.ts';
 import { partsFromLeader } from '../report/cluster/words.ts';
-import { memberName } from '../report/story/group-life.ts';
+import { ServicesTable } from './services-table.tsx';
 
 const mostPartitions = 8;
 
@@ -19,6 +19,8 @@ export function ClusterPanel({ state, partition }: Shown) {
     .sort((a, b) => Number(b === partition) - Number(a === partition) || (a < b ? -1 : 1));
   return (
     <div class="cluster">
+      <ServicesTable state={state} />
+      <Groups state={state} />
       <Quorum state={state} />
       {names.length > 0 && <Partitions state={state} names={names.slice(0, mostPartitions)} />}
       {names.length > mostPartitions && (
@@ -27,7 +29,6 @@ export function ClusterPanel({ state, partition }: Shown) {
           <Partitions state={state} names={names.slice(mostPartitions)} />
         </details>
       )}
-      <Groups state={state} />
       <Disks state={state} />
     </div>
   );
@@ -39,7 +40,7 @@ function Quorum({ state }: { state: ClusterState }) {
   const isAway = (machine: MachineState): boolean =>
     machine.state !== 'up' && (machine.state !== 'ended' || machine.quorum !== null);
   const away = [...state.machines].filter(([, machine]) => isAway(machine));
-  const told = controller === null ? 'nobody' : `${controller}, epoch ${epoch}`;
+  const told = controller === null ? 'none' : `${controller}, epoch ${epoch}`;
   return (
     <p>
       Active controller: <strong>{told}</strong>
@@ -119,22 +120,35 @@ function ReplicaCell({ machine, replica, partition, isr }: ReplicaShown) {
     <span class={kind} title={`${role}, leader epoch ${leaderEpoch}`}>
       {machine} <b>{end}</b> ({Math.max(highWatermark, 0)})
       {role === 'leader' && <small> leader of epoch {leaderEpoch}</small>}
-      {differs !== null && <em> differs from offset {differs} on</em>}
+      {differs !== null && <em> diverges at offset {differs}</em>}
     </span>
   );
 }
 
 function Groups({ state }: { state: ClusterState }) {
-  const groups = [...state.groups].filter(([, { members }]) => members.size > 0);
+  const groups = [...state.groups].filter(
+    ([, { members, committed }]) => members.size > 0 || committed.size > 0,
+  );
   if (groups.length === 0) return null;
   return (
     <ul>
-      {groups.map(([name, { generation, coordinator, members }]) => (
+      {groups.map(([name, { generation, coordinator, committed }]) => (
         <li key={name}>
           Group <strong>{name}</strong>, generation {generation}, coordinator {coordinator}:{' '}
-          {[...members]
-            .map(([id, has]) => `${memberName(id)} has ${has.join(', ') || 'nothing'}`)
-            .join('; ')}
+          {state
+            .membersOf(name)
+            .map(([member, has]) => `${member} owns ${has.join(', ') || 'nothing'}`)
+            .join('; ') || 'no members'}
+          {committed.size > 0 && (
+            <small>
+              {' '}
+              Committed offsets:{' '}
+              {[...committed]
+                .sort()
+                .map((pair) => pair.join(' at '))
+                .join(', ')}
+            </small>
+          )}
         </li>
       ))}
     </ul>

@@ -16,7 +16,7 @@ const shown = 24;
 export function EventList({ timeline, matches, place, onSelect }: EventListProps) {
   const first = Math.max(0, Math.min(matchFrom(matches, place) - before, matches.length - shown));
   const rows = matches.slice(first, first + shown);
-  if (rows.length === 0) return <p class="note">No event fits the search and the filters.</p>;
+  if (rows.length === 0) return <p class="note">No event matches the search and the filters.</p>;
   const isHere = rows.includes(place);
   return (
     <div

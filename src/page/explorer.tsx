@@ -46,7 +46,18 @@ export function Explorer(props: ExplorerProps) {
           onPoint={cursor.pointAt}
         />
       </section>
-      <TrafficChart curves={traffic.upTo(timeline.records)} {...{ view, version }} />
+      {timeline.hasServices && (
+        <p class="legend">
+          Rows of marks in a service's lane: <span class="received">records received</span>,{' '}
+          <span class="committed">offsets committed</span>,{' '}
+          <span class="good">records produced</span>
+        </p>
+      )}
+      <TrafficChart
+        curves={traffic.upTo(timeline.records)}
+        nameLength={timeline.nameLength}
+        {...{ view, version }}
+      />
       <p class="now" aria-live="polite">
         {selected !== null && (
           <>

@@ -1,4 +1,7 @@
-/** Joins both sides of each request: who asked whom when, and what became of it. */
+/**
+ * Joins both sides of each request. A third-party client's request is known only from the broker's
+ * side, so it is shown as sent when it arrived, and its response as received when it was written.
+ */
 import { endsOf, type Rpc } from '../report/export/exchange.ts';
 
 export interface Message {
@@ -21,11 +24,17 @@ export class Messages {
   /** Under way, by their ends, API and number: two connections may use the same, so they queue. */
   readonly #open = new Map<string, Message[]>();
 
+  /** Machines whose client library is Ordeal's own: only their side of a request is traced. */
+  readonly #traced = new Set<string>();
+
   see(record: Rpc): void {
     const { step, api, atUs, errors, failure } = record;
     const { client: from, server: to, key } = endsOf(record);
-    if (step === 'asked') {
-      const message = { api, from, to, askedUs: atUs, receivedUs: -1, answeredUs: -1 };
+    if (step === 'asked') this.#traced.add(from);
+    const isOneSided = !this.#traced.has(from);
+    if (step === 'asked' || (isOneSided && step === 'received')) {
+      const receivedUs = isOneSided ? atUs : -1;
+      const message = { api, from, to, askedUs: atUs, receivedUs, answeredUs: -1 };
       this.#add(key, { ...message, heardUs: -1, failedUs: -1, trouble: '' });
       return;
     }
@@ -35,7 +44,8 @@ export class Messages {
     const message = open.find((one) => one[field] < 0) ?? open[0]!;
     message[field] = atUs;
     if (failure !== null || errors.length > 0) message.trouble = failure ?? errors.join(', ');
-    if (step === 'heard' || step === 'failed') this.#close(key, open, message);
+    if (isOneSided) message.heardUs = atUs;
+    if (isOneSided || step === 'heard' || step === 'failed') this.#close(key, open, message);
   }
 
   #add(key: string, message: Message): void {

@@ -49,7 +49,10 @@ function clientRecord(line: HistoryLine, consumers: number): ClientRecord {
   switch (line.type) {
     case 'send': {
       const { value, producer, invokedUs, completedUs, outcome, partition, offset, error } = line;
-      const came = { ok: `acknowledged as offset ${offset} of ${partition}`, pending: 'no answer' };
+      const came = {
+        ok: `acknowledged as offset ${offset} of ${partition}`,
+        pending: 'no response',
+      };
       const end =
         outcome === 'ok' || outcome === 'pending' ? came[outcome] : `${outcome}: ${error}`;
       return {

@@ -1,6 +1,7 @@
 /** What machines are to the cluster: partitions that they lead or own, groups they coordinate. */
 import type { GroupObservation } from '../kafka/observation.ts';
 import { Group } from '../report/cluster/group.ts';
+import { Services } from '../report/cluster/service.ts';
 import { memberName } from '../report/story/group-life.ts';
 
 type Seen = Readonly<Record<string, unknown>>;
@@ -9,6 +10,7 @@ const ofGroups = new Set(['group-generation', 'group-epoch', 'member-assigned'])
 const mostNamed = 3;
 
 export class Roles {
+  readonly services = new Services();
   /** By partition. */
   readonly #leaders = new Map<string, string>();
   readonly #groups = new Map<string, Group>();
@@ -40,9 +42,11 @@ export class Roles {
   of(machine: string): string | null {
     const led = [...this.#leaders].filter(([, leader]) => leader === machine);
     const groups = [...this.#groups];
-    const owned = groups.flatMap(([, { members }]) =>
-      [...members].flatMap(([id, has]) => (memberName(id) === machine ? has : [])),
-    );
+    const owned = this.services.all.has(machine)
+      ? this.services.ownedBy(machine)
+      : groups.flatMap(([, { members }]) =>
+          [...members].flatMap(([id, has]) => (memberName(id) === machine ? has : [])),
+        );
     const coordinated = groups.filter(([, { coordinator }]) => coordinator === machine);
     const names = (pairs: readonly (readonly [string, unknown])[]) => pairs.map(([name]) => name);
     return (
@@ -69,5 +73,7 @@ function named(verb: string, all: readonly string[]): string[] {
   const own = all.filter((name) => !name.startsWith('__'));
   const told = own.length > 0 ? own : all;
   if (told.length === 0) return [];
-  return [`${verb} ${told.length > mostNamed ? told.length : told.toSorted().join(', ')}`];
+  return [
+    `${verb} ${told.length > mostNamed ? `${told.length} ${verb === 'coordinates' ? 'groups' : 'partitions'}` : told.toSorted().join(', ')}`,
+  ];
 }

@@ -1,12 +1,13 @@
 /** Which records are wanted, and where they are: what search and filters leave of a timeline. */
 import { traceInWords } from '../report/trace.ts';
 import type { PageRecord } from './record.ts';
+import { observedInWords } from './service-events.ts';
 
 export const sorts = {
   cluster: { title: 'Cluster', of: ['observation'] },
   faults: { title: 'Faults and processes', of: ['fault', 'process', 'phase', 'note'] },
-  clients: { title: 'Clients', of: ['client'] },
-  messages: { title: 'Messages', of: ['rpc'] },
+  clients: { title: 'Clients and services', of: ['client', 'observed'] },
+  messages: { title: 'Requests', of: ['rpc'] },
   logs: { title: 'Log lines', of: ['log'] },
   disks: { title: 'Disks', of: ['disk'] },
 } as const satisfies Record<string, { title: string; of: readonly PageRecord['is'][] }>;
@@ -31,8 +32,10 @@ export const everything: Wanted = {
   text: '',
 };
 
-export const inWords = (record: PageRecord): string =>
-  record.is === 'client' ? record.what : traceInWords(record);
+export function inWords(record: PageRecord): string {
+  if (record.is === 'client') return record.what;
+  return record.is === 'observed' ? observedInWords(record) : traceInWords(record);
+}
 
 export function wantedBy(wanted: Wanted): (record: PageRecord) => boolean {
   const { machine, partition, group } = wanted;
@@ -54,11 +57,14 @@ function concerns(record: PageRecord, machine: string): boolean {
 
 function partitionOf(record: PageRecord): unknown {
   if (record.is === 'client') return record.partition;
+  if (record.is === 'observed') return record.observed.partition;
   return record.is === 'observation' ? record.observation.partition : null;
 }
 
-const groupOf = (record: PageRecord): unknown =>
-  record.is === 'observation' ? record.observation.group : null;
+function groupOf(record: PageRecord): unknown {
+  if (record.is === 'observed') return record.observed.group;
+  return record.is === 'observation' ? record.observation.group : null;
+}
 
 /** The place in `matches` of the first that is at or after `place` among the records. */
 export function matchFrom(matches: readonly number[], place: number): number {

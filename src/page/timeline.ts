@@ -2,20 +2,26 @@
  * Everything the page draws, made of records as they come: from a file all at once, from a cluster
  * that runs a few at a time.
  */
+
+import { eventOf, isOfService, type ObservedRecord } from '../report/cluster/service.ts';
 import type { FaultRecord } from '../report/cluster/state.ts';
 import { Messages } from './messages.ts';
-import type { ClientRecord, PageRecord } from './record.ts';
+import type { PageRecord } from './record.ts';
 import { Roles } from './roles.ts';
+import { type Mark, markOf } from './service-events.ts';
 import { type Span, Spans } from './spans.ts';
 
 export interface Lane {
   readonly name: string;
   readonly isNode: boolean;
+  /** One of the scenario's `machines`. */
+  isService: boolean;
   readonly state: Spans<'up' | 'down' | 'paused'>;
   /** What it leads, owns and coordinates, in words. */
   readonly roles: Spans<string>;
   readonly controls: Spans<true>;
-  readonly operations: ClientRecord[];
+  /** In the order in which they began. */
+  readonly operations: Mark[];
 }
 
 /** A fault, with the row in which nothing else overlaps it. */
@@ -28,7 +34,7 @@ export class Timeline {
   /** The lane of each record, by its place in `order`; −1 for the world itself. */
   readonly laneOf: number[] = [];
   readonly lanes = new Map<string, Lane>();
-  /** Names of lanes from top to bottom: nodes, then clients. */
+  /** Names of lanes from top to bottom. */
   order: string[] = [];
   readonly phases = new Spans<string>();
   readonly faults: FaultBar[] = [];
@@ -60,6 +66,18 @@ export class Timeline {
     return low;
   }
 
+  get hasServices(): boolean {
+    return this.#roles.services.all.size > 0;
+  }
+
+  /** The length of the longest name of a service. */
+  get nameLength(): number {
+    return this.order.reduce(
+      (most, name) => Math.max(most, this.lanes.get(name)!.isService ? name.length : 0),
+      0,
+    );
+  }
+
   /** Names by the numbers in `laneOf`. */
   get names(): readonly string[] {
     return [...this.lanes.keys()];
@@ -81,7 +99,10 @@ export class Timeline {
         this.messages.see(record);
         return;
       case 'client':
-        this.lanes.get(machine)!.operations.push(record);
+        this.#mark(machine, record);
+        return;
+      case 'observed':
+        this.#observed(record);
         return;
       case 'observation':
         this.#observe(machine, record.observation, atUs);
@@ -92,8 +113,10 @@ export class Timeline {
   }
 
   #process(machine: string, change: string, atUs: number): void {
-    const { state, controls, roles, isNode } = this.lanes.get(machine)!;
+    const { state, controls, roles, isNode, isService } = this.lanes.get(machine)!;
     if (change === 'wipe') return;
+    // How a service ended is in its observed event.
+    if (isService && change === 'exit') return;
     const isUp = change === 'start' || change === 'resume';
     // A client that has done its work is not down, though it is told to be gone once more.
     if (!isNode && (change === 'exit' || state.now === null) && !isUp) state.become(null, atUs);
@@ -102,6 +125,25 @@ export class Timeline {
     controls.become(null, atUs);
     roles.become(null, atUs);
     this.#roles.ended(machine);
+  }
+
+  #observed(record: ObservedRecord): void {
+    const { atUs, machine } = record;
+    const lane = this.lanes.get(machine)!;
+    const event = eventOf(record);
+    if (isOfService(record)) lane.isService = true;
+    if (event.is === 'process' && event.step === 'exit')
+      lane.state.become(event.code === 0 ? null : 'down', atUs);
+    const mark = markOf(record);
+    if (mark !== null) this.#mark(machine, mark);
+    for (const name of this.#roles.services.see(record))
+      this.lanes.get(name)!.roles.become(this.#roles.of(name), atUs);
+  }
+
+  /** A request is traced at its response, so it may have begun before the last mark. */
+  #mark(machine: string, mark: Mark): void {
+    const { operations } = this.lanes.get(machine)!;
+    operations.splice(operations.findLastIndex(({ atUs }) => atUs <= mark.atUs) + 1, 0, mark);
   }
 
   #fault(record: FaultRecord): void {
@@ -137,6 +179,7 @@ export class Timeline {
     this.lanes.set(name, {
       name,
       isNode: /^[bk]\d+$/.test(name),
+      isService: false,
       state: new Spans(),
       roles: new Spans(),
       controls: new Spans(),
@@ -146,8 +189,9 @@ export class Timeline {
   }
 }
 
-/** Nodes first, then clients by name; `b10` after `b9`. */
+/** Services first, then nodes, then built-in clients, each by name; `b10` after `b9`. */
 function byPlace(a: Lane, b: Lane): number {
+  if (a.isService !== b.isService) return a.isService ? -1 : 1;
   if (a.isNode !== b.isNode) return a.isNode ? -1 : 1;
   return a.name.localeCompare(b.name, 'en', { numeric: true });
 }

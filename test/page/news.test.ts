@@ -35,7 +35,7 @@ describe('news of a cluster that is played with', () => {
     expect(news.upTo(records, 9).map(({ text }) => text)).toEqual([
       'b1 is back',
       'b1 is out of sync for orders-0 and orders-1',
-      'b2 leads orders-0 and orders-1 in place of b1',
+      'b2 leads orders-0 and orders-1 instead of b1',
       'b1 is down',
     ]);
   });

@@ -34,7 +34,7 @@ describe.skipIf(!hasBrowser)('ordeal play, in a browser (needs Chromium)', () =>
     await page.getByRole('button', { name: 'Crash' }).click();
     await page.locator('.map .down').waitFor();
     await page.getByRole('region', { name: 'News' }).getByText('b2 is down').waitFor();
-    await page.getByRole('button', { name: 'Heal and judge' }).click();
+    await page.getByRole('button', { name: 'Heal and check' }).click();
     const said = await page.locator('.judgement').textContent({ timeout: 120_000 });
     const digest = /digest (\w{16})/.exec(said!)![1]!;
     const plan = folder.file('reports/calm/3/play/plan.json');

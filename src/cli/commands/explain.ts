@@ -7,8 +7,10 @@ import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
+import { printable } from '../../report/printable.ts';
 import type { Story } from '../../report/story/moment.ts';
 import { momentInWords } from '../../report/story/words.ts';
+import { describeFailure } from '../../report/terminal.ts';
 import { OutOfTime } from '../../trial/explain/needs.ts';
 import type { ViolationReport } from '../../trial/runner/result.ts';
 import { headlineOf, violationInWords } from '../../trial/words.ts';
@@ -51,6 +53,8 @@ interface Session {
   readonly beganMs: number;
   readonly budgetMs: number;
   readonly interrupted: AbortSignal;
+  /** The failure as the first trial found it, for when time runs out before the replay ends. */
+  known: string | null;
 }
 
 export async function explain(asked: string, flags: ExplainFlags): Promise<number> {
@@ -63,8 +67,17 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
   const progress = new ExplainProgress(budgetMs);
   const timed = new TimedWorkers(workers, budgetMs, () => progress.runs++);
   const beganMs = performance.now();
-  const session = { workers: timed, progress, beganMs, budgetMs, interrupted: interrupt.signal };
+  const interrupted = interrupt.signal;
+  const session: Session = {
+    workers: timed,
+    progress,
+    beganMs,
+    budgetMs,
+    interrupted,
+    known: null,
+  };
   try {
+    progress.step('loading the scenario');
     const described = await timed.inTime(describe(workers, about.scenario));
     const bug = flags.bug ?? null;
     const folder =
@@ -84,6 +97,7 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
     progress.clear();
     if (interrupt.signal.aborted) return exitCode.interrupted;
     if (!(error instanceof OutOfTime)) throw error;
+    if (session.known !== null) process.stdout.write(`${session.known}\n`);
     process.stdout.write(
       `The time budget of ${flags.budget} ran out before the failure was replayed. ` +
         'Run explain with a longer --budget.\n',
@@ -125,17 +139,20 @@ function subjectOf(
 
 /** Null if the trial passes. A plan that was not shrunk to the end is not saved. */
 async function smallestPlan(
-  { workers, progress, beganMs, budgetMs, interrupted }: Session,
-  { file, name }: DescribedScenario,
+  session: Session,
+  { asked, file, name }: DescribedScenario,
   { seed, plan, folder, bug }: Given,
 ): Promise<Reduced | null> {
+  const { workers, progress, beganMs, budgetMs, interrupted } = session;
   const smallest = join(folder, smallestName);
   if (existsSync(smallest)) return { plan: loadPlan(smallest, name, seed), isSmallest: true };
   const given = plan === null ? null : loadPlan(plan, name, seed);
   const subject = { scenario: file, seed, plan: given, bug };
   progress.step('shrinking the plan');
   const untilMs = beganMs + budgetMs * shrinkShare;
-  const reduced = await shrinkWithin(workers, subject, untilMs, interrupted);
+  const reduced = await shrinkWithin(workers, subject, untilMs, interrupted, (record) => {
+    session.known = describeFailure(record, reproduceCommand(asked, seed, plan, null, bug));
+  });
   if (reduced?.isSmallest === true)
     writeAside(folder, { [smallestName]: `${JSON.stringify(reduced.plan, null, 2)}\n` });
   return reduced;
@@ -196,9 +213,13 @@ const isNode = (machine: string): boolean => /^[bk]\d+$/.test(machine);
 
 function storyInWords(violation: ViolationReport, { moments, turn }: Story): string {
   const lines = moments.map((moment, at) => {
-    const note = at === turn ? ' The property is violated from here on.' : '';
-    return `  ${atSecond(microsToMs(moment.atUs)).padEnd(13)} ${momentInWords(moment)}${note}\n`;
+    const note = at === turn ? '  <- look here first' : '';
+    const text = momentInWords(moment)
+      .split('\n')
+      .map(printable)
+      .join(`\n${' '.repeat(18)}`);
+    return `  ${atSecond(microsToMs(moment.atUs)).padEnd(13)} ${text}${note}\n`;
   });
   const headline = `${headlineOf(violation)}: ${violationInWords(violation)}`;
-  return `${headline}\n\nWhat happened\n${lines.join('')}\n`;
+  return `${printable(headline)}\n\nWhat happened\n${lines.join('')}\n`;
 }

@@ -1,6 +1,7 @@
 import { OutOfTime } from '../../trial/explain/needs.ts';
 import type { Plan } from '../../trial/plan/plan.ts';
-import type { Subject } from '../shrink/attempt.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import type { Examined, Subject } from '../shrink/attempt.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { Crew } from '../work/workers.ts';
 
@@ -14,13 +15,15 @@ export interface Reduced {
 
 /**
  * Shrinks a failure until `untilMs` (of `performance.now()`). Null if the trial passes. Throws
- * OutOfTime if the workers are stopped before the first trial has finished.
+ * OutOfTime if the workers are stopped before the first trial has finished. `onFailure` is called
+ * with the result of that trial.
  */
 export async function shrinkWithin(
   workers: Crew,
   subject: Subject,
   untilMs: number,
   interrupted: AbortSignal,
+  onFailure: (record: RunRecord) => void,
 ): Promise<Reduced | null> {
   const isLate = (): boolean => performance.now() >= untilMs;
   let isFirst = true;
@@ -29,8 +32,14 @@ export async function shrinkWithin(
     // A shrink ends by running its result three more times. The replay that follows checks it too.
     if (task === 'examine' && !isFirst) best = (input as Subject).plan;
     if (!isFirst && isLate()) return Promise.reject(new OutOfTime());
+    const asked = workers.ask(index, task, input);
+    if (!isFirst) return asked;
     isFirst = false;
-    return workers.ask(index, task, input);
+    return asked.then((output) => {
+      const { record, signature } = output as Examined;
+      if (signature !== null) onFailure(record);
+      return output;
+    });
   };
   const limits = { runs: mostRuns, wallMs: untilMs - performance.now(), interrupted };
   try {

@@ -38,7 +38,11 @@ export function servePlay(played: Played, port: number): Promise<Server> {
       return;
     }
     if (request.method !== 'POST' || request.headers['x-ordeal'] !== key) {
-      answer(request.method === 'POST' ? 403 : 404, 'text/plain', 'nothing is here');
+      answer(
+        request.method === 'POST' ? 403 : 404,
+        'text/plain',
+        request.method === 'POST' ? 'forbidden' : 'not found',
+      );
       return;
     }
     bodyOf(request)
@@ -58,7 +62,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) {
     text += chunk;
-    if (text.length > mostBytes) throw new Error('a move is short');
+    if (text.length > mostBytes) throw new Error(`the request body exceeds ${mostBytes} bytes`);
   }
   return text;
 }

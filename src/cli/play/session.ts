@@ -77,7 +77,7 @@ export async function play(move: PlayMove): Promise<PlayNews> {
     const problem = await session.go(0, null);
     return { records: session.taken(), problem, result: null };
   }
-  if (session === null) throw new Error('nothing is played');
+  if (session === null) throw new Error('no trial is running');
   if ('onMs' in move) {
     const problem = await session.go(move.onMs, move.strike);
     return { records: session.taken(), problem, result: null };

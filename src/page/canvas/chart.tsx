@@ -35,7 +35,7 @@ export function Chart(props: ChartProps) {
       ref={canvas}
       style={{ height: `${layout.height}px` }}
       role="img"
-      aria-label="A lane for each machine, with its events. The list below tells them in words."
+      aria-label="One lane per machine, with its events. The list below has them as text."
     />
   );
 }

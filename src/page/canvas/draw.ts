@@ -2,6 +2,7 @@
  * Draws the part of a timeline that is in view, and nothing else. Far away, records are a shade per
  * pixel; close by, each message is an arrow.
  */
+import { currentName } from '../../trial/fault-words.ts';
 import { matchFrom } from '../selection.ts';
 import { drawMessages, drawOperations } from './exchanges.ts';
 import { eachInView, label, type Scene } from './scene.ts';
@@ -32,8 +33,14 @@ export function draw(scene: Scene): void {
 
 function drawNames({ context, layout, colors }: Scene): void {
   context.fillStyle = colors.text;
-  for (const { lane, y, height } of layout.places) context.fillText(lane.name, 6, y + height / 2);
+  for (const { lane, y, height } of layout.places)
+    context.fillText(lane.name, 6, y + height / 2, layout.left - 8);
 }
+
+const phaseTitles: Readonly<Record<string, string>> = {
+  calm: 'steady state',
+  'final-reading': 'final reads',
+};
 
 function drawPhases(scene: Scene): void {
   const { context, layout, colors, timeline } = scene;
@@ -41,7 +48,11 @@ function drawPhases(scene: Scene): void {
     context.fillStyle = colors.phase;
     context.fillRect(x, layout.phasesY, width - 1, phaseHeight - 3);
     context.fillStyle = colors.muted;
-    label(scene, what.replace('-', ' '), { x, width, y: layout.phasesY + phaseHeight / 2 - 1 });
+    label(scene, phaseTitles[what] ?? what.replace('-', ' '), {
+      x,
+      width,
+      y: layout.phasesY + phaseHeight / 2 - 1,
+    });
   });
 }
 
@@ -54,7 +65,11 @@ function drawFaults(scene: Scene): void {
     context.fillStyle = colors.fault;
     context.fillRect(x, y, Math.max(width, 3), faultHeight - 3);
     context.fillStyle = colors.surface;
-    label(scene, `${kind} ${machines?.join(', ') ?? ''}`, { x, width, y: y + faultHeight / 2 - 1 });
+    label(scene, `${currentName(kind)} ${machines?.join(', ') ?? ''}`, {
+      x,
+      width,
+      y: y + faultHeight / 2 - 1,
+    });
   });
 }
 
@@ -64,7 +79,7 @@ function drawLanes(scene: Scene): void {
     eachInView(scene, lane.state.all, ({ what }, x, width) => {
       context.fillStyle = colors[what];
       context.fillRect(x, y + 1, width, height - 2);
-      if (what === 'up' || !lane.isNode) return;
+      if (what === 'up' || !(lane.isNode || lane.isService)) return;
       context.fillStyle = colors.text;
       label(scene, what, { x, width, y: y + height / 2 });
     });
@@ -106,7 +121,8 @@ function drawDensity(scene: Scene): void {
     context.beginPath();
     for (const [lane, name] of names.entries()) {
       const { y, height } = layout.placeOf.get(name)!;
-      const [top, tall] = height > 30 ? [y + 15, height - 21] : [y + 4, height - 12];
+      const [top, tall] =
+        height > 40 ? [y + 15, 12] : height > 30 ? [y + 15, height - 21] : [y + 4, height - 12];
       for (let column = 0; column < columns; column++)
         if (counts[lane * columns + column]! >= least)
           context.rect(layout.left + column, top, 1, tall);

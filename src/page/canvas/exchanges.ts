@@ -6,9 +6,15 @@ import { type Place, xOf } from './view.ts';
 const mostArrows = 700;
 /** Among more than these, words would lie over each other. */
 const mostNamed = 80;
-const mostBars = 3000;
+const mostBars = 10_000;
 /** Requests that were asked longer ago are not looked for. */
 const longestUs = 40_000_000;
+
+/** A service's lane has three rows of marks: deliveries, commits and, at the bottom, writes. */
+const rows = {
+  delivery: { color: 'accent', above: 12 },
+  commit: { color: 'control', above: 6 },
+} as const;
 
 export function drawOperations(scene: Scene): void {
   const { context, layout, view, colors } = scene;
@@ -17,14 +23,15 @@ export function drawOperations(scene: Scene): void {
     const first = firstAfter(operations, ({ atUs }) => atUs, view.fromUs - longestUs);
     const end = firstAfter(operations, ({ atUs }) => atUs, view.toUs);
     if (end - first > mostBars) continue;
-    for (const { atUs, untilUs, outcome } of operations.slice(first, end)) {
+    for (const { atUs, untilUs, outcome, kind } of operations.slice(first, end)) {
       if (untilUs < view.fromUs) continue;
       const x = xOf(view, layout, atUs);
       const width = Math.max(2, xOf(view, layout, untilUs) - x);
-      context.fillStyle =
-        outcome === 'ok' ? colors.good : outcome === 'fail' ? colors.bad : colors.warn;
+      const good = kind === undefined ? colors.good : colors[rows[kind].color];
+      context.fillStyle = outcome === 'ok' ? good : outcome === 'fail' ? colors.bad : colors.warn;
+      const above = kind === undefined || !lane.isService ? 0 : rows[kind].above;
       context.globalAlpha = 0.55;
-      context.fillRect(x, y + height - 8, width, 5);
+      context.fillRect(x, y + height - 8 - above, width, 5);
     }
   }
   context.globalAlpha = 1;
@@ -65,7 +72,7 @@ function drawMessage(scene: Scene, message: Message, from: Place, to: Place): vo
   const back = trouble === '' ? colors.muted : colors.warn;
   if (isHeard) arrow(scene, [answeredUs, to], [heardUs, from], back, trouble);
   else if (failedUs >= 0)
-    lost(scene, [answeredUs, to], [failedUs, from], api === '' ? '' : `answer lost: ${trouble}`);
+    lost(scene, [answeredUs, to], [failedUs, from], api === '' ? '' : `response lost: ${trouble}`);
 }
 
 type End = readonly [atUs: number, place: Place];

@@ -28,11 +28,13 @@ export const axisHeight = 20;
 export const phaseHeight = 18;
 export const faultHeight = 18;
 const nodeHeight = 38;
+const serviceHeight = 50;
 const clientHeight = 22;
 const mostFaultRows = 5;
 
 /** Where time begins, of charts that share it. */
-export const leftOf = (width: number): number => (width < 600 ? 34 : 52);
+export const leftOf = (width: number, nameLength: number): number =>
+  Math.max(width < 600 ? 34 : 52, Math.min(12 + 6.5 * nameLength, width / 4));
 
 export function layoutOf(timeline: Timeline, width: number): Layout {
   const rows = timeline.faults.reduce((most, { row }) => Math.max(most, row + 1), 0);
@@ -42,7 +44,7 @@ export function layoutOf(timeline: Timeline, width: number): Layout {
   const places = timeline.order.map((name): Place => {
     const lane = timeline.lanes.get(name)!;
     const hasRoles = lane.isNode || lane.roles.all.length > 0;
-    const height = hasRoles ? nodeHeight : clientHeight;
+    const height = lane.isService ? serviceHeight : hasRoles ? nodeHeight : clientHeight;
     const place = { lane, y, height };
     y += height;
     return place;
@@ -50,7 +52,7 @@ export function layoutOf(timeline: Timeline, width: number): Layout {
   return {
     width,
     height: y + 4,
-    left: leftOf(width),
+    left: leftOf(width, timeline.nameLength),
     phasesY: axisHeight,
     faultsY,
     faultRows,

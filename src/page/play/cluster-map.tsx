@@ -1,5 +1,10 @@
-/** The nodes in a ring, each reaching each: machines and links to click on. */
+/** The nodes in a ring with their links, and the services below it. All can be clicked. */
+
 import type { ClusterState } from '../../report/cluster/state.ts';
+import { counted } from '../../report/format.ts';
+import { currentName } from '../../trial/fault-words.ts';
+
+import { byName } from '../services-table.tsx';
 
 interface MapProps {
   readonly state: ClusterState;
@@ -12,13 +17,16 @@ interface MapProps {
 
 const size = 320;
 const ring = 115;
+const serviceRow = 52;
 
 export function ClusterMap({ state, nodes, chosen, isRunning, onNode, onLink }: MapProps) {
   const places = nodes.map((_, at) => {
     const angle = (2 * Math.PI * at) / nodes.length - Math.PI / 2;
     return { x: size / 2 + ring * Math.cos(angle), y: size / 2 + ring * Math.sin(angle) };
   });
-  const height = Math.max(...places.map(({ y }) => y)) + 55;
+  const services = [...state.services.all.keys()].sort(byName);
+  const ringHeight = Math.max(...places.map(({ y }) => y)) + 55;
+  const height = ringHeight + Math.ceil(services.length / 2) * serviceRow;
   const links = nodes.flatMap((from, a) =>
     nodes.slice(a + 1).map((to, b) => [from, to, a, a + 1 + b]),
   );
@@ -29,7 +37,7 @@ export function ClusterMap({ state, nodes, chosen, isRunning, onNode, onLink }: 
         const ends = { x1: places[a]!.x, y1: places[a]!.y, x2: places[b]!.x, y2: places[b]!.y };
         const act = (): void => onLink(from, to);
         return (
-          <Clickable key={`${from} ${to}`} name={`Cut the link of ${from} and ${to}`} {...{ act }}>
+          <Clickable key={`${from} ${to}`} name={`Partition ${from} from ${to}`} {...{ act }}>
             <g class={linkClass(state, from, to)}>
               <line {...ends} />
               <line {...ends} />
@@ -42,6 +50,16 @@ export function ClusterMap({ state, nodes, chosen, isRunning, onNode, onLink }: 
           <Node {...{ state, name, isChosen: name === chosen }} place={places[at]!} />
         </Clickable>
       ))}
+      {services.map((name, at) => {
+        const isAlone = at === services.length - 1 && at % 2 === 0;
+        const x = isAlone ? size / 2 : (size / 4) * (1 + 2 * (at % 2));
+        const place = { x, y: ringHeight + 16 + Math.floor(at / 2) * serviceRow };
+        return (
+          <Clickable key={name} name={`Choose ${name}`} act={() => onNode(name)}>
+            <ServiceBox {...{ state, name, place, isChosen: name === chosen }} />
+          </Clickable>
+        );
+      })}
     </svg>
   );
 }
@@ -97,6 +115,25 @@ function Node({ state, name, isChosen, place: { x, y } }: NodeProps) {
   );
 }
 
+function ServiceBox({ state, name, isChosen, place: { x, y } }: NodeProps) {
+  const machine = state.machine(name);
+  const isIsolated = isCut(state, name, name);
+  const owns = `owns ${counted(state.services.ownedBy(name).length, 'partition')}`;
+  const status = machine.state !== 'up' ? machine.state : isIsolated ? 'partitioned' : owns;
+  const classes = ['node', machine.state, isIsolated && 'isolated', isChosen && 'chosen'];
+  return (
+    <g class={classes.filter(Boolean).join(' ')}>
+      <rect x={x - 74} y={y - 22} width={148} height={44} rx={8} />
+      <text x={x} y={y - 3} textLength={name.length > 20 ? 140 : undefined}>
+        {name}
+      </text>
+      <text class="small" x={x} y={y + 12}>
+        {status}
+      </text>
+    </g>
+  );
+}
+
 /** What flows is shown to; nothing does where either end is away. */
 function linkClass(state: ClusterState, from: string, to: string): string {
   if (isCut(state, from, to)) return 'link cut';
@@ -107,6 +144,6 @@ function linkClass(state: ClusterState, from: string, to: string): string {
 function isCut({ faults }: ClusterState, one: string, other: string): boolean {
   return [...faults.values()].some(({ kind, machines = [] }) => {
     if (kind === 'isolate') return machines.includes(one) || machines.includes(other);
-    return kind === 'cut-link' && machines.includes(one);
+    return currentName(kind) === 'link-partition' && machines.includes(one);
   });
 }

@@ -1,6 +1,9 @@
 /** What one should notice: leaders that move, replicas that fall behind, machines that go. */
+
+import { eventOf, type ObservedRecord } from '../../report/cluster/service.ts';
 import { memberName } from '../../report/story/group-life.ts';
 import type { PageRecord } from '../record.ts';
+import { observedInWords } from '../service-events.ts';
 
 export interface Item {
   readonly atUs: number;
@@ -31,6 +34,7 @@ export class News {
   readonly #names = new Map<number, string>();
   readonly #generations = new Map<string, number>();
   readonly #away = new Set<string>();
+  readonly #services = new Set<string>();
   #controller = '';
   #done = 0;
 
@@ -49,7 +53,7 @@ export class News {
 
   #see(record: PageRecord): void {
     const { atUs, machine } = record;
-    if (record.is === 'process' && /^[bk]\d+$/.test(machine)) {
+    if (record.is === 'process' && this.#isWatched(machine, record.change)) {
       const said = changes[record.change];
       const isBack = record.change === 'start' || record.change === 'resume';
       // All machines start once, which is no news.
@@ -58,12 +62,34 @@ export class News {
       if (isBack) this.#away.delete(machine);
       else this.#away.add(machine);
     }
+    if (record.is === 'observed') this.#ofService(record);
     if (record.is !== 'observation') return;
     const { observation: seen } = record;
     this.#names.set(seen.node, machine);
     if (seen.kind === 'partition-committed') this.#committed(atUs, seen);
     else if (seen.kind === 'quorum-state' && seen.role === 'leader') this.#controls(atUs, machine);
     else if (seen.kind === 'group-generation') this.#rebalanced(atUs, seen);
+  }
+
+  /** The start and end of a service come from its observed events, which have the exit code. */
+  #isWatched(machine: string, change: string): boolean {
+    if (this.#services.has(machine)) return change === 'pause' || change === 'resume';
+    return /^[bk]\d+$/.test(machine);
+  }
+
+  #ofService(record: ObservedRecord): void {
+    const { atUs, machine } = record;
+    const event = eventOf(record);
+    if (event.is !== 'process' && event.is !== 'assignment' && event.is !== 'evicted') return;
+    const text = `${machine} ${observedInWords(record)}`;
+    if (event.is !== 'process') {
+      this.#add(atUs, text, event.is === 'evicted', () => text);
+      return;
+    }
+    if (event.step !== 'sigterm') this.#away.delete(machine);
+    const isBad = event.step === 'killed' || (event.code ?? 0) !== 0;
+    if (this.#services.has(machine)) this.#add(atUs, text, isBad, () => text);
+    this.#services.add(machine);
   }
 
   #committed(atUs: number, seen: Readonly<Record<string, unknown>>): void {
@@ -75,12 +101,12 @@ export class News {
     const name = (node: number): string => this.#names.get(node) ?? `node ${node}`;
     if (now.leader !== before.leader) {
       const [to, from] = [now.leader, before.leader].map((node) => (node < 0 ? '' : name(node)));
-      const over = from === '' ? '' : ` in place of ${from}`;
+      const over = from === '' ? '' : ` instead of ${from}`;
       this.#add(
         atUs,
         `led ${to} ${from}`,
         to === '',
-        (all) => (to === '' ? `nobody leads ${all}` : `${to} leads ${all}${over}`),
+        (all) => (to === '' ? `no leader for ${all}` : `${to} leads ${all}${over}`),
         partition,
       );
     }
@@ -121,7 +147,12 @@ export class News {
     if (generation <= (this.#generations.get(group) ?? 0)) return;
     this.#generations.set(group, generation);
     const who = listed(members.map(memberName));
-    this.#add(atUs, `group ${group}`, false, () => `group ${group} shares out anew: ${who}`);
+    this.#add(
+      atUs,
+      `group ${group}`,
+      false,
+      () => `group ${group} rebalances: ${who || 'no members'}`,
+    );
   }
 
   #add(
@@ -149,8 +180,8 @@ export class News {
 const changes: Readonly<Record<string, string>> = {
   crash: 'is down',
   'power loss': 'has lost power',
-  pause: 'is frozen',
-  resume: 'goes on',
+  pause: 'is paused',
+  resume: 'resumes',
   start: 'is back',
 };
 

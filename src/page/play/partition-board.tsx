@@ -51,7 +51,7 @@ function Cell({ state, node, partition: { committed, replicas } }: CellProps) {
   const role = leader === node ? 'leads' : isIn ? 'in sync' : 'out of sync';
   const lag = behind > 0 && !isIn ? ` −${behind}` : '';
   return (
-    <td class={role.replaceAll(' ', '-')} title={`${role}: its log ends at offset ${replica.end}`}>
+    <td class={role.replaceAll(' ', '-')} title={`${role}: log end offset ${replica.end}`}>
       {role}
       {lag}
     </td>

@@ -3,6 +3,7 @@ import { render } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { Explorer } from '../explorer.tsx';
 import type { PageRecord } from '../record.ts';
+import { ServicesTable } from '../services-table.tsx';
 import { StateAt } from '../state-at.ts';
 import { Timeline } from '../timeline.ts';
 import { Traffic } from '../traffic/traffic.ts';
@@ -45,7 +46,9 @@ interface PlayProps {
 function Play({ timeline, ask }: PlayProps) {
   const game = useGame(timeline, ask);
   const { version, isRunning, over, said } = game;
-  const [chosen, setChosen] = useState('b1');
+  const [chosen, setChosen] = useState(
+    timeline.order.find((name) => timeline.lanes.get(name)!.isService) ?? 'b1',
+  );
   const [seconds, setSeconds] = useState(15);
   const states = useRef(new StateAt());
   const state = useMemo(
@@ -62,31 +65,31 @@ function Play({ timeline, ask }: PlayProps) {
         <ClusterMap
           {...{ nodes, chosen, state: state.now, isRunning }}
           onNode={setChosen}
-          onLink={(target, to) => game.strike({ kind: 'cut-link', target, durationMs, to })}
+          onLink={(target, to) => game.strike({ kind: 'link-partition', target, durationMs, to })}
         />
         <div>
-          <h1>Break this cluster</h1>
-          <p>
-            Producers write, consumers read. Can you make it lose a write that it has acknowledged?
-            Choose a machine and strike it, or click on a link to cut it. In the end the cluster
-            heals, and every promise is checked.
-          </p>
+          <Introduction hasServices={timeline.hasServices} />
           <Pace {...{ game }} />
           <Strikes {...{ game, chosen, seconds, setSeconds }} />
           <p role="status">{said}</p>
           {over !== null && <Judgement over={over} />}
-          <TrafficChart {...{ curves, version }} view={lately(timeline.endUs)} />
+          <TrafficChart
+            {...{ curves, version }}
+            nameLength={timeline.nameLength}
+            view={lately(timeline.endUs)}
+          />
         </div>
       </div>
       <div class="columns">
         <section aria-label="Partitions">
-          <h2>Who has which partition</h2>
+          <h2>Partitions</h2>
+          <ServicesTable state={state.now} />
           <div class="scrolls">
             <PartitionBoard {...{ nodes, state: state.now }} />
           </div>
         </section>
         <section aria-label="News">
-          <h2>What happens</h2>
+          <h2>Recent events</h2>
           <NewsList items={watched.news.upTo(timeline.records, mostNews)} />
         </section>
       </div>
@@ -99,13 +102,28 @@ function Play({ timeline, ask }: PlayProps) {
   );
 }
 
+function Introduction({ hasServices }: { hasServices: boolean }) {
+  return (
+    <>
+      <h1>{hasServices ? 'Break your service' : 'Break this cluster'}</h1>
+      <p>
+        {hasServices
+          ? 'Can you make your service lose, repeat or reorder a record?'
+          : 'Producers are writing and consumers are reading. Can you make the cluster lose an acknowledged write?'}{' '}
+        Choose a machine and inject a fault, or click a link to partition it. At the end all faults
+        are healed and every property is checked.
+      </p>
+    </>
+  );
+}
+
 /** The last half minute. */
 const lately = (endUs: number) => ({ fromUs: Math.max(0, endUs - 30_000_000), toUs: endUs });
 
 const mostNews = 8;
 
 function NewsList({ items }: { items: readonly Item[] }) {
-  if (items.length === 0) return <p class="note">All is calm.</p>;
+  if (items.length === 0) return <p class="note">Nothing has happened yet.</p>;
   return (
     <ul class="news">
       {items.map(({ atUs, text, isBad }) => (
@@ -122,11 +140,11 @@ function Pace({ game }: { game: Game }) {
   return (
     <div class="strikes">
       <button type="button" disabled={over !== null} onClick={() => setRunning(!isRunning)}>
-        {isRunning ? 'Stop time' : 'Let time go on'}
+        {isRunning ? 'Stop time' : 'Resume time'}
       </button>
       <Choice name="Speed" values={speeds} value={speed} unit="×" onValue={setSpeed} />
       <button type="button" class="main" disabled={over !== null} onClick={judge}>
-        Heal and judge
+        Heal and check
       </button>
     </div>
   );
@@ -143,7 +161,7 @@ function Strikes({ game, chosen, seconds, setSeconds }: StrikesProps) {
   const isOver = game.over !== null;
   const durationMs = seconds * 1000;
   return (
-    <fieldset class="strikes" aria-label={`Strike ${chosen}`}>
+    <fieldset class="strikes" aria-label={`Inject a fault on ${chosen}`}>
       <strong>{chosen}</strong>
       {strikes.map(({ title, kind, fields }) => (
         <button
@@ -155,7 +173,7 @@ function Strikes({ game, chosen, seconds, setSeconds }: StrikesProps) {
           {title}
         </button>
       ))}
-      <Choice name="For" values={durations} value={seconds} unit="s" onValue={setSeconds} />
+      <Choice name="Duration" values={durations} value={seconds} unit="s" onValue={setSeconds} />
     </fieldset>
   );
 }
@@ -189,7 +207,7 @@ function Judgement({ over: { said, details, again, digest } }: { over: Over }) {
       <h2>{said}</h2>
       {details !== '' && <p>{details}.</p>}
       <p>
-        Saved; the same again by <code>{again}</code> <small>digest {digest}</small>
+        The plan is saved. Replay it with <code>{again}</code> <small>digest {digest}</small>
       </p>
     </div>
   );

@@ -7,10 +7,12 @@ export interface StrikeKind {
 
 export const strikes: readonly StrikeKind[] = [
   { title: 'Crash', kind: 'crash' },
-  { title: 'Cut off', kind: 'isolate' },
-  { title: 'Freeze', kind: 'pause' },
+  { title: 'Isolate', kind: 'isolate' },
+  { title: 'Pause', kind: 'pause' },
   { title: 'Slow disk', kind: 'slow-disk', fields: { factor: 100 } },
-  { title: 'Lose power', kind: 'power-loss' },
+  { title: 'Power loss', kind: 'power-loss' },
+  { title: 'Restart', kind: 'restart' },
+  { title: 'Lose a Produce response', kind: 'lost-response', fields: { api: 'Produce' } },
 ];
 
 export interface Strike {

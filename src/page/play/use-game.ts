@@ -44,7 +44,7 @@ export function useGame(timeline: Timeline, ask: Ask) {
         }
       } catch (error) {
         setRunning(false);
-        setSaid(`It does not go on: ${(error as Error).message}`);
+        setSaid(`The trial stopped: ${(error as Error).message}`);
       }
       setVersion((now) => now + 1);
     });
@@ -52,13 +52,13 @@ export function useGame(timeline: Timeline, ask: Ask) {
   };
   const strike = (what: Strike): void => {
     const link = what.to === undefined ? '' : ` to ${what.to}`;
-    setSaid(`You did: ${what.kind} ${what.target}${link}, for ${what.durationMs / 1000} s.`);
+    setSaid(`Injected ${what.kind} on ${what.target}${link} for ${what.durationMs / 1000} s.`);
     void move({ onMs: 0, strike: what });
     setRunning(true);
   };
   const judge = (): void => {
     setRunning(false);
-    setSaid('The cluster heals, and is judged.');
+    setSaid('Ending all faults and running the checks…');
     void move({ judge: true });
   };
 

@@ -11,8 +11,10 @@ import type {
   QuorumObservation,
 } from '../../kafka/observation.ts';
 import type { TraceRecord } from '../../trial/trace/record.ts';
+import { memberName } from '../story/group-life.ts';
 import { Group } from './group.ts';
 import { Replica } from './replica.ts';
+import { Services } from './service.ts';
 
 export type FaultRecord = Extract<TraceRecord, { is: 'fault' }>;
 export type Committed = Extract<MetadataObservation, { kind: 'partition-committed' }>;
@@ -51,6 +53,7 @@ export class ClusterState {
   readonly machines = new Map<string, MachineState>();
   readonly partitions = new Map<string, PartitionState>();
   readonly groups = new Map<string, Group>();
+  readonly services = new Services();
   /** In force, by their places in the plan. */
   readonly faults = new Map<number, FaultRecord>();
   /** Names of the machines on which nodes run, by the ids of these. */
@@ -76,6 +79,9 @@ export class ClusterState {
           this.machine(record.machine).diskTrouble = { atUs: record.atUs, what };
         }
         return;
+      case 'observed':
+        this.services.see(record);
+        return;
       case 'observation':
         this.nodes.set(record.observation.node, record.machine);
         this.#observe(record.machine, record.observation as unknown as Observation);
@@ -97,6 +103,14 @@ export class ClusterState {
   /** `b2`, or `node 2` where its machine has not been heard of; `nobody` for −1. */
   nameOf(node: number): string {
     return node < 0 ? 'nobody' : (this.nodes.get(node) ?? `node ${node}`);
+  }
+
+  /** The members of a group with their partitions. A service's member is named by its machine. */
+  membersOf(group: string): [name: string, partitions: readonly string[]][] {
+    return [...(this.groups.get(group)?.members ?? [])].map(([id, partitions]) => [
+      this.services.assigneeOf(group, partitions[0] ?? '') ?? memberName(id),
+      partitions,
+    ]);
   }
 
   /** The machine that leads the quorum in its newest epoch; null where none does. */

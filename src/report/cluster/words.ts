@@ -1,6 +1,6 @@
 /** The cluster at a moment, for a terminal. */
+import { currentName } from '../../trial/fault-words.ts';
 import { table } from '../format.ts';
-import { memberName } from '../story/group-life.ts';
 import { partsAt, type Replica } from './replica.ts';
 import type { ClusterState, PartitionState } from './state.ts';
 
@@ -26,11 +26,15 @@ export function clusterInWords(state: ClusterState): string {
       replicas.join('; '),
     ];
   });
-  const groups = [...state.groups].map(([name, { generation, coordinator, members }]) => {
-    const has = [...members].map(([id, own]) => `${memberName(id)}: ${own.join(' ') || 'nothing'}`);
+  const groups = [...state.groups].map(([name, { generation, coordinator }]) => {
+    const has = state
+      .membersOf(name)
+      .map(([member, own]) => `${member}: ${own.join(' ') || 'nothing'}`);
     return [name, String(generation), coordinator, has.join('; ')];
   });
-  const faults = [...state.faults.values()].map(({ kind, target }) => `${kind} on ${target}`);
+  const faults = [...state.faults.values()].map(
+    ({ kind, target }) => `${currentName(kind)} on ${currentName(target)}`,
+  );
   const parts = [
     table(['machine', 'state', 'quorum', 'disk'], machines),
     partitions.length > 0 && table(partitionTitles, partitions),
