@@ -70,7 +70,7 @@ describe('init --entry', () => {
     expect(stdout).toContain('o9 never reached bills: pay committed the offset without an output');
     expect(stdout).toMatch(/^pay +pay +1 +0 +\d+ +\d+ +\d+$/m);
     const page = read('reports/pay/1/replay/report.html');
-    expect(page).toMatch(/<mark><i>11<\/i>await producer\.send/);
+    expect(page).toMatch(/<mark><i>11<\/i> *await producer\.send/);
     expect(page).toContain('&lt;b&gt;paying');
     expect(page).toContain('<li>pay</li>');
 

@@ -24,7 +24,7 @@ type Pattern = (choices: Choices) => FaultInput[];
 /** A moment between two effects of the service. Such windows are milliseconds long. */
 function afterRequest({ random, machine, between }: Choices) {
   const seen = drawOne(['fetch-answered', 'produce-answered', 'commit-answered'] as const, random);
-  const afterMs = between(0, drawOne([0, 5, 25, 100], random));
+  const afterMs = between(0, drawOne([0, 0, 0, 5, 25, 100], random));
   return { seen, of: machine, nth: between(1, 20), afterMs };
 }
 
@@ -33,8 +33,6 @@ const crashAfterRequest: Pattern = (c) => [
 ];
 
 const onServices: readonly Pattern[] = [
-  crashAfterRequest,
-  crashAfterRequest,
   (c) => [{ kind: 'crash', target: c.machine, durationMs: c.between(100, 10_000) }],
   (c) => [
     {
@@ -70,11 +68,30 @@ const onBrokers: readonly Pattern[] = [
 
 /** The service dies while its requests wait for a broker. */
 const crashWhileWaiting: Pattern = (c) => [
-  { kind: 'pause', target: c.leader, durationMs: 3_000, ...healthy },
+  {
+    kind: drawOne(['pause', 'crash'] as const, c.random),
+    target: c.leader,
+    durationMs: 3_000,
+    ...healthy,
+  },
   { kind: 'crash', target: c.machine, atMs: c.atMs + c.between(500, 2_500), durationMs: 1_000 },
 ];
 
-/** Each seed uses a part of the patterns, so that trials differ in kind. */
+/**
+ * Each seed uses a part of the patterns. A third of the seeds spare the service: while its group
+ * rebalances it sends nothing, and a fault of a broker cannot show what it does with a failed send.
+ */
+function drawMix(random: RandomStream): Pattern[] {
+  const some = (all: readonly Pattern[]): Pattern[] => [
+    drawOne(all, random),
+    ...all.filter(() => random.int(2) === 0),
+  ];
+  const aim = drawOne(['services', 'brokers', 'both'] as const, random);
+  const ofServices = [crashAfterRequest, crashAfterRequest, crashAfterRequest, ...some(onServices)];
+  const ofBrokers = some([...onBrokers, crashWhileWaiting]);
+  return [...(aim === 'brokers' ? [] : ofServices), ...(aim === 'services' ? [] : ofBrokers)];
+}
+
 export function drawServiceFaults(
   { faults, phases }: Scenario,
   { roster, partitions }: Cast,
@@ -82,8 +99,7 @@ export function drawServiceFaults(
 ): Fault[] {
   if (faults.service === undefined) return [];
   const machines = [...roster.own.values()].flat();
-  const all = machines.length === 0 ? onBrokers : [...onServices, ...onBrokers, crashWhileWaiting];
-  const mix = [drawOne(all, random), ...all.filter(() => random.int(2) === 0)];
+  const mix = machines.length === 0 ? onBrokers : drawMix(random);
   const between = (least: number, most: number): number => least + random.int(most - least + 1);
   const { everyMs } = faults.service;
   const step = (): number => between(Math.ceil(everyMs / 2), Math.floor(everyMs * 1.5));

@@ -110,7 +110,7 @@ const faultsSchema = z.strictObject({
    * The service mix: faults aimed at the `machines` and at the leaders of the topics, about one
    * every `everyMs`. It is the default of a scenario with `load` and no `faults`.
    */
-  service: z.strictObject({ everyMs: z.int().min(500).max(dayMs).default(8_000) }).optional(),
+  service: z.strictObject({ everyMs: z.int().min(500).max(dayMs).default(6_000) }).optional(),
   /** Whether the seed draws delay points beside random faults. */
   points: randomOrNone.default('drawn'),
 });

@@ -96,7 +96,7 @@ describe('load', () => {
 
 describe('the service mix', () => {
   it('is the default only without faults', () => {
-    expect(scenario({ ...base, faults: undefined }).faults.service).toEqual({ everyMs: 8_000 });
+    expect(scenario({ ...base, faults: undefined }).faults.service).toEqual({ everyMs: 6_000 });
     expect(scenario(scenario({ ...base, faults: undefined })).faults.service).toBeDefined();
     expect(scenario(base).faults.service).toBeUndefined();
   });
