@@ -103,7 +103,7 @@ describe.skipIf(!hasBrowser)('the page of a failure, in a browser (needs Chromiu
     const tree = await page.locator('main').ariaSnapshot();
     for (const said of [
       'region "What happened"',
-      'img "The story in a picture',
+      'img "Timeline of',
       'listbox "Events"',
     ])
       expect(tree).toContain(said);
