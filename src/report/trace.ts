@@ -1,5 +1,6 @@
 /** Records of a trace in words, one line each. */
 
+import { currentName } from '../trial/fault-words.ts';
 import { observationInWords } from '../trial/observation-words.ts';
 import type { TraceRecord } from '../trial/trace/record.ts';
 import { printable } from './printable.ts';
@@ -75,5 +76,5 @@ function faultInWords({ step, kind, target, machines, durationMs, withheld }: Of
   const whom = machines === undefined ? '' : ` (${machines.join(', ')})`;
   const howLong = durationMs === undefined ? '' : ` for ${durationMs} ms`;
   const why = withheld === undefined ? '' : `: ${withheld}`;
-  return `fault ${step}: ${kind} on ${target}${whom}${howLong}${why}`;
+  return `fault ${step}: ${currentName(kind)} on ${currentName(target)}${whom}${howLong}${why}`;
 }

@@ -1,4 +1,5 @@
 /** The steps of a service's story in words. */
+import { currentName } from './faults/aliases.ts';
 import type { SourceSite } from './history/observed.ts';
 import type { ServiceStep } from './history/steps.ts';
 
@@ -58,7 +59,7 @@ function withoutSite(step: ServiceStep): string {
         ? `${machine} crashes (injected fault)`
         : `${machine} is killed by an injected ${step.fault}`;
     case 'fault':
-      return `injected fault: ${step.kind} of ${machine} for ${seconds(step.durationMs)}`;
+      return `injected fault: ${currentName(step.kind)} of ${machine} for ${seconds(step.durationMs)}`;
     case 'throw':
       return `${machine} throws ${step.error}${step.times > 1 ? `, ${step.times} times in all` : ''}`;
     case 'await':

@@ -4,6 +4,7 @@
  */
 import { microsToMs } from '../base/time.ts';
 import type { Evidence } from './checkers/evidence.ts';
+import { currentName } from './faults/aliases.ts';
 import type { FaultReport } from './faults/executor.ts';
 import { effectInWords } from './faults/kind.ts';
 import { kindOf } from './faults/registry.ts';
@@ -41,7 +42,7 @@ export function headlineOf(violation: Named): string {
 
 /** `t=7.000 s  isolate leader of orders-0 (b1): held 16 segments`. */
 export function faultInWords(fault: FaultReport): string {
-  return `${fault.kind} ${targetInWords(fault)}: ${faultEffectInWords(fault)}`;
+  return `${currentName(fault.kind)} ${targetInWords(fault)}: ${faultEffectInWords(fault)}`;
 }
 
 /** `b1 is cut off`: what one sees when a fault strikes. */
@@ -61,7 +62,9 @@ export function listInWords(names: readonly string[]): string {
 /** The target as planned, and the machines it was resolved to where that says more. */
 export function targetInWords({ target, struck }: FaultReport): string {
   const machines = struck.map(({ machine }) => machine).join(', ');
-  return machines === '' || machines === target ? target : `${target} (${machines})`;
+  return machines === '' || machines === target
+    ? currentName(target)
+    : `${currentName(target)} (${machines})`;
 }
 
 /** `no effect: …` if the fault affected nothing or was skipped. */

@@ -7,6 +7,7 @@ import type { Observation } from '../../kafka/observation.ts';
 import type { RpcEvent } from '../../kafka/rpc/tap.ts';
 import type { Arena } from '../arena/arena.ts';
 import type { Roster } from '../arena/roster.ts';
+import { storedName } from '../faults/aliases.ts';
 import type { FaultReport } from '../faults/executor.ts';
 import type { Moment } from '../faults/sights.ts';
 import { Watch } from '../faults/trigger.ts';
@@ -123,7 +124,8 @@ export class Coverage {
 
   /** Which kinds struck whom, and whether they did anything there. */
   faults(reports: readonly FaultReport[], roster: Roster): void {
-    for (const { kind, target, tookEffect, withheld } of reports) {
+    for (const { kind: written, target, tookEffect, withheld } of reports) {
+      const kind = storedName(written);
       const form = formOf(target, roster);
       const outcome = withheld !== null ? 'withheld' : tookEffect ? 'struck' : 'missed';
       this.add('fault', `${kind} on ${form}: ${outcome}`);

@@ -10,6 +10,7 @@ import { drawOne } from '../../base/draw.ts';
 import type { RandomSource, RandomStream } from '../../host/random.ts';
 import { findsDamage, mostScrubIntervalMs } from '../faults/damage.ts';
 import type { AnyFaultKind } from '../faults/kind.ts';
+import { unsupportedPair } from '../faults/placement.ts';
 import { type Fault, type FaultKindName, kindOf } from '../faults/registry.ts';
 import { sightOf, sightsOf } from '../faults/sights.ts';
 import type { Trigger } from '../faults/trigger.ts';
@@ -430,6 +431,7 @@ class Draw {
 
   #beyond(kind: AnyFaultKind, target: string): string | null {
     if (kind.notDrawn !== undefined) return kind.notDrawn;
+    if (!concernsNodes(this.#cast, target)) return unsupportedPair(kind, target, this.#cast.roster);
     if (kind.onSpareDirectories === true && this.#scenario.cluster.logDirectories < 2)
       return 'brokers have one log directory';
     if (kind.damages === true && !findsDamage(this.#scenario.cluster.settings))

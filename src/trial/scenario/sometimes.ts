@@ -3,13 +3,16 @@
  * `sometimes(name)`, or one that stands for a sight of the cluster, as triggers have them.
  */
 import * as z from 'zod';
-import { triggerSchema } from '../faults/trigger.ts';
+import { eventFields, triggerSchema, withStoredEvent } from '../faults/trigger.ts';
 
 const nameSchema = z.string().min(1).max(200);
 
-export const sometimesSchema = z
-  .array(z.union([nameSchema, triggerSchema.omit({ afterMs: true }).extend({ name: nameSchema })]))
-  .max(200);
+const eventSchema = triggerSchema
+  .omit({ afterMs: true })
+  .extend({ ...eventFields, name: nameSchema })
+  .transform((given, context) => withStoredEvent(given, context));
+
+export const sometimesSchema = z.array(z.union([nameSchema, eventSchema])).max(200);
 
 export type Sometimes = z.output<typeof sometimesSchema>[number];
 

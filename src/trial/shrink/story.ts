@@ -1,3 +1,4 @@
+import { storedName } from '../faults/aliases.ts';
 import type { Fault } from '../faults/registry.ts';
 import type { Plan } from '../plan/plan.ts';
 
@@ -16,9 +17,9 @@ export function storyOf({ faults, activities = [], points = [], limp = [] }: Pla
 }
 
 function faultInStory({ kind, target }: Fault): string {
-  const role = target
+  const role = storedName(target)
     .replace(/ of \S+$/, '')
     .replace(/^rack .*/, 'a rack')
     .replace(/^[a-z]+\d+$/, 'a machine');
-  return `${kind} ${role}`;
+  return `${storedName(kind)} ${role}`;
 }

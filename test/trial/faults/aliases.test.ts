@@ -147,6 +147,13 @@ describe('former names', () => {
     }
   });
 
+  it.each(['event', 'seen'])('sometimes accepts %s', (field) => {
+    const sometimes = [{ name: 'elected', [field]: 'leader-elected' }];
+    expect(scenario({ ...withFaults({}), sometimes }).sometimes).toEqual([
+      { name: 'elected', seen: 'leader-elected', nth: 1 },
+    ]);
+  });
+
   it('a kind without inject is rejected', () => {
     expect(() => faultKind({ name: 'idle', harm: 'nothing', fields: {} })).toThrow(
       'inject must be',

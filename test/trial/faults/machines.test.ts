@@ -322,6 +322,20 @@ describe('a fault that does not apply', () => {
     expect(random(['crash', 'reconfigure'], ['b1', 'kv1'])).not.toThrow();
   });
 
+  it('is not generated', () => {
+    const random = {
+      everyMs: 200,
+      kinds: ['crash', 'reconfigure', 'bit-rot'],
+      targets: ['b1', 'kv1'],
+    };
+    const given = scenario({ ...base, phases: { chaosMs: 5_000 }, faults: { random } });
+    const faults = ['1', '2', '3', '4', '5', '6'].flatMap(
+      (seed) => new Experiment(given, seed, {}).plan.faults,
+    );
+    const onService = faults.filter(({ target }) => target === 'kv1').map(({ kind }) => kind);
+    expect(new Set(onService)).toEqual(new Set(['crash', 'bit-rot']));
+  });
+
   const reconfigure = faultSchema.parse(faultOf({ kind: 'reconfigure', target: 'kv1' }));
 
   it('is rejected in a plan', async () => {
