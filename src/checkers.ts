@@ -21,6 +21,7 @@ export {
 } from './trial/checkers/evidence.ts';
 export type { History, OwnRecord, Poll, Send } from './trial/history/history.ts';
 export type {
+  AdminEvent,
   AssignmentEvent,
   CommitEvent,
   DeliveryEvent,

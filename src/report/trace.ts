@@ -44,7 +44,9 @@ function observedInWords({ is, ...facts }: Of<'observed'>['observed']): string {
   const shown = Object.entries(facts).filter(
     ([name, fact]) => fact !== null && !hidden.includes(name),
   );
-  return printable(`${is}: ${shown.map(([name, fact]) => `${name} ${fact}`).join(', ')}`);
+  return printable(
+    `${is}: ${shown.map(([name, fact]) => `${name} ${name === 'change' ? JSON.stringify(fact) : fact}`).join(', ')}`,
+  );
 }
 
 function diskInWords({ call, path, position, bytes, to, error }: Of<'disk'>): string {

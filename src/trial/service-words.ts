@@ -17,7 +17,7 @@ export function stepInWords(step: ServiceStep): string {
   return step.did === 'sigterm' ? `${text}, handled at ${site}` : `${text} (${site})`;
 }
 
-const seconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
+const seconds = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${Math.round(ms / 100) / 10} s`);
 
 function withoutSite(step: ServiceStep): string {
   const { machine } = step;

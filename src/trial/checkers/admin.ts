@@ -22,12 +22,13 @@ interface Difference {
 }
 
 export const checkAdministration: Checker = ({ history, guarantees }, report) => {
-  const { views, operations } = history;
+  const { views } = history;
   if (views.length === 0) return;
-  const expected = new Expected(guarantees.initial, operations.all);
-  const asked = new Asked(guarantees.initial, operations.all);
-  const replicas = expectedReplicas(operations.all);
-  const changes = operations.all.filter(({ change }) => change !== null);
+  const operations = history.operations.withServices;
+  const expected = new Expected(guarantees.initial, operations);
+  const asked = new Asked(guarantees.initial, operations);
+  const replicas = expectedReplicas(operations);
+  const changes = operations.filter(({ change }) => change !== null);
   const isDone = changes.some(({ outcome }) => outcome === 'ok');
   for (const view of views) {
     if (changes.some(({ invokedUs }) => invokedUs < view.atUs)) atRisk(metadataMadeUp);

@@ -5,6 +5,7 @@
  */
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import type { SourceSite } from '../../foreign/probe/probe.ts';
+import type { Change } from './operations.ts';
 
 export type { SourceSite };
 
@@ -14,7 +15,7 @@ export interface EventOrigin {
   readonly incarnation: number;
   /** Virtual microseconds since the trial began. */
   readonly atUs: Micros;
-  /** The line of the service that caused the event. Known only in the replay of a failure. */
+  /** The line of the service that caused the event. Set only in a run with `callSites`. */
   readonly site?: SourceSite;
 }
 
@@ -115,7 +116,14 @@ export interface HttpEvent extends EventOrigin {
   readonly status: number;
 }
 
+/** A service requested a change to a topic or a setting. It may or may not have been applied. */
+export interface AdminEvent extends EventOrigin {
+  readonly is: 'admin';
+  readonly change: Change;
+}
+
 export type ObservedEvent =
+  | AdminEvent
   | ProduceEvent
   | DeliveryEvent
   | CommitEvent

@@ -62,6 +62,8 @@ export interface Operation {
 
 export class Operations {
   readonly all: Operation[] = [];
+  /** The changes that services requested. Their outcomes are not followed, so each is `info`. */
+  readonly ofServices: Operation[] = [];
   #open = 0;
   /** Clients that are in the middle of several. */
   readonly #busy = new Set<string>();
@@ -95,6 +97,25 @@ export class Operations {
     return operation;
   }
 
+  requestedByService(by: string, change: Change, atUs: Micros): void {
+    const times = { invokedUs: atUs, completedUs: atUs };
+    const unknown = { outcome: 'info', doubtful: false, error: null, result: null } as const;
+    this.ofServices.push({
+      id: -1,
+      kind: change.does,
+      by,
+      about: {},
+      change,
+      ...times,
+      ...unknown,
+    });
+  }
+
+  /** Those of `all` and of `ofServices`, in the order of their invocations. */
+  get withServices(): readonly Operation[] {
+    return [...this.all, ...this.ofServices].sort((a, b) => a.invokedUs - b.invokedUs);
+  }
+
   complete(
     operation: Operation,
     outcome: Exclude<Outcome, 'pending'>,
@@ -112,7 +133,7 @@ export class Operations {
   /** Below which offset of `orders-0` anybody has asked for the deletion of records. */
   deletableBelow(partition: string): Offset {
     let deletable = 0;
-    for (const { change } of this.all) {
+    for (const { change } of [...this.all, ...this.ofServices]) {
       if (change?.does !== 'delete-records') continue;
       if (`${change.topic}-${change.partition}` !== partition) continue;
       deletable = Math.max(deletable, change.below ?? Number.POSITIVE_INFINITY);

@@ -33,6 +33,7 @@ import type { RulesOnTrial } from '../coverage/decisions.ts';
 import { findsDamage } from '../faults/damage.ts';
 import { FaultExecutor } from '../faults/executor.ts';
 import { resultTopics } from '../groups/group.ts';
+import type { Guarantees } from '../guarantees/guarantees.ts';
 import { ClusterView } from '../history/cluster-view.ts';
 import { History } from '../history/history.ts';
 import { Incarnations, topicOf } from '../history/incarnations.ts';
@@ -104,6 +105,7 @@ export class Experiment {
   readonly incarnations = new Incarnations();
   readonly history = new History(this.incarnations);
   readonly directory: TopicDirectory;
+  readonly guarantees: Guarantees;
   readonly judge: Judge;
   readonly arena: Arena;
   readonly faults: FaultExecutor;
@@ -161,7 +163,8 @@ export class Experiment {
     const { roster, voters } = this.cluster;
     this.directory = new TopicDirectory(this.scenario.topics, resultTopics(this.plan.workload));
     const settings = nodeSettings(this.scenario.cluster.settings);
-    this.judge = new Judge(voters, guaranteesOf(this.scenario, this.plan), {
+    this.guarantees = guaranteesOf(this.scenario, this.plan);
+    this.judge = new Judge(voters, this.guarantees, {
       storage: new SimStorage((node) => this.world.machine(roster.machineOf(node)).disk),
       incarnations: this.incarnations,
       deletableBelow: (partition) => this.history.operations.deletableBelow(partition),

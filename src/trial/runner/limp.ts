@@ -104,7 +104,9 @@ function owedSends(
 ): (send: Send) => boolean {
   const { topics }: Guarantees = guaranteesOf(scenario, plan);
   const gone = new Set(
-    history.operations.all.map(({ change }) => (change?.does === 'delete' ? change.topic : null)),
+    history.operations.withServices.map(({ change }) =>
+      change?.does === 'delete' ? change.topic : null,
+    ),
   );
   const brokersDown = down.filter((name) => cluster.roster.brokers.includes(name)).length;
   const coordinators = topics.get(transactionsTopic)?.spares ?? 0;

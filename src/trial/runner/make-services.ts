@@ -1,7 +1,6 @@
 /** Connects the observer and the checks of services to the parts of one trial. */
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
-import { guaranteesOf } from '../plan/guarantees-of.ts';
 import { ownMachinesOf } from '../processes/own-machines.ts';
 import { hasServices } from '../scenario/service-fields.ts';
 import { type Disturbance, Findings } from '../services/context.ts';
@@ -10,17 +9,12 @@ import { Observer } from '../services/observe/observer.ts';
 import { Services } from '../services/services.ts';
 import type { Experiment } from './experiment.ts';
 
-export function observerOf({
-  world,
-  history,
-  judge,
-  view,
-  cluster,
-  scenario,
-}: Experiment): Observer {
+export function observerOf(experiment: Experiment): Observer {
+  const { world, history, judge, view, cluster, scenario, guarantees } = experiment;
+  const { numPartitions, autoCreateTopicsEnable } = cluster.nodes[0]!.config.settings;
   const own = [...ownMachinesOf(scenario).values()].flat();
   return new Observer({
-    ...{ world, history, view },
+    ...{ world, history, view, guarantees, numPartitions, autoCreateTopicsEnable },
     logs: judge.logs,
     nodes: new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId])),
     workload: cluster.roster.clients.filter((name) => !own.includes(name)),
@@ -31,12 +25,12 @@ export function observerOf({
 
 /** Null for a scenario without `machines`, `load` or `expect`. */
 export function servicesOf(experiment: Experiment, sourceRoot: string | null): Services | null {
-  const { scenario, plan, history, observer, judge, world } = experiment;
+  const { scenario, history, observer, judge, world } = experiment;
   if (!hasServices(scenario)) return null;
   const { machines, load, expect: flows, mayBreak } = scenario;
   const context = {
     ...{ machines, history, observer, sourceRoot },
-    guarantees: guaranteesOf(scenario, plan),
+    guarantees: experiment.guarantees,
     findings: new Findings(judge.report, machines, mayBreak),
     reports: [],
     now: () => world.now,

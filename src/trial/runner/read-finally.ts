@@ -91,8 +91,8 @@ async function settle(experiment: Experiment): Promise<void> {
 /** Where activities changed them, they are what brokers tell when all operations are over. */
 async function finalTopics(experiment: Experiment): Promise<readonly TopicPartitions[]> {
   const { plan, scenario, history, world, cluster } = experiment;
-  if ((plan.activities ?? []).length === 0) return scenario.topics;
   const { operations, views } = history;
+  if ((plan.activities ?? []).length + operations.ofServices.length === 0) return scenario.topics;
   await experiment.runWhile(() => operations.open > 0, world.now + settleWithinUs);
   let done: string | null | undefined;
   const program = inspectorProgram({

@@ -2,6 +2,7 @@
  * One trial: warm-up, chaos, healing, calm, final reading, verdict. Everything in it is decided by
  * scenario, seed and plan; the result and its digest are the same each time and on each runtime.
  */
+import { stopTrackingSites } from '../../foreign/probe/current-site.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { conclude, type TrialOutcome } from './conclude.ts';
 import { EndsEarly, Experiment, type TrialOptions } from './experiment.ts';
@@ -36,15 +37,18 @@ export async function runLocated(
   seed: string,
   options: TrialOptions,
 ): Promise<TrialOutcome> {
-  const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
-  if (options.trace) return runTrial(scenario, seed, { ...options, callSites: hasCode });
   const outcome = await runTrial(scenario, seed, options);
-  const { violations, digest } = outcome.result;
-  if (!hasCode || !violations.some(({ evidence }) => evidence[0]?.is === 'service')) return outcome;
-  const again = { ...options, coverage: null, recordDigests: false, callSites: true };
-  const located = await runTrial(scenario, seed, again);
-  // A callback of the scenario that keeps state can make the second run another trial.
-  return located.result.digest === digest ? { ...located, digests: outcome.digests } : outcome;
+  const { result } = outcome;
+  const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
+  const isOfService = result.violations.some(({ evidence }) => evidence[0]?.is === 'service');
+  if (!hasCode || !isOfService) return outcome;
+  const again = { ...options, trace: null, coverage: null, recordDigests: false, callSites: true };
+  const { violations } = (await runTrial(scenario, seed, again).finally(stopTrackingSites)).result;
+  // A callback that keeps state, or a service that sends its stacks, can make it another run.
+  const factsOf = (all: typeof violations): string =>
+    JSON.stringify(all.map(({ property, at, about }) => [property, at, about.cause]));
+  if (factsOf(violations) !== factsOf(result.violations)) return outcome;
+  return { ...outcome, result: { ...result, violations } };
 }
 
 /**

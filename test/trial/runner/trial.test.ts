@@ -42,8 +42,8 @@ describe('a trial', () => {
     expect(traced.result.digest).toBe(plain.result.digest);
     expect(entries.length).toBeGreaterThan(traced.result.events);
     const sorts = new Set(entries.map((entry) => recordOf(entry).is));
-    // Nobody notes anything where no process ends by itself.
-    const expected = Object.keys(traceSorts).filter((sort) => sort !== 'note');
+    // Notes and observed events need a service.
+    const expected = Object.keys(traceSorts).filter((sort) => !['note', 'observed'].includes(sort));
     expect([...sorts].sort()).toEqual(expected.sort());
   });
 

@@ -1,5 +1,13 @@
 /** DeleteRecords: all below an offset, −1: all that is committed. Versions 0–2; 2 is flexible. */
-import { arrayOfStructs, defineApi, int16, int32, int64, string } from '../schema.ts';
+import {
+  arrayOfStructs,
+  defineApi,
+  int16,
+  int32,
+  int64,
+  type RequestOf,
+  string,
+} from '../schema.ts';
 
 export const deleteRecordsApi = defineApi({
   key: 21,
@@ -25,3 +33,5 @@ export const deleteRecordsApi = defineApi({
     }),
   },
 });
+
+export type DeleteRecordsRequest = RequestOf<typeof deleteRecordsApi>;

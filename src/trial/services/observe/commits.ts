@@ -60,11 +60,12 @@ export function observeCommits(recorder: Recorder, startOffsets: StartOffset[]):
     noteEviction(recorder, request, response.topics[0]?.partitions[0]?.errorCode ?? 0);
   }
 
+  /** A response with an error leaves the offset out. */
   function told(
     request: ClientRequest<unknown>,
     topic: TopicReference,
     at: number,
-    offset: Offset,
+    offset: Offset = -1,
   ) {
     const { service } = request.service ?? {};
     if (service === undefined || offset < 0) return;

@@ -10,8 +10,8 @@ import type { Said } from '../../../kafka/rpc/tap.ts';
 import type { Machine } from '../../../sim/machine.ts';
 import type { World } from '../../../sim/world.ts';
 import type { ClusterLogs } from '../../checkers/partition-logs.ts';
-import type { ClusterView } from '../../history/cluster-view.ts';
 import type { History } from '../../history/history.ts';
+import { type AdminOptions, observeAdmin } from './admin.ts';
 import { observeCommits, type StartOffset } from './commits.ts';
 import { observeFetches } from './fetches.ts';
 import { observeGroups } from './groups.ts';
@@ -21,11 +21,10 @@ import { type ClientRequest, Recorder, type RequestHandlers } from './recorder.t
 import { TopicLogs } from './topic-logs.ts';
 import { TransactionObserver } from './transactions.ts';
 
-export interface ObserverOptions {
+export interface ObserverOptions extends AdminOptions {
   readonly world: World;
   readonly history: History;
   readonly logs: ClusterLogs;
-  readonly view: ClusterView;
   readonly nodes: ReadonlyMap<string, NodeId>;
   /** The machines of the built-in workload. */
   readonly workload: readonly string[];
@@ -34,7 +33,7 @@ export interface ObserverOptions {
   readonly keepsRecords: boolean;
 }
 
-/** Requests that count as work, although the history has no event for them. */
+/** Requests that count as work of a service. */
 const adminApis = [
   ...['CreateTopics', 'DeleteTopics', 'CreatePartitions', 'DeleteRecords', 'DeleteGroups'],
   ...['AlterConfigs', 'IncrementalAlterConfigs', 'DescribeConfigs', 'DescribeCluster'],
@@ -73,7 +72,7 @@ export class Observer {
       observeGroups(this.recorder),
       observeCommits(this.recorder, this.startOffsets),
       this.transactions,
-      ...(keepsRecords ? [this.#otherRequests()] : []),
+      ...(keepsRecords ? [this.#otherRequests(), observeAdmin(this.recorder, this.#options)] : []),
     ];
     for (const { onRequest = {}, onResponse = {} } of all) {
       for (const [when, handlers] of [

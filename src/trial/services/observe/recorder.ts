@@ -66,6 +66,8 @@ export class Recorder {
 
   add(event: ObservedEvent): void {
     this.#history.observed.events.push(event);
+    if (event.is === 'admin')
+      this.#history.operations.requestedByService(event.machine, event.change, event.atUs);
     // A request that gets a response is traced with its outcome.
     const isComplete = event.is === 'produce' ? event.acks === 0 : event.is !== 'commit';
     if (isComplete) this.#trace(event);
