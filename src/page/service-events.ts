@@ -45,6 +45,8 @@ export function observedInWords(record: ObservedRecord): string {
       return `is assigned ${event.partitions.join(', ') || 'no partitions'} in generation ${event.generation} of group ${event.group}`;
     case 'transaction':
       return `transaction ${event.transactionalId}: ${event.step}`;
+    case 'admin':
+      return `requests a change: ${JSON.stringify(event.change)}`;
     case 'http':
       return `sends ${event.method} ${event.url}: status ${event.status}`;
     case 'process':

@@ -24,7 +24,7 @@ import { keepsHouse } from './keeps-house.ts';
 import { limp } from './limp.ts';
 import { lookAround } from './look-around.ts';
 import { readFinally } from './read-finally.ts';
-import { finishServices, startServices, watchLag } from './service-phases.ts';
+import { finishServices, startServices, watchServices } from './service-phases.ts';
 import { staysQuiet } from './stays-quiet.ts';
 
 /** A trial that cannot go on: its reason is the verdict's. */
@@ -58,7 +58,7 @@ export async function runPhases(experiment: Experiment): Promise<void> {
   orders.producersIdle = false;
   begins(experiment, 'calm');
   await calm(experiment);
-  await watchLag(experiment);
+  await watchServices(experiment);
   orders.producersFinished = true;
   begins(experiment, 'final-reading');
   await finishServices(experiment, experiment.calmUs <= experiment.world.now);

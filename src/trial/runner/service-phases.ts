@@ -21,6 +21,8 @@ const listenWithinUs = secondsToMicros(30);
 const loadBeforeChaosUs = secondsToMicros(2);
 /** The load goes on for up to this long while a consumer lags, to see whether the lag grows. */
 const watchLagUs = secondsToMicros(30);
+/** And for up to this long while a service exits, to see whether it does so without faults too. */
+const watchExitsUs = secondsToMicros(180);
 /** For operations and sends that are under way when no new ones begin. */
 const finishWithinUs = secondsToMicros(60);
 /** A producer that never stops always leaves something for the next round. */
@@ -73,7 +75,7 @@ function startEndpoints({ scenario, world }: Experiment, { context }: Services):
 }
 
 /** Call it at the end of the steady state, while the load still runs. */
-export async function watchLag(experiment: Experiment): Promise<void> {
+export async function watchServices(experiment: Experiment): Promise<void> {
   const { services } = experiment;
   if (services === null) return;
   const isLagging = (): boolean => {
@@ -81,6 +83,7 @@ export async function watchLag(experiment: Experiment): Promise<void> {
     return services.isLagging;
   };
   await pollWhile(experiment, isLagging, watchLagUs);
+  await pollWhile(experiment, () => services.keepsExiting, watchExitsUs);
 }
 
 /** Progress is required only of services on a healthy cluster. */

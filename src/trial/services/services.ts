@@ -6,7 +6,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import { serviceEndsTransactions, serviceStops } from '../properties/services.ts';
+import { serviceEndsTransactions, serviceRuns, serviceStops } from '../properties/services.ts';
 import { checkCommits } from './checks/commits.ts';
 import { checkLag } from './checks/lag.ts';
 import { behindOf, type Targets } from './checks/progress.ts';
@@ -36,6 +36,8 @@ export interface Declared {
 const lagsByUs = secondsToMicros(3);
 /** The next process of a service usually fences the transaction of the last within this time. */
 const fencedWithinUs = secondsToMicros(10);
+
+const exitsAgainWithinUs = secondsToMicros(30);
 
 export class Services {
   readonly context: ServiceContext;
@@ -89,6 +91,18 @@ export class Services {
     const beforeUs = this.context.now() - lagsByUs;
     return this.readers.some((reader) =>
       behindOf(this.context, reader, logs).some(({ record }) => record.write.atUs < beforeUs),
+    );
+  }
+
+  /** Whether a service has exited repeatedly and recently. Only time without faults tells why. */
+  get keepsExiting(): boolean {
+    const { observer, now } = this.context;
+    const failed = observer.processes.all.filter(({ hasFailed }) => hasFailed);
+    return failed.some(
+      ({ service, end }) =>
+        now() - end!.atUs < exitsAgainWithinUs &&
+        !this.context.findings.isRelaxed(serviceRuns, service) &&
+        failed.filter((one) => one.service === service).length > 1,
     );
   }
 

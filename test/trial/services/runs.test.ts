@@ -54,6 +54,11 @@ describe('service-runs', () => {
       expect(outcome.found).toEqual(['service-runs crash-loop exit code 1']);
     });
 
+    it('does not hide exits that go on after the faults', async () => {
+      const outcome = await run(exitsAt(10, 30, 50, 70, 90, 110, 130, 150), pause('b1', 59_000));
+      expect(outcome.found).toEqual(['service-runs crash-loop exit code 1']);
+    });
+
     it('does not rest on a fault of a built-in client', async () => {
       const workload = { producers: 0, consumers: 1 };
       const outcome = await run(exitsAt(10, 25, 40), { ...pause('c1', 40_000), workload });
