@@ -22,5 +22,5 @@ it('an order is paid twice where a former owner may still write, and else once',
 it('the seed that its README tells of gives what stands there', async () => {
   const readme = readFileSync(join(file, '../README.md'), 'utf8');
   const { result } = await trial(unfenced, { seed: plan.seed });
-  expect(readme).toContain(`digest ${result.digest}\n`);
+  expect(readme).toContain(`digest ${result.digest})`);
 });

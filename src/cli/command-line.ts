@@ -76,7 +76,7 @@ function addTrials(ordeal: Command, done: Done): void {
       single('--budget <amount>', 'stop after a time (10m, 90s) or a number of trials (500t)'),
     )
     .addOption(single('--shard <i/n>', 'run shard i of n (i starts at 1)'))
-    .option('--last-failed', 'rerun the seeds that did not pass in the last run')
+    .option('--last-failed', 'rerun only the seeds of these scenarios that did not pass last time')
     .option('--resume', 'continue an interrupted run')
     .option('--watch', 'rerun when a file in the current directory changes')
     .addOption(

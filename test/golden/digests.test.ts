@@ -1,10 +1,7 @@
 /**
  * Pins what a few seeds do, event by event. A change that is meant to change behaviour renews the
- * file by `npx vitest run test/golden -u`, and README.md by hand; any other difference is a loss of
- * determinism.
+ * file by `npx vitest run test/golden -u`; any other difference is a loss of determinism.
  */
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import acksOne from '../../scenarios/acks-one-loses-writes.ts';
 import chaos from '../../scenarios/chaos.ts';
@@ -24,9 +21,8 @@ describe('golden digests', () => {
     await expect(`${JSON.stringify(digests, null, 2)}\n`).toMatchFileSnapshot('digests.json');
   });
 
-  it('of the first failing seed is the one that README.md shows', async () => {
+  it('include that of an expected violation', async () => {
     const { result } = await runTrial(acksOne, '1');
-    const readme = readFileSync(resolve(import.meta.dirname, '../../README.md'), 'utf8');
-    expect(readme).toContain(`1 took effect   digest ${result.digest}\n`);
+    expect(result.digest).toMatchInlineSnapshot(`"e76d53bc3d52cee0"`);
   });
 });

@@ -88,12 +88,19 @@ for command in 'node --test --test-reporter=spec' 'deno test -A --no-check' 'bun
   grep -ho 'a cluster was ready.*' output.txt
 done
 
-# The first steps of a newcomer end with a seed that fails, and says why.
+# The README's first screen: init, the failing seed as it is shown there, the report, the fix, a pass.
+version_of() { node -p "require('$root/package.json').devDependencies['$1']"; }
+npm install --prefer-offline --no-audit --no-fund --loglevel=error \
+  "kafkajs@$(version_of kafkajs)" "vitest@$(version_of vitest)"
 npx ordeal init
-npm install --save-dev --prefer-offline --no-audit --no-fund --loglevel=error \
-  "vitest@$(node -p "require('$root/package.json').devDependencies.vitest")"
-! npx vitest run test/orders.test.ts >output.txt 2>&1 || fail 'the test of a broken promise passes'
-grep -q 'an order waited for more than five seconds' output.txt || fail "$(cat output.txt)"
-grep -q 'reproduce: npx vitest run test/orders.test.ts -t "orders seed 1\$"' output.txt ||
-  fail "$(cat output.txt)"
+sed -n '/^```text$/,/^```$/{/^```/!p}' "$root/README.md" >shown.txt
+seed=$(sed -n '1s/.* seed \([0-9]*\) .*/\1/p' shown.txt)
+! npx ordeal run scenarios/orders.ts --seed "$seed" --no-shrink >output.txt 2>&1 ||
+  fail 'the example service passes with its bug'
+! grep -vxFf output.txt shown.txt || fail "the README shows those lines, but the output is: $(cat output.txt)"
+[ -s "$(sed -n 's/^report: //p' output.txt)" ] || fail "no report: $(cat output.txt)"
+line=$(sed -n 's/^ *> \([0-9]*\) |.*/\1/p' shown.txt)
+sed -i "$line{h;d};$((line + 1))G" service/billing.ts
+npx vitest run test/orders.test.ts -t "orders seed $seed\$" >output.txt 2>&1 || fail "$(cat output.txt)"
+grep -q '1 passed' output.txt || fail "$(cat output.txt)"
 echo 'the package runs on Node, Deno and Bun, with equal digests'

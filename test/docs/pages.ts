@@ -1,0 +1,33 @@
+/** The Markdown files of the repository, and their parts. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+export const root = resolve(import.meta.dirname, '../..');
+
+export const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+export const filesIn = (...folders: readonly string[]): string[] =>
+  folders.flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1))
+      .sort(),
+  );
+
+export const pages: readonly string[] = [
+  'README.md',
+  'CONTRIBUTING.md',
+  ...filesIn('docs', 'examples', 'templates').filter((file) => file.endsWith('.md')),
+];
+
+export interface Fence {
+  readonly language: string;
+  readonly code: string;
+}
+
+const fence = /^```(\w*)\n([\s\S]*?)^```$/gm;
+
+export const fencesOf = (text: string): Fence[] =>
+  [...text.matchAll(fence)].map(([, language, code]) => ({ language: language!, code: code! }));
+
+export const withoutFences = (text: string): string => text.replaceAll(fence, '');
