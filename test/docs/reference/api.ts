@@ -47,22 +47,34 @@ const longestInline = 200;
 function expanded(sources: Sources, type: Type, at: Node): string {
   const { checker } = sources;
   const text = checker.typeToString(type, at, inFull);
-  if (!text.startsWith('{') || type.isUnionType()) return text;
-  const fields = checker.getPropertiesOfType(type).map((field) => {
-    const comment = sources.comment(field);
-    const own = checker
-      .typeToString(checker.getTypeOfSymbol(field)!, at, inFull)
-      .replaceAll(' | undefined', '');
-    const short = own.length <= longestInline ? own : own.endsWith('[]') ? '{ … }[]' : '{ … }';
-    const mark = (field.flags & SymbolFlags.Optional) === 0 ? '' : '?';
-    return `${comment === '' ? '' : `  /** ${comment} */\n`}  ${field.name}${mark}: ${short};\n`;
-  });
+  return !text.startsWith('{') || type.isUnionType() ? text : fieldList(sources, type, at);
+}
+
+function fieldList(sources: Sources, type: Type, at: Node): string {
+  const { checker } = sources;
+  const isCurrent = (field: Name): boolean =>
+    !checker.getJsDocTagsOfSymbol(field).some(({ name }) => name === 'deprecated');
+  const fields = checker
+    .getPropertiesOfType(type)
+    .filter(isCurrent)
+    .map((field) => {
+      const comment = sources.comment(field);
+      const own = checker
+        .typeToString(checker.getTypeOfSymbol(field)!, at, inFull)
+        .replaceAll(' | undefined', '');
+      const short = own.length <= longestInline ? own : own.endsWith('[]') ? '{ … }[]' : '{ … }';
+      const mark = (field.flags & SymbolFlags.Optional) === 0 ? '' : '?';
+      return `${comment === '' ? '' : `  /** ${comment} */\n`}  ${field.name}${mark}: ${short};\n`;
+    });
   return `{\n${fields.join('')}}`;
 }
 
 function declarationOf(sources: Sources, name: Name): string {
   const { checker } = sources;
   const node = name.declarations[0]!.resolve()!;
+  // It inherits most of its fields from types that are not exported.
+  if (name.name === 'FaultKindInput')
+    return `interface ${name.name} ${fieldList(sources, checker.getDeclaredTypeOfSymbol(name), node)}`;
   const isValue = node.kind === SyntaxKind.VariableDeclaration;
   if (!isValue && !/^export type \w+ =[^;{]*\bz\./m.test(node.getText())) return signature(node);
   const type = isValue ? checker.getTypeOfSymbol(name)! : checker.getDeclaredTypeOfSymbol(name);
@@ -81,9 +93,19 @@ function section(sources: Sources, entry: string, exported: Name): string {
   const text = declarationOf(sources, name)
     .replace(/^export /m, '')
     .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${exported.name}`)
-    .replaceAll(/^ *\/\*\* Alias of .*\n.*\n/gm, '');
+    .replaceAll(/^ *\/\*\* (Alias of|@deprecated) .*\n.*\n/gm, '');
   return `### ${exported.name}\n\n\`\`\`ts\n${text}\n\`\`\``;
 }
+
+/** Types that the exports use, although no entry exports them: by name, their files. */
+const supporting: Readonly<Record<string, string>> = {
+  FaultKindInput: 'src/trial/faults/kind.ts',
+  ActiveFault: 'src/trial/faults/kind.ts',
+  PropertyDefinition: 'src/trial/properties/property.ts',
+  StatementHandlers: 'src/trial/checkers/statements/contract.ts',
+  DemandHandlers: 'src/trial/checkers/statements/contract.ts',
+  ReceiptHandlers: 'src/trial/checkers/statements/contract.ts',
+};
 
 export function apiPage(sources: Sources): string {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -100,5 +122,14 @@ export function apiPage(sources: Sources): string {
       ];
     },
   );
-  return page('API', 'The exports of each entry point of the package.', ...sections);
+  const others = Object.entries(supporting).map(([name, file]) =>
+    section(sources, '', sources.exportsOf(file).find((one) => one.name === name)!),
+  );
+  return page(
+    'API',
+    'The exports of each entry point of the package.',
+    ...sections,
+    '## Supporting types',
+    ...others,
+  );
 }

@@ -42,13 +42,13 @@ export interface Demand<A extends Api = Api> {
 /** A request as a node takes it up. Its statement has this very request. */
 export type Receipt<A extends Api = Api> = Pick<Statement<A>, 'atUs' | 'node' | 'request'>;
 
-/** What somebody does with the requests of each API that concerns it, as they are taken up. */
+/** Handlers for `onReceive`. Each gets `{ atUs, node, request }`. */
 export interface ReceiptHandlers {
   readonly UnregisterBroker?: (receipt: Receipt<typeof unregisterBrokerApi>) => void;
   readonly BrokerHeartbeat?: (receipt: Receipt<typeof brokerHeartbeatApi>) => void;
 }
 
-/** What somebody does with the requests of each API that concerns it, as they are sent. */
+/** Handlers for `onRequest`. Each gets `{ atUs, machine, request }`. */
 export interface DemandHandlers {
   readonly Fetch?: (demand: Demand<typeof fetchApi>) => void;
   readonly JoinGroup?: (demand: Demand<typeof joinGroupApi>) => void;
@@ -56,7 +56,7 @@ export interface DemandHandlers {
   readonly Produce?: (demand: Demand<typeof produceApi>) => void;
 }
 
-/** What somebody does with the answers of each API that concerns it. */
+/** Handlers for `onResponse`. Each gets `{ atUs, node, request, answer }`. */
 export interface StatementHandlers {
   readonly Produce?: (statement: Statement<typeof produceApi>) => void;
   readonly Fetch?: (statement: Statement<typeof fetchApi>) => void;
