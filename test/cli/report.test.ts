@@ -65,7 +65,7 @@ describe('ordeal explain', () => {
     const { faults, futures } = JSON.parse(folder.read('reports/unhealed/7/why/explanation.json'));
     expect(faults).toMatchObject([{ kind: 'crash', isNeeded: true }]);
     expect(futures.length).toBeGreaterThan(0);
-    expect(folder.read('reports/unhealed/7/why/report.html')).toContain('What it needs');
+    expect(folder.read('reports/unhealed/7/why/report.html')).toContain('What it depends on');
   });
 
   it('has nothing to say where nothing broke', async () => {

@@ -52,10 +52,10 @@ describe('the story of a group', () => {
     expect(tellsOf([read], trace)).toEqual([
       'm1 is given orders-0, in generation 1 of group billing.',
       'm1 reads value 5 at offset 0 of orders-0.',
-      'm1 commits offset 1 of orders-0 for group billing: offset 0 counts as done.',
+      'm1 commits offset 1 of orders-0 for group billing, which marks offset 0 as processed.',
       'm1 crashes, and is back after a moment.',
-      '! m1 dies. Offset 0 of orders-0 counts as done: nobody will read it again.',
-      'm1 is given orders-0, in generation 2 of group billing. It goes on from offset 1, which is committed.',
+      '! m1 dies. Offset 0 of orders-0 is committed, so the group will not read it again.',
+      'm1 is given orders-0, in generation 2 of group billing. It resumes from the committed offset 1.',
     ]);
   });
 
@@ -76,7 +76,7 @@ describe('the story of a group', () => {
       'm1 is given orders-0, in generation 1 of group billing.',
       'b3 stores the result of offset 0 of orders-0 at offset 0 of results-0.',
       'b2, coordinator of billing, crashes, and is back after a moment.',
-      '! m1 is given orders-0, in generation 2 of group billing. Nothing is committed, so it begins anew.',
+      '! m1 is given orders-0, in generation 2 of group billing. No offset is committed, so it uses the reset policy.',
       'b3 stores the result of offset 0 of orders-0 a second time, at offset 1 of results-0.',
     ]);
   });

@@ -83,7 +83,7 @@ describe('the story of a lost write', () => {
       'b1 stores value 7 at offset 1 of orders-0.',
       'b1 acknowledges value 7 to p1 as offset 1 of orders-0. Only b1 has it, not b2.',
       'b2 becomes leader of orders-0 in epoch 1. Its log ends at offset 1, without value 7.',
-      'b1 follows another leader and cuts its log of orders-0 at offset 1. The last copy of value 7 is gone.',
+      'b1 follows another leader and truncates its log of orders-0 to offset 1. The last copy of value 7 is gone.',
     ]);
   });
 

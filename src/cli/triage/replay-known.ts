@@ -39,7 +39,7 @@ export async function replayKnown(
         if (problem !== null) onTrouble(problem);
       } catch (error) {
         if (interrupted.aborted) return;
-        onTrouble(`${id} does not run again: ${(error as Error).message}`);
+        onTrouble(`could not replay ${id}: ${(error as Error).message}`);
       }
     }
   };

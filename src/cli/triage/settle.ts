@@ -132,7 +132,7 @@ async function smallestOf(
     return shrunk === null ? whole : { ...shrunk, isShrunk: true };
   } catch (error) {
     if (!interrupted.aborted) {
-      onTrouble(`${scenario} seed ${record.seed} is not shrunk: ${(error as Error).message}`);
+      onTrouble(`could not shrink ${scenario} seed ${record.seed}: ${(error as Error).message}`);
     }
     return whole;
   } finally {

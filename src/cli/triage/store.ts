@@ -112,7 +112,7 @@ function notesIn(folder: string, onDamage: (problem: string) => void): Note[] {
     try {
       return noteSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
     } catch (error) {
-      onDamage(`${file} counts for nothing: ${problemOf(error)}`);
+      onDamage(`ignoring ${file}: ${problemOf(error)}`);
       return [];
     }
   });

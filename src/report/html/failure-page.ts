@@ -10,6 +10,7 @@ import {
   evidenceInWords,
   headlineOf,
   propertyInWords,
+  propertyLabel,
   timeOf,
   violationInWords,
 } from '../../trial/words.ts';
@@ -89,7 +90,7 @@ function firstScreen(page: FailurePage, title: string): Markup {
   <div>
     ${first === undefined || steps.length > 0 ? sourceSection(steps) : proof(first)}
     <section aria-labelledby="again">
-      <h2 id="again">See it again</h2>
+      <h2 id="again">Reproduce</h2>
       <div class="command"><code id="command">${reproduce}</code>
       <button type="button" data-copy="command">Copy</button></div>
     </section>
@@ -101,25 +102,25 @@ ${page.explanation === null ? null : needs(page.explanation, record)}`;
 
 function badge({ verdict, expected }: RunRecord): Markup {
   if (verdict === 'fail') return html`<p class="badge fail">Failed</p>`;
-  if (verdict === 'inconclusive') return html`<p class="badge">Could not be judged</p>`;
+  if (verdict === 'inconclusive') return html`<p class="badge">Inconclusive</p>`;
   return expected === null
     ? html`<p class="badge pass">Passed</p>`
-    : html`<p class="badge expected">Broke, as it must</p>`;
+    : html`<p class="badge expected">Expected violation</p>`;
 }
 
 function explanation({ record, summary }: FailurePage): Markup {
   const { reason, expected, violations } = record;
   const isMeant = expected !== null && violations[0]?.property === expected;
-  const beyond = isMeant ? ' That goes beyond what Kafka promises, to show what breaks then.' : '';
+  const beyond = isMeant ? ' Kafka does not guarantee this property in this configuration.' : '';
   return html`${reason === null ? null : html`<p>${sentence(reason)}</p>`}
-<p class="note">The trial: ${summary}${beyond}</p>`;
+<p class="note">Scenario: ${summary}${beyond}</p>`;
 }
 
 function storyLine({ moments, turn }: Story, at: number): Markup {
   const moment = moments[at]!;
   const isTurn = at === turn;
   const isStep = moment.is === 'evidence' && moment.evidence.is === 'service';
-  const why = isStep ? 'Look here first.' : 'From here on the promise cannot be kept.';
+  const why = isStep ? 'Look here first.' : 'From here on the violation is inevitable.';
   const after = html`<strong class="turn">${why}</strong>`;
   return html`<li${isTurn ? new Markup(' class="is-turn"') : null}>
   ${link(moment.atUs, moment.place)} <span>${momentInWords(moment)} ${isTurn ? after : null}</span></li>`;
@@ -132,10 +133,10 @@ function needs(explanation: Explanation, { faults }: RunRecord): Markup {
     return html`<li>${link(atUs)} <span class="bar"><i style="width:${share}%"></i></span>
 <span>${broke} of ${of}</span></li>`;
   });
-  const curve = html`<div><h2>Had all faults ended then, so many futures break it</h2>
+  const curve = html`<div><h2>Continuations that still fail if all faults end at that time</h2>
 <ul class="futures">${bars}</ul></div>`;
-  return html`<section class="columns" aria-label="What it needs">
-<div><h2>What it needs</h2><ul class="needs">${lines}</ul></div>
+  return html`<section class="columns" aria-label="What it depends on">
+<div><h2>What it depends on</h2><ul class="needs">${lines}</ul></div>
 ${bars.length === 0 ? null : curve}</section>`;
 }
 
@@ -154,11 +155,11 @@ function proof(violation: ViolationReport): Markup {
   const { property, evidence, brokeWith } = violation;
   const more =
     brokeWith.length > mostBrokeWith ? ` and ${brokeWith.length - mostBrokeWith} more` : '';
-  const named = brokeWith.slice(0, mostBrokeWith).join(', ');
-  const also = html`<p class="note">With it broke: ${named}${more}.</p>`;
+  const named = brokeWith.slice(0, mostBrokeWith).map(propertyLabel).join(', ');
+  const also = html`<p class="note">Also violated as a consequence: ${named}${more}.</p>`;
   return html`<section aria-labelledby="proof">
-  <h2 id="proof">The proof</h2>
-  <p><code>${property}</code>: ${propertyInWords(violation)}.</p>
+  <h2 id="proof">Evidence</h2>
+  <p><code>${propertyLabel(property)}</code>: ${propertyInWords(violation)}.</p>
   <ul class="proof">${evidence.toSorted(byTime).map(evidenceItem)}</ul>
   ${brokeWith.length === 0 ? null : also}
 </section>`;
@@ -178,7 +179,7 @@ function others({ violations }: RunRecord): Markup | null {
   const [, ...more] = violations;
   if (more.length === 0) return null;
   const lines = more.map(
-    (one) => html`<li><code>${one.property}</code> ${violationInWords(one)}</li>`,
+    (one) => html`<li><code>${propertyLabel(one.property)}</code> ${violationInWords(one)}</li>`,
   );
   return html`<details class="others"><summary>${counted(more.length, 'more violation')} in this
 trial</summary><ul>${lines}</ul></details>`;

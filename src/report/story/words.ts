@@ -30,31 +30,31 @@ function tell(fact: Moment): string {
     case 'given-up':
       return givenUpInWords(fact);
     case 'unanswered':
-      return `${fact.machine} gets no answer from ${fact.peer} to its ${fact.api} (${fact.why})`;
+      return `${fact.machine} gets no response from ${fact.peer} to its ${fact.api} (${fact.why})`;
     case 'refused': {
       const { peer, api, machine, why, out } = fact;
-      const missing = `, for ${listInWords(out)} ${out.length === 1 ? 'is' : 'are'} out of sync`;
-      return `${peer} refuses a ${api} of ${machine}${out.length === 0 ? '' : missing}: ${why}`;
+      const missing = `, because ${listInWords(out)} ${out.length === 1 ? 'is' : 'are'} out of sync`;
+      return `${peer} rejects a ${api} from ${machine}${out.length === 0 ? '' : missing}: ${why}`;
     }
     case 'died': {
       const { member, partition, offset, isPast } = fact;
-      const counts = `Offset ${offset} of ${partition} counts as done: nobody will read it again`;
+      const counts = `Offset ${offset} of ${partition} is committed, so the group will not read it again`;
       return isPast
-        ? `${member} dies. ${counts}`
-        : `${member} dies before it has committed offset ${offset} of ${partition}`;
+        ? `${member} crashes. ${counts}`
+        : `${member} crashes before it commits offset ${offset} of ${partition}`;
     }
     case 'committed-past': {
       const { group, member, partition, offset, committed } = fact;
       return (
-        `${member} commits offset ${committed} of ${partition} for group ${group}: ` +
-        `offset ${offset} counts as done`
+        `${member} commits offset ${committed} of ${partition} for group ${group}, which marks ` +
+        `offset ${offset} as processed`
       );
     }
     case 'shared-out':
       return sharedOutInWords(fact);
     case 'quorum-led': {
       const over =
-        fact.over === null || fact.over === fact.machine ? '' : ` in place of ${fact.over}`;
+        fact.over === null || fact.over === fact.machine ? '' : `, replacing ${fact.over}`;
       return `${fact.machine} becomes the active controller${over}, in epoch ${fact.epoch}`;
     }
     case 'read': {
@@ -83,7 +83,9 @@ const lasting = (ms: number): string =>
   ms === 0 ? 'a moment' : ms < 1000 ? `${ms} ms` : duration(ms);
 
 function givenUpInWords({ by, value, isCertain, why }: Of<'given-up'>): string {
-  const does = isCertain ? 'counts value ~ as not written' : 'gives value ~ up, in doubt';
+  const does = isCertain
+    ? 'reports value ~ as not written'
+    : 'gives up on value ~ with an unknown outcome';
   return `${by} ${does.replace('~', String(value))}${why === null ? '' : `: ${why}`}`;
 }
 
@@ -102,7 +104,7 @@ function storedInWords(fact: Of<'stored'>): string {
 function acknowledgedInWords(fact: Of<'acknowledged'>): string {
   const { by, to, value, partition, offset, holders, lack, areOut, elsewhere } = fact;
   const told = `${by} acknowledges value ${value} to ${to} as offset ${offset} of ${partition}`;
-  const belief = elsewhere === null ? '' : `, though ${elsewhere} leads by now`;
+  const belief = elsewhere === null ? '' : `, although ${elsewhere} is now the leader`;
   if (holders.length === 0) return `${told}${belief}. No replica has it`;
   const has = `${told}${belief}. ${holders.length === 1 ? 'Only ' : ''}${listInWords(holders.toSorted())}`;
   const out = areOut ? `, which ${lack.length === 1 ? 'is' : 'are'} out of sync` : '';
@@ -121,8 +123,8 @@ function copyLostInWords(fact: Of<'copy-lost'>): string {
   const { machine, how, isOwnMark, value, partition, end, left } = fact;
   const mark = isOwnMark ? ', its own high watermark' : '';
   const does = {
-    cut: `follows another leader and cuts its log of ${partition} at offset ${end}${mark}`,
-    restart: `starts again, and its log of ${partition} ends at offset ${end}`,
+    cut: `follows another leader and truncates its log of ${partition} to offset ${end}${mark}`,
+    restart: `restarts, and its log of ${partition} ends at offset ${end}`,
     deleted: `deletes its log of ${partition}`,
     overwritten: `writes another record there`,
   }[how];
@@ -138,8 +140,8 @@ function sharedOutInWords(fact: Of<'shared-out'>): string {
   const { group, generation, partition, member, before, from, decides } = fact;
   const since = `in generation ${generation} of group ${group}`;
   if (member === null) return `nobody owns ${partition} any more, ${since}`;
-  const anew = decides ? '. Nothing is committed, so it begins anew' : '';
-  const begins = from === null ? anew : `. It goes on from offset ${from}, which is committed`;
-  const over = before === null || before === member ? '' : ` in place of ${before}`;
-  return `${member} is given ${partition}${over}, ${since}${begins}`;
+  const anew = decides ? '. No offset is committed, so it uses the reset policy' : '';
+  const begins = from === null ? anew : `. It resumes from the committed offset ${from}`;
+  const over = before === null || before === member ? '' : `, replacing ${before}`;
+  return `${member} is assigned ${partition}${over}, ${since}${begins}`;
 }

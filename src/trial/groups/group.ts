@@ -12,50 +12,56 @@ export type GroupProtocol = (typeof protocols)[number];
 export const groupSchema = z.strictObject({
   /** The `group.id`. */
   name: z.string().regex(/^[a-zA-Z0-9._-]{1,100}$/),
-  /** Each on a machine of its own, `m1`, `m2`, …, counted through all groups. */
+  /** The number of members. Each has its own machine, numbered `m1`, `m2`, … across all groups. */
   members: z.int().min(1).max(mostMembers).default(3),
-  /** `group.protocol`: classic, or KIP-848. */
+  /** `group.protocol`; `consumer` is KIP-848. */
   protocol: z.enum(protocols).default('classic'),
-  /** Classic: by preference. */
+  /**
+   * For the classic protocol, in order of preference: `range`, `roundrobin`, `sticky` or
+   * `cooperative-sticky`.
+   */
   assignors: z.array(z.enum(assignorNames)).min(1).max(4).default(['range', 'cooperative-sticky']),
-  /** KIP-848; the coordinator chooses where it is not given. */
+  /** For KIP-848. Default: the coordinator's first assignor. */
   remoteAssignor: z.enum(['uniform', 'range']).optional(),
-  /** Members have a `group.instance.id`: a process that returns is the same member (KIP-345). */
+  /** If true, members have a `group.instance.id` (KIP-345). */
   static: z.boolean().default(false),
-  /** What its members subscribe to; all topics of the scenario where neither is given. */
+  /** The subscribed topics. Default: all topics of the scenario. */
   topics: z
     .array(z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/))
     .min(1)
     .max(20)
     .optional(),
+  /** Subscribes by regular expression instead of `topics`. */
   pattern: z.string().min(1).max(200).optional(),
   /**
-   * When a member commits: what it has processed (`after`), what it is about to process (`before`),
-   * or by time what it was handed before its last poll (`auto`: `enable.auto.commit`). A member
-   * that writes results may commit `with-results`, in one transaction (KIP-447).
+   * When a member commits: `after` or `before` processing, periodically (`auto`), or in one
+   * transaction with its results (`with-results`, KIP-447).
    */
   commits: z.enum(['after', 'auto', 'before', 'with-results']).default('after'),
-  /** The topic to which it writes one result for each record that it reads. */
+  /** A topic to which members write one result per record. */
   results: z
     .string()
     .regex(/^[a-zA-Z0-9._-]{1,249}$/)
     .optional(),
   /** `transaction.timeout.ms` of a member that commits with its results. */
   transactionTimeoutMs: z.int().min(100).max(900_000).default(10_000),
-  /** With `after` and `auto` no more often than this; 0: after every poll. */
+  /** The commit interval for `after` and `auto`; 0 commits after every poll. */
   commitEveryMs: z.int().min(0).max(hourMs).default(1_000),
-  /** How long the application takes for the records of one poll. */
+  /** The time to process the records of one poll. */
   processingMs: z.int().min(0).max(hourMs).default(20),
+  /** `max.poll.records`. */
   maxPollRecords: z.int().min(1).max(10_000).default(500),
-  /** With KIP-848 the coordinator's own settings decide. */
+  /** `session.timeout.ms`. With KIP-848 the broker's setting applies. */
   sessionTimeoutMs: z.int().min(10).max(hourMs).default(6_000),
+  /** `heartbeat.interval.ms`. */
   heartbeatIntervalMs: z.int().min(1).max(hourMs).default(1_000),
-  /** Of the classic protocol the time-out of a rebalance, too. */
+  /** `max.poll.interval.ms`, which is also the classic rebalance timeout. */
   maxPollIntervalMs: z.int().min(10).max(hourMs).default(15_000),
-  /** The time that a member gives its consumer to close in. */
+  /** The timeout of a member's `close()`. */
   closeTimeoutMs: z.int().min(10).max(hourMs).default(10_000),
-  /** How soon members hear of new topics and partitions; Kafka's default is five minutes. */
+  /** `metadata.max.age.ms`. Kafka's default is five minutes. */
   metadataMaxAgeMs: z.int().min(100).max(hourMs).default(5_000),
+  /** `auto.offset.reset`. */
   autoOffsetReset: z.enum(['earliest', 'latest']).default('earliest'),
 });
 

@@ -20,9 +20,9 @@ export interface TrialOutcome {
   readonly plan: Plan;
   readonly history: History;
   readonly digests: DigestRecording | null;
-  /** Virtual time at which chaos began; −1 where it never did. */
+  /** Virtual time at which chaos began; −1 if it never did. */
   readonly chaosUs: Micros;
-  /** What code on trial threw, which ended it; null where it ran to its end. */
+  /** The exception that ended the trial; null if it ran to its end. */
   readonly thrown: Error | null;
 }
 

@@ -36,7 +36,9 @@ export async function lookAround(
   const limitUs = world.now + questions.length * settleWithinUs + spareUs;
   await experiment.runWhile(() => done === undefined, limitUs);
   if (done !== null)
-    experiment.reportNotConverged(`brokers did not answer an operator: ${done ?? 'no answer'}`);
+    experiment.reportNotConverged(
+      `brokers did not respond to the final audit: ${done ?? 'no response'}`,
+    );
 }
 
 function report({ judge, world }: Experiment, difference: Difference): void {
@@ -49,6 +51,6 @@ function report({ judge, world }: Experiment, difference: Difference): void {
     return;
   }
   const withinMs = microsToMs(settleWithinUs);
-  const about = { group, obstacle: `it goes on rebalancing (${told})`, withinMs };
+  const about = { group, obstacle: `it keeps rebalancing (${told})`, withinMs };
   judge.report(groupConverges, { ...found, group, about });
 }

@@ -93,7 +93,7 @@ async function setUp(experiment: Experiment): Promise<void> {
   world.addMachine('admin').start(administrator);
   await experiment.runWhile(() => created === undefined, world.now + setUpWithinUs);
   if (created !== null)
-    throw new Inconclusive(`the topics were not created: ${created ?? 'no answer'}`);
+    throw new Inconclusive(`the topics were not created: ${created ?? 'no response'}`);
 }
 
 async function warmUp(experiment: Experiment, orders: Orders): Promise<void> {

@@ -54,7 +54,7 @@ export async function readFinally(experiment: Experiment): Promise<boolean> {
   if (done === null) return true;
   if (done === undefined && hasTransactions(plan.workload)) reportHanging(experiment, waitsFor);
   experiment.reportNotConverged(
-    `the final reader did not get through: ${done ?? 'it still waits'}`,
+    `the final read did not complete: ${done ?? 'it is still waiting'}`,
   );
   return false;
 }
@@ -108,7 +108,7 @@ async function finalTopics(experiment: Experiment): Promise<readonly TopicPartit
   await experiment.runWhile(() => done === undefined, world.now + inspectWithinUs);
   if (done !== null)
     experiment.reportNotConverged(
-      `the brokers did not tell of the cluster: ${done ?? 'no answer'}`,
+      `the brokers did not describe the cluster: ${done ?? 'no response'}`,
     );
   return views.findLast(({ phase }) => phase === 'final')?.topics ?? [];
 }

@@ -9,22 +9,21 @@ import type { PropertyName } from '../properties/registry.ts';
 import type { Warning } from '../services/warnings.ts';
 
 /**
- * pass: everything promised held (or the one property that must break did, and no other). fail: a
- * property broke that must hold, or the one that must break did not. inconclusive: the trial could
- * not judge.
+ * `pass`: no property was violated, except an expected one. `fail`: a property was violated, or an
+ * expected violation did not happen. `inconclusive`: nothing could be checked.
  */
 export type Verdict = 'pass' | 'fail' | 'inconclusive';
 
 export interface ViolationReport {
   readonly property: PropertyName;
-  /** The facts of the case, by the names that the property gives them. */
+  /** The details of this violation, as the property defines them. */
   readonly about: About;
   /** Virtual milliseconds since the trial began. */
   readonly at: number;
   readonly evidence: readonly Evidence[];
-  /** What broke in the same partition as a mere consequence. */
+  /** Properties that were violated in the same partition as a consequence. */
   readonly brokeWith: readonly PropertyName[];
-  /** Of a property that the scenario brings: its words, since nobody else has them. */
+  /** The formatted messages of a custom property. */
   readonly words?: { readonly sentence: string; readonly said: string };
 }
 
@@ -54,9 +53,9 @@ export interface TrialResult {
   readonly scenario: string;
   readonly seed: string;
   readonly verdict: Verdict;
-  /** Why the verdict is what it is, where the violations do not say it; null otherwise. */
+  /** Explains a verdict that the violations do not explain; otherwise null. */
   readonly reason: string | null;
-  /** Of all that happened; empty for a trial that did not come to its end. */
+  /** A hash of all events; empty if the trial did not finish. */
   readonly digest: string;
   readonly virtualMs: number;
   readonly events: number;
@@ -66,14 +65,14 @@ export interface TrialResult {
     readonly consumed: number;
   };
   readonly faults: readonly FaultReport[];
-  /** How often each delay point held, by name; those that never did are left out. */
+  /** How often each delay point fired, by name. Points that never fired are omitted. */
   readonly points: Readonly<Record<string, number>>;
   readonly violations: readonly ViolationReport[];
-  /** Processes of the scenario's own, where it brings any. */
+  /** The processes of the scenario's `machines`. */
   readonly processes?: readonly ProcessRecord[];
   /** Anomalies of services that fail no trial. Only with `machines`, `load` or `expect`. */
   readonly warnings?: readonly Warning[];
-  /** The property that must break; null where all must hold. */
+  /** The property in the scenario's `breaks`, or null. */
   readonly expected: PropertyName | null;
 }
 

@@ -1,5 +1,6 @@
 import type { Violation } from '../checkers/contract.ts';
 import type { History } from '../history/history.ts';
+import { propertyLabel } from '../properties/names.ts';
 import type { PropertyName } from '../properties/registry.ts';
 import type { Verdict } from './result.ts';
 
@@ -20,7 +21,11 @@ export function verdictOf(trial: {
     ({ property }) => property !== expected && !known.includes(property),
   );
   if (unexpected !== undefined) {
-    const why = expected === null ? null : `${unexpected.property} broke, but only ${expected} may`;
+    const why =
+      expected === null
+        ? null
+        : `${propertyLabel(unexpected.property)} was violated, but only ` +
+          `${propertyLabel(expected)} is expected`;
     return { verdict: 'fail', reason: why };
   }
   if (reason !== null) return { verdict: 'inconclusive', reason };
@@ -32,7 +37,11 @@ export function verdictOf(trial: {
   if (!gotAnythingDone(history)) {
     return { verdict: 'inconclusive', reason: whyNothingWasAcknowledged(history) };
   }
-  if (expected !== null) return { verdict: 'fail', reason: `${expected} had to break and did not` };
+  if (expected !== null)
+    return {
+      verdict: 'fail',
+      reason: `expected a violation of ${propertyLabel(expected)}, but there was none`,
+    };
   return { verdict: 'pass', reason: null };
 }
 

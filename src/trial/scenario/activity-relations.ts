@@ -55,8 +55,8 @@ function actorProblems({ kind, by }: Activity, field: string, { workload }: Scen
   const [initial, most] = [initialOf[role], count[role]];
   if (by.startsWith(initial) && Number(by.slice(1)) <= most) return [];
   const choices =
-    most === 0 ? 'there is none' : `give ${initial}1${most > 1 ? ` to ${initial}${most}` : ''}`;
-  return [`${field}.by: "${by}" is no ${role} of this trial: ${choices}`];
+    most === 0 ? 'there is none' : `use ${initial}1${most > 1 ? ` to ${initial}${most}` : ''}`;
+  return [`${field}.by: "${by}" is not a valid ${role}: ${choices}`];
 }
 
 function timeProblems({ atMs }: Activity, field: string, { phases }: Scenario): string[] {
@@ -73,8 +73,8 @@ function topicProblems(
   const problems: string[] = [];
   if (deletes !== undefined && workload.versionsBack > mostBackWithIds) {
     problems.push(
-      `${field}: clients with versionsBack ${workload.versionsBack} cannot tell topics of one name ` +
-        `apart: leave it out, or give them ${mostBackWithIds} at most`,
+      `${field}: clients with versionsBack ${workload.versionsBack} cannot detect a ` +
+        `recreated topic: remove the activity, or use at most ${mostBackWithIds}`,
     );
   }
   if (needs !== undefined && !topics.has(needs)) {
@@ -85,7 +85,7 @@ function topicProblems(
   }
   for (const missing of coordinatedIn.filter((topic) => !topics.has(topic))) {
     const wanted = missing === offsetsTopic ? 'groups' : 'transactions';
-    problems.push(`${field}: this trial has no ${missing}: give workload.${wanted}`);
+    problems.push(`${field}: this trial has no ${missing}: set workload.${wanted}`);
   }
   if (creates !== undefined) {
     const { topic, replicationFactor, configs } = creates;
@@ -112,7 +112,7 @@ function topicProblems(
     const values = new Map(set as [string, string][]);
     const wrong = topic === null ? brokerConfigsProblem(values) : topicConfigsProblem(values);
     if (wrong !== null) problems.push(`${field}.configs: ${wrong}`);
-    if (Object.keys(configs).length === 0) problems.push(`${field}.configs: give one at least`);
+    if (Object.keys(configs).length === 0) problems.push(`${field}.configs: set at least one`);
   }
   return problems;
 }
@@ -121,7 +121,7 @@ function brokerProblems(activity: Activity, field: string, { cluster }: Scenario
   if (!('broker' in activity)) return [];
   const { broker } = activity;
   if (broker === '' || (Number(broker) >= 1 && Number(broker) <= cluster.brokers)) return [];
-  return [`${field}.broker: ${broker} is none of 1 to ${cluster.brokers}`];
+  return [`${field}.broker: ${broker} is not between 1 and ${cluster.brokers}`];
 }
 
 function groupProblems(
@@ -133,7 +133,7 @@ function groupProblems(
   const problems: string[] = [];
   const names = groupsOf(workload).map(({ name }) => name);
   if ('group' in activity && activity.group !== undefined && !names.includes(activity.group)) {
-    problems.push(`${field}.group: "${activity.group}" is none of workload.groups`);
+    problems.push(`${field}.group: "${activity.group}" is not one of workload.groups`);
   }
   if (activity.kind === 'resubscribe') problems.push(...selectionProblems(activity, field));
   if (configuresGroup === undefined) return problems;
@@ -141,7 +141,7 @@ function groupProblems(
   const values = entries.filter((entry): entry is [string, string] => entry[1] !== null);
   const wrong = groupConfigProblem(new Map(values));
   if (wrong !== null) problems.push(`${field}.configs: ${wrong}`);
-  if (entries.length === 0) problems.push(`${field}.configs: give one at least`);
+  if (entries.length === 0) problems.push(`${field}.configs: set at least one`);
   return problems;
 }
 
@@ -162,13 +162,13 @@ function countProblems(
   const made = consequences.reduce((sum, { creates }) => sum + (creates?.partitions ?? 0), 0);
   if (partitions + made > mostPartitions && (made > 0 || partitions > mostPartitions)) {
     problems.push(
-      `activities: ${partitions + made} partitions, with each topic that is created, are more ` +
-        `than ${mostPartitions}: create fewer`,
+      `activities: ${partitions + made} partitions, including created topics, exceed the ` +
+        `maximum of ${mostPartitions}: create fewer`,
     );
   }
   const lookUps = activities.filter(({ kind }) => kind === 'look-up').length;
   if (lookUps > mostLookUps)
-    problems.push(`activities: ${lookUps} of kind look-up are more than ${mostLookUps}`);
+    problems.push(`activities: ${lookUps} of kind look-up exceed the maximum of ${mostLookUps}`);
   return problems;
 }
 
@@ -179,8 +179,8 @@ export function drawnActivityProblems({ activities, phases }: Scenario): string[
   const bound = Math.ceil((2 * phases.chaosMs) / mostDrawn);
   if (everyMs >= bound) return [];
   return [
-    `activities.random.everyMs: ${everyMs} may make more than ${mostDrawn} activities in chaosMs ` +
-      `${phases.chaosMs}: give at least ${bound}`,
+    `activities.random.everyMs: ${everyMs} may generate more than ${mostDrawn} activities ` +
+      `in chaosMs ${phases.chaosMs}: use at least ${bound}`,
   ];
 }
 

@@ -34,9 +34,11 @@ const ofOurGroups: readonly (keyof GroupWorkload)[] = [
 export function clientProblems({ workload, activities, phases }: Scenario): string[] {
   const { client } = workload;
   if (client === undefined)
-    return workload.clientOptions === undefined ? [] : ['workload.clientOptions: name a client'];
+    return workload.clientOptions === undefined
+      ? []
+      : ['workload.clientOptions: it requires workload.client'];
   const usual = workloadSchema.parse({});
-  const why = `does nothing with workload.client "${client}": leave it out`;
+  const why = `has no effect with workload.client "${client}": remove it`;
   const problems = ours
     .filter((field) => !isSame(workload[field], usual[field]))
     .map((field) => `workload.${field}: ${why}`);

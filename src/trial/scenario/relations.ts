@@ -81,12 +81,15 @@ function workloadsProblems(workload: Workload): string[] {
   const problems = [...workloadProblems(workload, 'workload'), ...own];
   const count = workload.each?.length ?? 0;
   if (count > workload.producers) {
-    problems.push(`workload.each: ${count} are more than workload.producers ${workload.producers}`);
+    problems.push(
+      `workload.each: ${count} entries exceed workload.producers (${workload.producers})`,
+    );
   }
   for (const [index, { by }] of (workload.script ?? []).entries()) {
     if (Number(by.slice(1)) <= workload.producers) continue;
     problems.push(
-      `workload.script.${index}.by: "${by}" is none of workload.producers ${workload.producers}`,
+      `workload.script.${index}.by: "${by}" is not a producer: workload.producers is ` +
+        `${workload.producers}`,
     );
   }
   return problems;
@@ -107,15 +110,15 @@ function transactionProblems({ cluster, workload }: Scenario): string[] {
   }
   if (workload.versionsBack > mostBackWithTransactions) {
     problems.push(
-      `workload.versionsBack: ${workload.versionsBack}, and such clients find no coordinator of ` +
-        `transactions: ${mostBackWithTransactions} at most`,
+      `workload.versionsBack: with ${workload.versionsBack}, clients cannot find a ` +
+        `transaction coordinator: use at most ${mostBackWithTransactions}`,
     );
   }
   const hasResults = groupsOf(workload).some(({ commits }) => commits === 'with-results');
   if (hasResults && workload.versionsBack > mostBackWithResults) {
     problems.push(
-      `workload.versionsBack: ${workload.versionsBack}, and such members do not say who they are ` +
-        `when they commit with their results: ${mostBackWithResults} at most`,
+      `workload.versionsBack: with ${workload.versionsBack}, members cannot identify ` +
+        `themselves in a transactional commit: use at most ${mostBackWithResults}`,
     );
   }
   const wrong = topicConfigsProblem(new Map([['segment.bytes', String(bytes)]]));
@@ -131,20 +134,20 @@ function workloadProblems(workload: Workload, field: string): string[] {
   const problems: string[] = [];
   if (workload.transactions && !(idempotent && acks === 'all')) {
     problems.push(
-      `${field}.transactions: they go with acks: 'all' and idempotent: true only: give those, or ` +
+      `${field}.transactions: they require acks: 'all' and idempotent: true: set those, or ` +
         'transactions: false',
     );
   }
   if (idempotent && acks !== 'all') {
     problems.push(
-      `${field}.acks: ${acks} goes with idempotent: false only; idempotent is true by default ` +
-        "and needs acks: 'all'",
+      `${field}.acks: ${acks} requires idempotent: false; idempotent is true by default and ` +
+        "needs acks: 'all'",
     );
   }
   if (deliveryTimeoutMs < lingerMs + requestTimeoutMs) {
     problems.push(
       `${field}.deliveryTimeoutMs: ${deliveryTimeoutMs} is below lingerMs + requestTimeoutMs ` +
-        `(${lingerMs} + ${requestTimeoutMs}): give at least ${lingerMs + requestTimeoutMs}`,
+        `(${lingerMs} + ${requestTimeoutMs}): use at least ${lingerMs + requestTimeoutMs}`,
     );
   }
   return problems;
@@ -170,19 +173,19 @@ function loadProblems(
   const copies = Math.max(...topics.map(({ replicationFactor }) => replicationFactor));
   const usual = records * (recordBytes + recordOverheadBytes);
   const bytes = copies * (usual + extra.bytes);
-  const remedy = 'give a lower rate, shorter phases and faults, or smaller records';
+  const remedy = 'use a lower rate, shorter phases and faults, or smaller records';
   const problems: string[] = [];
   if (records > mostRecords) {
     problems.push(
-      `workload.recordsPerSecond: ${recordsPerSecond} are ${records} records in all phases, ` +
-        (extra.records > 0 ? 'with those of activities, ' : '') +
+      `workload.recordsPerSecond: ${recordsPerSecond} gives ${records} records over all phases, ` +
+        (extra.records > 0 ? 'including those of activities, ' : '') +
         `more than ${mostRecords}: ${remedy}`,
     );
   }
   if (bytes > mostBytes) {
     problems.push(
       `workload.recordBytes: ${recordBytes}, for ${records} records in ${copies} copies, ` +
-        `are more than ${mostBytes} bytes: ${remedy}`,
+        `exceeds ${mostBytes} bytes: ${remedy}`,
     );
   }
   return problems;
@@ -196,7 +199,7 @@ function topicProblems({ topics, cluster }: Scenario): string[] {
     const others = new Map(names.filter((_, i) => i !== index).map((other) => [other, null]));
     const problem = topicNameProblem(name);
     if (problem !== null) own.push(`${field}.name: ${problem}`);
-    if (names.indexOf(name) !== index) own.push(`${field}.name: "${name}" is there twice`);
+    if (names.indexOf(name) !== index) own.push(`${field}.name: "${name}" is defined twice`);
     const collision = new TopicNames(others).collidingWith(name);
     if (collision !== null) own.push(`${field}.name: "${name}" collides with "${collision}"`);
     if (replicationFactor > cluster.brokers) {
@@ -211,7 +214,9 @@ function topicProblems({ topics, cluster }: Scenario): string[] {
   });
   const partitions = topics.reduce((sum, topic) => sum + topic.partitions, 0);
   if (partitions > mostPartitions) {
-    problems.push(`topics: ${partitions} partitions in all are more than ${mostPartitions}`);
+    problems.push(
+      `topics: ${partitions} partitions in total exceed the maximum of ${mostPartitions}`,
+    );
   }
   return problems;
 }
@@ -274,12 +279,12 @@ function ownKindProblems({ faults }: Scenario, planned: readonly Fault[]): strin
   const twice = kinds.flatMap(({ name }, index) =>
     known.indexOf(name) === acceptedKindNames.length + index
       ? []
-      : [`faults.kinds.${index}: "${name}" is there twice: give another name`],
+      : [`faults.kinds.${index}: "${name}" is already defined: choose another name`],
   );
   const unknown = (random?.kinds ?? []).flatMap((name, index) =>
     known.includes(name)
       ? []
-      : [`faults.random.kinds.${index}: "${name}" is none of ${known.join(', ')}`],
+      : [`faults.random.kinds.${index}: "${name}" is not one of ${known.join(', ')}`],
   );
   const wrong = planned.flatMap((fault, index) =>
     ownFaultProblems(fault, kinds).map((problem) => `faults ${index} (${fault.kind}): ${problem}`),
@@ -297,16 +302,15 @@ function faultProblems({ faults, phases }: Scenario): string[] {
   const problems: string[] = [];
   if (shortest > longest) {
     problems.push(
-      `faults.random.durationMs: [${shortest}, ${longest}] ends before it begins: ` +
-        'give the shorter one first',
+      `faults.random.durationMs: [${shortest}, ${longest}] is reversed: put the shorter one first`,
     );
   }
   // Two faults are at least half of `everyMs` apart.
   const bound = Math.ceil((2 * mostAtOnce * phases.chaosMs) / mostDrawnFaults);
   if (everyMs < bound) {
     problems.push(
-      `faults.random.everyMs: ${everyMs} may make more than ${mostDrawnFaults} faults in chaosMs ` +
-        `${phases.chaosMs}: give at least ${bound}`,
+      `faults.random.everyMs: ${everyMs} may generate more than ${mostDrawnFaults} faults in ` +
+        `chaosMs ${phases.chaosMs}: use at least ${bound}`,
     );
   }
   return problems;

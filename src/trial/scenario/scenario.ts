@@ -36,44 +36,51 @@ const leastLatencyUs = 10;
 const mostLatencyUs = 10_000_000;
 
 export const clusterSchema = z.strictObject({
-  /** Brokers `b1`, `b2`, …; all are simulated in one thread. */
+  /** The number of brokers, named `b1`, `b2`, …. */
   brokers: z.int().min(1).max(9).default(3),
   /**
-   * `combined`: the first three brokers (or all, if fewer) are the quorum too; a number: so many
-   * nodes `k1`, `k2`, …
+   * With `combined`, the first three brokers are also controllers. A number creates that many
+   * dedicated controllers `k1`, `k2`, ….
    */
   controllers: z.union([z.literal('combined'), z.int().min(1).max(7)]).default('combined'),
-  /** Log directories of each broker, as if each were a disk of its own (JBOD). */
+  /** Log directories per broker. Each acts as a separate disk (JBOD). */
   logDirectories: z.int().min(1).max(8).default(1),
-  /** Racks, dealt to brokers in turn. */
+  /** Rack names, assigned to the brokers in turn. */
   racks: z.array(z.string().min(1).max(100)).max(9).default([]),
+  /** Broker and controller settings. */
   settings: settingsSchema.prefault({}),
 });
 
 export const topicSchema = z.strictObject({
+  /** The topic's name. */
   name: z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/),
-  /** Every consumer reads every partition, and every checker follows each replica. */
+  /** The number of partitions. */
   partitions: z.int().min(1).max(64).default(6),
+  /** At most `cluster.brokers`. */
   replicationFactor: z.int().min(1).max(9).default(3),
-  /** Kafka's topic configurations, for instance `{ 'min.insync.replicas': '2' }`. */
+  /** Kafka topic settings, such as `{ 'min.insync.replicas': '2' }`. */
   configs: z.record(z.string(), z.string()).default({}),
 });
 
 export const phasesSchema = z.strictObject({
+  /** Time under load before the first fault. */
   warmUpMs: z.int().min(0).max(hourMs).default(5_000),
+  /** Time during which faults are injected. */
   chaosMs: z.int().min(0).max(dayMs).default(60_000),
-  /** Within this time after the last fault the cluster must be whole. */
+  /** The cluster must be healthy this long after the faults end. */
   healWithinMs: z.int().min(1000).max(hourMs).default(60_000),
-  /** Producers send nothing until then: what is idle has to heal as well. */
+  /** If true, producers send nothing while the cluster heals. */
   healsIdle: z.boolean().default(false),
-  /** Load goes on for so long after the cluster is whole. */
+  /** Time under load after the cluster is healthy again. */
   calmMs: z.int().min(0).max(hourMs).default(5_000),
 });
 
 export const networkSchema = z.strictObject({
+  /** Base one-way latency in microseconds. */
   latencyUs: z.int().min(leastLatencyUs).max(mostLatencyUs).default(300),
+  /** Random extra latency in microseconds. */
   jitterUs: z.int().min(0).max(mostLatencyUs).default(200),
-  /** Per mille of messages that take the heavy tail. */
+  /** Messages per thousand that get a much longer delay. */
   tailPerMille: z.int().min(0).max(1000).default(5),
 });
 
@@ -84,23 +91,23 @@ const kindNameSchema = z.string().min(1).max(100) as unknown as z.ZodType<
 >;
 
 const faultsSchema = z.strictObject({
-  /** Kinds of the scenario's own, beside ours. */
+  /** Custom fault kinds, from `faultKind()`. */
   kinds: z
-    .array(z.custom<AnyFaultKind>(isFaultKind, 'expected what faultKind({ … }) gives'))
+    .array(z.custom<AnyFaultKind>(isFaultKind, 'expected the result of faultKind({ … })'))
     .max(100)
     .default([]),
-  /** Faults that strike in every trial, as written. */
+  /** Faults that are injected in every trial. */
   script: z.array(faultSchema).max(1_000).default([]),
-  /**
-   * Faults that the seed draws: about one every `everyMs`, of a mix of these kinds that each seed
-   * draws anew.
-   */
+  /** Faults that each seed generates, with its own mix of the listed kinds. */
   random: z
     .strictObject({
+      /** Mean time between faults. */
       everyMs: z.int().min(100).max(dayMs),
+      /** The fault kinds to choose from. */
       kinds: z.array(kindNameSchema).min(1).max(100),
-      /** Whom they strike; drawn over all kinds of target where it is not given. */
+      /** Allowed targets. Default: all kinds of target. */
       targets: z.array(z.string().min(1).max(300)).min(1).max(100).optional(),
+      /** The shortest and the longest duration. */
       durationMs: z
         .tuple([z.int().min(0).max(halfDayMs), z.int().min(1).max(halfDayMs)])
         .default([1_000, 12_000]),
@@ -111,17 +118,19 @@ const faultsSchema = z.strictObject({
    * every `everyMs`. It is the default of a scenario with `load` and no `faults`.
    */
   service: z.strictObject({ everyMs: z.int().min(500).max(dayMs).default(6_000) }).optional(),
-  /** Whether the seed draws delay points beside random faults. */
+  /** Whether seeds add delay points to `faults.random`. Default: `random`. */
   points: randomOrNone.default('drawn'),
 });
 
 const activitiesSchema = z.strictObject({
-  /** What clients do in every trial, as written. */
+  /** Activities that run in every trial. */
   script: z.array(activitySchema).max(1_000).default([]),
-  /** What the seed draws: about one every `everyMs`, of a mix of these kinds that it draws anew. */
+  /** Activities that each seed generates, with its own mix of the listed kinds. */
   random: z
     .strictObject({
+      /** Mean time between activities. */
       everyMs: z.int().min(100).max(dayMs),
+      /** The activity kinds to choose from. */
       kinds: z.array(z.enum(activityKindNames)).min(1).max(100),
     })
     .optional(),
@@ -138,65 +147,75 @@ const aFunction = <F>() =>
 
 /** The same shapes as those by which every trial is judged. */
 const judgeSchema = z.strictObject({
+  /** The properties that your checks report, from `property()`. */
   properties: z
-    .array(z.custom<OwnProperty>(isProperty, 'expected what property({ … }) gives'))
+    .array(z.custom<OwnProperty>(isProperty, 'expected the result of property({ … })'))
     .default([]),
+  /** Functions that examine the history when a trial ends. */
   checkers: z.array(aFunction<Checker>()).default([]),
+  /** Functions that create an invariant for each trial. */
   invariants: z.array(aFunction<OwnJudging['invariants'][number]>()).default([]),
 });
 
 export const scenarioSchema = z.strictObject({
-  /** The file's name without its ending: a folder of results is called so. */
+  /** Must equal the file name without its extension. It names the results directory. */
   name: z
     .string()
     .max(100)
     .regex(/^[a-z0-9-]+$/, 'lower case letters, digits and hyphens'),
-  /** First sentence: what it does, for `ordeal list`. Then what is promised and why. */
+  /** What happens and what must hold. `ordeal list` shows the first sentence. */
   description: z.string().min(10),
+  /** Brokers, controllers and their settings. */
   cluster: clusterSchema.prefault({}),
+  /** Topics that are created at the start. Default: `orders`. */
   topics: z
     .array(topicSchema)
     .min(1)
     .max(20)
     .default([topicSchema.parse({ name: 'orders' })]),
+  /** The built-in producers and consumers. */
   workload: workloadSchema.prefault({}),
-  /** Processes of the scenario's own, by name: services, or a workload that is not ours. */
+  /** Your services and other processes, by name. */
   machines: machinesSchema.default({}),
   /** Your own records, written at a steady rate. It turns the built-in workload off by default. */
   load: z.array(loadSchema).max(20).default([]),
   /** What the services must do with their inputs: a list of `flow({ … })`. */
   expect: z.array(flowSchema).max(20).default([]),
+  /** The durations of a trial's phases. */
   phases: phasesSchema.prefault({}),
+  /** Scripted and generated faults. */
   faults: faultsSchema.prefault({}),
-  /** What clients do beside sending and reading at a steady rate. */
+  /** Client operations in addition to the steady load. */
   activities: activitiesSchema.prefault({}),
+  /** The latency of all links. */
   network: networkSchema.prefault({}),
   /**
-   * Whether the seed draws machines that are held down once the cluster is whole again, as many as
-   * it must serve without. None on a network with more than 5 ms of latency and jitter.
+   * With `random`, half of the seeds keep as many machines down after healing as the configuration
+   * tolerates, and sends must still succeed. It needs latency plus jitter of at most 5 ms. Default:
+   * `none`.
    */
   limp: randomOrNone.default('none'),
   /**
-   * Each seed draws the configuration too: cluster, topics, settings, clients, load and network,
-   * from the ranges of the documentation. What the scenario says of them counts for nothing.
+   * Each seed generates its own cluster, topics, workload, phases and network, and the scenario's
+   * values for them are ignored.
    */
   swarm: z.boolean().default(false),
-  /** What some trial of a sweep should reach; `--coverage` tells what none did. */
+  /**
+   * Situations that some trial of a sweep should reach: names passed to `sometimes()`, or triggers
+   * with a `name`.
+   */
   sometimes: sometimesSchema.default([]),
   /** Custom properties, checkers and invariants. They run in addition to the built-in ones. */
   checks: judgeSchema.optional(),
   /** Alias of `checks`. */
   judge: judgeSchema.prefault({}),
-  /**
-   * A regression: each of its trials runs this plan, whatever the seed, as `plan.json` has it. It
-   * says all that the scenario could say of cluster, load and faults.
-   */
+  /** For a regression test: every trial runs this plan, in the format of `plan.json`. */
   plan: z.record(z.string(), z.unknown()).optional(),
-  /** Bounds in virtual time. */
+  /** Latency and availability bounds in virtual time. */
   promises: z.array(promiseSchema).max(100).default([]),
-  /** Beyond the promise: the one property that must break. Without it, all must hold. */
+  /** A property that must be violated. The trial passes only if it is. */
   breaks: propertyNameSchema.optional(),
-  /** What its clients are known to break: it is told, and fails no trial. */
+  /** Properties whose violations are reported but fail no trial. */
   mayBreak: z.array(propertyNameSchema).default([]),
 });
 
@@ -205,13 +224,14 @@ export type Scenario = z.output<typeof scenarioSchema>;
 /** What a scenario file gives. `docs/reference/scenario.md` has the fields. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
 
-/** What is wrong with a scenario or plan, field by field. */
+/** An invalid scenario or plan. The message names each invalid field. */
 export class InvalidInputError extends Error {
   override readonly name = 'InvalidInputError';
 }
 
 /**
- * Checks a scenario and fills in its defaults. Throws InvalidInputError naming each wrong field.
+ * Validates a scenario and fills in its defaults. Throws InvalidInputError naming each invalid
+ * field.
  */
 export function scenario(input: ScenarioInput): Scenario {
   const parsed = scenarioSchema.safeParse(withServiceDefaults(input));

@@ -20,6 +20,6 @@ export type Sometimes = z.output<typeof sometimesSchema>[number];
 export function sometimesProblems(hopes: readonly Sometimes[]): string[] {
   const names = hopes.map((hope) => (typeof hope === 'string' ? hope : hope.name));
   return names.flatMap((name, index) =>
-    names.indexOf(name) === index ? [] : [`sometimes.${index}: "${name}" is there twice`],
+    names.indexOf(name) === index ? [] : [`sometimes.${index}: "${name}" is defined twice`],
   );
 }

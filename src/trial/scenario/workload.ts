@@ -24,23 +24,25 @@ const producerFields = {
 };
 
 const shapeFields = {
-  /** Records without a key, which any partition may get; and without a value. */
+  /** Records per thousand without a key. */
   nullKeysPerMille: perMille.optional(),
+  /** Records per thousand without a value. */
   nullValuesPerMille: perMille.optional(),
-  /** So many headers a record. */
+  /** Headers per record. */
   headers: z.int().min(0).max(10).optional(),
-  /** Records carry the time of their event, up to so long ago: times do not rise through a log. */
+  /** Record timestamps are up to this far in the past. */
   backdatedMs: z.int().min(0).max(hourMs).optional(),
 };
 
 /** How a producer writes in transactions: each of so many records, at the steady rate. */
 export const transactionsSchema = z.strictObject({
+  /** Records per transaction. */
   records: z.int().min(1).max(1000).default(5),
-  /** So many of a thousand are aborted by their producer. */
+  /** Transactions per thousand that the producer aborts. */
   abortPerMille: perMille.default(200),
-  /** `transaction.timeout.ms`: one that is open for longer is aborted by the cluster. */
+  /** `transaction.timeout.ms`. */
   timeoutMs: z.int().min(100).max(900_000).default(10_000),
-  /** The newest protocol that the producer speaks, where the cluster has it too (KIP-890). */
+  /** The newest transaction protocol that the producer supports (KIP-890). */
   protocol: z.union([z.literal(1), z.literal(2)]).default(2),
 });
 
@@ -48,9 +50,13 @@ const bytes = z.int().min(1).max(2_147_483_647);
 
 /** `fetch.min.bytes`, `fetch.max.wait.ms`, `fetch.max.bytes`, `max.partition.fetch.bytes`. */
 const fetchSchema = z.strictObject({
+  /** `fetch.min.bytes`. */
   minBytes: bytes.exactOptional(),
+  /** `fetch.max.wait.ms`. */
   maxWaitMs: z.int().min(10).max(1_000).exactOptional(),
+  /** `fetch.max.bytes`. */
   maxBytes: bytes.exactOptional(),
+  /** `max.partition.fetch.bytes`. */
   maxPartitionBytes: bytes.exactOptional(),
 });
 
@@ -76,15 +82,19 @@ export const foreignClients = {
 
 /** What such a package's producer and consumer are made with, beside what the workload says. */
 const clientOptionsSchema = z.strictObject({
+  /** Passed to the package's producer. */
   producer: z.record(z.string(), z.json()).optional(),
+  /** Passed to the package's consumer. */
   consumer: z.record(z.string(), z.json()).optional(),
 });
 
 /** One record, as it is written down: by whom, when, and where it goes. */
 const scriptedSchema = z.strictObject({
+  /** The producer, such as `p1`. */
   by: z.string().regex(/^p[1-9][0-9]?$/, 'a producer: p1, p2'),
-  /** Milliseconds since chaos began; below zero while the cluster warms up. */
+  /** Milliseconds from the start of chaos; negative during the warm-up. */
   atMs: z.int().min(-hourMs).max(dayMs),
+  /** The topic to send to. */
   topic: z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/),
   /** One of the producer's keys; null for a record without a key. */
   key: z.int().min(0).max(10_000).nullable(),
@@ -107,43 +117,53 @@ export const mostBackWithTransactions = 5;
 export const mostBackWithResults = 2;
 
 export const workloadSchema = z.strictObject({
-  /** Producers, members of groups and administrator use this package; ours without it. */
+  /** The npm client for producers, group members and the admin client. Default: Ordeal's own. */
   client: z.enum(['kafkajs', 'platformatic']).optional(),
+  /** Extra options for that client. */
   clientOptions: clientOptionsSchema.optional(),
-  /** None where machines of the scenario's own are all that works. */
+  /** The number of producers, `p1`, `p2`, …. */
   producers: z.int().min(0).max(mostProducers).default(3),
-  /** Each consumer reads every partition. */
+  /** The number of consumers, `c1`, `c2`, …. Each reads every partition, without a group. */
   consumers: z.int().min(0).max(16).default(3),
-  /** Of all producers together, virtual. */
+  /** The total rate of all producers. */
   recordsPerSecond: z.int().min(1).max(10_000).default(50),
+  /** The size of a record's value. */
   recordBytes: producerFields.recordBytes,
+  /** Distinct keys per producer. */
   keysPerProducer: z.int().min(1).max(10_000).default(12),
+  /** `acks`. 0 and 1 require `idempotent: false`. */
   acks: producerFields.acks,
+  /** `enable.idempotence`. */
   idempotent: producerFields.idempotent,
+  /** `max.in.flight.requests.per.connection`. */
   maxInFlight: producerFields.maxInFlight,
+  /** `linger.ms`. */
   lingerMs: producerFields.lingerMs,
+  /** `compression.type`. */
   compression: producerFields.compression,
   ...shapeFields,
-  /** Producers write in transactions; `false`, of a single one: it does not. */
+  /** If set, producers write in transactions. */
   transactions: z.union([transactionsSchema, z.literal(false)]).optional(),
-  /** What consumers read; committed records where anybody writes transactions. */
+  /** `isolation.level`. Default: `read_committed` if any client uses transactions. */
   isolation: z.enum(['read_committed', 'read_uncommitted']).optional(),
-  /** How those fetch that read every partition; as Kafka's own client where nothing is said. */
+  /** Fetch settings of the consumers. The defaults are Kafka's. */
   fetch: fetchSchema.optional(),
-  /**
-   * Of each API clients speak a version that is older by so many, where there is one. Members of
-   * groups always know topics by their ids.
-   */
+  /** Clients use API versions this many below the newest. Group members always use topic ids. */
   versionsBack: z.int().min(0).max(10).default(0),
+  /** `request.timeout.ms`. */
   requestTimeoutMs: z.int().min(100).max(hourMs).default(30_000),
+  /** `delivery.timeout.ms`. At least `lingerMs + requestTimeoutMs`. */
   deliveryTimeoutMs: z.int().min(200).max(hourMs).default(120_000),
-  /** These records are sent, as written, and none at a steady rate. */
+  /** Sends exactly these records instead of a steady rate. */
   script: z.array(scriptedSchema).max(mostScripted).optional(),
-  /** The first producer has the first of these in place of what is said above, and so on. */
+  /**
+   * Overrides for the first producer, the second and so on: `recordBytes`, `acks`, `idempotent`,
+   * `maxInFlight`, `lingerMs`, `compression`, `transactions` and the record options.
+   */
   each: z.array(ownSchema).max(mostProducers).optional(),
-  /** Consumer groups, beside the consumers that read everything. */
+  /** Consumer groups, in addition to `consumers`. */
   groups: z.array(groupSchema).min(1).max(mostGroups).optional(),
-  /** Beyond the promise: rules of the producers' client that are wrong on purpose. */
+  /** Bugs to inject into the producers, such as `first-batches-together`. */
   wrongRules: z.array(z.enum(wrongClientRuleNames)).max(100).default([]),
 });
 

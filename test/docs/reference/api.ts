@@ -62,7 +62,14 @@ function fieldList(sources: Sources, type: Type, at: Node): string {
       const own = checker
         .typeToString(checker.getTypeOfSymbol(field)!, at, inFull)
         .replaceAll(' | undefined', '');
-      const short = own.length <= longestInline ? own : own.endsWith('[]') ? '{ … }[]' : '{ … }';
+      const short =
+        own.length <= longestInline
+          ? own
+          : own.startsWith('((')
+            ? '(…) => …'
+            : own.endsWith('[]')
+              ? '{ … }[]'
+              : '{ … }';
       const mark = (field.flags & SymbolFlags.Optional) === 0 ? '' : '?';
       return `${comment === '' ? '' : `  /** ${comment} */\n`}  ${field.name}${mark}: ${short};\n`;
     });

@@ -40,7 +40,7 @@ describe('a foreign client', () => {
   it('is asked for nothing that it cannot do', () => {
     const workload = { ...struck.workload, client: 'kafkajs', lingerMs: 7 } as const;
     expect(() => scenario({ ...struck, workload })).toThrow(
-      'workload.lingerMs: does nothing with workload.client "kafkajs": leave it out',
+      'workload.lingerMs: has no effect with workload.client "kafkajs": remove it',
     );
   });
 });

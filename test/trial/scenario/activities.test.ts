@@ -49,7 +49,7 @@ describe('activities of a scenario', () => {
     [{ kind: 'alter-topic', by, topic: 'orders', configs: {} }, 'configs: give one at least'],
     [{ kind: 'alter-broker', by, configs: { 'node.id': '3' } }, 'node.id'],
     [{ kind: 'alter-broker', by, broker: '7', configs: { 'log.roll.ms': '9' } }, 'none of 1 to 3'],
-    [{ kind: 'read-metadata', by, broker: 4 }, '(read-metadata).broker: 4 is none of 1 to 3'],
+    [{ kind: 'read-metadata', by, broker: 4 }, '(read-metadata).broker: 4 is not between 1 and 3'],
   ])('are refused with the field where they are wrong: %#', (activity, field) => {
     expect(() => mine(activity)).toThrow(field);
   });

@@ -56,7 +56,7 @@ const refused: readonly [object, string][] = [
   ],
   [{ workload: { recordBytes: 1_000_000 } }, 'workload.recordBytes: 1000000, for'],
   [{ topics: [{ name: 'a', replicationFactor: 4 }] }, 'replicationFactor: 4 needs as many brokers'],
-  [{ topics: [{ name: 'a' }, { name: 'a' }] }, 'topics.1.name: "a" is there twice'],
+  [{ topics: [{ name: 'a' }, { name: 'a' }] }, 'topics.1.name: "a" is defined twice'],
   [{ topics: [{ name: 'a.b' }, { name: 'a_b' }] }, '"a.b" collides with "a_b"'],
   [{ topics: [{ name: '..' }] }, 'topics.0.name: Topic name is invalid'],
   [{ topics: [{ name: 'a', configs: { 'min.isr': '2' } }] }, 'Unknown topic config name: min.isr'],
