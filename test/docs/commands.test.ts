@@ -52,7 +52,7 @@ const commands = new Set(
 
 const servers: ChildProcess[] = [];
 
-/** Starts a process that runs until it is stopped, and waits for the output that says it is ready. */
+/** Starts a process that runs until it is stopped, and waits until it is ready. */
 function started(command: string, words: readonly string[], ready: RegExp): Promise<void> {
   const child = spawn(command, words, { cwd: project.path, stdio: 'pipe' });
   servers.push(child);

@@ -50,12 +50,12 @@ describe('the story of a group', () => {
       ...[...crashed(9_000, 'm1'), generation(9_500, 'b2', 2), generation(9_900, 'b2', 3)],
     ];
     expect(tellsOf([read], trace)).toEqual([
-      'm1 is given orders-0, in generation 1 of group billing.',
+      'm1 is assigned orders-0, in generation 1 of group billing.',
       'm1 reads value 5 at offset 0 of orders-0.',
       'm1 commits offset 1 of orders-0 for group billing, which marks offset 0 as processed.',
       'm1 crashes, and is back after a moment.',
-      '! m1 dies. Offset 0 of orders-0 is committed, so the group will not read it again.',
-      'm1 is given orders-0, in generation 2 of group billing. It resumes from the committed offset 1.',
+      '! m1 crashes. Offset 0 of orders-0 is committed, so the group will not read it again.',
+      'm1 is assigned orders-0, in generation 2 of group billing. It resumes from the committed offset 1.',
     ]);
   });
 
@@ -73,10 +73,10 @@ describe('the story of a group', () => {
       ...[generation(5_000, 'b1', 2), stored(6_000, 1)],
     ];
     expect(tellsOf([result(0), result(1)], trace).slice(0, -2)).toEqual([
-      'm1 is given orders-0, in generation 1 of group billing.',
+      'm1 is assigned orders-0, in generation 1 of group billing.',
       'b3 stores the result of offset 0 of orders-0 at offset 0 of results-0.',
       'b2, coordinator of billing, crashes, and is back after a moment.',
-      '! m1 is given orders-0, in generation 2 of group billing. No offset is committed, so it uses the reset policy.',
+      '! m1 is assigned orders-0, in generation 2 of group billing. No offset is committed, so it uses the reset policy.',
       'b3 stores the result of offset 0 of orders-0 a second time, at offset 1 of results-0.',
     ]);
   });

@@ -54,8 +54,8 @@ export function scenarioPage(sources: Sources): string {
     '## Node settings',
     "`cluster.settings` uses Kafka's names in camel case and Kafka 4's defaults. [Settings](settings.md) describes them.",
     table(
-      ['field', 'values', 'default'],
-      fieldsOf(settingsSchema).map(({ name, type, fallback }) => [code(name), type, fallback]),
+      ['field', 'values'],
+      fieldsOf(settingsSchema).map(({ name, type }) => [code(name), type]),
     ),
   );
 }

@@ -108,7 +108,7 @@ describe('consumer groups of a scenario', () => {
     [
       'a group that is not there',
       { by: 'a1', kind: 'delete-group', group: 'stock' },
-      '"stock" is none of workload.groups',
+      '"stock" is not one of workload.groups',
     ],
     [
       'a setting that groups do not have',

@@ -144,7 +144,7 @@ describe('a trial', () => {
     const { result } = await runTrial(scenario({ ...steady, breaks: 'lost-write' }), '1');
     expect(result).toMatchObject({
       verdict: 'fail',
-      reason: 'lost-write had to break and did not',
+      reason: 'expected a violation of lost-write, but there was none',
     });
   });
 
