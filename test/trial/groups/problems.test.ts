@@ -50,8 +50,7 @@ describe('consumer groups of a scenario', () => {
     [
       'a session that the coordinator refuses',
       { name: 'a', sessionTimeoutMs: 2_000 },
-      "workload.groups.1.sessionTimeoutMs: 2000 is not within cluster.settings' " +
-        'groupMinSessionTimeoutMs 6000',
+      "workload.groups.1.sessionTimeoutMs: 2000 must be between cluster.settings.groupMinSessionTimeoutMs (6000)',
     ],
     [
       'heartbeats as seldom as sessions last',
@@ -104,7 +103,7 @@ describe('consumer groups of a scenario', () => {
   });
 
   it.each<[string, object, string]>([
-    ['a member that is not there', { by: 'm4', kind: 'join-late' }, '"m4" is no member'],
+    ['a member that is not there', { by: 'm4', kind: 'join-late' }, '"m4" is not a valid member'],
     [
       'a group that is not there',
       { by: 'a1', kind: 'delete-group', group: 'stock' },

@@ -64,7 +64,7 @@ describe('activities of a scenario', () => {
     expect(() => mine(many)).toThrow('exceed the maximum of 512');
     const burst = { kind: 'burst', by: 'p1', records: 10_000 };
     expect(() => mine(Array.from({ length: 200 }, () => burst))).toThrow(
-      'with those of activities',
+      'including those of activities',
     );
     const large = { kind: 'large-records', by: 'p1', records: 100, recordBytes: 900_000 };
     expect(() => mine(Array.from({ length: 8 }, () => large))).toThrow('workload.recordBytes');
