@@ -50,7 +50,7 @@ describe('consumer groups of a scenario', () => {
     [
       'a session that the coordinator refuses',
       { name: 'a', sessionTimeoutMs: 2_000 },
-      "workload.groups.1.sessionTimeoutMs: 2000 must be between cluster.settings.groupMinSessionTimeoutMs (6000)',
+      'workload.groups.1.sessionTimeoutMs: 2000 must be between cluster.settings.groupMinSessionTimeoutMs (6000)',
     ],
     [
       'heartbeats as seldom as sessions last',
