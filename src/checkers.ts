@@ -1,4 +1,4 @@
-/** What a scenario's own checkers and invariants are made of: the shapes that ours have. */
+/** Types and evidence helpers for custom checkers and invariants. */
 export type {
   Case,
   Checker,

@@ -1,4 +1,4 @@
-/** What a scenario file imports, and what runs scenarios from code. */
+/** Defines scenarios and runs them from code. */
 export { sometimes } from './base/mark.ts';
 export { explain, type HuntOptions, hunt, type TrialInput, trial } from './run-here.ts';
 export type { FaultContext } from './trial/arena/arena.ts';

@@ -1,6 +1,6 @@
 /**
- * What a process imports to tell its trial what it does. On trial the trial answers; anywhere else
- * nothing of it does anything, so the code of a service can keep it.
+ * Lets a process add operations and facts to a trial's history. Outside a trial these functions do
+ * nothing, so they can stay in production code.
  */
 import type { OpenOperation, ProcessTrial, Told } from './trial/processes/process-trial.ts';
 
@@ -8,17 +8,17 @@ export type { OpenOperation, ProcessTrial, Told };
 
 const nobodyAsks: OpenOperation = { ok() {}, fail() {}, info() {} };
 
-/** Where the cluster is: `b1:9092`, … Empty where there is no trial. */
+/** The brokers' addresses, such as `b1:9092`. Empty outside a trial. */
 export const brokers: ProcessTrial['brokers'] = [];
 
-/** True from the moment when no new work is to be begun. */
+/** True once the process should start no new work. */
 export const finished: ProcessTrial['finished'] = () => false;
 
-/** Something begins whose outcome matters; it stands in the history for checkers. */
+/** Starts an operation. The history records it with its outcome. */
 export const operation: ProcessTrial['operation'] = () => nobodyAsks;
 
-/** A fact of this moment, for checkers: a balance, a decision. */
+/** Records a fact for checkers, such as a balance. */
 export const report: ProcessTrial['report'] = () => {};
 
-/** Something was reached that some trial of a sweep should reach. */
+/** Records that a situation was reached, for `--coverage`. */
 export const sometimes: ProcessTrial['sometimes'] = () => {};

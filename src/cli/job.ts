@@ -203,7 +203,7 @@ export async function searchJob(job: SearchJob, watch?: Watch): Promise<SearchRe
 export function rulesOf(bug: string | null): Partial<RulesOnTrial> {
   if (bug === null) return {};
   const exhibit = exhibitOf(bug);
-  if (exhibit === undefined) throw new UsageError(`--bug: "${bug}" is not in the museum`);
+  if (exhibit === undefined) throw new UsageError(`--bug: unknown bug "${bug}": see ordeal bugs`);
   const { nodes, clients } = swapped(exhibit.rules);
   return { rules: nodes, clientRules: clients };
 }

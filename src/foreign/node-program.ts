@@ -20,13 +20,13 @@ export interface NodeProgramOptions extends CodeObservers {
    * package.json above the entry. Writes go to the simulated disk.
    */
   readonly cwd?: string | URL | undefined;
-  /** `process.argv` behind the entry. */
+  /** The arguments in `process.argv`. */
   readonly args?: readonly string[];
-  /** `process.env`, whole: nothing of the real environment is there. */
+  /** All of `process.env`. The real environment is not visible. */
   readonly env?: Readonly<Record<string, string>>;
-  /** Is given what the process writes to its standard output and error. */
+  /** Receives the process's standard output and error. */
   readonly onOutput?: (stream: Output, text: string, host: Host) => void;
-  /** Modules that the trial gives to the program, by specifier: made anew for each process. */
+  /** Extra modules by specifier. Each function is called once per process. */
   readonly provide?: Readonly<Record<string, (host: Host) => unknown>>;
 }
 

@@ -29,7 +29,7 @@ describe('ordeal replay', () => {
 
   it('is the same run without its trace', async () => {
     const { code, stdout } = await here('replay', 'calm', '--seed', '3', '--verify');
-    expect(stdout).toContain('the same without a trace, event by event\n');
+    expect(stdout).toContain('verified: a run without tracing had the same events\n');
     expect(code).toBe(0);
     const fickle = await here(
       'replay',

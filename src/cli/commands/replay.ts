@@ -88,7 +88,7 @@ async function replayIn(
   const { record, unsaved, internal, thrown } = result;
   if (internal !== null) process.stderr.write(`ordeal: internal error: ${internal}\n`);
   if (thrown !== null) process.stderr.write(`ordeal: ${thrown}\n`);
-  if (unsaved !== null) process.stderr.write(`ordeal: results are not kept: ${unsaved}\n`);
+  if (unsaved !== null) process.stderr.write(`ordeal: could not save the results: ${unsaved}\n`);
   const isKept = record.digest !== '' && unsaved === null;
   const again = flags.plan ?? (isKept ? join(folder, planName) : null);
   const outputDir = flags.outputDir ?? null;
@@ -115,7 +115,9 @@ async function isTheSame(workers: Workers, repetition: Repetition): Promise<bool
   const difference = await workers.ask(1, 'repeat', repetition);
   rmSync(repetition.digestsFile, { force: true });
   process.stdout.write(
-    difference === null ? 'the same without a trace, event by event\n' : differenceLine(difference),
+    difference === null
+      ? 'verified: a run without tracing had the same events\n'
+      : differenceLine(difference),
   );
   return difference === null;
 }
@@ -138,7 +140,7 @@ function inspected(trace: string, untilUs: number): string {
 
 async function explainOnPage(replayed: Replayed): Promise<void> {
   const problem = await writeFailurePage(replayed);
-  if (problem !== null) process.stderr.write(`ordeal: no page: ${problem}\n`);
+  if (problem !== null) process.stderr.write(`ordeal: could not write the report: ${problem}\n`);
   else process.stdout.write(`report: ${join(replayed.folder, pageName)}\n`);
 }
 

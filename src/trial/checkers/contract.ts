@@ -15,30 +15,30 @@ import type { GroupLogs } from './groups/group-logs.ts';
 import type { DemandHandlers, ReceiptHandlers, StatementHandlers } from './statements/contract.ts';
 import type { VersionOrder } from './version-order.ts';
 
-/** A broken property: the facts of this case, and the few events that prove it. */
+/** A violation of a property, with its details and evidence. */
 export interface Violation {
   readonly property: PropertyName;
   readonly about: About;
   /** Virtual time at which it was seen. */
   readonly atUs: Micros;
-  /** What it is about, for folding consequences into causes; null for the cluster. */
+  /** Used to group consequences with their cause; null for the whole cluster. */
   readonly partition: string | null;
   readonly evidence: readonly Evidence[];
-  /** What broke in the same partition as a mere consequence. */
+  /** Properties that were violated in the same partition as a consequence. */
   readonly brokeWith: readonly PropertyName[];
 }
 
-/** Nothing is told without proof. */
+/** At least one piece of evidence. */
 export type Proof = readonly [Evidence, ...Evidence[]];
 
-/** One case of a broken property, as who finds it reports it. */
+/** One violation, as a checker reports it. */
 export interface Finding<Case extends About> {
   readonly about: Case;
   readonly atUs: Micros;
   readonly partition: string | null;
-  /** Whose record it is about: what producers are promised differs. */
+  /** The producer of the record, whose settings determine its guarantees. */
   readonly producer?: number;
-  /** Whose application it is about, likewise. */
+  /** The consumer group, whose settings determine its guarantees. */
   readonly group?: string;
   readonly evidence: Proof;
 }
@@ -59,43 +59,43 @@ export interface Invariant {
   readonly demands?: DemandHandlers;
   /** Alias of `onReceive`. */
   readonly receipts?: ReceiptHandlers;
-  /** One function for each kind of observation that it looks at: few concern an invariant. */
+  /** Handlers by kind of cluster event. */
   readonly on?: Handlers;
-  /** Is shown all kinds that `on` does not name. */
+  /** Called for every kind of event that `on` does not handle. */
   observe?(seen: Seen): void;
-  /** A node returned with an empty disk: it is held to nothing that it knew before. */
+  /** Called when a node restarts with an empty disk. */
   diskReplaced?(node: NodeId): void;
 }
 
-/** Everything the clients' side is judged by. */
+/** What a checker gets when a trial ends. */
 export interface Case {
   readonly history: History;
   readonly order: VersionOrder;
   readonly guarantees: Guarantees;
-  /** Below which offset records of a partition were deleted, as its replicas showed. */
+  /** The offset below which a partition's records were deleted. */
   readonly deletedBelow: (partition: string) => Offset;
-  /** Topics with such a partition, whether or not anybody has read it. */
+  /** Topics in which records were deleted. */
   readonly shortened: ReadonlySet<string>;
-  /** Whether a record was taken away by compaction: nobody need have read it. */
+  /** Whether compaction removed a record. */
   readonly isCompacted: (partition: string, offset: Offset) => boolean;
-  /** How many epochs of leaders have committed records to it. */
+  /** The number of leader epochs that committed records to a partition. */
   readonly epochsOf: (partition: string) => number;
-  /** Of a topic that was deleted: nothing in it is owed. */
+  /** Whether a partition belongs to a deleted topic. */
   readonly isDeleted: (partition: string) => boolean;
   readonly groups: GroupLogs;
   readonly deposed: DeposedLeaders;
-  /** Whether a fault struck the client's machine at some time between. */
+  /** Whether a fault affected a machine during that time. */
   readonly wasStruck: (machine: string, fromUs: Micros, toUs: Micros) => boolean;
   readonly endUs: Micros;
 }
 
 export type Checker = (given: Case, report: Report) => void;
 
-/** What a scenario has its trials judged by, beside all that every trial is judged by. */
+/** A scenario's custom `checks`. */
 export interface OwnJudging {
-  /** Those that its checkers and invariants report. */
+  /** The properties that its checkers and invariants report. */
   readonly properties: readonly OwnProperty[];
   readonly checkers: readonly Checker[];
-  /** Made anew for each trial. */
+  /** Each function is called once per trial. */
   readonly invariants: readonly ((report: Report) => Invariant)[];
 }

@@ -35,27 +35,27 @@ export type Evidence =
       readonly partition: string;
       readonly offset: Offset;
       readonly value: number;
-      /** `offset 65 of orders-0`, where it is what a group made of that. */
+      /** For a result record, its input, such as `offset 65 of orders-0`. */
       readonly resultOf?: string;
     }
   | {
       readonly is: 'batch';
-      /** Whose log it stands in; null for the committed log. */
+      /** The node whose log has it; null for the committed log. */
       readonly node: NodeId | null;
-      /** Null where nothing stands there. */
+      /** Null if there is no batch at that offset. */
       readonly batch: BatchFact | null;
-      /** As it was appended there, whatever stands there now. */
+      /** The batch as it was appended, which may differ from the log now. */
       readonly isAsAppended?: boolean;
     }
   | {
       readonly is: 'observation';
       readonly id: number;
       readonly atUs: Micros;
-      /** Which process of the node's machine made it. */
+      /** The incarnation of the node that emitted it. */
       readonly boot: number;
       readonly observation: Observation;
     }
-  /** Code of this machine threw it. */
+  /** An unhandled exception. */
   | {
       readonly is: 'exception';
       readonly atUs: Micros;
@@ -73,7 +73,7 @@ export type Evidence =
       readonly outcome: Outcome;
       readonly about: Facts;
     }
-  /** What a broker answered when it was asked what there is. */
+  /** A broker's description of the cluster. */
   | {
       readonly is: 'told';
       readonly atUs: Micros;
@@ -82,8 +82,8 @@ export type Evidence =
       readonly told: string;
     }
   /**
-   * A member of a group has processed or read a record, committed up to an offset, or begun at one;
-   * it owns a partition (offset −1), or closes its consumer.
+   * A group member processed, read, committed or started at an offset, owns a partition (offset
+   * −1), or closed its consumer.
    */
   | {
       readonly is: 'member';
@@ -94,7 +94,7 @@ export type Evidence =
       readonly partition: string;
       readonly offset: Offset;
     }
-  /** What a node answered to a request. */
+  /** A node's response. */
   | {
       readonly is: 'answer';
       readonly atUs: Micros;
@@ -102,7 +102,7 @@ export type Evidence =
       readonly api: string;
       readonly says: Facts;
     }
-  /** What a client asked of a broker. */
+  /** A client's request. */
   | {
       readonly is: 'request';
       readonly atUs: Micros;
@@ -110,9 +110,9 @@ export type Evidence =
       readonly api: string;
       readonly says: Facts;
     }
-  /** What a process of the scenario's own reported. */
+  /** A fact from `report()`. */
   | ({ readonly is: 'report' } & ProcessReport)
-  /** A record that a process of the scenario's own wrote, by the clock of its writer. */
+  /** A record that a service wrote, with its writer's timestamp. */
   | {
       readonly is: 'record';
       readonly atUs: Micros;

@@ -33,7 +33,7 @@ export interface Changed {
 export interface Send {
   readonly value: number;
   readonly producer: number;
-  /** Rises with each incarnation of the producer: order is promised within one. */
+  /** The producer's incarnation. Order is guaranteed only within one. */
   readonly incarnation: number;
   readonly topic: string;
   readonly key: string | null;
@@ -51,23 +51,23 @@ export interface Send {
   timestamp: WallMs;
   /** Why it failed or is unknown; null otherwise. */
   error: string | null;
-  /** The name of that error, the same for all of its kind: `NOT_ENOUGH_REPLICAS`, `timeout`. */
+  /** The error's name, such as `NOT_ENOUGH_REPLICAS` or `timeout`. */
   cause: string | null;
-  /** The transaction (`transactions`) that it belongs to; null: to none. */
+  /** Its index in `transactions`, or null. */
   readonly transaction: number | null;
 }
 
 export interface Poll {
   readonly consumer: number;
-  /** The stay in a group (`groups.stays`) that was given these; null where it is in none. */
+  /** The group membership (`groups.stays`) that received these records, or null. */
   readonly stay: number | null;
-  /** Rises whenever the consumer's position was set anew: order is promised within one. */
+  /** Increases at each seek or restart. Order is guaranteed only within one session. */
   readonly session: number;
   /** `final`: the last reading of everything from the beginning, after healing. */
   readonly phase: 'workload' | 'final';
   readonly partition: string;
   readonly atUs: Micros;
-  /** Offsets and values of the records, in the order they were handed over. */
+  /** Offsets and values of the records, in delivery order. */
   readonly offsets: readonly Offset[];
   readonly values: readonly number[];
 }
@@ -91,7 +91,7 @@ export interface FinalRead {
 export class History {
   readonly sends: Send[] = [];
   readonly polls: Poll[] = [];
-  /** By value; none of a record that another client has made. */
+  /** Indexed by value; undefined for a record from another client. */
   readonly shapes: (Shape | undefined)[] = [];
   readonly changed: Changed[] = [];
   readonly finalReads: FinalRead[] = [];
@@ -107,7 +107,7 @@ export class History {
    * unless `workload.isolation` is `read_uncommitted`.
    */
   readonly records: OwnRecord[] = [];
-  /** Whether others than the workload may write: then a value that nobody sent is theirs. */
+  /** Whether clients outside the built-in workload may write. */
   othersWrite = false;
   acknowledged = 0;
   consumed = 0;
@@ -149,10 +149,7 @@ export class History {
     return send;
   }
 
-  /**
-   * As its producer was told, `timestamp` as it knows it. Of a record that was sent to a name that
-   * several topics have had nobody knows in which it stands.
-   */
+  /** Records an acknowledgement. The partition is unknown if the topic was recreated. */
   received(send: Send, atUs: Micros, receipt: Receipt, timestamp: WallMs): void {
     const { offset, partition: index, topic, topicId } = receipt;
     const partition =
@@ -198,7 +195,7 @@ export class History {
     this.consumed += poll.offsets.length;
   }
 
-  /** A record with this value is none of the workload's. */
+  /** Whether this value is not from the built-in workload. */
   isOthers(value: number): boolean {
     return this.othersWrite && !(value >= 0 && value < this.sends.length);
   }
@@ -218,7 +215,7 @@ export class History {
     return this.sends.length - this.#completed;
   }
 
-  /** The producer's process ended before it was told of these: nobody knows. */
+  /** Marks a producer's pending sends as unknown after its process ends. */
   abandonPending(producer: number, atUs: Micros): void {
     for (const send of this.sends) {
       if (send.outcome !== 'pending' || send.producer !== producer) continue;

@@ -54,7 +54,7 @@ export interface Operation {
   readonly invokedUs: Micros;
   completedUs: Micros;
   outcome: Outcome;
-  /** What it asked for may be done once more later, by an attempt that got no answer. */
+  /** An attempt got no response, so the request may still take effect later. */
   doubtful: boolean;
   error: string | null;
   result: Facts | null;

@@ -11,7 +11,7 @@ export interface ProcessReport {
   readonly facts: Facts;
 }
 
-/** A process ended by itself, or because it was asked to. */
+/** A process exited, by itself or on request. */
 export interface ProcessEnd {
   readonly machine: string;
   readonly atUs: Micros;

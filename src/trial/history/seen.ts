@@ -1,11 +1,11 @@
 import type { Micros } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 
-/** An observation, its number in the trial and the virtual time at which it was made. */
+/** A cluster event with its number and virtual time. */
 export interface Seen<O extends Observation = Observation> {
   readonly id: number;
   readonly atUs: Micros;
-  /** Which process of its machine made it: 1 the first, 2 the one after its first restart. */
+  /** The incarnation that emitted it: 1 for the machine's first process. */
   readonly boot: number;
   readonly observation: O;
 }

@@ -413,9 +413,9 @@ class Draw {
     });
     if (budgeted.length === 0) {
       throw new InvalidInputError(
-        `faults.random.kinds: the configuration survives none of them (${reasons.join('; ')}): ` +
-          'raise min.insync.replicas to 2, separate the controllers, name other targets, or ' +
-          'script the faults',
+        'faults.random.kinds: the configuration tolerates none of them ' +
+          `(${reasons.join('; ')}): raise min.insync.replicas to 2, separate the controllers, ` +
+          'name other targets, or script the faults',
       );
     }
     const mix = budgeted.filter(() => this.#random.int(2) === 0);
@@ -435,7 +435,7 @@ class Draw {
     if (kind.onSpareDirectories === true && this.#scenario.cluster.logDirectories < 2)
       return 'brokers have one log directory';
     if (kind.damages === true && !findsDamage(this.#scenario.cluster.settings))
-      return `brokers look for damage seldom: logScrubIntervalMs is above ${mostScrubIntervalMs}`;
+      return `brokers scrub too rarely: logScrubIntervalMs is above ${mostScrubIntervalMs}`;
     return beyondBudget(this.#guarantees, this.#cast, kind, target);
   }
 }

@@ -27,27 +27,24 @@ const mostLimping = 100;
 const planSchema = z.strictObject({
   scenario: z.string(),
   seed: z.string(),
-  /** Other luck for network, disks and machines than the seed gives them. */
+  /** An alternative seed for the network, disks and machines. */
   chance: z.string().min(1).max(100).optional(),
-  /** The configuration; a part that is missing is the scenario's. */
+  /** Each omitted part of the configuration comes from the scenario. */
   cluster: clusterSchema.optional(),
   topics: z.array(topicSchema).min(1).max(20).optional(),
   phases: phasesSchema.optional(),
   network: networkSchema.optional(),
   workload: workloadSchema,
   faults: z.array(faultSchema).max(mostFaults),
-  /** What clients do beside the workload; nothing where it is not given. */
+  /** Scripted client operations. */
   activities: z.array(activitySchema).max(mostActivities).optional(),
-  /**
-   * Machines that are held down for a while once the cluster is whole again: it must serve without
-   * them. None where they are not given.
-   */
+  /** Machines that are kept down for a while after the cluster has healed. */
   limp: z.array(z.string().min(1).max(300)).max(mostLimping).optional(),
-  /** Delay points that hold during chaos; none where they are not given. */
+  /** Delay points that are active during chaos. */
   points: z.array(pointSchema).max(mostPoints).optional(),
 });
 
-/** All that a seed decides of a trial, as plain data: what `plan.json` holds. */
+/** The generated faults, workload and configuration of a trial: the content of `plan.json`. */
 export type Plan = z.output<typeof planSchema>;
 
 /** What a plan says of the cluster and its load: drawn by the seed, or taken from the scenario. */

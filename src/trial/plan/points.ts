@@ -118,7 +118,7 @@ export function pointProblems(points: readonly PlannedPoint[], nodes: readonly s
   return points.flatMap(({ machine }, index) =>
     machine === undefined || nodes.includes(machine)
       ? []
-      : [`points.${index}.machine: "${machine}" is none of ${nodes.join(', ')}`],
+      : [`points.${index}.machine: "${machine}" is not one of ${nodes.join(', ')}`],
   );
 }
 

@@ -7,7 +7,7 @@ import type { Host, RunningProgram } from '../../host/host.ts';
 import { machineProperties } from '../properties/services.ts';
 import type { ProcessTrial } from './process-trial.ts';
 
-/** A program on the port, made anew for each process. */
+/** A program written against the host interface, called once per process. */
 export type OwnProgram = (host: Host, trial: ProcessTrial) => RunningProgram;
 
 /**
@@ -31,7 +31,7 @@ const machineSchema = z.strictObject({
   cwd: z
     .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
     .optional(),
-  /** `process.argv` behind the entry. */
+  /** The arguments in `process.argv`. */
   args: z.array(z.string()).max(100).default([]),
   /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
   env: z.record(z.string(), z.string()).default({}),

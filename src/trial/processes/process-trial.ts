@@ -7,25 +7,25 @@
 /** Facts for checkers and reports: plain data. */
 export type Told = Readonly<Record<string, unknown>>;
 
-/** An operation under way. The first outcome counts. */
+/** An operation in progress. Only its first outcome counts. */
 export interface OpenOperation {
-  /** It was done. */
+  /** It succeeded. */
   ok(result?: Told): void;
-  /** It was certainly not done, and never will be. */
+  /** It definitely did not happen, and never will. */
   fail(why: unknown): void;
-  /** Nobody knows whether it was done. */
+  /** Its outcome is unknown. */
   info(why: unknown): void;
 }
 
 export interface ProcessTrial {
-  /** Where the cluster is: `b1:9092`, … */
+  /** The brokers' addresses, such as `b1:9092`. */
   readonly brokers: readonly string[];
-  /** True from the moment when no new work is to be begun. The process is asked to stop later. */
+  /** True once the process should start no new work. SIGTERM follows later. */
   finished(): boolean;
-  /** Something begins whose outcome matters; it stands in the history for checkers. */
+  /** Starts an operation. The history records it with its outcome. */
   operation(kind: string, about?: Told): OpenOperation;
-  /** A fact of this moment, for checkers: a balance, a decision. */
+  /** Records a fact for checkers, such as a balance. */
   report(kind: string, facts?: Told): void;
-  /** Something was reached that some trial of a sweep should reach. */
+  /** Records that a situation was reached, for `--coverage`. */
   sometimes(name: string): void;
 }

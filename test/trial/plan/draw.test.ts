@@ -157,7 +157,7 @@ describe('a plan drawn from a seed', () => {
     const rotten = destroying({}, ['bit-rot', 'crash']);
     expect(manySeeds((seed) => destructive(draw(rotten, seed))).flat()).toEqual([]);
     const nothing = destroying({}, ['bit-rot']);
-    expect(() => draw(nothing, 1)).toThrow(/bit-rot: brokers look for damage seldom/);
+    expect(() => draw(nothing, 1)).toThrow(/bit-rot: brokers scrub too rarely/);
   });
 
   it('damages records of voters too, which keep their votes', () => {

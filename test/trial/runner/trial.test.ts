@@ -72,7 +72,7 @@ describe('a trial', () => {
     expect(Math.max(...late.map(({ time }) => time))).toBeLessThan(13_100_000);
     const nowhere = [{ ...held, machine: 'b9' }];
     await expect(runTrial(short, '7', { plan: { ...plan, points: nowhere } })).rejects.toThrow(
-      'points.0.machine: "b9" is none of b1, b2, b3',
+      'points.0.machine: "b9" is not one of b1, b2, b3',
     );
   });
 
