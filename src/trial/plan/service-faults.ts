@@ -52,11 +52,17 @@ const onServices: readonly Pattern[] = [
 
 const healthy = { needs: 'whole' } as const;
 
+/**
+ * Clients still reach it, for longer than the 9 s after which another leader is elected. No other
+ * fault of the mix tells `acks=1` from `acks=all`, so every seed that aims at brokers has it.
+ */
+const isolateLeader: Pattern = (c) => [
+  { kind: 'isolate', target: c.leader, durationMs: c.between(11_000, 16_000), ...healthy },
+];
+
 const onBrokers: readonly Pattern[] = [
   (c) => [{ kind: 'crash', target: c.leader, durationMs: c.between(1_000, 15_000), ...healthy }],
   (c) => [{ kind: 'restart', target: c.leader, durationMs: c.between(1_000, 8_000), ...healthy }],
-  // Clients still reach it, and it lasts longer than the 9 s after which another leader is elected.
-  (c) => [{ kind: 'isolate', target: c.leader, durationMs: c.between(11_000, 16_000), ...healthy }],
   (c) => {
     const [api, answers] = [
       drawOne(['Produce', 'Produce', 'OffsetCommit'], c.random),
@@ -88,7 +94,11 @@ function drawMix(random: RandomStream): Pattern[] {
   ];
   const aim = drawOne(['services', 'brokers', 'both'] as const, random);
   const ofServices = [crashAfterRequest, crashAfterRequest, crashAfterRequest, ...some(onServices)];
-  const ofBrokers = some([...onBrokers, crashWhileWaiting]);
+  const ofBrokers = [
+    isolateLeader,
+    isolateLeader,
+    ...some([isolateLeader, ...onBrokers, crashWhileWaiting]),
+  ];
   return [...(aim === 'brokers' ? [] : ofServices), ...(aim === 'services' ? [] : ofBrokers)];
 }
 
@@ -99,7 +109,7 @@ export function drawServiceFaults(
 ): Fault[] {
   if (faults.service === undefined) return [];
   const machines = [...roster.own.values()].flat();
-  const mix = machines.length === 0 ? onBrokers : drawMix(random);
+  const mix = machines.length === 0 ? [isolateLeader, ...onBrokers] : drawMix(random);
   const between = (least: number, most: number): number => least + random.int(most - least + 1);
   const { everyMs } = faults.service;
   const step = (): number => between(Math.ceil(everyMs / 2), Math.floor(everyMs * 1.5));
