@@ -19,20 +19,28 @@ const readsOn = property({
   say: ({ partition, offset }: Unread) => `${partition} was not read from offset ${offset} on`,
 });
 
+/** Faults end at 25 s. A record that is sent later must be read within 15 s. */
+const healedUs = 25_000_000;
+const readWithinUs = 15_000_000;
+
 const checkReaders: Checker = ({ history }, report) => {
   const furthest = new Map<string, (typeof history.processes.reports)[number]>();
-  const read = new Set<string>();
+  const readAt = new Map<string, number>();
   for (const one of history.processes.reports) {
     const partition = `orders-${one.facts.partition}`;
-    read.add(`${partition}:${one.facts.offset}`);
+    const place = `${partition}:${one.facts.offset}`;
+    if (!readAt.has(place)) readAt.set(place, one.atUs);
     const before = furthest.get(partition)?.facts.offset ?? -1;
     if (Number(one.facts.offset) > Number(before)) furthest.set(partition, one);
   }
   for (const send of history.sends) {
     const { partition, offset, outcome, completedUs: atUs } = send;
-    if (partition === null || outcome !== 'ok' || read.has(`${partition}:${offset}`)) continue;
+    if (partition === null || outcome !== 'ok') continue;
+    const readUs = readAt.get(`${partition}:${offset}`);
+    if (readUs !== undefined && (atUs < healedUs || readUs - atUs <= readWithinUs)) continue;
     const last = furthest.get(partition);
-    const isBehind = last !== undefined && Number(last.facts.offset) > offset;
+    const isBehind =
+      readUs === undefined && last !== undefined && Number(last.facts.offset) > offset;
     const others = last === undefined ? [] : [reportEvidence(last)];
     const evidence = [sendEvidence(send), ...others] as const;
     report(isBehind ? skipsNothing : readsOn, {

@@ -93,7 +93,7 @@ export function forget(folder: string): void {
 }
 
 /** The line of a property that broke, or of a trial in trouble, with the line's end. */
-const foundLine = /^(?:✗ |ordeal: (?!results)).*\n/m;
+const foundLine = /^(?:✗ |ordeal: (?!could not save)).*\n/m;
 
 export const hasFound = (output: string): boolean => foundLine.test(output);
 

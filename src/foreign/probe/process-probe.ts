@@ -1,11 +1,15 @@
 /** Connects one process to a `CodeProbe`. It exists only when the program was given a probe. */
-import type { EventEmitter } from 'node:events';
 import { currentSite, setCurrentSite, withSite } from './current-site.ts';
 import { factsOf } from './error-facts.ts';
 import { Frame, type FrameEvents } from './frame.ts';
 import type { CodeProbe, LiveHandle, ProbedConnection, SourceSite } from './probe.ts';
 
 type Method = (this: unknown, ...values: unknown[]) => unknown;
+
+/** Not the type of `node:events`: published declarations must work without `@types/node`. */
+interface Emitter extends Record<'on' | 'addListener' | 'prependListener', unknown> {
+  rawListeners(event: string): object[];
+}
 
 interface Passage {
   readonly site: SourceSite;
@@ -107,7 +111,7 @@ export class ProcessProbe implements FrameEvents {
   }
 
   /** Records where the listeners of `process` are registered. `once` goes through `on`. */
-  watchListeners(process: EventEmitter): void {
+  watchListeners(process: Emitter): void {
     const sites = new Map<unknown, WeakMap<object, SourceSite>>();
     for (const name of ['on', 'addListener', 'prependListener'] as const) {
       const add = process[name] as Method;

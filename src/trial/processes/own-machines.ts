@@ -35,6 +35,7 @@ const machineSchema = z.strictObject({
   args: z.array(z.string()).max(100).default([]),
   /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
   env: z.record(z.string(), z.string()).default({}),
+  /** A function on the simulated host, instead of `entry`. */
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
     .optional(),

@@ -26,6 +26,6 @@ it('a monitor that is told an offset of long ago breaks committed-offset-durable
   });
   const { violations } = (await runTrial(watched, '1')).result;
   expect(violations).toMatchObject([
-    { property: 'committed-offset-durable', about: { how: 'c1 was told of' } },
+    { property: 'committed-offset-durable', about: { how: 'c1 received' } },
   ]);
 });

@@ -494,7 +494,7 @@ describe('what is refused', () => {
       "set retention.ms a while for topic 'orders', in place of all",
     );
     expect(await wrong(whichReadsAreRefused, answers)).toContain(
-      'a read of orders-0, behind its end',
+      'a read of orders-0, past its end',
     );
     expect(await wrong(whichWritesAreRefused, answers)).toHaveLength(10);
     expect(await wrong(whoMayNotActForProducers, answers)).toHaveLength(4);

@@ -1,5 +1,5 @@
 import { trials } from '../../../src/vitest.ts';
-import orders from '../../../templates/scenarios/orders.ts';
+import orders from './orders.ts';
 
 const short = { warmUpMs: 2_000, chaosMs: 2_000, calmMs: 0 };
 const crash = { kind: 'crash', target: 'leader of orders-0', durationMs: 12_000 } as const;

@@ -7,6 +7,6 @@ export default defineConfig({
     include: ['*.trials.ts'],
     attachmentsDir: process.env.ATTACHMENTS!,
     execArgv: ['--import', 'tsx'],
-    server: { deps: { external: [/\/(src|templates)\//] } },
+    server: { deps: { external: [/\/src\//] } },
   },
 });

@@ -119,7 +119,7 @@ export class RunsCheck {
     return this.#context.findings.violation(serviceRuns, { ...about, machine: subject }, story);
   }
 
-  /** Tells the oldest record that the process was delivered and did not commit, and returns when. */
+  /** Tells the oldest delivered record that is not committed. Returns the time of its delivery. */
   #tellRecord(story: Story, failed: ServiceProcess): Micros | undefined {
     const { committedOffset, observer } = this.#context;
     const pending = [...failed.positions.keys()].flatMap((partition) => {

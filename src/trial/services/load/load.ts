@@ -27,6 +27,7 @@ export interface LoadContext {
 export type MakeRecord = (n: number, context: LoadContext) => LoadRecord;
 
 export const loadSchema = z.strictObject({
+  /** One of the scenario's `topics`. */
   topic: z.string().min(1).max(249),
   /** The mean rate. The seed varies the time between two records. */
   perSecond: z.number().min(0.001).max(10_000).default(10),

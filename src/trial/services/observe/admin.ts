@@ -30,6 +30,19 @@ const configsOf = (configs: Configs): Record<string, string | null> =>
 
 const topicResource = 2;
 
+/** `replaced`: the topics that lose every setting that the request does not list. */
+function configChanges(
+  { resources }: AlterConfigsRequest,
+  replaced: Guarantees['initial'],
+): Change[] {
+  return resources.map(({ resourceType, resourceName: name, configs }) => {
+    const resource = resourceType === topicResource ? 'topic' : 'broker';
+    const before = replaced.find((topic) => topic.name === name)?.configs ?? {};
+    const removed = Object.keys(before).map((one) => ({ name: one, value: null }));
+    return { does: 'configure', resource, name, configs: configsOf([...removed, ...configs]) };
+  });
+}
+
 export function observeAdmin(recorder: Recorder, options: AdminOptions): RequestHandlers {
   const { view, guarantees, numPartitions } = options;
   const idOf = (topic: string): string | undefined => view.partitions.get(`${topic}-0`)?.topicId;
@@ -42,19 +55,6 @@ export function observeAdmin(recorder: Recorder, options: AdminOptions): Request
         weaken(guarantees, change);
       }
     };
-  /** AlterConfigs also removes every setting that it does not list. */
-  const configuring = (replaces: boolean) =>
-    recording(({ resources }: AlterConfigsRequest) =>
-      resources.map(({ resourceType, resourceName: name, configs }) => {
-        const resource = resourceType === topicResource ? 'topic' : 'broker';
-        const initial = guarantees.initial.find((topic) => replaces && topic.name === name);
-        const removed = Object.keys(initial?.configs ?? {}).map((one) => ({
-          name: one,
-          value: null,
-        }));
-        return { does: 'configure', resource, name, configs: configsOf([...removed, ...configs]) };
-      }),
-    );
   const onRequest = {
     Metadata: recording(({ topics, allowAutoTopicCreation }: MetadataRequest) =>
       (options.autoCreateTopicsEnable && allowAutoTopicCreation ? (topics ?? []) : [])
@@ -96,8 +96,8 @@ export function observeAdmin(recorder: Recorder, options: AdminOptions): Request
         }),
       ),
     ),
-    AlterConfigs: configuring(true),
-    IncrementalAlterConfigs: configuring(false),
+    AlterConfigs: recording((body: AlterConfigsRequest) => configChanges(body, guarantees.initial)),
+    IncrementalAlterConfigs: recording((body: AlterConfigsRequest) => configChanges(body, [])),
   };
   return { onRequest };
 }
