@@ -101,11 +101,7 @@ describe.skipIf(!hasBrowser)('the page of a failure, in a browser (needs Chromiu
 
   it('says what a screen reader needs', async () => {
     const tree = await page.locator('main').ariaSnapshot();
-    for (const said of [
-      'region "What happened"',
-      'img "Timeline of',
-      'listbox "Events"',
-    ])
+    for (const said of ['region "What happened"', 'img "Timeline of', 'listbox "Events"'])
       expect(tree).toContain(said);
     for (const name of ['The whole trial', 'Events', 'The cluster at this moment'])
       expect(await page.getByRole('region', { name, exact: true }).count()).toBe(1);
