@@ -7,6 +7,20 @@ import { buildSources } from './bin/build-sources.js';
 const simulated = ['base', 'kafka', 'regressions', 'report', 'sim', 'trial'];
 const filesOf = (folders: string): string => `test/${folders}/**/*.test.ts`;
 
+/** The slowest files, two fifths of the time. They run only with `LONG_TESTS=1`, or by name. */
+const long = [
+  'regressions/regressions',
+  'docs/commands',
+  'foreign/clients/bugs',
+  'order-service',
+  ...['search', 'signals', 'sweep/left-running', 'replay', 'shrink', 'kills'].map(
+    (n) => `cli/${n}`,
+  ),
+].map((name) => `test/${name}.test.ts`);
+const isNamed = (file: string): boolean =>
+  process.argv.some((word) => word.startsWith('test/') && file.startsWith(word));
+const skipped = process.env.LONG_TESTS === '1' ? [] : long.filter((file) => !isNamed(file));
+
 /**
  * On Node tests load the sources as the command does, from `dist/`: natively, which is a fifth less work
  * than through vite. Who watches needs vite, which knows what an edit concerns.
@@ -50,6 +64,7 @@ export default defineConfig({
         test: {
           name: 'simulated',
           include: [filesOf(`{${simulated.join()}}`)],
+          exclude: skipped,
           // One process for many files: they share what was loaded and compiled, four tenths of
           // the work.
           isolate: false,
@@ -60,7 +75,7 @@ export default defineConfig({
         test: {
           name: 'apart',
           include: ['test/**/*.test.ts'],
-          exclude: [filesOf(`{${simulated.join()}}`)],
+          exclude: [filesOf(`{${simulated.join()}}`), ...skipped],
         },
       },
     ],

@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 20 }
-      - run: .ci/run
+      - run: .ci/run --long
 
   # Every stock scenario on more seeds than one machine has time for.
   trials:

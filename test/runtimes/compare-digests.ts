@@ -48,18 +48,21 @@ async function compareAll(): Promise<number> {
   const differing = new Map<Run, string>();
   for (const runtime of others) {
     const runs = await runsOf(runtime);
-    for (const [index, run] of expected.entries()) {
-      const other = runs[index];
-      if (other?.digest === run.digest && other.verdict === run.verdict) continue;
+    // The other runtimes may have run a sample of the scenarios.
+    if (runs.length === 0) throw new Error(`${runtime} has no runs`);
+    say(`${runtime}: ${runs.length} of the ${expected.length} runs of ${reference}`);
+    for (const run of runs) {
+      const same = expected.find((one) => one.scenario === run.scenario && one.seed === run.seed);
+      if (same?.digest === run.digest && same.verdict === run.verdict) continue;
       differing.set(run, runtime);
-      const [here, there] = [told(run), other === undefined ? 'nothing' : told(other)];
-      say(`${run.scenario} seed ${run.seed}: ${reference} ${here}, ${runtime} ${there}`);
+      const there = same === undefined ? 'nothing' : told(same);
+      say(`${run.scenario} seed ${run.seed}: ${reference} ${there}, ${runtime} ${told(run)}`);
     }
   }
   const [first] = differing;
   if (first !== undefined) say(await firstDifference(first[0], [reference, first[1]]));
   const names = Object.keys(runtimes).join(', ');
-  say(`${expected.length} runs on ${names}: ${differing.size} differ`);
+  say(`on ${names}: ${differing.size} runs differ`);
   return expected.length > 0 && differing.size === 0 ? 0 : 1;
 }
 

@@ -123,7 +123,7 @@ describe('what a scenario judges by', () => {
 
   it('knows no property that is not declared', () => {
     expect(() => scenario({ ...small, breaks: 'never-ticks' })).toThrow(
-      'breaks: "never-ticks" is none of inconsistent-offsets',
+      'breaks: "never-ticks" is not one of inconsistent-offsets',
     );
   });
 });
@@ -205,6 +205,8 @@ describe('a kind of fault of its own', () => {
 
   it('is refused where nobody brings it', () => {
     const { kinds: _, ...faults } = given.faults;
-    expect(() => scenario({ ...small, faults })).toThrow('"hiccups" is none of crash, power-loss');
+    expect(() => scenario({ ...small, faults })).toThrow(
+      '"hiccups" is not one of crash, power-loss',
+    );
   });
 });
