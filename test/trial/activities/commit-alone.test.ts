@@ -70,6 +70,6 @@ describe('commits without membership', () => {
         committing(() => {}, false),
         '1',
       );
-    await expect(run()).rejects.toThrow('give workload.transactions');
+    await expect(run()).rejects.toThrow('set workload.transactions');
   });
 });
