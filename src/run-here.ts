@@ -6,7 +6,7 @@ import { describeFailure } from './report/terminal.ts';
 import { installGuard } from './sim/guard.ts';
 import { Coverage } from './trial/coverage/coverage.ts';
 import { Hunt, roundSize } from './trial/hunt/hunt.ts';
-import type { Plan } from './trial/plan/plan.ts';
+import { type Plan, storedPlanOf } from './trial/plan/plan.ts';
 import { runLocated, type TrialOptions, type TrialOutcome } from './trial/runner/trial.ts';
 import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
 
@@ -35,7 +35,8 @@ export async function trial(
   const abort = (): void => end();
   signal?.addEventListener('abort', abort);
   try {
-    const options = { plan: plan ?? null, coverage: null, watch };
+    const checked = plan ? storedPlanOf(plan, 'option').plan : null;
+    const options = { plan: checked, coverage: null, watch };
     return await guarded(scenario(given), String(seed), options);
   } catch (error) {
     signal?.throwIfAborted();

@@ -5,12 +5,11 @@ import type { Difference } from '../report/reporter.ts';
 import { installGuard } from '../sim/guard.ts';
 import { Coverage, type Reached } from '../trial/coverage/coverage.ts';
 import type { RulesOnTrial } from '../trial/coverage/decisions.ts';
-import type { FaultReport } from '../trial/faults/executor.ts';
 import { swapped } from '../trial/museum/exhibit.ts';
 import { exhibitOf } from '../trial/museum/registry.ts';
 import type { Plan } from '../trial/plan/plan.ts';
 import { planOfScenario } from '../trial/plan/regression.ts';
-import type { RunRecord, Strikes } from '../trial/runner/result.ts';
+import { type RunRecord, strikesOf } from '../trial/runner/result.ts';
 import {
   checkTrial,
   runLocated,
@@ -244,19 +243,6 @@ export async function timedTrial(
   const wallMs = Math.round(performance.now() - begun);
   const strikes = strikesOf(outcome.result.faults);
   return { record: { ...outcome.result, wallMs, strikes }, outcome };
-}
-
-function strikesOf(faults: readonly FaultReport[]): RunRecord['strikes'] {
-  const byKind: Record<string, Strikes> = {};
-  for (const { kind, struck, tookEffect } of faults) {
-    const before = byKind[kind] ?? { planned: 0, struck: 0, effective: 0 };
-    byKind[kind] = {
-      planned: before.planned + 1,
-      struck: before.struck + Number(struck.length > 0),
-      effective: before.effective + Number(tookEffect),
-    };
-  }
-  return byKind;
 }
 
 export async function guarded<T>(run: () => Promise<T>): Promise<T> {

@@ -12,7 +12,10 @@ import { eventAsJson } from '../trial/history/observed.ts';
 import type { Plan } from '../trial/plan/plan.ts';
 import type { RunRecord } from '../trial/runner/result.ts';
 import { UsageError } from './exit.ts';
+import { historyVersion } from './history-file.ts';
+import { planText } from './plan-file.ts';
 import { problemOf } from './problem.ts';
+import { resultText } from './result-file.ts';
 import { writeAside } from './write-aside.ts';
 
 /** A seed that decides as an exhibit of the museum does is another trial. */
@@ -37,12 +40,14 @@ export interface KeptRun {
   readonly file: string;
   readonly record: RunRecord;
   readonly plan: Plan;
+  /** The trial ended at its first violation, so a replay has another digest. */
+  readonly stoppedEarly?: boolean;
 }
 
 /** Plan and result, as files of a folder. */
-export const filesOf = ({ file, record, plan }: KeptRun): Record<string, string> => ({
-  [planName]: `${JSON.stringify(plan, null, 2)}\n`,
-  [resultName]: `${JSON.stringify({ file, ...record }, null, 2)}\n`,
+export const filesOf = ({ file, record, plan, stoppedEarly }: KeptRun): Record<string, string> => ({
+  [planName]: planText(plan, stoppedEarly ? '' : record.digest),
+  [resultName]: resultText(file, record),
 });
 
 /** Returns why the files could not be kept; null when they are. */
@@ -57,9 +62,10 @@ export function saveDigests(file: string, digests: DigestRecording): void {
   writeFileSync(file, digests.toBytes());
 }
 
-/** One JSON value a line: first all sends, then all polls, then the final reads. */
+/** One JSON value a line: a header, all sends, then all polls, then the final reads. */
 function historyLines(history: History): string {
   const lines = [
+    JSON.stringify({ type: 'history', version: historyVersion }),
     ...history.sends.map((send) => JSON.stringify({ type: 'send', ...send })),
     ...history.polls.map((poll) => JSON.stringify({ type: 'poll', ...poll })),
     ...history.operations.all.map((one) => JSON.stringify({ type: 'operation', ...one })),

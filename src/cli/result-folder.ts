@@ -1,12 +1,10 @@
 /** What a folder of results says of its trial: for commands that go on from there. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import * as z from 'zod';
 import { UsageError } from './exit.ts';
 import { planName, resultName } from './output.ts';
-import { problemOf } from './problem.ts';
-
-const resultSchema = z.object({ file: z.string(), seed: z.string() });
+import { readResult } from './result-file.ts';
+import { stockScenarioNames } from './scenarios.ts';
 
 export interface KeptTrial {
   /** Name or path of its scenario. */
@@ -18,12 +16,25 @@ export interface KeptTrial {
 
 /** Null where the path is no folder of results. Throws a UsageError for one that is damaged. */
 export function keptTrial(folder: string): KeptTrial | null {
-  const file = join(folder, resultName);
-  if (!existsSync(file)) return null;
-  try {
-    const { file: scenario, seed } = resultSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
-    return { scenario, seed, plan: join(folder, planName) };
-  } catch (error) {
-    throw new UsageError(`${file}: not a trial result: ${problemOf(error)}`);
-  }
+  const path = join(folder, resultName);
+  if (!existsSync(path)) return null;
+  const { file, record } = readResult(path);
+  const plan = join(folder, planName);
+  const scenario = file ?? scenarioNamed(record.scenario);
+  if (scenario !== null) return { scenario, seed: record.seed, plan };
+  throw new UnknownScenarioFile(
+    `${path} has format 1, which does not record the scenario's file, and there is no ` +
+      `${record.scenario}.ts here or in scenarios/. Run: ordeal replay <scenario file> ` +
+      `--seed ${record.seed} --plan ${plan}`,
+  );
+}
+
+export class UnknownScenarioFile extends UsageError {}
+
+/** A scenario's file has the scenario's name. */
+function scenarioNamed(name: string): string | null {
+  const files = ['scenarios', '.'].flatMap((folder) =>
+    ['ts', 'mts', 'js', 'mjs'].map((extension) => join(folder, `${name}.${extension}`)),
+  );
+  return files.find(existsSync) ?? (stockScenarioNames().includes(name) ? name : null);
 }

@@ -1,6 +1,15 @@
 import type { RunRecord } from '../trial/runner/result.ts';
-import { faultEffectInWords, violationInWords } from '../trial/words.ts';
+import {
+  evidenceLine,
+  faultEffectInWords,
+  propertyLabel,
+  targetInWords,
+  violationInWords,
+} from '../trial/words.ts';
 import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
+
+/** The format of `result.json`, `results.json` and the JSON reporter. */
+export const resultVersion = 3;
 
 /**
  * One JSON document, written at the end, as `docs/results.schema.json` has it: `runs`, with what to
@@ -18,7 +27,17 @@ export function jsonReporter(reproduce: Reproduce): Reporter {
     end({ records, differences, coverage, failures, replayed, idle, cut }) {
       const { version, commit, runtime } = start!;
       const runs = records.map((record) => ({ ...runOf(record), ...nextOf(record, reproduce) }));
-      const sweep = { version, commit, runtime, cut, runs, failures, replayed, idle };
+      const sweep = {
+        version,
+        formatVersion: resultVersion,
+        commit,
+        runtime,
+        cut,
+        runs,
+        failures,
+        replayed,
+        idle,
+      };
       const document = {
         ...sweep,
         ...(differences === null ? {} : { differences }),
@@ -41,7 +60,7 @@ function nextOf(record: RunRecord, reproduce: Reproduce): object {
 /** What others may rely on of a record; the reason stands only where there is one. */
 function runOf(record: RunRecord) {
   const { scenario, seed, verdict, reason, digest, virtualMs, wallMs, events } = record;
-  const { operations, points, faults, strikes, violations, expected } = record;
+  const { operations, points, strikes, expected } = record;
   return {
     scenario,
     seed,
@@ -54,10 +73,31 @@ function runOf(record: RunRecord) {
     operations,
     points,
     strikes,
-    faults: faults.map((fault) => ({ ...fault, effect: faultEffectInWords(fault) })),
-    violations: violations.map((one) => ({ ...one, message: violationInWords(one) })),
+    ...withTexts(record),
     expected,
     ...(record.processes === undefined ? {} : { processes: record.processes }),
     ...(record.warnings === undefined ? {} : { warnings: record.warnings }),
+  };
+}
+
+/** Faults and violations as JSON stores them: the data, and the same as text. */
+export function withTexts({ faults, violations }: RunRecord) {
+  return {
+    faults: faults.map((fault) => ({
+      ...fault,
+      // Programs test for this prefix.
+      effect: faultEffectInWords(fault).replace(/^no effect: /, 'none: '),
+      targetText: targetInWords(fault),
+    })),
+    violations: violations.map((one) => ({
+      ...one,
+      message: violationInWords(one),
+      evidenceText: [
+        ...one.evidence.map(evidenceLine),
+        ...(one.brokeWith.length === 0
+          ? []
+          : [`with it broke: ${one.brokeWith.map(propertyLabel).join(', ')}`]),
+      ],
+    })),
   };
 }

@@ -24,7 +24,8 @@ const fault = z
     struck: z.array(z.looseObject({ machine: z.string(), effect: z.record(z.string(), count) })),
     withheld: z.string().nullable().describe('why the fault was skipped'),
     tookEffect: z.boolean(),
-    effect: z.string().describe('description of the effect'),
+    effect: z.string().describe('description of the effect; starts with `none: ` if it had none'),
+    targetText: z.string().describe('the target, and the machines that it resolved to'),
   })
   .describe('the outcome of one fault of the plan');
 
@@ -34,6 +35,7 @@ const violation = z.looseObject({
   at: z.number().describe('virtual milliseconds since the start of the trial'),
   about: z.record(z.string(), fact),
   evidence: z.array(z.looseObject({ is: z.string() })),
+  evidenceText: z.array(z.string()).describe('the evidence as lines of text'),
   brokeWith: z.array(z.string()).describe('properties that were violated as a consequence'),
 });
 
@@ -51,7 +53,11 @@ const run = z.looseObject({
   strikes: z
     .record(z.string(), z.object({ planned: count, struck: count, effective: count }))
     .describe('fault counts by kind'),
-  faults: z.array(fault).describe('for a passing run, present only with --keep all'),
+  faults: z
+    .array(fault)
+    .describe(
+      'empty for passing runs after the first 100,000 entries of a sweep, unless --keep all is set',
+    ),
   violations: z.array(violation),
   expected: z.string().nullable().describe('the property that the scenario expects to be violated'),
   processes: z
@@ -107,7 +113,8 @@ const replayed = z.looseObject({
 
 export const resultsSchema = z
   .looseObject({
-    version: z.string(),
+    version: z.string().describe('the version of Ordeal'),
+    formatVersion: count.describe('the version of this format'),
     commit: z.string(),
     runtime: z.string(),
     cut: z.string().nullable().describe('why the sweep stopped early; null if it completed'),

@@ -145,6 +145,8 @@ export function evidenceInWords(evidence: Evidence): string {
     }
     case 'service':
       return stepInWords(evidence);
+    case 'text':
+      return evidence.text;
     case 'highest-read':
       return `the highest offset read from ${evidence.partition} is ${evidence.offset}`;
   }

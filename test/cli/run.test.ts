@@ -55,7 +55,8 @@ describe('ordeal run', () => {
     expect(stdout).toMatch(/^1 passed, 1 did not, in \S+ s; results in \S+\/reports$/m);
     const saved = json(folder.read('reports/latest/results.json'));
     const {
-      tookEffect: _,
+      version: _,
+      ordealVersion: _release,
       file,
       ...result
     } = JSON.parse(folder.read('reports/calm/16/result.json'));

@@ -157,6 +157,7 @@ describe('the JSON reporter', () => {
     const { reason: _, ...run } = failed;
     expect(documentOf(null)).toEqual({
       version: '1.2.3',
+      formatVersion: 3,
       commit: 'abc1234',
       runtime: 'node 20.0.0',
       cut: null,
@@ -167,8 +168,16 @@ describe('the JSON reporter', () => {
         {
           ...run,
           next: { reproduce: 'again chaos 7', shrink: 'again chaos 7' },
-          faults: run.faults.map((fault) => ({ ...fault, effect: faultEffectInWords(fault) })),
-          violations: run.violations.map((one) => ({ ...one, message: violationInWords(one) })),
+          faults: run.faults.map((fault) => ({
+            ...fault,
+            effect: faultEffectInWords(fault).replace('no effect:', 'none:'),
+            targetText: expect.stringContaining(fault.target),
+          })),
+          violations: run.violations.map((one) => ({
+            ...one,
+            message: violationInWords(one),
+            evidenceText: expect.any(Array),
+          })),
         },
         {
           ...undecided,

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
+import { resultVersion } from '../../report/json.ts';
 import { printable } from '../../report/printable.ts';
 import type { Story } from '../../report/story/moment.ts';
 import { momentInWords } from '../../report/story/words.ts';
@@ -23,7 +24,8 @@ import { interruption } from '../interruption.ts';
 import { runFolder, smallestName } from '../output.ts';
 import { pageName, storyFrom, writeFailurePage } from '../pages/failure-file.ts';
 import { summaryWith } from '../pages/summary.ts';
-import { loadPlan } from '../plan-file.ts';
+import { loadPlan, planText } from '../plan-file.ts';
+import { failureNotRepeated } from '../recorded-run.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { keptTrial } from '../result-folder.ts';
 import { parseBudget } from '../search.ts';
@@ -89,6 +91,7 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
       process.stdout.write(
         `${described.name} seed ${about.seed}: no property was violated, so there is nothing to explain\n`,
       );
+      if (about.folder !== null) process.stdout.write(failureNotRepeated(about.folder));
       return exitCode.ok;
     }
     await tell(session, described, { ...given, ...reduced, futures });
@@ -153,8 +156,7 @@ async function smallestPlan(
   const reduced = await shrinkWithin(workers, subject, untilMs, interrupted, (record) => {
     session.known = describeFailure(record, reproduceCommand(asked, seed, plan, null, bug));
   });
-  if (reduced?.isSmallest === true)
-    writeAside(folder, { [smallestName]: `${JSON.stringify(reduced.plan, null, 2)}\n` });
+  if (reduced?.isSmallest === true) writeAside(folder, { [smallestName]: planText(reduced.plan) });
   return reduced;
 }
 
@@ -167,7 +169,7 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   const { seed, plan, bug, futures } = told;
   const folder = join(told.folder, 'why');
   const trace = join(folder, 'trace.jsonl');
-  const problem = writeAside(folder, { 'plan.json': JSON.stringify(plan) });
+  const problem = writeAside(folder, { 'plan.json': planText(plan) });
   if (problem !== null) throw new UsageError(`${folder}: ${problem}`);
   const { file: scenario, name } = described;
   const summary = summaryWith(described.summary, bug);
@@ -199,7 +201,9 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   const needs = explanationInWords(explanation, record.faults).map((line) => `  ${line}\n`);
   process.stdout.write(`What the failure depends on\n${needs.join('')}\n`);
   const reproduce = reproduceCommand(described.asked, seed, planFile, null, bug);
-  writeAside(folder, { 'explanation.json': `${JSON.stringify(explanation, null, 2)}\n` });
+  writeAside(folder, {
+    'explanation.json': `${JSON.stringify({ version: resultVersion, ...explanation }, null, 2)}\n`,
+  });
   const unwritten = await writeFailurePage({
     ...{ record, folder, trace, reproduce, summary, explanation },
   });

@@ -195,7 +195,7 @@ class Quarry {
     const name = `hunt-${candidate.number}`;
     const folder = runFolder(this.#outputDir ?? 'reports', record.scenario, name);
     const file = this.known.get(record.scenario) ?? record.scenario;
-    const problem = writeAside(folder, filesOf({ file, record, plan }));
+    const problem = writeAside(folder, filesOf({ file, record, plan, stoppedEarly: true }));
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
     const kept = problem === null ? join(folder, planName) : null;
     const again = reproduceCommand(file, record.seed, kept, this.#outputDir ?? null);

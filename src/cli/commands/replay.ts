@@ -1,6 +1,6 @@
 /** `ordeal replay`: one seed again, with its plan if one is given, and with the full trace. */
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { atSecond } from '../../report/format.ts';
 import { serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
@@ -17,6 +17,7 @@ import { planName, replayFolder } from '../output.ts';
 import { pageName, type Replayed, writeFailurePage } from '../pages/failure-file.ts';
 import { traceLines } from '../pages/run-files.ts';
 import { summaryWith } from '../pages/summary.ts';
+import { compareRuns, comparisonText, recordedRun, saveComparison } from '../recorded-run.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { scenarioFile } from '../scenarios.ts';
 import { seedsOf } from '../seeds.ts';
@@ -71,6 +72,7 @@ async function replayIn(
   const { file, name } = described;
   const bug = flags.bug ?? null;
   const folder = replayFolder(flags.outputDir ?? 'reports', name, seed, bug);
+  const recorded = recordedRun(flags.plan ?? null, dirname(folder));
   openFolder(folder);
   const trace = flags.trace ?? join(folder, 'trace.jsonl');
   const untilUs = traceTimeOf(flags.until, '--until', Number.POSITIVE_INFINITY);
@@ -95,6 +97,12 @@ async function replayIn(
   const reproduce = reproduceCommand(described.asked, seed, again, outputDir, bug);
   if (flags.logs === true) printLogs(record, trace);
   process.stdout.write(`${told(record, reproduce)}results in ${folder}, trace in ${trace}\n`);
+  if (recorded !== null && record.digest !== '') {
+    const comparison = compareRuns(recorded, record, bug);
+    process.stdout.write(comparisonText(comparison, recorded));
+    const problem = isKept ? saveComparison(folder, comparison) : null;
+    if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
+  }
   if (isKept && record.violations.length > 0)
     await explainOnPage({
       ...{ record, folder, trace, reproduce },

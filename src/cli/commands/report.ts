@@ -1,8 +1,10 @@
 /** `ordeal report`: pages that tell why, of one trial's results or of a whole sweep's. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { htmlReporter } from '../../report/html/sweep-page.ts';
+import { printable } from '../../report/printable.ts';
 import type { Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
+import { describeFailure } from '../../report/terminal.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
 import { packageVersion } from '../about.ts';
 import { exitCode, UsageError } from '../exit.ts';
@@ -10,9 +12,10 @@ import { interruption } from '../interruption.ts';
 import { latest, planName, runFolder } from '../output.ts';
 import { pageAssets } from '../pages/assets.ts';
 import { indexName, pagesFrom } from '../pages/failure-file.ts';
-import { writePages } from '../pages/sweep-pages.ts';
+import { chosenForPages, replayDiffered, writePages } from '../pages/sweep-pages.ts';
 import { reproduceCommand } from '../reproduce.ts';
-import { keptTrial } from '../result-folder.ts';
+import { readSweepResults } from '../result-file.ts';
+import { keptTrial, UnknownScenarioFile } from '../result-folder.ts';
 import { parseCount } from '../seeds.ts';
 import { Workers } from '../work/workers.ts';
 import { writeAside } from '../write-aside.ts';
@@ -42,16 +45,32 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
   const folder = join(directory, latest);
   const reporter = htmlReporter(reproduce, pagesFrom(folder, directory), await pageAssets());
   reporter.begin(sweep.start);
-  const problem = writeAside(folder, { [indexName]: pageOf(reporter, sweep) });
+  const problem = writeAside(folder, { [indexName]: reporter.end(sweep.end) });
   if (problem !== null) throw new UsageError(`${folder}: ${problem}`);
   const workers = new Workers(1);
   const interrupt = interruption();
   interrupt.signal.addEventListener('abort', () => workers.kill());
   let isWhole = true;
   try {
-    const { records } = sweep.end;
+    const { version } = sweep.start;
+    const withoutPage = (record: RunRecord, why: string): void => {
+      const failure = describeFailure(record, reproduce(record));
+      process.stdout.write(
+        `${failure}This is the recorded result. It gets no page, because ${why}.\n`,
+      );
+    };
+    const records: RunRecord[] = [];
+    for (const record of chosenForPages(sweep.end.records, most)) {
+      if (scenarioOf(directory, record) !== null) records.push(record);
+      else withoutPage(record, `${record.scenario}.ts is neither here nor in scenarios/`);
+    }
     for await (const written of writePages(workers, { directory, records, most, reproduce })) {
       if (interrupt.signal.aborted) return exitCode.interrupted;
+      if (written.problem === replayDiffered && version !== packageVersion()) {
+        const versions = `Ordeal ${packageVersion()} runs this seed differently than ${printable(version)}`;
+        withoutPage(written.record, versions);
+        continue;
+      }
       isWhole &&= written.problem === null;
       if (written.problem === null) process.stdout.write(`${written.page}\n`);
       else process.stderr.write(`ordeal: could not write ${written.page}: ${written.problem}\n`);
@@ -64,25 +83,22 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
   }
 }
 
-/** Throws a UsageError where another version wrote results in another shape. */
-function pageOf(reporter: ReturnType<typeof htmlReporter>, { start, end }: Sweep): string {
+/** Null if the results are of format 1 and the scenario's file cannot be found. */
+function scenarioOf(directory: string, { scenario, seed }: RunRecord): string | null {
   try {
-    return reporter.end(end);
+    return keptTrial(runFolder(directory, scenario, seed))?.scenario ?? scenario;
   } catch (error) {
-    const { version } = start;
-    if (version === packageVersion()) throw error;
-    throw new UsageError(
-      `${join(end.outputDirectory, latest, 'results.json')}: written by ordeal ${version}, ` +
-        `but this is ${packageVersion()}: run the sweep again`,
-    );
+    if (error instanceof UnknownScenarioFile) return null;
+    throw error;
   }
 }
 
 /** The command for a trial whose scenario its folder names. */
 function reproducer(directory: string): Reproduce {
-  return ({ scenario, seed }: RunRecord) => {
+  return (record: RunRecord) => {
+    const { scenario, seed } = record;
     const folder = runFolder(directory, scenario, seed);
-    const file = keptTrial(folder)?.scenario ?? scenario;
+    const file = scenarioOf(directory, record) ?? `${scenario}.ts`;
     const outputDir = directory === 'reports' ? null : directory;
     return reproduceCommand(file, seed, join(folder, planName), outputDir);
   };
@@ -93,35 +109,12 @@ function readSweep(directory: string): Sweep {
   const file = join(directory, latest, 'results.json');
   if (!existsSync(file))
     throw new UsageError(`${directory}: no results: found neither result.json nor ${file}`);
-  try {
-    const {
-      runs,
-      coverage = null,
-      failures = [],
-      replayed = [],
-      idle = [],
-      version,
-      commit,
-      runtime,
-    } = JSON.parse(readFileSync(file, 'utf8'));
-    const records = (runs as RunRecord[]).map((run) => ({ ...run, reason: run.reason ?? null }));
-    const wallMs = records.reduce((sum, run) => sum + run.wallMs, 0);
-    const scenarios = [...new Set(records.map(({ scenario }) => scenario))];
-    return {
-      start: { version, commit, runtime, scenarios, startedMs: 0, runs: records.length },
-      end: {
-        records,
-        differences: null,
-        failures,
-        replayed,
-        idle,
-        coverage,
-        wallMs,
-        outputDirectory: directory,
-        cut: null,
-      },
-    };
-  } catch (error) {
-    throw new UsageError(`${file}: not a sweep result: ${(error as Error).message}`);
-  }
+  const { version, commit, runtime, ...stored } = readSweepResults(file);
+  const { records } = stored;
+  const wallMs = records.reduce((sum, run) => sum + run.wallMs, 0);
+  const scenarios = [...new Set(records.map(({ scenario }) => scenario))];
+  return {
+    start: { version, commit, runtime, scenarios, startedMs: 0, runs: records.length },
+    end: { ...stored, wallMs, outputDirectory: directory },
+  };
 }

@@ -6,7 +6,8 @@ import { describeFailure } from '../../report/terminal.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { interruption } from '../interruption.ts';
 import { runFolder, smallestName } from '../output.ts';
-import { loadPlan } from '../plan-file.ts';
+import { loadPlan, planText } from '../plan-file.ts';
+import { failureNotRepeated } from '../recorded-run.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { type KeptTrial, keptTrial } from '../result-folder.ts';
 import { regressionsFolder, scenarioFile } from '../scenarios.ts';
@@ -52,13 +53,14 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
       process.stdout.write(
         `${name} seed ${seed}: no property was violated, so there is nothing to shrink\n`,
       );
+      if (kept !== null) process.stdout.write(failureNotRepeated(asked));
       return exitCode.ok;
     }
     const folder = kept === null ? runFolder(flags.outputDir ?? 'reports', name, seed, bug) : asked;
     const smallest = join(folder, smallestName);
     const regression = regressionFile(shrunk, bringsCode ? file : null);
     const problem = writeAside(folder, {
-      [smallestName]: `${JSON.stringify(shrunk.plan, null, 2)}\n`,
+      [smallestName]: planText(shrunk.plan, shrunk.record.digest),
       [`${regression.name}.ts`]: regression.text,
     });
     if (problem !== null) process.stderr.write(`ordeal: could not save the plan: ${problem}\n`);

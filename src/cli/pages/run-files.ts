@@ -3,9 +3,11 @@ import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { gunzipSync } from 'node:zlib';
+import { NewerFormatError } from '../../base/format-version.ts';
 import type { HistoryLine } from '../../report/export/jepsen.ts';
 import type { Plan } from '../../trial/plan/plan.ts';
 import { UsageError } from '../exit.ts';
+import { checkHistoryVersion } from '../history-file.ts';
 import { planName } from '../output.ts';
 import { problemOf } from '../problem.ts';
 
@@ -21,8 +23,10 @@ export interface RunFiles {
 export function readHistory(path: string): HistoryLine[] {
   try {
     const lines = gunzipSync(readFileSync(path)).toString().trimEnd().split('\n');
+    checkHistoryVersion(JSON.parse(lines[0] || 'null'), path);
     return lines.map((line) => JSON.parse(line) as HistoryLine);
   } catch (error) {
+    if (error instanceof NewerFormatError) throw new UsageError(error.message);
     throw new UsageError(`${path}: not a trial history: ${problemOf(error)}`);
   }
 }

@@ -30,6 +30,8 @@ export function chosenForPages(records: readonly RunRecord[], most: number): Run
   return [...firsts, ...others].slice(0, most);
 }
 
+export const replayDiffered = 'the replay differed from the original run';
+
 export interface Written {
   readonly record: RunRecord;
   readonly page: string;
@@ -61,7 +63,7 @@ async function pageFor(
     const asRun = { bug: null, digestsFile: null };
     const job = { scenario: kept.scenario, name, seed, plan: kept.plan, trace, folder, ...asRun };
     const again = await workers.ask(0, 'replay', job);
-    if (again.record.digest !== record.digest) return 'the replay differed from the original run';
+    if (again.record.digest !== record.digest) return replayDiffered;
     if (again.unsaved !== null) return again.unsaved;
     const { summary } = await describe(workers, kept.scenario);
     return await writeFailurePage({

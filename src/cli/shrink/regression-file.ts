@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { join, relative } from 'node:path';
 import { violationInWords } from '../../trial/words.ts';
+import { planText } from '../plan-file.ts';
 import { regressionsFolder } from '../scenarios.ts';
 import type { Shrunk } from './shrink-failure.ts';
 
@@ -25,7 +26,7 @@ export function regressionFile(
     `name: ${JSON.stringify(name)},`,
     `description: ${JSON.stringify(story)},`,
     ...(record.expected === null ? [] : [`breaks: ${JSON.stringify(record.expected)},`]),
-    `plan: ${JSON.stringify(plan, null, 2).replaceAll('\n', '\n  ')},`,
+    `plan: ${planText(plan).trimEnd().replaceAll('\n', '\n  ')},`,
   ];
   // What a scenario brings of its own, such as processes and checkers, is in its file.
   const from = original === null ? null : relative(regressionsFolder, original);

@@ -1,12 +1,24 @@
 import type { JobResult } from '../job.ts';
 
+/** Faults and violations of passing runs that a sweep keeps in memory. */
+const mostEntries = 100_000;
+
 /**
- * What a sweep keeps of a result. A night has tens of thousands that passed: of those the counts,
- * and one case of each thing that broke as it must.
+ * Returns a function that gives what a sweep keeps of each result. Past `most` entries, a passing
+ * run keeps only its counts and one case of each expected violation.
  */
-export function brief(result: JobResult): JobResult {
+export function shortener(most = mostEntries): (result: JobResult) => JobResult {
+  let entries = 0;
+  return (result) => {
+    const { verdict, faults, violations } = result.record;
+    if (verdict !== 'pass') return result;
+    entries += faults.length + violations.length;
+    return entries > most ? brief(result) : result;
+  };
+}
+
+function brief(result: JobResult): JobResult {
   const { record } = result;
-  if (record.verdict !== 'pass') return result;
   const cases = new Map(record.violations.toReversed().map((one) => [one.property, one]));
   return {
     ...result,

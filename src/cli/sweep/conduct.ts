@@ -22,7 +22,7 @@ import { readStore, storeFolder } from '../triage/store.ts';
 import { runSweep } from '../work/sweep.ts';
 import type { DescribedScenario } from '../work/tasks.ts';
 import type { Workers } from '../work/workers.ts';
-import { brief } from './brief.ts';
+import { shortener } from './brief.ts';
 import { idleKinds } from './idle.ts';
 import { countOf, type Extent, idOfJob, jobsOf } from './jobs.ts';
 import { Journal, type Unfinished } from './journal.ts';
@@ -127,6 +127,7 @@ async function runAll(prepared: Prepared, { sum, reports, journal }: Telling): P
   const total = countOf(extents);
   const runs = total === null ? null : total - done.size;
   const progress = progressLine({ runs, wallMs: budget.wallMs });
+  const brief = shortener();
   try {
     const sweep = {
       jobs: jobsOf(extents, settings, done),

@@ -8,7 +8,7 @@ import type { Poll, Send } from '../../trial/history/history.ts';
 export type HistoryLine =
   | ({ readonly type: 'send' } & Send)
   | ({ readonly type: 'poll' } & Poll)
-  | { readonly type: 'operation' | 'broker-view' | 'final-read' };
+  | { readonly type: 'history' | 'operation' | 'broker-view' | 'final-read' };
 
 type Value = readonly (readonly unknown[])[];
 

@@ -123,6 +123,8 @@ export type Evidence =
     }
   /** A step in the story of a user's service. */
   | ServiceStep
+  /** A line of a result of format 1, which stored evidence only as text. */
+  | { readonly is: 'text'; readonly text: string }
   /** The highest offset that anybody read of the partition. */
   | { readonly is: 'highest-read'; readonly partition: string; readonly offset: Offset };
 

@@ -3,6 +3,8 @@
  * shrunk.
  */
 import * as z from 'zod';
+import { fieldLocator, parseEditedJson } from '../../base/edited-json.ts';
+import { readFormatVersion } from '../../base/format-version.ts';
 import { activitySchema } from '../activities/registry.ts';
 import { faultSchema } from '../faults/registry.ts';
 import {
@@ -23,6 +25,8 @@ const mostPoints = 200;
 const mostFaults = 10_000;
 const mostActivities = 10_000;
 const mostLimping = 100;
+/** An error message lists this many wrong fields. */
+const mostProblems = 20;
 
 const planSchema = z.strictObject({
   scenario: z.string(),
@@ -66,18 +70,58 @@ export function configured(scenario: Scenario, plan: Plan): Scenario {
   };
 }
 
-const byteOrderMark = /^\ufeff/;
+/** The format of plan files. Formats 1 and 2 have no `version` field and are subsets of it. */
+export const planVersion = 3;
 
-/** Reads a saved plan. `source` names it in errors, which name each wrong field. */
-export function parsePlan(text: string, source: string): Plan {
+const recordedSchema = z.object({ ordealVersion: z.string(), digest: z.string() }).partial();
+
+/** The release that saved a plan, and the digest of the plan's run in that release. */
+export type Recorded = z.output<typeof recordedSchema>;
+
+export interface StoredPlan {
+  readonly plan: Plan;
+  readonly recorded: Recorded;
+}
+
+const storedSchema = planSchema.extend({ version: z.int().optional(), ...recordedSchema.shape });
+
+/**
+ * Validates the content of a plan file of any released format, and fills in defaults. `source` names
+ * it in errors. `locate` describes where a field is in the file. Throws InvalidInputError.
+ */
+export function storedPlanOf(
+  json: unknown,
+  source: string,
+  locate?: (path: readonly PropertyKey[]) => string,
+): StoredPlan {
+  try {
+    readFormatVersion(json, `plan ${source}`, planVersion);
+  } catch (error) {
+    throw new InvalidInputError((error as Error).message);
+  }
+  const parsed = storedSchema.safeParse(json);
+  if (parsed.success) {
+    const { version: _, ordealVersion, digest, ...plan } = parsed.data;
+    return { plan, recorded: { ordealVersion, digest } };
+  }
+  const { issues } = parsed.error;
+  const problems = issues.slice(0, mostProblems).map((issue) => {
+    const key = issue.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [];
+    return `${explain({ issues: [issue] }, json)}${locate?.([...issue.path, ...key]) ?? ''}`;
+  });
+  if (issues.length > mostProblems) problems.push(`and ${issues.length - mostProblems} more`);
+  throw new InvalidInputError(`plan ${source}: ${problems.join('; ')}`);
+}
+
+/** Reads the text of a saved or hand-edited plan. Errors name each wrong field and its line. */
+export function parseStoredPlan(text: string, source: string): StoredPlan {
   let json: unknown;
   try {
-    json = JSON.parse(text.replace(byteOrderMark, ''));
+    json = parseEditedJson(text);
   } catch (error) {
     throw new InvalidInputError(`plan ${source}: not JSON: ${(error as Error).message}`);
   }
-  const parsed = planSchema.safeParse(json);
-  if (!parsed.success)
-    throw new InvalidInputError(`plan ${source}: ${explain(parsed.error, json)}`);
-  return parsed.data;
+  return storedPlanOf(json, source, fieldLocator(text));
 }
+
+export const parsePlan = (text: string, source: string): Plan => parseStoredPlan(text, source).plan;

@@ -3,13 +3,13 @@
  * runs that plan, and under the plan's own seed everything happens as it did then.
  */
 import { InvalidInputError, type Scenario } from '../scenario/scenario.ts';
-import { type Plan, parsePlan } from './plan.ts';
+import { type Plan, storedPlanOf } from './plan.ts';
 
 /** Null where the seed decides. Throws InvalidInputError for a plan that is none. */
 export function planOfScenario({ name, plan }: Scenario): Plan | null {
   if (plan === undefined) return null;
   try {
-    return parsePlan(JSON.stringify(plan), 'of the scenario');
+    return storedPlanOf(plan, 'of the scenario').plan;
   } catch (error) {
     throw new InvalidInputError(`scenario "${name}": ${(error as Error).message}`);
   }

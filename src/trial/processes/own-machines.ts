@@ -41,7 +41,10 @@ const machineSchema = z.strictObject({
     .optional(),
   /** The number of instances: `billing`, or `billing1`, `billing2`, … */
   count: z.int().min(1).max(mostInstances).default(1),
-  /** Whether to restart after exit code 0. By default, only a consumer is restarted then. */
+  /**
+   * Whether to restart after exit code 0. Default: `always`, but in a scenario with `load` or
+   * `expect` only a consumer is restarted then.
+   */
   restart: z.enum(['always', 'on-failure']).optional(),
   /** The time that its consumers get to reach the end of their partitions once the load ends. */
   catchUpWithinMs: z.int().min(1_000).max(hourMs).default(90_000),

@@ -110,7 +110,9 @@ class Instance {
     if (end?.code !== 0 || sigtermUs !== null) return false;
     const { experiment, machine } = this.#parts;
     const consumes = experiment.observer.processes.on(machine.name).some((one) => one.isConsumer);
-    const { restart = consumes ? 'always' : 'on-failure' } = this.#settings;
+    const { load, expect } = experiment.scenario;
+    const runsOnce = !consumes && load.length + expect.length > 0;
+    const { restart = runsOnce ? 'on-failure' : 'always' } = this.#settings;
     return restart === 'on-failure' || this.#knowsOfEnd;
   }
 

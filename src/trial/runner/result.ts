@@ -84,12 +84,25 @@ export interface Strikes {
 }
 
 /**
- * A result as a sweep has it. Of trials that passed it keeps no list of faults, since a night has
- * tens of thousands: the counts are always there.
+ * A result as a sweep has it. In a very long sweep, later passing trials have no list of faults.
+ * The counts are always there.
  */
 export interface RunRecord extends TrialResult {
   /** The wall time it took, as measured by whoever ran it. */
   readonly wallMs: number;
   /** By the kinds of its faults. */
   readonly strikes: Readonly<Record<string, Strikes>>;
+}
+
+export function strikesOf(faults: readonly FaultReport[]): RunRecord['strikes'] {
+  const byKind: Record<string, Strikes> = {};
+  for (const { kind, struck, tookEffect } of faults) {
+    const before = byKind[kind] ?? { planned: 0, struck: 0, effective: 0 };
+    byKind[kind] = {
+      planned: before.planned + 1,
+      struck: before.struck + Number(struck.length > 0),
+      effective: before.effective + Number(tookEffect),
+    };
+  }
+  return byKind;
 }

@@ -1,5 +1,6 @@
 /** Maps the names that a scenario may use to the ones that a checked scenario stores. */
 import * as z from 'zod';
+import { smallSegments } from '../../kafka/metadata/topic-configs.ts';
 import type { OwnJudging } from '../checkers/contract.ts';
 import { propertyId } from '../properties/names.ts';
 
@@ -7,6 +8,16 @@ import { propertyId } from '../properties/names.ts';
 export const randomOrNone = z
   .enum(['random', 'none', 'drawn'])
   .transform((value) => (value === 'none' ? value : ('drawn' as const)));
+
+/**
+ * Kafka 4 rejects a `segment.bytes` below 1 MiB, and has an internal setting for tests that need
+ * one. A scenario may use either name, down to the 14 bytes that Kafka 3 allowed.
+ */
+export function withSmallSegments(configs: Record<string, string>): Record<string, string> {
+  const { 'segment.bytes': bytes = '', ...others } = configs;
+  const isSmall = /^\d+$/.test(bytes) && Number(bytes) >= 14 && Number(bytes) < 1_048_576;
+  return isSmall ? { [smallSegments]: bytes, ...others } : configs;
+}
 
 interface Aliased {
   readonly checks?: OwnJudging | undefined;

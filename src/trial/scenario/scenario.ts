@@ -17,7 +17,7 @@ import { flowSchema } from '../services/flow/flow.ts';
 import { loadSchema } from '../services/load/load.ts';
 import { issueInWords } from '../settings/issue.ts';
 import { settingsSchema } from '../settings/settings.ts';
-import { randomOrNone, resolveAliases } from './aliases.ts';
+import { randomOrNone, resolveAliases, withSmallSegments } from './aliases.ts';
 import { relationProblems } from './relations.ts';
 import { withServiceDefaults } from './service-fields.ts';
 import { sometimesSchema } from './sometimes.ts';
@@ -59,7 +59,7 @@ export const topicSchema = z.strictObject({
   /** At most `cluster.brokers`. */
   replicationFactor: z.int().min(1).max(9).default(3),
   /** Kafka topic settings, such as `{ 'min.insync.replicas': '2' }`. */
-  configs: z.record(z.string(), z.string()).default({}),
+  configs: z.record(z.string(), z.string()).overwrite(withSmallSegments).default({}),
 });
 
 export const phasesSchema = z.strictObject({
@@ -251,7 +251,7 @@ function nameOf(input: unknown): string {
 }
 
 /** `faults.script.0.atMs: expected int, not "soon"`, one part a field. */
-export function explain(error: z.ZodError, input: unknown): string {
+export function explain(error: Pick<z.ZodError, 'issues'>, input: unknown): string {
   return error.issues
     .map((issue) => {
       const given = issue.path.reduce<unknown>(

@@ -1,4 +1,4 @@
-import { type Plan, parsePlan } from '../plan/plan.ts';
+import { type Plan, storedPlanOf } from '../plan/plan.ts';
 import { survivesAll } from '../plan/survives.ts';
 import { checkTrial } from '../runner/trial.ts';
 import { InvalidInputError, type Scenario } from '../scenario/scenario.ts';
@@ -12,7 +12,7 @@ export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean
   if (!keepsGround(scenario, plan)) return false;
   try {
     // What no file could hold is no plan.
-    parsePlan(JSON.stringify(plan), 'of a shrink');
+    storedPlanOf(plan, 'of a shrink');
     checkTrial(scenario, plan.seed, { plan });
     return !survives || survivesAll(scenario, plan);
   } catch (error) {

@@ -107,7 +107,7 @@ describe('what a sweep keeps of a result', () => {
     const record = { ...failed, violations };
     expect(brief({ record } as unknown as JobResult).record).toBe(record);
     const kept = brief({ record: { ...record, verdict: 'pass' } } as unknown as JobResult).record;
-    expect(kept).toMatchObject({ faults: [], strikes: failed.strikes });
+    expect(kept).toMatchObject({ faults: [{ kind: 'crash' }], strikes: failed.strikes });
     expect(new Set(kept.violations)).toEqual(new Set([lost, violations[2]]));
   });
 });

@@ -24,13 +24,16 @@ export const formatsPage = (): string =>
     glossary('path under `reports/`', [
       [
         '<scenario>/<seed>/plan.json',
-        'The plan: faults, workload and delay points. Times are milliseconds from the start of chaos. Edit it and pass it to `--plan`.',
+        'The plan: faults, workload and delay points. Times are milliseconds from the start of chaos. Edit it and pass it to `--plan`; comments and trailing commas are allowed. `ordealVersion` and `digest` identify the recorded run.',
       ],
       [
         '<scenario>/<seed>/result.json',
-        'The verdict, the violations and the effect of each fault.',
+        'The verdict, the violations and the effect of each fault. After a replay, `recorded.matches` says whether it repeated the recorded run.',
       ],
-      ['<scenario>/<seed>/history.jsonl.gz', 'Every client operation with its outcome.'],
+      [
+        '<scenario>/<seed>/history.jsonl.gz',
+        'A header line, then every client operation with its outcome.',
+      ],
       ['<scenario>/<seed>/plan.min.json', 'The smallest plan that `shrink` found.'],
       [
         '<scenario>/<seed>/replay/',

@@ -4,7 +4,6 @@ import { billing, passes, program, run, script, topics } from './kit.ts';
 const dead = program(async () => {
   throw new Error('no configuration');
 });
-const alone = { load: [], workload: { producers: 0, consumers: 0 } };
 
 /** Exits with an error at these virtual seconds, once each. */
 function exitsAt(...seconds) {
@@ -71,11 +70,11 @@ describe('service-runs', () => {
       await send('orders', { value: 'seed' });
       host.exit(0, 'done');
     });
-    expect(await run(once, alone)).toMatchObject({
+    expect(await run(once, {})).toMatchObject({
       ...passes,
       result: { processes: [{ started: 1 }] },
     });
-    const again = await run(once, { ...alone, machine: { restart: 'always' } });
+    const again = await run(once, { machine: { restart: 'always' } });
     expect(again.result.processes[0].started).toBeGreaterThan(3);
   });
 

@@ -1,0 +1,169 @@
+/**
+ * Opens the results that each release wrote. `fixtures/released/<commit>/results` is the output of
+ * that commit for `ordeal run scenarios/*.ts --seed 1` on `fixtures/released/scenarios`, with
+ * `--keep all --no-shrink` where those flags exist. The replay folders and the store were removed.
+ */
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { readPlan, trial } from 'ordeal';
+import { afterEach, describe, expect, it } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
+import { captured } from '../cli/captured.ts';
+import slowHeal from '../fixtures/released/scenarios/slow-heal.ts';
+
+const fixtures = join(import.meta.dirname, '../fixtures/released');
+const home = process.cwd();
+const failed = 'reports/slow-heal/1';
+const text = (path: string): string => readFileSync(path, 'utf8');
+const json = (path: string) => JSON.parse(text(path));
+const edit = (path: string, fields: object): void =>
+  writeFileSync(path, JSON.stringify({ ...json(path), ...fields }));
+
+function enterProject(commit: string): void {
+  process.chdir(mkdtempSync(join(tmpdir(), 'ordeal-released-')));
+  cpSync(join(fixtures, 'scenarios'), 'scenarios', { recursive: true });
+  cpSync(join(fixtures, commit, 'results'), 'reports', { recursive: true });
+}
+
+afterEach(() => {
+  const project = process.cwd();
+  process.chdir(home);
+  if (project !== home) rmSync(project, { recursive: true, force: true });
+});
+
+describe.each(['2ca8315d', '2ca0dccc'])('the results of %s', (commit) => {
+  it('give a report with every recorded failure, and stay unchanged', async () => {
+    enterProject(commit);
+    const before = text('reports/latest/results.json');
+    const { code, stdout, stderr } = await captured('report', 'reports');
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    const { runs } = JSON.parse(before);
+    for (const { scenario } of runs) expect(text('reports/latest/index.html')).toContain(scenario);
+    if (commit === '2ca8315d') {
+      for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
+      expect(stdout).toContain(runs[2].violations[0].message);
+      expect(stdout).toContain(runs[2].faults[0].effect);
+    } else expect(stdout).toContain(join(failed, 'replay', 'report.html'));
+    expect(text('reports/latest/results.json')).toBe(before);
+  });
+
+  it('shrink from their folder', async () => {
+    enterProject(commit);
+    const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
+    expect(code).toBe(0);
+    expect(json(`${failed}/plan.min.json`)).toMatchObject({
+      version: 3,
+      ordealVersion: manifest.version,
+      faults: [{ kind: 'crash' }],
+    });
+  });
+
+  it('have a plan that the library runs, read or merely parsed', async () => {
+    const file = join(fixtures, commit, 'results/slow-heal/1/plan.json');
+    const { result, plan } = await trial(slowHeal, { plan: json(file) });
+    expect(plan).toEqual(readPlan(file));
+    expect(result).toMatchObject({ verdict: 'fail', violations: [{ property: 'converges' }] });
+  });
+
+  it('have a history that exports every send', async () => {
+    const folder = join(fixtures, commit, 'results/small-loss/1');
+    const { stdout } = await captured('trace', `${folder}/history.jsonl.gz`, '--to', 'edn');
+    const { produced } = json(`${folder}/result.json`).operations;
+    expect(stdout.match(/:type :invoke.*:f :send/g)).toHaveLength(produced);
+  });
+});
+
+describe('a replay', () => {
+  const replay = (folder: string) =>
+    captured('replay', 'scenarios/slow-heal.ts', '--seed', '1', '--plan', `${folder}/plan.json`);
+
+  it('says whether it repeats the recorded run, and why not', async () => {
+    enterProject('2ca8315d');
+    const again = `${failed}/replay`;
+    const old = await captured('report', failed);
+    expect(old.stdout).toMatch(/This run differs .* Ordeal 0\.1\.0 recorded it/);
+    expect(old.stdout).toContain(json(`${failed}/result.json`).violations[0].message);
+    const first = json(`${again}/result.json`);
+    const header = { version: 3, ordealVersion: manifest.version, digest: first.digest };
+    expect(first).toMatchObject({
+      ...header,
+      recorded: { matches: false, digest: json(`${failed}/result.json`).digest },
+    });
+    expect(json(`${again}/plan.json`)).toMatchObject(header);
+    expect(gunzipSync(readFileSync(`${again}/history.jsonl.gz`)).toString()).toMatch(
+      /^{"type":"history","version":3}\n/,
+    );
+
+    cpSync(`${again}/plan.json`, 'plan.json');
+    expect((await replay('.')).stdout).toContain('This run matches the one recorded');
+
+    const file = 'scenarios/slow-heal.ts';
+    writeFileSync(file, text(file).replace('warmUpMs: 1_000', 'warmUpMs: 3_000'));
+    expect((await replay('.')).stdout).toMatch(/This run differs .* version of Ordeal is the same/);
+    expect(json(`${again}/result.json`).recorded.matches).toBe(false);
+  });
+});
+
+describe('a file of a newer format', () => {
+  const refusal = { code: 64, stderr: expect.stringMatching(/version 4, .* up to 3\. Upgrade/) };
+  const files = () => readdirSync('.', { recursive: true }).sort();
+
+  it.each([
+    ['reports/latest/results.json', { formatVersion: 4 }, ['report', 'reports']],
+    [`${failed}/result.json`, { version: 4 }, ['report', failed]],
+    [`${failed}/result.json`, { version: 4 }, ['shrink', failed]],
+    [`${failed}/result.json`, { version: 4 }, ['explain', failed]],
+    [`${failed}/plan.json`, { version: 4, more: 1 }, ['report', failed]],
+  ])('is refused and nothing is written: %s %o in %o', async (file, fields, words) => {
+    enterProject('2ca0dccc');
+    edit(file, fields);
+    const before = files();
+    expect(await captured(...words)).toMatchObject(refusal);
+    expect(files()).toEqual(before);
+  });
+
+  it('is refused as a history', async () => {
+    enterProject('2ca0dccc');
+    writeFileSync('history.jsonl.gz', gzipSync('{"type":"history","version":4}\n'));
+    expect(await captured('trace', 'history.jsonl.gz', '--to', 'edn')).toMatchObject(refusal);
+  });
+
+  it('is refused by the library', async () => {
+    const plan = { ...json(join(fixtures, '2ca0dccc/results/slow-heal/1/plan.json')), version: 4 };
+    await expect(trial(slowHeal, { plan })).rejects.toThrow('Upgrade Ordeal');
+    await expect(trial({ ...slowHeal, plan })).rejects.toThrow('Upgrade Ordeal');
+  });
+});
+
+it.each([
+  [`${failed}/plan.json`, 32, failed],
+  [`${failed}/result.json`, 64, failed],
+  ['reports/latest/results.json', 256, 'reports'],
+])('refuses %s past %i MiB', async (file, limit, folder) => {
+  enterProject('2ca0dccc');
+  truncateSync(file, limit * 1024 * 1024 + 1);
+  expect(await captured('report', folder)).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining(`larger than the limit of ${limit} MiB`),
+  });
+});
+
+it('shows the failures of format 1 whose scenario file is elsewhere', async () => {
+  enterProject('2ca8315d');
+  rmSync('scenarios', { recursive: true });
+  expect(await captured('report', 'reports')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('b2 has not registered'),
+  });
+  expect((await captured('shrink', failed)).stderr).toContain('ordeal replay <scenario file>');
+});
