@@ -70,7 +70,7 @@ describe('ordeal run', () => {
       .split('\n')
       .map((line) => JSON.parse(line).type);
     expect(types.filter((type) => type === 'send')).toHaveLength(result.operations.produced);
-    expect(new Set(types)).toEqual(new Set(['send', 'poll', 'final-read']));
+    expect(new Set(types)).toEqual(new Set(['history', 'send', 'poll', 'final-read']));
   });
 
   it('stops after so many failures', async () => {

@@ -1,6 +1,6 @@
 /**
  * Opens the results that each release wrote. `fixtures/released/<commit>/results` is the output of
- * that commit for `ordeal run scenarios/*.ts --seed 1` on `fixtures/released/scenarios`, with
+ * that commit for `ordeal run --seed 1` on three files of `fixtures/released/scenarios`, with
  * `--keep all --no-shrink` where those flags exist. The replay folders and the store were removed.
  */
 import {

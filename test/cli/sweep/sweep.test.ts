@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { JobResult } from '../../../src/cli/job.ts';
-import { brief } from '../../../src/cli/sweep/brief.ts';
+import { shortener } from '../../../src/cli/sweep/brief.ts';
 import { idleKinds } from '../../../src/cli/sweep/idle.ts';
 import { countOf, extentsOf, idOfJob, jobsOf } from '../../../src/cli/sweep/jobs.ts';
 import { Journal, readJournal } from '../../../src/cli/sweep/journal.ts';
@@ -101,13 +101,16 @@ describe('a folder of results that another version left', () => {
 });
 
 describe('what a sweep keeps of a result', () => {
-  it('is all of a failure, and the counts of what passed', () => {
+  it('is all of a failure, and the counts of what passed after the limit', () => {
     const [lost, another, unseen] = [1, 2, 3].map((at) => ({ ...failed.violations[0]!, at }));
     const violations = [lost!, another!, { ...unseen!, property: 'unseen' as const }];
     const record = { ...failed, violations };
+    const brief = shortener(record.faults.length + violations.length);
+    const passed = { record: { ...record, verdict: 'pass' } } as unknown as JobResult;
+    expect(brief(passed)).toBe(passed);
     expect(brief({ record } as unknown as JobResult).record).toBe(record);
-    const kept = brief({ record: { ...record, verdict: 'pass' } } as unknown as JobResult).record;
-    expect(kept).toMatchObject({ faults: [{ kind: 'crash' }], strikes: failed.strikes });
+    const kept = brief(passed).record;
+    expect(kept).toMatchObject({ faults: [], strikes: failed.strikes });
     expect(new Set(kept.violations)).toEqual(new Set([lost, violations[2]]));
   });
 });
