@@ -3,6 +3,7 @@
  * is loaded when it is called: `run` needs a quarter of all modules, and is ready sooner.
  */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { NewerFormatError } from '../base/format-version.ts';
 import { traceSorts } from '../trial/trace/record.ts';
 import { packageVersion } from './about.ts';
 import type { BugsFlags } from './commands/bugs.ts';
@@ -76,7 +77,7 @@ function addTrials(ordeal: Command, done: Done): void {
       single('--budget <amount>', 'stop after a time (10m, 90s) or a number of trials (500t)'),
     )
     .addOption(single('--shard <i/n>', 'run shard i of n (i starts at 1)'))
-    .option('--last-failed', 'rerun only the seeds of these scenarios that did not pass last time')
+    .option('--last-failed', 'rerun only the trials that did not pass last time')
     .option('--resume', 'continue an interrupted run')
     .option('--watch', 'rerun when a file in the current directory changes')
     .addOption(
@@ -415,7 +416,7 @@ export async function commandLine(words: readonly string[]): Promise<number> {
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.ok : exitCode.usage;
-    if (error instanceof UsageError) {
+    if (error instanceof UsageError || error instanceof NewerFormatError) {
       process.stderr.write(`ordeal: ${error.message}\n`);
       return exitCode.usage;
     }

@@ -1,14 +1,21 @@
 /** Corpora on disk: a folder with a file for each scenario, a plan in each of its lines. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { NewerFormatError, readFormatVersion } from '../base/format-version.ts';
 import { type Plan, parsePlan } from '../trial/plan/plan.ts';
 import { InvalidInputError } from '../trial/scenario/scenario.ts';
 import { UsageError } from './exit.ts';
+import { readLimited } from './read-limited.ts';
 import { stockFolder } from './self.ts';
 import { writeAside } from './write-aside.ts';
 
 /** Made by long hunts over the stock scenarios with nothing wrong. */
 export const stockCorpus = join(stockFolder, 'corpus');
+
+/** A file starts with a line that has this version. Earlier releases wrote only the plans. */
+const corpusVersion = 1;
+const header = `${JSON.stringify({ is: 'ordeal-corpus', version: corpusVersion })}\n`;
+const mostMiB = 64;
 
 const fileOf = (scenario: string): string => `${scenario}.jsonl`;
 
@@ -26,9 +33,13 @@ export function readCorpus(folder: string, scenarios: readonly string[]): Plan[]
 function readPlans(path: string, scenario: string): Plan[] {
   if (!existsSync(path)) return [];
   try {
-    const lines = readFileSync(path, 'utf8').split('\n');
+    const lines = readLimited(path, mostMiB).split('\n');
     return lines.flatMap((line, index) => {
       if (line.trim() === '') return [];
+      if (/^\W*"is"\s*:\s*"ordeal-corpus"/.test(line)) {
+        readFormatVersion(JSON.parse(line.trim()), path, corpusVersion);
+        return [];
+      }
       const source = `${path}, line ${index + 1}`;
       const plan = parsePlan(line, source);
       if (plan.scenario === scenario) return [plan];
@@ -37,6 +48,7 @@ function readPlans(path: string, scenario: string): Plan[] {
       );
     });
   } catch (error) {
+    if (error instanceof NewerFormatError || error instanceof UsageError) throw error;
     const remedy = 'fix or delete that line, or use another directory';
     throw new UsageError(`--corpus: ${(error as Error).message}; ${remedy}`);
   }
@@ -47,7 +59,7 @@ export function writeCorpus(folder: string, plans: readonly Plan[]): string | nu
   const lines = new Map<string, string>();
   for (const plan of plans) {
     const name = fileOf(plan.scenario);
-    lines.set(name, `${lines.get(name) ?? ''}${JSON.stringify(plan)}\n`);
+    lines.set(name, `${lines.get(name) ?? header}${JSON.stringify(plan)}\n`);
   }
   return writeAside(folder, Object.fromEntries(lines));
 }

@@ -20,6 +20,7 @@ import {
 import { InvalidInputError, type Scenario } from '../trial/scenario/scenario.ts';
 import { failureOf, type Signature, signatureOf } from '../trial/shrink/signature.ts';
 import { traceVersion } from '../trial/trace/record.ts';
+import { scenarioDigest } from './code-digest.ts';
 import { UsageError } from './exit.ts';
 import { Dissent } from './museum/dissent.ts';
 import { runFolder, saveDigests, saveRun } from './output.ts';
@@ -112,7 +113,7 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
   const summary = summaryOf(scenario);
   const configuration = configurationOf(scenario);
   const about = { asked, file, name, summary, seed, breaks, configuration };
-  return { ...about, bringsCode: bringsCode(scenario) };
+  return { ...about, bringsCode: bringsCode(scenario), code: scenarioDigest(file, scenario) };
 }
 
 function configurationOf({ cluster, topics, workload, phases, network }: Scenario): string {

@@ -13,6 +13,7 @@ import type { Plan } from '../trial/plan/plan.ts';
 import type { RunRecord } from '../trial/runner/result.ts';
 import { UsageError } from './exit.ts';
 import { historyVersion } from './history-file.ts';
+import { plainName } from './plain-name.ts';
 import { planText } from './plan-file.ts';
 import { problemOf } from './problem.ts';
 import { resultText } from './result-file.ts';
@@ -24,7 +25,8 @@ export const runFolder = (
   scenario: string,
   seed: string,
   bug: string | null = null,
-): string => join(directory, scenario, bug === null ? seed : `${seed}-${bug}`);
+): string =>
+  join(directory, plainName(scenario), plainName(bug === null ? seed : `${seed}-${bug}`));
 
 export const replayFolder = (...trial: Parameters<typeof runFolder>): string =>
   join(runFolder(...trial), 'replay');

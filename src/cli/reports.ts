@@ -12,6 +12,7 @@ import type { PageAssets } from '../report/html/document.ts';
 import { htmlReporter, type PageOf } from '../report/html/sweep-page.ts';
 import { jsonReporter } from '../report/json.ts';
 import { junitReporter } from '../report/junit.ts';
+import { mutedIn } from '../report/outcome.ts';
 import type { Replayed, Reporter, Reproduce, SweepEnd, SweepStart } from '../report/reporter.ts';
 import { summaryReporter } from '../report/summary.ts';
 import { terminalReporter } from '../report/terminal.ts';
@@ -21,6 +22,7 @@ import { latest, saveLatest } from './output.ts';
 import { indexName, pagesFrom } from './pages/failure-file.ts';
 import { problemOf } from './problem.ts';
 import { type ReporterName, reporterNames } from './reporter-names.ts';
+import { verbatim } from './safe-output.ts';
 import { Firsts } from './triage/firsts.ts';
 import { filesOfFailure, storeFolder } from './triage/store.ts';
 import { writeAside } from './write-aside.ts';
@@ -38,6 +40,23 @@ interface Kind {
   create(reproduce: Reproduce, means: Means): Reporter;
   /** Its file below `latest`; standard output without one. */
   readonly file?: string;
+  /** It writes CI commands on purpose, and escapes the text inside them itself. */
+  readonly isTrusted?: true;
+}
+
+/** Holds back the trials until the end of the sweep, when it is known which failures are muted. */
+function afterTriage(reporter: Reporter): Reporter {
+  return {
+    ...reporter,
+    record: () => '',
+    end(end) {
+      const isMuted = mutedIn(end);
+      const firsts = new Firsts();
+      const counted = end.records.filter((record) => !isMuted(record));
+      const texts = counted.map((record) => reporter.record(record, firsts.before(record)));
+      return texts.join('') + reporter.end(end);
+    },
+  };
 }
 
 const kinds: Readonly<Record<ReporterName, Kind>> = {
@@ -46,7 +65,7 @@ const kinds: Readonly<Record<ReporterName, Kind>> = {
   dot: { create: dotReporter },
   json: { create: jsonReporter },
   junit: { create: junitReporter, file: 'junit.xml' },
-  github: { create: githubReporter },
+  github: { create: (reproduce) => afterTriage(githubReporter(reproduce)), isTrusted: true },
   ctrf: { create: ctrfReporter, file: 'ctrf.json' },
   blob: {
     create: (reproduce, { storeOf }) => blobReporter(reproduce, storeOf),
@@ -89,7 +108,7 @@ export function chosenReporters(asked: readonly string[]): OutputOf[] {
 
 interface Entry {
   readonly reporter: Reporter;
-  readonly stream: NodeJS.WritableStream;
+  print(text: string): void;
   /** Below `latest`; null where it is none of those. */
   readonly file: string | null;
   /** Where the user wants it. */
@@ -117,7 +136,7 @@ export class Reports {
     const isJson = reporters.some(({ name, file }) => name === 'json' && file === null);
     const others = isJson ? process.stderr : process.stdout;
     this.#entries = reporters.map(({ name, file: path }) => {
-      const { create, file }: Kind = kinds[name];
+      const { create, file, isTrusted }: Kind = kinds[name];
       const stream = name === 'json' ? process.stdout : others;
       const folder = path === null ? join(directory, latest) : dirname(path);
       const reporter = create(reproduce, {
@@ -125,7 +144,8 @@ export class Reports {
         pageOf: pagesFrom(folder, directory),
         storeOf: (id) => filesOfFailure(storeFolder(directory), id),
       });
-      return { reporter, stream, file: file ?? null, path, text: '' };
+      const print = (text: string): void => void stream.write(isTrusted ? verbatim(text) : text);
+      return { reporter, print, file: file ?? null, path, text: '' };
     });
   }
 
@@ -144,21 +164,32 @@ export class Reports {
   }
 
   /**
-   * Writes the files first, so that they are there when the end is said; it is said all the same
-   * where they could not be kept. Returns why; null when they are.
+   * Writes the files, then prints the end. A file that cannot be written is an error of the sweep,
+   * so the other files are written again with that error. `others` are more files for `latest`.
+   * Returns the end as it was reported, and the first write error.
    */
-  end(end: SweepEnd): string | null {
-    const said = this.#entries.map(({ reporter }) => reporter.end(end));
-    const files: Record<string, string> = { 'results.json': this.#results.end(end) };
-    const problems: (string | null)[] = [];
-    for (const [index, { file, path, text }] of this.#entries.entries()) {
-      const whole = text + said[index];
-      if (path !== null) problems.push(writeAt(path, whole));
-      else if (file !== null) files[file] = whole;
+  end(given: SweepEnd, others: Files = {}): { end: SweepEnd; problem: string | null } {
+    const unwritten = this.#write(given, others);
+    const unsummarized = this.#tellWorkflow(withWriteError(given, unwritten));
+    const problem = unwritten ?? unsummarized;
+    const end = withWriteError(given, problem);
+    if (problem !== null) this.#write(end, others);
+    for (const { file, path, reporter, print } of this.#entries) {
+      if (file === null && path === null) print(reporter.end(end));
     }
-    problems.push(saveLatest(this.#directory, files), this.#tellWorkflow(end));
-    for (const [index, { file, path, stream }] of this.#entries.entries()) {
-      if (file === null && path === null) stream.write(said[index]!);
+    return { end, problem };
+  }
+
+  #write(end: SweepEnd, others: Files): string | null {
+    const files: Record<string, string> = { ...others, 'results.json': this.#results.end(end) };
+    const problems: (string | null)[] = [];
+    for (const { file, path, text, reporter } of this.#entries) {
+      if (path === null && file !== null) files[file] = text + reporter.end(end);
+    }
+    // First, because it empties `latest`, where the user may have asked for a report.
+    problems.push(saveLatest(this.#directory, files));
+    for (const { path, text, reporter } of this.#entries) {
+      if (path !== null) problems.push(writeAt(path, text + reporter.end(end)));
     }
     return problems.find((problem) => problem !== null) ?? null;
   }
@@ -179,9 +210,15 @@ export class Reports {
     for (const entry of this.#entries) {
       const text = speak(entry.reporter);
       if (entry.file !== null || entry.path !== null) entry.text += text;
-      else if (text !== '') entry.stream.write(text);
+      else if (text !== '') entry.print(text);
     }
   }
+}
+
+function withWriteError(end: SweepEnd, problem: string | null): SweepEnd {
+  if (problem === null) return end;
+  const error = { kind: 'error', message: `could not save the results: ${problem}` } as const;
+  return { ...end, problems: [...(end.problems ?? []), error] };
 }
 
 const writeAt = (path: string, text: string): string | null =>

@@ -5,7 +5,8 @@
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../base/format-version.ts';
 import { resultVersion, withTexts } from '../report/json.ts';
-import type { SweepEnd } from '../report/reporter.ts';
+import { givenProblems } from '../report/outcome.ts';
+import type { SweepEnd, SweepProblem } from '../report/reporter.ts';
 import type { RunRecord } from '../trial/runner/result.ts';
 import { storedRecordOf } from '../trial/runner/stored-record.ts';
 import { packageVersion } from './about.ts';
@@ -45,6 +46,7 @@ const sweepSchema = z.object({
   runs: z.array(z.unknown()),
   failures: listOf<SweepEnd['failures'][number]>(),
   replayed: listOf<SweepEnd['replayed'][number]>(),
+  problems: listOf<SweepProblem>().transform(givenProblems),
   idle: z.array(z.string()).default([]),
   differences: z.custom<SweepEnd['differences']>().default(null),
   coverage: z.custom<SweepEnd['coverage']>().default(null),

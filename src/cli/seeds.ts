@@ -69,6 +69,9 @@ export function parseShard(text: string): Shard {
   return { index, count };
 }
 
+/** Whether stored text is a seed in the form that `seedsOf` returns. */
+export const isSeed = (text: string): boolean => /^(-?\d{1,20}|[a-z][\w.-]{0,99})$/i.test(text);
+
 function parseSeed(text: string): string {
   const seed = integerOf(text);
   if (seed !== null && seed >= leastSeed && seed <= mostSeed) return String(seed);

@@ -1,5 +1,6 @@
 import { exitCode } from './exit.ts';
 import { problemOf } from './problem.ts';
+import { escapeOutput } from './safe-output.ts';
 
 /**
  * Watches over standard output. Whoever reads it may go first (`ordeal list | head`): the work goes
@@ -22,6 +23,8 @@ export function watchOutput(): { end(code: number): void } {
   // Nobody is left to be told.
   stderr.on('error', () => {});
   tellThrown(stdout, onError);
+  escapeOutput(stdout);
+  escapeOutput(stderr);
   return {
     /**
      * Ends the process, for whatever handles are left must not keep it: at the end of the stream,

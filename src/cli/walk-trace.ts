@@ -1,12 +1,20 @@
 /** `ordeal replay --step`: a trace, event by event, as lines are typed or piped in. */
 import { createInterface } from 'node:readline';
+import { PassThrough } from 'node:stream';
 import { Walk, walkHelp } from '../report/walk.ts';
 import type { TraceRecord } from '../trial/trace/record.ts';
 
 export async function walkTrace(records: readonly TraceRecord[], fromUs: number): Promise<void> {
   const { stdin: input, stdout: output } = process;
   const walk = new Walk(records, fromUs);
-  const lines = createInterface({ input, output, prompt: '> ', terminal: input.isTTY === true });
+  // Line editing needs escape sequences. This passes them as bytes, which are not filtered.
+  const editing = new PassThrough().on('data', (bytes) => output.write(bytes));
+  const lines = createInterface({
+    input,
+    output: editing,
+    prompt: '> ',
+    terminal: input.isTTY === true,
+  });
   output.write(`\n${walkHelp}\n${walk.go('')}`);
   lines.prompt();
   for await (const line of lines) {

@@ -1,6 +1,7 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeFolder } from './make-folder.ts';
+import { isPlainName } from './plain-name.ts';
 import { problemOf } from './problem.ts';
 
 /**
@@ -13,6 +14,8 @@ export function writeAside(
   files: Readonly<Record<string, string | Uint8Array>>,
 ): string | null {
   const aside = (name: string): string => join(folder, `.${name}.${process.pid}`);
+  const wrong = Object.keys(files).find((name) => !isPlainName(name));
+  if (wrong !== undefined) return `${JSON.stringify(wrong)} is not a file name`;
   try {
     makeFolder(folder);
     for (const [name, content] of Object.entries(files)) writeFileSync(aside(name), content);

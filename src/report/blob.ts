@@ -1,9 +1,18 @@
-import type { Reporter, Reproduce, SweepEnd, SweepStart } from './reporter.ts';
+import {
+  type Reporter,
+  type Reproduce,
+  runKey,
+  type SweepEnd,
+  type SweepStart,
+} from './reporter.ts';
+
+/** Version 3 added `start.identity`, `end.problems` and `mutedRuns`. */
+export const blobVersion = 3;
 
 /** All that reporters are told of a sweep, so that any of them can be told it later. */
 export interface Blob {
   readonly is: 'ordeal-blob';
-  readonly version: 2;
+  readonly version: number;
   readonly start: SweepStart;
   readonly end: SweepEnd;
   /** Commands that run again what did not pass, by scenario and seed. */
@@ -14,9 +23,6 @@ export interface Blob {
 
 /** Texts by the names of their files. */
 export type Files = Readonly<Record<string, string>>;
-
-export const runKey = ({ scenario, seed }: { readonly scenario: string; readonly seed: string }) =>
-  `${scenario}/${seed}`;
 
 /** One shard's part of a whole, for `ordeal report --merge`. */
 export function blobReporter(reproduce: Reproduce, storeOf: (id: string) => Files): Reporter {
@@ -31,7 +37,7 @@ export function blobReporter(reproduce: Reproduce, storeOf: (id: string) => File
       const failed = end.records.filter(({ verdict }) => verdict !== 'pass');
       const blob: Blob = {
         is: 'ordeal-blob',
-        version: 2,
+        version: blobVersion,
         start: start!,
         end,
         reproduce: Object.fromEntries(failed.map((one) => [runKey(one), reproduce(one, true)])),

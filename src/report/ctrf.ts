@@ -1,8 +1,8 @@
-import type { RunRecord } from '../trial/runner/result.ts';
-import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
+import { casesOf, type TestCase } from './cases.ts';
 import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
 
-const statuses = { pass: 'passed', fail: 'failed', inconclusive: 'other' } as const;
+/** CTRF has no status for errors, and its readers do not fail a build for `other`. */
+const statuses = { passed: 'passed', failed: 'failed', error: 'failed', muted: 'skipped' } as const;
 
 /** The Common Test Report Format: JSON that many dashboards and bots of CI systems read. */
 export function ctrfReporter(reproduce: Reproduce): Reporter {
@@ -13,24 +13,25 @@ export function ctrfReporter(reproduce: Reproduce): Reporter {
       return '';
     },
     record: () => '',
-    end({ records, wallMs }) {
+    end(end) {
       const { version, commit, startedMs } = start!;
-      const count = (verdict: RunRecord['verdict']): number =>
-        records.filter((record) => record.verdict === verdict).length;
+      const cases = casesOf(end, reproduce);
+      const count = (status: string): number =>
+        cases.filter((one) => statuses[one.status] === status).length;
       const results = {
         tool: { name: 'ordeal', version },
         summary: {
-          tests: records.length,
-          passed: count('pass'),
-          failed: count('fail'),
+          tests: cases.length,
+          passed: count('passed'),
+          failed: count('failed'),
           pending: 0,
-          skipped: 0,
-          other: count('inconclusive'),
+          skipped: count('skipped'),
+          other: 0,
           start: startedMs,
-          stop: startedMs + Math.round(wallMs),
+          stop: startedMs + Math.round(end.wallMs),
         },
         environment: { commit },
-        tests: records.map((record) => testOf(record, reproduce)),
+        tests: cases.map(testOf),
       };
       const document = { reportFormat: 'CTRF', specVersion: '0.0.0', results };
       return `${JSON.stringify(document, null, 2)}\n`;
@@ -38,19 +39,16 @@ export function ctrfReporter(reproduce: Reproduce): Reporter {
   };
 }
 
-function testOf(record: RunRecord, reproduce: Reproduce): object {
-  const { scenario, seed, verdict, wallMs, violations, reason } = record;
+function testOf({ suite, name, wallMs, status, findings, reproduce }: TestCase): object {
   const test = {
-    name: `${scenario} seed ${seed}`,
-    status: statuses[verdict],
+    name: `${suite} ${name}`,
+    status: statuses[status],
     duration: wallMs,
-    suite: [scenario],
+    suite: [suite],
   };
-  if (verdict === 'pass') return test;
-  const broken = violations.map(
-    (one) => `${propertyLabel(one.property)}: ${violationInWords(one)}`,
-  );
-  const message = [...broken, ...(reason === null ? [] : [reason])].join('\n');
-  const proof = violations.flatMap(({ evidence }) => evidence.map(evidenceLine));
-  return { ...test, message, trace: [...proof, `reproduce: ${reproduce(record)}`].join('\n') };
+  if (status === 'passed') return test;
+  const trace = findings.flatMap(({ evidence }) => evidence);
+  if (reproduce !== null) trace.push(`reproduce: ${reproduce}`);
+  const message = findings.map((one) => one.message).join('\n');
+  return { ...test, rawStatus: status, message, trace: trace.join('\n') };
 }

@@ -1,7 +1,8 @@
 import type { SourceSite } from '../trial/history/observed.ts';
 import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
+import { problemsOf } from './outcome.ts';
 import { printable } from './printable.ts';
-import type { Reporter, Reproduce } from './reporter.ts';
+import type { Difference, Reporter, Reproduce } from './reporter.ts';
 import { stepsOf } from './services.ts';
 
 /**
@@ -26,24 +27,27 @@ export function githubReporter(reproduce: Reproduce): Reporter {
       if (record.reason !== null) messages.push([record.verdict, record.reason, again]);
       const sites = firsts.map((one) => stepsOf(one).find(({ isCause }) => isCause)?.site);
       return messages
-        .map(([title, ...lines], at) => annotation(title!, record, lines, sites[at]))
+        .map(([title, ...lines], at) => annotation(titled(title!, record), lines, sites[at]))
         .join('');
     },
-    end: ({ differences }) =>
-      (differences ?? [])
-        .map((difference) => annotation('not deterministic', difference, [difference.message]))
-        .join(''),
+    end(end) {
+      const differences = (end.differences ?? []).map((one) =>
+        annotation(titled('not deterministic', one), [one.message]),
+      );
+      const problems = problemsOf(end).map(({ kind, message }) => annotation(kind, [message]));
+      return [...differences, ...problems].join('');
+    },
   };
 }
 
-function annotation(
-  title: string,
-  { scenario, seed }: { readonly scenario: string; readonly seed: string },
-  lines: readonly string[],
-  site?: SourceSite,
-): string {
-  const name = encoded(`${title} (${scenario}, seed ${seed})`, /[%\r\n,:]/g);
-  const place = site ? `file=${encoded(printable(site.file), /[%,:]/g)},line=${site.line},` : '';
+const titled = (title: string, { scenario, seed }: Pick<Difference, 'scenario' | 'seed'>): string =>
+  `${title} (${scenario}, seed ${seed})`;
+
+function annotation(title: string, lines: readonly string[], site?: SourceSite): string {
+  const name = encoded(printable(title), /[%,:]/g);
+  const place = site
+    ? `file=${encoded(printable(site.file), /[%,:]/g)},line=${Number(site.line)},`
+    : '';
   const text = lines.flatMap((line) => line.split(/\r?\n/)).map(printable);
   return `::error ${place}title=${name}::${encoded(text.join('\n'), /[%\r\n]/g)}\n`;
 }

@@ -6,6 +6,7 @@ import {
   targetInWords,
   violationInWords,
 } from '../trial/words.ts';
+import { outcomeOf, problemsOf } from './outcome.ts';
 import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
 
 /** The format of `result.json`, `results.json` and the JSON reporter. */
@@ -24,7 +25,8 @@ export function jsonReporter(reproduce: Reproduce): Reporter {
       return '';
     },
     record: () => '',
-    end({ records, differences, coverage, failures, replayed, idle, cut }) {
+    end(end) {
+      const { records, differences, coverage, failures, replayed, idle, cut } = end;
       const { version, commit, runtime } = start!;
       const runs = records.map((record) => ({ ...runOf(record), ...nextOf(record, reproduce) }));
       const sweep = {
@@ -40,6 +42,8 @@ export function jsonReporter(reproduce: Reproduce): Reporter {
       };
       const document = {
         ...sweep,
+        outcome: outcomeOf(end),
+        problems: problemsOf(end),
         ...(differences === null ? {} : { differences }),
         ...(coverage === null ? {} : { coverage }),
       };

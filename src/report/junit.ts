@@ -1,56 +1,39 @@
-import type { RunRecord } from '../trial/runner/result.ts';
-import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
-import type { Difference, Reporter, Reproduce } from './reporter.ts';
+import { casesOf, type TestCase } from './cases.ts';
+import type { Reporter, Reproduce } from './reporter.ts';
 
-/** JUnit XML, one test case a run, for CI systems that read it. */
+const elements = { failed: 'failure', error: 'error', muted: 'skipped' } as const;
+
+/** JUnit XML. An inconclusive trial is an error, and only a muted failure is skipped. */
 export function junitReporter(reproduce: Reproduce): Reporter {
   return {
     begin: () => '',
     record: () => '',
-    end({ records, differences, wallMs }) {
-      const cases = records.map((record) => testCase(record, differences ?? [], reproduce));
-      const count = (tag: string): number => cases.filter((text) => text.includes(tag)).length;
-      const outcomes = `failures="${count('<failure')}" skipped="${count('<skipped')}"`;
+    end(end) {
+      const cases = casesOf(end, reproduce);
+      const count = (status: TestCase['status']): number =>
+        cases.filter((one) => one.status === status).length;
+      const counts =
+        `tests="${cases.length}" failures="${count('failed')}" errors="${count('error')}" ` +
+        `skipped="${count('muted')}"`;
       return (
         `<?xml version="1.0" encoding="UTF-8"?>\n` +
-        `<testsuite name="ordeal" tests="${cases.length}" ${outcomes} time="${seconds(wallMs)}">\n` +
-        `${cases.join('')}</testsuite>\n`
+        `<testsuite name="ordeal" ${counts} time="${seconds(end.wallMs)}">\n` +
+        `${cases.map(testCase).join('')}</testsuite>\n`
       );
     },
   };
 }
 
-function testCase(
-  record: RunRecord,
-  differences: readonly Difference[],
-  reproduce: Reproduce,
-): string {
-  const { scenario, seed } = record;
-  const names = `classname="${encoded(scenario)}" name="seed ${encoded(seed)}"`;
-  const head = `  <testcase ${names} time="${seconds(record.wallMs)}"`;
-  const [first, ...more] = problems(record, differences);
-  if (first !== undefined) {
-    const text = [first, ...more, `reproduce: ${reproduce(record)}`].join('\n');
-    const failure = `<failure message="${encoded(first)}">${encoded(text)}</failure>`;
-    return `${head}>\n    ${failure}\n  </testcase>\n`;
-  }
-  if (record.verdict === 'inconclusive') {
-    return `${head}><skipped message="${encoded(record.reason ?? '')}"/></testcase>\n`;
-  }
-  return `${head}/>\n`;
-}
-
-/** What makes the run a failure, the most telling line first; none where it is not. */
-function problems(record: RunRecord, differences: readonly Difference[]): string[] {
-  const differing = differences
-    .filter(({ scenario, seed }) => scenario === record.scenario && seed === record.seed)
-    .map(({ message }) => `not deterministic: ${message}`);
-  if (record.verdict !== 'fail') return differing;
-  const broken = record.violations.flatMap((v) => [
-    `${propertyLabel(v.property)}: ${violationInWords(v)}`,
-    ...v.evidence.map(evidenceLine),
-  ]);
-  return [...broken, ...(record.reason === null ? [] : [record.reason]), ...differing];
+function testCase({ suite, name, wallMs, status, findings, reproduce }: TestCase): string {
+  const names = `classname="${encoded(suite)}" name="${encoded(name)}"`;
+  const head = `  <testcase ${names} time="${seconds(wallMs)}"`;
+  if (status === 'passed') return `${head}/>\n`;
+  const lines = findings.flatMap(({ message, evidence }) => [message, ...evidence]);
+  if (reproduce !== null) lines.push(`reproduce: ${reproduce}`);
+  const element = elements[status];
+  const message = encoded(`${status === 'muted' ? 'muted: ' : ''}${lines[0]}`);
+  const body = `<${element} message="${message}">${encoded(lines.join('\n'))}</${element}>`;
+  return `${head}>\n    ${body}\n  </testcase>\n`;
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3);

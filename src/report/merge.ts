@@ -1,8 +1,14 @@
 /** Sweeps of several machines as one: what each of them was told, told together. */
 import type { CoverageSum, Row, SortSum } from '../trial/coverage/tally.ts';
 import type { RunRecord } from '../trial/runner/result.ts';
-import { type Blob, runKey } from './blob.ts';
-import type { DistinctFailure, SweepEnd, SweepStart } from './reporter.ts';
+import type { Blob } from './blob.ts';
+import {
+  type DistinctFailure,
+  type Replayed,
+  runKey,
+  type SweepEnd,
+  type SweepStart,
+} from './reporter.ts';
 
 export interface Whole {
   readonly start: SweepStart;
@@ -31,21 +37,23 @@ export function merged(
         ends.flatMap(({ failures }) => failures),
         records,
       ),
-      replayed: [
-        ...new Map(ends.flatMap(({ replayed }) => replayed).map((one) => [one.id, one])).values(),
-      ],
+      replayed: mergedReplays(ends.flatMap(({ replayed }) => replayed)),
       idle: idle(records),
       coverage: mergedCoverage(ends.flatMap(({ coverage }) => coverage ?? [])),
       wallMs: Math.max(...stopped) - startedMs,
       outputDirectory: ends[0]!.outputDirectory,
       cut: ends.find(({ cut }) => cut !== null)?.cut ?? null,
+      problems: ends
+        .flatMap(({ problems = [] }) => problems)
+        .filter(({ kind }) => kind === 'error'),
     },
   };
 }
 
-/** A seed that ran on two machines counts once. */
+/** A seed that ran on two machines counts once, and as passed only if it passed on both. */
 function onceEach(records: readonly RunRecord[]): RunRecord[] {
-  return [...new Map(records.map((one) => [`${one.scenario}/${one.seed}`, one])).values()];
+  const others = records.filter(({ verdict }) => verdict !== 'pass');
+  return [...new Map([...records, ...others].map((one) => [runKey(one), one])).values()];
 }
 
 const sumOf = (counts: readonly (number | null)[]): number | null =>
@@ -66,9 +74,26 @@ function mergedFailures(
   for (const one of failures.toSorted((a, b) => placeOf(a) - placeOf(b))) {
     const key = JSON.stringify([one.scenario, one.property, one.shape]);
     const before = same.get(key);
-    same.set(key, before === undefined ? one : { ...before, seeds: before.seeds + one.seeds });
+    same.set(key, before === undefined ? one : combined(before, one));
   }
   return [...same.values()].sort((a, b) => b.seeds - a.seeds);
+}
+
+/** Two lines of the same failure as one. It is muted only if both are. */
+export function combined(first: DistinctFailure, other: DistinctFailure): DistinctFailure {
+  const mutedRuns = [...(first.mutedRuns ?? []), ...(other.mutedRuns ?? [])];
+  return {
+    ...first,
+    status: first.status === 'muted' ? other.status : first.status,
+    seeds: first.seeds + other.seeds,
+    ...(mutedRuns.length === 0 ? {} : { mutedRuns }),
+  };
+}
+
+/** A known failure that still fails on any shard still fails. */
+function mergedReplays(all: readonly Replayed[]): Replayed[] {
+  const failing = all.filter(({ outcome, muted }) => outcome === 'still fails' && muted === null);
+  return [...new Map([...all, ...failing].map((one) => [one.id, one])).values()];
 }
 
 function mergedCoverage(sums: readonly CoverageSum[]): CoverageSum | null {

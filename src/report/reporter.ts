@@ -14,7 +14,37 @@ export interface SweepStart {
   readonly startedMs: number;
   /** Null where only time bounds it. */
   readonly runs: number | null;
+  /** Missing in blobs of format version 2. */
+  readonly identity?: SweepIdentity;
 }
+
+/** What a sweep consists of. Its shards differ only in `shard.index`. */
+export interface SweepIdentity {
+  /** 1 of 1 without `--shard`. */
+  readonly shard: { readonly index: number; readonly count: number };
+  /** The seeds of all shards together, such as `1..400`. */
+  readonly seeds: string;
+  /** The flags that change what is run or checked, such as `--verify`. */
+  readonly options: readonly string[];
+  /** A digest of Ordeal's own code; null if no blob is written. */
+  readonly ordeal: string | null;
+  readonly scenarios: readonly {
+    readonly name: string;
+    /** The name or path that the user gave. */
+    readonly file: string;
+    /** A digest of the scenario, its imports and its services. */
+    readonly code: string;
+  }[];
+}
+
+/** A reason why a sweep does not pass, other than the verdict of a trial. */
+export interface SweepProblem {
+  readonly kind: 'known failure' | 'error' | 'incomplete' | 'idle fault' | 'interrupted';
+  readonly message: string;
+}
+
+export const runKey = ({ scenario, seed }: Pick<RunRecord, 'scenario' | 'seed'>): string =>
+  `${scenario}/${seed}`;
 
 export interface Difference {
   readonly scenario: string;
@@ -46,6 +76,8 @@ export interface DistinctFailure {
   /** The commit at which it was seen first. */
   readonly since: string;
   readonly reproduce: string;
+  /** The `runKey` of each trial that does not fail the sweep because this failure is muted. */
+  readonly mutedRuns?: readonly string[];
 }
 
 /** A plan of the store that ran again. */
@@ -74,6 +106,8 @@ export interface SweepEnd {
   readonly outputDirectory: string;
   /** Why there are fewer records than the start promised; null when all ran. */
   readonly cut: 'interrupted' | 'enough failures' | 'out of time' | null;
+  /** Errors and missing parts. `problemsOf` adds the problems that follow from the other fields. */
+  readonly problems?: readonly SweepProblem[];
 }
 
 export interface Reporter {

@@ -118,6 +118,14 @@ export const resultsSchema = z
     commit: z.string(),
     runtime: z.string(),
     cut: z.string().nullable().describe('why the sweep stopped early; null if it completed'),
+    outcome: z
+      .enum(['pass', 'fail', 'inconclusive', 'not deterministic', 'error', 'interrupted'])
+      .optional()
+      .describe('the result of the whole sweep; it always agrees with the exit code'),
+    problems: z
+      .array(z.looseObject({ kind: z.string(), message: z.string() }))
+      .optional()
+      .describe('reasons why the sweep did not pass, other than the verdicts of its runs'),
     runs: z.array(run),
     failures: z.array(failure).describe('one entry per distinct failure'),
     replayed: z.array(replayed).describe('known failures whose plans were replayed'),

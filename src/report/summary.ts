@@ -1,4 +1,6 @@
 import { counted, duration, inShort } from './format.ts';
+import { outcomeOf, problemsOf } from './outcome.ts';
+import { printable } from './printable.ts';
 import type { DistinctFailure, Reporter } from './reporter.ts';
 import { scenarioRows } from './terminal.ts';
 
@@ -7,13 +9,17 @@ export function summaryReporter(): Reporter {
   return {
     begin: () => '',
     record: () => '',
-    end({ records, failures, wallMs }) {
+    end(end) {
+      const { records, failures, wallMs } = end;
       const passed = records.filter(({ verdict }) => verdict === 'pass').length;
       const { header, rows } = scenarioRows(records);
       const heading = `### Ordeal: ${passed} of ${counted(records.length, 'run')} passed`;
       const tables = [markdown(header, rows)];
       if (failures.length > 0) tables.unshift(markdown(failureHeader, failures.map(failureRow)));
-      return `${heading}, in ${duration(wallMs)}\n\n${tables.join('\n\n')}\n`;
+      const problems = problemsOf(end).map(({ kind, message }) => [kind, message]);
+      if (problems.length > 0) tables.unshift(markdown(['problem', 'details'], problems));
+      const outcome = `Outcome: **${outcomeOf(end)}**`;
+      return `${heading}, in ${duration(wallMs)}\n\n${outcome}\n\n${tables.join('\n\n')}\n`;
     },
   };
 }
@@ -31,6 +37,6 @@ function failureRow({ status, property, seeds, story, reproduce }: DistinctFailu
 
 function markdown(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+    `| ${cells.map((cell) => printable(cell).replaceAll('|', '\\|')).join(' | ')} |`;
   return [line(header), line(header.map(() => '---')), ...rows.map(line)].join('\n');
 }

@@ -11,6 +11,7 @@ import {
 } from '../trial/words.ts';
 import { coverageTables } from './coverage.ts';
 import { atSecond, counted, duration, grouped, inShort, table } from './format.ts';
+import { mutedIn, problemsOf } from './outcome.ts';
 import { printable } from './printable.ts';
 import {
   type Difference,
@@ -20,6 +21,7 @@ import {
   type Reporter,
   type Reproduce,
   type SweepEnd,
+  type SweepProblem,
 } from './reporter.ts';
 import { serviceTable, stepsOf, storyLines, warningLines } from './services.ts';
 
@@ -226,6 +228,11 @@ function verdictOf(runs: readonly RunRecord[]): string {
 export const differenceLine = ({ scenario, seed, message }: Difference): string =>
   `✗ not deterministic: ${scenario} seed ${seed}: ${message}\n`;
 
+function problemLine({ kind, message }: SweepProblem): string {
+  const sign = kind === 'known failure' || kind === 'error' ? '✗' : '?';
+  return `${sign} ${kind === 'idle fault' ? '' : `${kind}: `}${printable(message)}\n`;
+}
+
 function closing(end: SweepEnd, planned: number | null): string {
   const passed = end.records.filter((record) => record.verdict === 'pass').length;
   const differing = (end.differences ?? []).map(differenceLine);
@@ -235,10 +242,11 @@ function closing(end: SweepEnd, planned: number | null): string {
       : `each seed ran twice: ${counted(end.differences.length, 'difference')}\n`;
   const all = planned === null ? '' : ` of ${planned}`;
   const cut = end.cut === null ? '' : `${end.cut}: ${end.records.length}${all} runs done; `;
-  const idle = end.idle.map((kind) => `? no ${kind} fault took effect in any trial\n`);
-  const counts = `${passed} passed, ${end.records.length - passed} did not`;
+  const problems = problemsOf(end).map(problemLine);
+  const muted = end.records.filter(mutedIn(end)).length;
+  const counts = `${passed} passed, ${end.records.length - passed} did not${muted === 0 ? '' : ` (${muted} muted)`}`;
   return (
-    `${differing.join('')}${idle.join('')}${verified}${cut}${counts}, in ${duration(end.wallMs)}; ` +
+    `${differing.join('')}${problems.join('')}${verified}${cut}${counts}, in ${duration(end.wallMs)}; ` +
     `results in ${end.outputDirectory}\n`
   );
 }

@@ -27,8 +27,8 @@ describe('files written aside', () => {
 
   it('leave what was there where one of them cannot be written', () => {
     writeFileSync(join(folder, 'a'), 'old');
-    const names = { a: 'new', 'no/such/folder': 'x' };
-    expect(writeAside(folder, names)).toContain('ENOENT');
+    const names = { a: 'new', ['x'.repeat(300)]: 'x' };
+    expect(writeAside(folder, names)).toContain('ENAMETOOLONG');
     expect(read('a')).toBe('old');
     expect(readdirSync(folder)).toEqual(['a']);
   });

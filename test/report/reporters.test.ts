@@ -161,6 +161,8 @@ describe('the JSON reporter', () => {
       commit: 'abc1234',
       runtime: 'node 20.0.0',
       cut: null,
+      outcome: 'fail',
+      problems: [],
       failures: [],
       replayed: [],
       idle: [],
@@ -207,7 +209,7 @@ describe('the CTRF reporter', () => {
     reporter.begin(start);
     const { reportFormat, results } = JSON.parse(reporter.end(end));
     expect(reportFormat).toBe('CTRF');
-    expect(results.summary).toMatchObject({ tests: 4, passed: 2, failed: 1, other: 1 });
+    expect(results.summary).toMatchObject({ tests: 4, passed: 2, failed: 2, other: 0 });
     expect(results.summary.stop - results.summary.start).toBe(61_000);
     expect(results.tests[2]).toMatchObject({ name: 'chaos seed 7', status: 'failed' });
     expect(results.tests[2].message).toMatch(/^lost-write: offset 3/);
@@ -228,9 +230,11 @@ describe('the JUnit reporter', () => {
   it('writes a case for each run', () => {
     expect(linesOf(junitReporter(reproduce).end(end))).toEqual([
       '<?xml version="1.0" encoding="UTF-8"?>',
-      '<testsuite name="ordeal" tests="4" failures="1" skipped="1" time="61.000">',
+      '<testsuite name="ordeal" tests="4" failures="1" errors="1" skipped="0" time="61.000">',
       '  <testcase classname="steady" name="seed 1" time="0.250"/>',
-      '  <testcase classname="steady" name="seed 2" time="0.250"><skipped message="nothing was acknowledged"/></testcase>',
+      '  <testcase classname="steady" name="seed 2" time="0.250">',
+      '    <error message="nothing was acknowledged">nothing was acknowledged&#10;reproduce: again steady 2</error>',
+      '  </testcase>',
       '  <testcase classname="chaos" name="seed 7" time="1.000">',
       '    <failure message="lost-write: offset 3 of 100% &quot;&lt;x&gt;&quot; &amp; more was acknowledged (acks=all) for value 9, which was never read">lost-write: offset 3 of 100% &quot;&lt;x&gt;&quot; &amp; more was acknowledged (acks=all) for value 9, which was never read&#10;t=3.900 s  p1 sent value 9, acknowledged at t=3.950 s as 100% &quot;&lt;x&gt;&quot; &amp; more offset 3&#10;t=6.500 s  consumer 2 read value 11 at 100% &quot;&lt;x&gt;&quot; &amp; more offset 3&#10;lost-write: offset 4 of orders-0 was acknowledged (acks=all) for value 10, which was never read&#10;reproduce: again chaos 7</failure>',
       '  </testcase>',
@@ -245,7 +249,7 @@ describe('the JUnit reporter', () => {
       records: [passed],
       differences: [difference],
     });
-    expect(xml).toContain('tests="1" failures="1" skipped="0"');
+    expect(xml).toContain('tests="1" failures="1" errors="0" skipped="0"');
     expect(xml).toContain('<failure message="not deterministic: event 5 differs, it does">');
   });
 

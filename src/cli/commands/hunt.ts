@@ -39,6 +39,8 @@ export interface HuntFlags {
 export async function hunt(names: readonly string[], flags: HuntFlags): Promise<number> {
   const budget = parseBudget(flags.budget);
   const seed = huntSeed(flags.seed);
+  // A store of a later release is refused before the search, not after it.
+  readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
   if (flags.corpus !== undefined) openCorpus(flags.corpus);
   const workers = new Workers(workersOf(flags.workers));
   const interrupt = interruption();
@@ -91,7 +93,10 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   }
   if (interrupt.signal.aborted) return exitCode.interrupted;
   if (quarry.failures > 0) return exitCode.violated;
-  return quarry.hadTrouble ? exitCode.internal : exitCode.ok;
+  if (quarry.hadTrouble) return exitCode.internal;
+  const unchecked = quarry.unchecked();
+  process.stdout.write(unchecked);
+  return unchecked === '' ? exitCode.ok : exitCode.inconclusive;
 }
 
 /** A line for each distinct failure, shrunk unless the store knows it. */
@@ -152,6 +157,9 @@ class Quarry {
   readonly #outputDir: string | undefined;
   readonly #failures = new Failures();
   readonly #growth: string[] = [];
+  readonly #passed = new Set<string>();
+  /** By scenario, the reason of its first inconclusive trial. */
+  readonly #reasons = new Map<string, string | null>();
   #nextTold = 1;
   #reached = 0;
 
@@ -174,6 +182,9 @@ class Quarry {
   take(found: Found, hunt: Hunt): void {
     const { number } = found.candidate;
     const { reached } = hunt;
+    const { scenario, verdict, reason } = found.record;
+    if (verdict === 'pass') this.#passed.add(scenario);
+    else if (!this.#reasons.has(scenario)) this.#reasons.set(scenario, reason);
     this.#hunt = hunt;
     this.#reached = reached;
     if (number >= this.#nextTold) {
@@ -181,6 +192,13 @@ class Quarry {
       this.#nextTold = number * 2;
     }
     if (this.#failures.add(found)) process.stdout.write(this.#keep(found));
+  }
+
+  /** A line for each scenario of which no trial passed. Some inconclusive mutations are normal. */
+  unchecked(): string {
+    const names = [...this.known.keys()].filter((name) => !this.#passed.has(name));
+    const why = (name: string): string => this.#reasons.get(name) ?? 'none ran within the budget';
+    return names.map((name) => `? no trial of ${name} was conclusive: ${why(name)}\n`).join('');
   }
 
   sum(trials: number, budget: Budget): string {

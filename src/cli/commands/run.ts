@@ -3,12 +3,18 @@ import { about } from '../about.ts';
 import { exitCode, UsageError } from '../exit.ts';
 import { claimFolder } from '../folder-claim.ts';
 import { interruption } from '../interruption.ts';
+import type { JobResult } from '../job.ts';
 import { checkLatest } from '../output.ts';
 import { scenarioFile, scenariosOfProject } from '../scenarios.ts';
 import { conduct } from '../sweep/conduct.ts';
-import { countOf, type Extent, extentsOf } from '../sweep/jobs.ts';
-import { readJournal, type Unfinished } from '../sweep/journal.ts';
-import { lastFailed } from '../sweep/last-failed.ts';
+import { type Extent, extentsOf } from '../sweep/jobs.ts';
+import { checkJournalVersion, readJournal, type Unfinished } from '../sweep/journal.ts';
+import {
+  failedExtents,
+  filesOfFailed,
+  type LastFailed,
+  readLastFailed,
+} from '../sweep/last-failed.ts';
 import { type ExtentFlags, type RunFlags, settingsOf } from '../sweep/settings.ts';
 import { Troubles } from '../sweep/troubles.ts';
 import { changeIn } from '../sweep/watch.ts';
@@ -36,12 +42,16 @@ function told(error: unknown): number {
 
 async function runOnce(names: readonly string[], asked: RunFlags): Promise<number> {
   const directory = asked.outputDir ?? 'reports';
-  const unfinished = asked.resume === true ? resumed(directory, names, asked) : begun(names, asked);
-  const flags = { ...asked, ...unfinished.flags };
+  const isResumed = asked.resume === true;
+  const journal = isResumed ? resumed(directory, names, asked) : null;
+  if (!isResumed) checkJournalVersion(directory);
+  const flags = { ...asked, ...journal?.flags };
   const settings = settingsOf(flags);
-  for (const nameOrPath of unfinished.names) scenarioFile(nameOrPath);
+  const last = settings.isLastFailed ? readLastFailed(directory) : null;
+  const wanted = journal?.names ?? (names.length > 0 ? names : defaultNames(last));
+  for (const nameOrPath of wanted) scenarioFile(nameOrPath);
   const claim = claimFolder(directory);
-  const atOnce = unfinished.names.length * (settings.seeds?.length ?? settings.workers);
+  const atOnce = wanted.length * (settings.seeds?.length ?? settings.workers);
   const workers = new Workers(settings.workers, { atOnce });
   const repeaters = settings.verifies ? new Workers(settings.workers, { atOnce }) : null;
   const interrupt = interruption();
@@ -51,17 +61,23 @@ async function runOnce(names: readonly string[], asked: RunFlags): Promise<numbe
   });
   try {
     checkLatest(directory);
-    const scenarios = await chosenScenarios(workers, unfinished.names);
-    const extents: Extent[] =
-      flags.lastFailed === true ? lastFailed(directory, scenarios) : extentsOf(scenarios, settings);
-    if (countOf(extents) === 0) {
-      process.stdout.write('there is nothing to run\n');
-      return exitCode.ok;
-    }
+    const scenarios = await chosenScenarios(workers, wanted);
+    const extents =
+      last === null
+        ? extentsOf(scenarios, settings)
+        : failedExtents(last, scenarios, settings.shard);
+    if (last !== null && extents.length === 0) return nothingFailed(last);
+    const unfinished: Unfinished = {
+      commit: about().commit,
+      names: wanted,
+      flags: extentOf(flags),
+      code: Object.fromEntries(scenarios.map(({ name, code }) => [name, code])),
+      results: journal === null ? [] : stillValid(journal, extents),
+    };
     const troubles = new Troubles(claim.problem);
     const { signal: interrupted } = interrupt;
     const parts = { extents, settings, workers, repeaters, interrupted, troubles, unfinished };
-    return await conduct(parts);
+    return await conduct({ ...parts, failedBefore: last?.failed ?? [] });
   } catch (error) {
     if (interrupt.signal.aborted) return exitCode.interrupted;
     throw error;
@@ -88,9 +104,38 @@ function extentOf(flags: RunFlags): ExtentFlags {
   return Object.fromEntries(given.map((name) => [name, flags[name]]));
 }
 
-function begun(names: readonly string[], flags: RunFlags): Unfinished {
-  const all = names.length > 0 ? names : scenariosOfProject();
-  return { commit: about().commit, names: all, flags: extentOf(flags), results: [] };
+const defaultNames = (last: LastFailed | null): readonly string[] =>
+  last === null ? scenariosOfProject() : filesOfFailed(last);
+
+/** `--last-failed` found no trial to run. That is a pass only if the last sweep was one. */
+function nothingFailed({ failed, isComplete }: LastFailed): number {
+  const others = [...new Set(failed.map(({ scenario }) => scenario))];
+  if (others.length === 0 && isComplete) {
+    process.stdout.write('there is nothing to run: the last sweep passed\n');
+    return exitCode.ok;
+  }
+  const why =
+    others.length > 0
+      ? `the last failures are in ${others.join(', ')}. Omit the scenario names to run them`
+      : 'no trial failed, but the last sweep did not pass. Run it again without --last-failed';
+  process.stderr.write(`ordeal: --last-failed: no trial ran: ${why}\n`);
+  return exitCode.inconclusive;
+}
+
+/** The results that this very code produced. The other trials run again. */
+function stillValid({ results, code }: Unfinished, extents: readonly Extent[]): JobResult[] {
+  return extents.flatMap(({ scenario, seeds }) => {
+    const wanted = seeds === null ? null : new Set(seeds);
+    const own = results.filter(
+      ({ record }) => record.scenario === scenario.name && (wanted?.has(record.seed) ?? true),
+    );
+    if (own.length === 0 || code[scenario.name] === scenario.code)
+      return [...new Map(own.map((one) => [one.record.seed, one])).values()];
+    process.stderr.write(
+      `ordeal: --resume: ${scenario.name} starts again, because its code or Ordeal has changed\n`,
+    );
+    return [];
+  });
 }
 
 /** What was left unfinished; nothing may be asked for that was not asked for then. */

@@ -4,7 +4,6 @@ import { exitCode } from '../exit.ts';
 import { interruption } from '../interruption.ts';
 import { openEngine } from '../queue/engine.ts';
 import { takeChunks } from '../queue/take-chunks.ts';
-import { Workers } from '../work/workers.ts';
 import { workersOf } from './hunt.ts';
 
 export interface WorkerFlags {
@@ -16,17 +15,20 @@ export async function worker(flags: WorkerFlags): Promise<number> {
   const count = workersOf(flags.workers);
   const interrupt = interruption();
   const engine = await openEngine(flags.queue, interrupt.signal);
-  const workers = new Workers(count);
-  interrupt.signal.addEventListener('abort', () => workers.kill());
   process.stdout.write(`${engine.name}: ready for trials\n`);
+  let lastRejection = '';
   try {
-    await takeChunks(engine, workers, interrupt.signal, (results) => {
-      const failed = results.filter(({ record }) => record.verdict === 'fail').length;
-      process.stdout.write(`${counted(results.length, 'run')}, ${failed} failed\n`);
+    await takeChunks(engine, count, interrupt.signal, (reply) => {
+      if ('results' in reply) {
+        const failed = reply.results.filter(({ record }) => record.verdict === 'fail').length;
+        process.stdout.write(`${counted(reply.results.length, 'run')}, ${failed} failed\n`);
+      } else if (reply.rejected !== lastRejection) {
+        lastRejection = reply.rejected;
+        process.stderr.write(`ordeal: a sweep cannot use this worker: ${reply.rejected}\n`);
+      }
     });
     return exitCode.interrupted;
   } finally {
-    workers.end();
     interrupt.release();
   }
 }

@@ -5,18 +5,11 @@
 import type { ConnectionOptions } from 'bullmq';
 import { about } from '../about.ts';
 import { UsageError } from '../exit.ts';
-import type { Job, JobResult } from '../job.ts';
-
-/** What goes over the queue: some trials, and what came of each. */
-export interface Chunk {
-  readonly jobs: readonly Job[];
-}
-export type ChunkResults = readonly JobResult[];
 
 export interface Engine {
   readonly bullmq: typeof import('bullmq');
   readonly connection: ConnectionOptions;
-  /** Only what runs the same code takes part: else seeds would not mean the same. */
+  /** Has the version and the commit, so that workers of other commits can share one Redis. */
   readonly name: string;
 }
 
@@ -38,23 +31,44 @@ const againAfterMs = 500;
 
 /** Throws a UsageError without the packages, or where no Redis answers. */
 export async function openEngine(url: string, interrupted: AbortSignal): Promise<Engine> {
-  if (!/^rediss?:\/\/\S+$/.test(url))
-    throw new UsageError(`--queue: "${url}" is not a Redis address: expected redis://host:6379`);
+  const address = publicPart(url);
   const { version, commit } = about();
   const name = `ordeal-${version}-${commit}`;
   const { bullmq, ioredis } = await packages();
   const first = new ioredis.Redis(url, { lazyConnect: true, retryStrategy: () => null });
-  // What went wrong is thrown below.
-  first.on('error', () => {});
+  let isRefused = false;
+  first.on('error', ({ message }: Error) => {
+    isRefused ||= /^(WRONGPASS|NOAUTH)/.test(message);
+  });
   try {
     await first.connect();
   } catch {
-    throw new UsageError(`--queue: cannot reach Redis at ${url}: start it, or fix the address`);
+    throw new UsageError(
+      isRefused
+        ? `--queue: Redis at ${address} rejects the user or the password: fix the address`
+        : `--queue: cannot reach Redis at ${address}: start it, or fix the address`,
+    );
   } finally {
     first.disconnect();
   }
   const retryStrategy = (): number | null => (interrupted.aborted ? null : againAfterMs);
   return { bullmq, name, connection: { url, maxRetriesPerRequest: null, retryStrategy } };
+}
+
+/** Scheme, host and port. A malformed address is never printed: any part of it may be a secret. */
+function publicPart(url: string): string {
+  try {
+    const { protocol, host, username, password, pathname, search, hash } = new URL(url);
+    decodeURIComponent(username + password);
+    const isCutShort = (pathname + search + hash).includes('@') && username + password === '';
+    if (/^rediss?:\/\/\S+$/.test(url) && !isCutShort) return `${protocol}//${host}`;
+  } catch {
+    // Reported below.
+  }
+  throw new UsageError(
+    '--queue: this is not a Redis address: expected redis://host:6379, with special characters ' +
+      'of a password percent-encoded',
+  );
 }
 
 async function packages() {

@@ -1,14 +1,16 @@
 /** The side of the queue that has the sweep: hands out chunks, and is told what came of them. */
-import type { Job as QueuedJob } from 'bullmq';
+import { randomUUID } from 'node:crypto';
 import type { Job, JobResult } from '../job.ts';
 import { filesOf, runFolder } from '../output.ts';
 import { nameToGive } from '../scenarios.ts';
+import { ordealDigest } from '../sweep/identity.ts';
 import { type Sweep, unfinished } from '../work/sweep.ts';
 import { TaskFailed } from '../work/worker-process.ts';
 import { writeAside } from '../write-aside.ts';
-import { type Chunk, type ChunkResults, type Engine, troubleTeller } from './engine.ts';
-
-type Events = Parameters<QueuedJob['waitUntilFinished']>[0];
+import type { Engine } from './engine.ts';
+import { Exchange } from './exchange.ts';
+import { checkReply, chunkVersion } from './messages.ts';
+import { Rejections } from './rejections.ts';
 
 const perChunk = 4;
 /** So many are handed out before any comes back: enough for many machines, and soon taken back. */
@@ -17,52 +19,64 @@ const mostHandedOut = 128;
 /** Workers may be starting, too. */
 const lonelyAfterMs = 5_000;
 
-/** As `runSweep`, with whoever takes from the queue in place of workers here. */
+/** A chunk that a worker has rejected is handed out again after this time. */
+const retryMs = 500;
+
+/**
+ * As `runSweep`, with whoever takes from the queue in place of workers here. `codeOf` returns the
+ * digest of a scenario by its name. Throws a UsageError if no worker has that code.
+ */
 export async function handOut(
-  { bullmq, connection, name }: Engine,
+  engine: Engine,
   sweep: Pick<Sweep, 'jobs' | 'interrupted' | 'stopped' | 'onResult'>,
+  codeOf: (scenario: string) => string,
 ): Promise<void> {
   const { interrupted, stopped, onResult } = sweep;
-  const queue = new bullmq.Queue<Chunk, ChunkResults>(name, { connection });
-  // BullMQ's own types do not fit each other under exactOptionalPropertyTypes.
-  const events = new bullmq.QueueEvents(name, { connection }) as unknown as Events;
-  const onError = troubleTeller();
-  queue.on('error', onError);
-  events.on('error', onError);
-  const handedOut = new Set<QueuedJob<Chunk, ChunkResults>>();
+  const exchange = new Exchange(engine);
+  const rejections = new Rejections();
   const jobs = sweep.jobs[Symbol.iterator]();
-  const interruption = new Promise<null>((resolve) => {
-    interrupted.addEventListener('abort', () => resolve(null));
-  });
+  let isOver = interrupted.aborted;
+  const run = async (own: readonly Job[]): Promise<readonly JobResult[]> => {
+    const sent = own.map((job) => ({ ...elsewhere(job), code: codeOf(job.name) }));
+    while (!isOver) {
+      const chunk = { version: chunkVersion, id: randomUUID(), ordeal: ordealDigest(), jobs: sent };
+      const fate = await exchange.send(chunk);
+      if (fate.is === 'lost') continue;
+      if (fate.is === 'failed')
+        return own.map((job) => unfinished(job, new TaskFailed(fate.reason), 0));
+      const checked = checkReply(chunk, fate.reply);
+      if (!('rejected' in checked)) {
+        rejections.accepted();
+        return checked;
+      }
+      rejections.add(checked, await exchange.workerCount(), performance.now());
+      await new Promise((resolve) => setTimeout(resolve, retryMs));
+    }
+    return [];
+  };
   const drive = async (): Promise<void> => {
-    while (!interrupted.aborted && !stopped()) {
-      const chunk = nextOf(jobs);
-      if (chunk.length === 0) return;
-      const options = { removeOnComplete: { age: 60 }, removeOnFail: { age: 60 } };
-      const queued = await queue.add('chunk', { jobs: chunk.map(elsewhere) }, options);
-      handedOut.add(queued);
-      const results = await Promise.race([cameOf(queued, events, chunk), interruption]);
-      if (results === null) return;
-      handedOut.delete(queued);
-      for (const [index, result] of results.entries()) onResult(broughtHome(chunk[index]!, result));
+    while (!isOver && !stopped()) {
+      const own = nextOf(jobs);
+      if (own.length === 0) return;
+      const results = await run(own);
+      if (isOver) return;
+      for (const [index, result] of results.entries()) onResult(broughtHome(own[index]!, result));
     }
   };
   const alone = setTimeout(async () => {
-    if ((await queue.getWorkersCount().catch(() => 1)) > 0) return;
+    if ((await exchange.workerCount()) !== 0) return;
     process.stderr.write(
-      `ordeal: no worker is reading the queue ${name}: start ordeal worker --queue with the ` +
-        'same version and commit\n',
+      `ordeal: no worker is reading the queue ${engine.name}: start ordeal worker --queue with ` +
+        'the same version and commit\n',
     );
   }, lonelyAfterMs);
   try {
-    await events.waitUntilReady();
-    await Promise.all(Array.from({ length: mostHandedOut }, drive));
+    const interruption = new Promise((resolve) => interrupted.addEventListener('abort', resolve));
+    await Promise.race([Promise.all(Array.from({ length: mostHandedOut }, drive)), interruption]);
   } finally {
+    isOver = true;
     clearTimeout(alone);
-    // What nobody has taken yet is taken back; the rest ends without us.
-    await Promise.all([...handedOut].map((queued) => queued.remove().catch(() => {})));
-    await events.close();
-    await queue.close();
+    await exchange.close();
   }
 }
 
@@ -86,21 +100,9 @@ const elsewhere = (job: Job): Job => ({
 /** What failed elsewhere has plan and result here, too. */
 function broughtHome(job: Job, result: JobResult): JobResult {
   const { record, failure } = result;
-  if (failure === null || job.keeps === 'none') return result;
+  if (failure === null || job.keeps === 'none') return { ...result, isKept: false };
   const folder = runFolder(job.outputDirectory, job.name, job.seed);
   const files = filesOf({ file: nameToGive(job.scenario), record, plan: failure.plan });
   const unsaved = writeAside(folder, files);
   return { ...result, unsaved, isKept: unsaved === null };
-}
-
-async function cameOf(
-  queued: QueuedJob<Chunk, ChunkResults>,
-  events: Events,
-  chunk: readonly Job[],
-): Promise<readonly JobResult[]> {
-  try {
-    return await queued.waitUntilFinished(events);
-  } catch (error) {
-    return chunk.map((job) => unfinished(job, new TaskFailed((error as Error).message), 0));
-  }
 }

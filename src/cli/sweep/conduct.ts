@@ -1,11 +1,18 @@
 /** A sweep from its first trial to its end: reports, triage, exit code. */
 
 import { join } from 'node:path';
-import type { Difference, Reproduce, SweepEnd } from '../../report/reporter.ts';
+import { outcomeOf } from '../../report/outcome.ts';
+import type {
+  Difference,
+  Reproduce,
+  SweepEnd,
+  SweepProblem,
+  SweepStart,
+} from '../../report/reporter.ts';
 import { Tally } from '../../trial/coverage/tally.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
 import { type About, about } from '../about.ts';
-import { exitCode } from '../exit.ts';
+import { exitCodeOf } from '../exit.ts';
 import type { JobResult } from '../job.ts';
 import { planName, runFolder } from '../output.ts';
 import { assetsFor, tellWhy } from '../pages/tell-why.ts';
@@ -23,9 +30,11 @@ import { runSweep } from '../work/sweep.ts';
 import type { DescribedScenario } from '../work/tasks.ts';
 import type { Workers } from '../work/workers.ts';
 import { shortener } from './brief.ts';
+import { identityOf } from './identity.ts';
 import { idleKinds } from './idle.ts';
 import { countOf, type Extent, idOfJob, jobsOf } from './jobs.ts';
 import { Journal, type Unfinished } from './journal.ts';
+import { type FailedRun, lastFailedFile } from './last-failed.ts';
 import type { Settings } from './settings.ts';
 import type { Troubles } from './troubles.ts';
 
@@ -38,6 +47,8 @@ export interface Prepared {
   readonly troubles: Troubles;
   /** What a sweep that is resumed has done, and what this one would be resumed by. */
   readonly unfinished: Unfinished;
+  /** With `--last-failed`, what had failed. It stays on that list until it passes. */
+  readonly failedBefore: readonly FailedRun[];
 }
 
 export async function conduct(prepared: Prepared): Promise<number> {
@@ -50,20 +61,22 @@ export async function conduct(prepared: Prepared): Promise<number> {
   const reproduce = reproducer(scenarios, settings, sum);
   const assets = await assetsFor(settings.reporters);
   const reports = new Reports(settings.reporters, directory, reproduce, assets);
-  const journal = new Journal(directory, unfinished, (problem) => troubles.notKept(problem));
-  reports.begin(startOf(made, prepared));
   const folder = storeFolder(directory);
   const known = readStore(folder, troubles.tell);
+  const journal = new Journal(directory, unfinished, (problem) => troubles.notKept(problem));
+  const start = startOf(made, prepared);
+  reports.begin(start);
+  for (const result of unfinished.results) if (result.internal !== null) troubles.add(result);
   const { tell: onTrouble } = troubles;
   const triage = { workers, scenarios, folder, known, commit, interrupted, onTrouble };
-  const replayed = await replayKnown(triage);
+  const replayed = await replayKnown(triage, troubles.error);
   reports.replayed(replayed);
   const begun = performance.now();
   await runAll(prepared, { sum, reports, journal });
   const tookMs = performance.now() - begun;
   const failures = await settle(sum.failures.all, { ...triage, shrinks, tookMs });
   const records = inOrder(sum.records, [...scenarios.keys()]);
-  const end: SweepEnd = {
+  const found: SweepEnd = {
     records,
     differences: settings.verifies ? sum.differences : null,
     failures,
@@ -73,14 +86,15 @@ export async function conduct(prepared: Prepared): Promise<number> {
     wallMs: performance.now() - begun,
     outputDirectory: directory,
     cut: cutOf(prepared, sum),
+    problems: [...troubles.problems, ...untested(prepared, sum)],
   };
-  const problem = reports.end(end);
+  const { end, problem } = reports.end(found, lastFailedFile(start, found, prepared.failedBefore));
   troubles.notKept(problem);
   // Not before all is told and written: a night's work could be lost in between.
   if (end.cut === null && problem === null) journal.end();
   else process.stderr.write(`to resume: ${resumeCommand(settings.outputDir)}\n`);
   if (settings.keeps !== 'none') await tellWhy(prepared, end, reproduce);
-  return interrupted.aborted ? exitCode.interrupted : codeFor(end, troubles.any);
+  return exitCodeOf[outcomeOf(end)];
 }
 
 /** What came of the trials so far. */
@@ -143,8 +157,9 @@ async function runAll(prepared: Prepared, { sum, reports, journal }: Telling): P
         progress.add(result.record, sum.failed);
       },
     };
+    const codeOf = (name: string): string => prepared.unfinished.code[name]!;
     if (settings.queue === null) await runSweep({ ...sweep, workers, repeaters });
-    else await handOut(await openEngine(settings.queue, interrupted), sweep);
+    else await handOut(await openEngine(settings.queue, interrupted), sweep, codeOf);
   } finally {
     progress.clear();
   }
@@ -159,9 +174,32 @@ function cutOf({ extents, interrupted, settings }: Prepared, sum: Sum): SweepEnd
   return count === null || sum.records.length >= count ? null : 'out of time';
 }
 
-function startOf(made: About, { extents }: Prepared) {
-  const scenarios = extents.map(({ scenario }) => scenario.name);
-  return { ...made, scenarios, startedMs: Date.now(), runs: countOf(extents) };
+function startOf(made: About, { extents, settings }: Prepared): SweepStart {
+  const described = extents.map(({ scenario }) => scenario);
+  return {
+    ...made,
+    scenarios: described.map(({ name }) => name),
+    startedMs: Date.now(),
+    runs: countOf(extents),
+    identity: identityOf(described, settings),
+  };
+}
+
+/** A budget may end a sweep early, but a scenario without any trial has not passed. */
+function untested({ extents, interrupted, settings }: Prepared, sum: Sum): SweepProblem[] {
+  if (interrupted.aborted || sum.failed >= settings.bail) return [];
+  const { shard } = settings;
+  if (shard !== null && countOf(extents) === 0) {
+    const message = `no trial ran: shard ${shard.index}/${shard.count} has no seed. Use fewer shards or more seeds`;
+    return [{ kind: 'incomplete', message }];
+  }
+  const tested = new Set(sum.records.map(({ scenario }) => scenario));
+  return extents
+    .filter(({ scenario, seeds }) => seeds?.length !== 0 && !tested.has(scenario.name))
+    .map(({ scenario }) => ({
+      kind: 'incomplete',
+      message: `no trial of ${scenario.name} ran within the budget. Raise --budget`,
+    }));
 }
 
 function reproducer(
@@ -184,19 +222,4 @@ export function inOrder(records: readonly RunRecord[], scenarios: readonly strin
   return records.toSorted(
     (a, b) => order.get(a.scenario)! - order.get(b.scenario)! || compareSeeds(a.seed, b.seed),
   );
-}
-
-/** The gravest of what came out: a verdict means little where a seed is not the same twice. */
-export function codeFor(end: SweepEnd, hadTrouble: boolean): number {
-  const { differences, failures, idle, records, replayed } = end;
-  if ((differences ?? []).length > 0) return exitCode.notDeterministic;
-  const failed = records.filter(({ verdict }) => verdict === 'fail').length;
-  const muted = failures.filter(({ status }) => status === 'muted');
-  const isKnown = ({ outcome, muted }: (typeof replayed)[number]): boolean =>
-    outcome === 'still fails' && muted === null;
-  if (failed > muted.reduce((sum, { seeds }) => sum + seeds, 0) || replayed.some(isKnown))
-    return exitCode.violated;
-  if (hadTrouble) return exitCode.internal;
-  const undecided = records.some(({ verdict }) => verdict === 'inconclusive');
-  return undecided || idle.length > 0 ? exitCode.inconclusive : exitCode.ok;
 }

@@ -44,6 +44,7 @@ export interface Settings {
   readonly shrinks: boolean;
   readonly verifies: boolean;
   readonly counts: boolean;
+  readonly isLastFailed: boolean;
   /** Where trials are handed out to other machines; null: they run here. */
   readonly queue: string | null;
 }
@@ -73,6 +74,7 @@ export function settingsOf(flags: RunFlags): Settings {
     shrinks: flags.shrink !== false,
     verifies: flags.verify === true,
     counts: flags.coverage === true,
+    isLastFailed: flags.lastFailed === true,
     queue: flags.queue ?? null,
   };
 }

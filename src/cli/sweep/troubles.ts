@@ -1,8 +1,10 @@
+import type { SweepProblem } from '../../report/reporter.ts';
 import type { JobResult } from '../job.ts';
 
 /** What went wrong with us or with the folder of results, told on standard error as it happens. */
 export class Troubles {
-  any = false;
+  /** The first error, for the reports. */
+  readonly problems: SweepProblem[] = [];
   #lastTold: string | null = null;
 
   constructor(problem: string | null) {
@@ -11,10 +13,7 @@ export class Troubles {
 
   add({ record, unsaved, internal, thrown }: JobResult): void {
     const where = `${record.scenario} seed ${record.seed}`;
-    if (internal !== null) {
-      this.any = true;
-      process.stderr.write(`ordeal: internal error: ${where}: ${internal}\n`);
-    }
+    if (internal !== null) this.error(`internal error: ${where}: ${internal}`);
     if (thrown !== null) process.stderr.write(`ordeal: ${where}: ${thrown}\n`);
     this.notKept(unsaved);
   }
@@ -22,12 +21,17 @@ export class Troubles {
   /** Each cause once, as long as no other comes between. */
   notKept(problem: string | null): void {
     if (problem === null) return;
-    this.any = true;
     const cause = problem.split(/[,:] /, 2).join(': ');
-    if (cause !== this.#lastTold)
-      process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
+    if (cause !== this.#lastTold) this.error(`could not save the results: ${problem}`);
     this.#lastTold = cause;
   }
+
+  /** Prints an error that fails the command. */
+  readonly error = (problem: string): void => {
+    if (this.problems.length === 0)
+      this.problems.push({ kind: 'error', message: problem.split('\n', 1)[0]! });
+    this.tell(problem);
+  };
 
   /** What is no reason to end with another exit code. */
   readonly tell = (problem: string): void => {

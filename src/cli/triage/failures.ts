@@ -9,14 +9,14 @@ import { compareSeeds } from '../seeds.ts';
 export interface Alike {
   readonly scenario: string;
   readonly signature: Signature;
-  readonly seeds: number;
+  readonly seeds: readonly string[];
   /** Of the lowest seed. */
   readonly record: RunRecord;
   readonly plan: Plan;
 }
 
 export class Failures {
-  readonly #kinds = new Map<string, Alike>();
+  readonly #kinds = new Map<string, Alike & { readonly seeds: string[] }>();
 
   /** True where it is the first of its kind. */
   add({ record, failure }: Pick<JobResult, 'record' | 'failure'>): boolean {
@@ -25,7 +25,8 @@ export class Failures {
     const { plan, signature } = failure;
     const key = keyOf(scenario, signature);
     const known = this.#kinds.get(key);
-    const seeds = (known?.seeds ?? 0) + 1;
+    const seeds = known?.seeds ?? [];
+    seeds.push(seed);
     const isFirst = known === undefined || compareSeeds(seed, known.record.seed) < 0;
     this.#kinds.set(
       key,

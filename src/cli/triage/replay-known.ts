@@ -1,20 +1,22 @@
 /** Runs the plans of known failures again, before anything else. */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Replayed } from '../../report/reporter.ts';
 import { parsePlan } from '../../trial/plan/plan.ts';
 import { breaks } from '../../trial/shrink/signature.ts';
+import { UsageError } from '../exit.ts';
+import { readLimited } from '../read-limited.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import type { Examined } from '../shrink/attempt.ts';
 import type { Settling } from './settle.ts';
-import { addNote, type Outcome, type Seen } from './store.ts';
+import { addNote, mostPlanMiB, type Outcome, type Seen } from './store.ts';
 
 /** Those that were seen last; the others wait for `ordeal triage`. */
 const mostReplayed = 50;
 
 export async function replayKnown(
   settling: Omit<Settling, 'shrinks' | 'tookMs'>,
+  onError: (problem: string) => void,
 ): Promise<Replayed[]> {
   const { workers, scenarios, folder, known, commit, interrupted, onTrouble } = settling;
   const due = known.filter(({ smallest }) => scenarios.has(smallest.scenario)).slice(-mostReplayed);
@@ -29,7 +31,7 @@ export async function replayKnown(
         const { file: scenarioFile, configuration } = scenarios.get(scenario)!;
         // The plan holds the configuration of its time: where that was changed, its seed runs.
         const isOther = ![null, configuration].includes(smallest.configuration);
-        const plan = isOther ? null : parsePlan(readFileSync(path, 'utf8'), path);
+        const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
         const subject = { scenario: scenarioFile, seed, plan, bug: null };
         const outcome = outcomeOf(await workers.ask(worker, 'examine', subject), smallest);
         const reproduce = reproduceCommand(file, seed, isOther ? null : path, null);
@@ -39,7 +41,11 @@ export async function replayKnown(
         if (problem !== null) onTrouble(problem);
       } catch (error) {
         if (interrupted.aborted) return;
-        onTrouble(`could not replay ${id}: ${(error as Error).message}`);
+        // A plan that no longer fits its scenario is obsolete. Other errors may hide the failure.
+        const isHarmless = muted !== null || error instanceof UsageError;
+        const remedy = `To forget this failure, delete ${join(folder, id)}`;
+        const report = isHarmless ? onTrouble : onError;
+        report(`could not replay ${id}: ${(error as Error).message}. ${remedy}`);
       }
     }
   };
@@ -56,6 +62,7 @@ export function outcomeOf({ record, atRisk, marks }: Replay, seen: Seen): Outcom
   const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;
   const passed = seen.marks.filter((mark) => marks.includes(mark)).length;
   const isReached =
+    record.verdict !== 'inconclusive' &&
     effective >= seen.effective &&
     (!seen.atRisk || atRisk.includes(seen.property)) &&
     passed * 2 >= seen.marks.length;

@@ -4,7 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { DistinctFailure } from '../../report/reporter.ts';
+import { combined } from '../../report/merge.ts';
+import { type DistinctFailure, runKey } from '../../report/reporter.ts';
 import type { Plan } from '../../trial/plan/plan.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
 import type { Signature } from '../../trial/shrink/signature.ts';
@@ -46,10 +47,12 @@ export async function settle(
   const lines = new Map<string, DistinctFailure>();
   for (const [index, alike] of failures.entries()) {
     const shareMs = (untilMs - performance.now()) / (failures.length - index);
-    const line = await settleOne(alike, settling, shareMs);
-    if (line === null) return [];
+    const found = await settleOne(alike, settling, shareMs);
+    if (found === null) return [];
+    const runs = alike.seeds.map((seed) => runKey({ scenario: alike.scenario, seed }));
+    const line = found.status === 'muted' ? { ...found, mutedRuns: runs } : found;
     const same = lines.get(line.id);
-    lines.set(line.id, same === undefined ? line : { ...same, seeds: same.seeds + line.seeds });
+    lines.set(line.id, same === undefined ? line : combined(same, line));
   }
   return [...lines.values()].sort((a, b) => b.seeds - a.seeds);
 }
@@ -64,7 +67,7 @@ async function settleOne(
   const key = keyOf(scenario, signature);
   const isIt = (seen: Seen): boolean => keyOf(seen.scenario, seen as unknown as Signature) === key;
   const before = known.find(({ first, smallest, last }) => [first, smallest, last].some(isIt));
-  const now = { at: new Date().toISOString(), commit, seeds };
+  const now = { at: new Date().toISOString(), commit, seeds: seeds.length };
   const isShrunk = before !== undefined && before.smallest.story !== null;
   const found = isShrunk ? null : await smallestOf(alike, settling, wallMs);
   if (interrupted.aborted) return null;
@@ -168,5 +171,7 @@ function lineOf(
 /** `lost-write-3f2a91`: the same for the same failure, whoever finds it. */
 function idOf({ property, shape }: Signature, story: string): string {
   const hash = createHash('sha256').update(JSON.stringify([property, shape, story]));
-  return `${property}-${hash.digest('hex').slice(0, 6)}`;
+  // The id names a directory, and a custom property can have any name.
+  const name = property.replace(/^\.|[/\\:\p{Cc}]/gu, '_').slice(0, 60);
+  return `${name}-${hash.digest('hex').slice(0, 6)}`;
 }

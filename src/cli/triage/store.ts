@@ -4,12 +4,20 @@
  * several runs write at once. What a failure is now is the sum of its files, in order of time.
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { Plan } from '../../trial/plan/plan.ts';
+import { planText } from '../plan-file.ts';
 import { problemOf } from '../problem.ts';
+import { readLimited } from '../read-limited.ts';
 import { writeAside } from '../write-aside.ts';
+
+/** Notes without a version have the same fields as version 1. */
+const noteVersion = 1;
+const mostNoteMiB = 1;
+export const mostPlanMiB = 32;
 
 const text = z.string().max(10_000);
 const common = { at: z.iso.datetime(), commit: text };
@@ -71,7 +79,10 @@ export interface Known {
 
 export const storeFolder = (directory: string): string => join(directory, 'store');
 
-/** Those of a folder, the newest last; `onDamage` is told of files that cannot be read. */
+/**
+ * Those of a folder, the newest last; `onDamage` is told of files that cannot be read. Throws a
+ * NewerFormatError if a later release wrote to the store.
+ */
 export function readStore(folder: string, onDamage: (problem: string) => void): Known[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { withFileTypes: true })
@@ -83,15 +94,24 @@ export function readStore(folder: string, onDamage: (problem: string) => void): 
 /** Returns why it could not be kept; null when it is. */
 export function addNote(folder: string, id: string, note: Note): string | null {
   const name = `${note.at.replace(/[:.]/g, '-')}-${randomBytes(4).toString('hex')}.json`;
-  return writeAside(join(folder, id), { [name]: `${JSON.stringify(note, null, 2)}\n` });
+  return writeAside(join(folder, id), {
+    [name]: `${JSON.stringify({ version: noteVersion, ...note }, null, 2)}\n`,
+  });
 }
 
 /** All that is known of a failure, to be carried into another store. */
 export function filesOfFailure(folder: string, id: string): Readonly<Record<string, string>> {
   const own = join(folder, id);
   if (!existsSync(own)) return {};
-  const names = readdirSync(own).filter((name) => !name.startsWith('.'));
-  return Object.fromEntries(names.map((name) => [name, readFileSync(join(own, name), 'utf8')]));
+  const files = readdirSync(own).flatMap((name) => {
+    try {
+      return name.startsWith('.') ? [] : [[name, readLimited(join(own, name), mostPlanMiB)]];
+    } catch {
+      // Reading or replaying the store has already reported this file.
+      return [];
+    }
+  });
+  return Object.fromEntries(files);
 }
 
 /** By its content, so that the same plan is there once. Returns why it could not be kept, too. */
@@ -100,7 +120,7 @@ export function addPlan(
   id: string,
   plan: Plan,
 ): { readonly name: string; readonly problem: string | null } {
-  const content = `${JSON.stringify(plan, null, 2)}\n`;
+  const content = planText(plan);
   const name = `plan-${createHash('sha256').update(content).digest('hex').slice(0, 12)}.json`;
   return { name, problem: writeAside(join(folder, id), { [name]: content }) };
 }
@@ -110,13 +130,20 @@ function notesIn(folder: string, onDamage: (problem: string) => void): Note[] {
   const notes = names.flatMap((name) => {
     const file = join(folder, name);
     try {
-      return noteSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+      return parseNote(readLimited(file, mostNoteMiB), file);
     } catch (error) {
+      if (error instanceof NewerFormatError) throw error;
       onDamage(`ignoring ${file}: ${problemOf(error)}`);
       return [];
     }
   });
   return notes.sort((a, b) => compare(a.at, b.at));
+}
+
+function parseNote(content: string, file: string): Note {
+  const { version, ...note } = JSON.parse(content);
+  if (version !== undefined) readFormatVersion({ version }, file, noteVersion);
+  return noteSchema.parse(note);
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));

@@ -22,6 +22,8 @@ export interface DescribedScenario {
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
   readonly configuration: string;
+  /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
+  readonly code: string;
   /** What it breaks by design; null for others. */
   readonly breaks: string | null;
 }

@@ -8,6 +8,7 @@ import type { RunRecord } from '../../trial/runner/result.ts';
 import { headlineOf, propertyLabel, violationInWords } from '../../trial/words.ts';
 import { withLabels } from '../coverage.ts';
 import { counted, duration, grouped } from '../format.ts';
+import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';
 import {
   type DistinctFailure,
   groupByScenario,
@@ -43,19 +44,19 @@ interface Links {
 
 function sweepPage({ version, commit, runtime }: SweepStart, end: SweepEnd, links: Links): string {
   const { records, coverage, wallMs } = end;
-  const failed = records.filter(({ verdict }) => verdict !== 'pass').length;
-  const title =
-    failed === 0 ? 'All passed' : `${failed} of ${counted(records.length, 'trial')} failed`;
+  const outcome = outcomeOf(end);
+  const title = titleOf(end);
   const virtualMs = records.reduce((sum, one) => sum + one.virtualMs, 0);
   const speed = grouped(virtualMs / Math.max(1, wallMs));
   const body = html`
 <header class="top"><p><strong>Ordeal</strong> <span>${counted(records.length, 'trial')}</span></p>
 <button type="button" id="theme" hidden>Dark</button></header>
 <main>
-<section class="verdict"><p class="badge ${failed === 0 ? 'pass' : 'fail'}">${failed === 0 ? 'Passed' : 'Failed'}</p>
+<section class="verdict"><p class="badge ${outcome === 'pass' ? 'pass' : 'fail'}">${badges[outcome]}</p>
 <h1>${title}</h1>
 <p>${duration(virtualMs)} of virtual time in ${duration(wallMs)}:
 ${speed} times as fast as real time.</p></section>
+${problems(end)}
 ${bugs(end, links)}
 ${scenarios(records)}
 ${faultMap(records)}
@@ -63,6 +64,35 @@ ${coverage === null ? null : marks(coverage)}
 </main>
 <footer><p>ordeal ${version} @ ${commit} on ${runtime}</p></footer>`;
   return documentOf(`${title} · Ordeal`, body, links.assets);
+}
+
+const badges: Readonly<Record<SweepOutcome, string>> = {
+  pass: 'Passed',
+  fail: 'Failed',
+  inconclusive: 'Inconclusive',
+  'not deterministic': 'Not deterministic',
+  error: 'Error',
+  interrupted: 'Interrupted',
+};
+
+function titleOf(end: SweepEnd): string {
+  const { records } = end;
+  const failed = records.filter(({ verdict }) => verdict !== 'pass').length;
+  const passes = outcomeOf(end) === 'pass';
+  if (failed === 0) return passes ? 'All passed' : 'The sweep did not pass';
+  return `${failed} of ${counted(records.length, 'trial')} failed${passes ? ', all muted' : ''}`;
+}
+
+function problems(end: SweepEnd): Markup | null {
+  const lines = [
+    ...(end.differences ?? []).map(
+      ({ scenario, seed, message }) => `not deterministic: ${scenario} seed ${seed}: ${message}`,
+    ),
+    ...problemsOf(end).map(({ kind, message }) => `${kind}: ${message}`),
+  ];
+  if (lines.length === 0) return null;
+  return html`<section aria-labelledby="problems"><h2 id="problems">Problems</h2>
+<ul>${lines.map((line) => html`<li>${line}</li>`)}</ul></section>`;
 }
 
 const head = (...titles: readonly string[]): Markup =>

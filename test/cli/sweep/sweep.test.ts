@@ -7,7 +7,7 @@ import { shortener } from '../../../src/cli/sweep/brief.ts';
 import { idleKinds } from '../../../src/cli/sweep/idle.ts';
 import { countOf, extentsOf, idOfJob, jobsOf } from '../../../src/cli/sweep/jobs.ts';
 import { Journal, readJournal } from '../../../src/cli/sweep/journal.ts';
-import { lastFailed } from '../../../src/cli/sweep/last-failed.ts';
+import { readLastFailed } from '../../../src/cli/sweep/last-failed.ts';
 import { settingsOf } from '../../../src/cli/sweep/settings.ts';
 import { failed, passed } from '../../report/records.ts';
 import { captured } from '../captured.ts';
@@ -16,6 +16,7 @@ const scenarioOf = (name: string, seed: string | null = null) => ({
   ...{ asked: name, file: `${name}.ts`, name, seed, bringsCode: false, breaks: null },
   summary: 'All is calm.',
   configuration: 'abc',
+  code: 'abc',
 });
 const [calm, storm] = [scenarioOf('calm'), scenarioOf('storm')];
 
@@ -65,7 +66,7 @@ describe('the journal of a sweep', () => {
 
   it('has all that was done before a kill, whatever was half written', () => {
     const folder = mkdtempSync(join(tmpdir(), 'ordeal-journal-'));
-    const header = { commit: 'abc', names: ['calm'], flags: { runs: '9' } };
+    const header = { commit: 'abc', names: ['calm'], flags: { runs: '9' }, code: { calm: 'abc' } };
     const fail = (problem: string): never => expect.fail(problem);
     const journal = new Journal(folder, { ...header, results: [] }, fail);
     journal.add(result);
@@ -83,10 +84,11 @@ describe('a folder of results that another version left', () => {
   const results = join(folder, 'latest/results.json');
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('is not gone on from', () => {
+  it('proves no result to be of this code', () => {
     const header = { is: 'sweep', version: '0.0.1', commit: 'abc', names: ['calm'], flags: {} };
-    writeFileSync(join(folder, '.unfinished.jsonl'), `${JSON.stringify(header)}\n`);
-    expect(() => readJournal(folder)).toThrow('written by ordeal 0.0.1, but this is ');
+    const line = JSON.stringify({ ...header, code: { calm: 'abc' } });
+    writeFileSync(join(folder, '.unfinished.jsonl'), `${line}\n`);
+    expect(readJournal(folder).code).toEqual({});
   });
 
   it('is told of by its version and its fields, not by a stack', async () => {
@@ -94,7 +96,7 @@ describe('a folder of results that another version left', () => {
     writeFileSync(results, '{ "version": "0.0.1", "runs": [{ "scenario": "calm" }] }');
     const told = await captured('report', folder);
     expect(told).toMatchObject({ code: 64, stderr: expect.stringContaining('by ordeal 0.0.1') });
-    expect(() => lastFailed(folder, [])).toThrow(
+    expect(() => readLastFailed(folder)).toThrow(
       `${results}: runs.0.seed: Invalid input: expected string, received undefined; runs.0.ver`,
     );
   });
