@@ -1,0 +1,98 @@
+/**
+ * Fails when a name of a release disappears. `surface/record.ts` wrote each release's `names.json`
+ * and `types.json` from its checkout. Each `program.ts` was written against its release: never edit
+ * one to make this test pass.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { scenario } from 'ordeal';
+import { cluster } from 'ordeal/cluster';
+import { afterAll, describe, expect, it } from 'vitest';
+import { captured } from '../cli/captured.ts';
+import {
+  commandNames,
+  jsonFields,
+  rejection,
+  routeNames,
+  scenarioNames,
+  uses,
+} from './surface/names.ts';
+import { Types } from './surface/types.ts';
+
+const fixtures = resolve(import.meta.dirname, '../fixtures/released');
+const commits = readdirSync(fixtures).filter((name) =>
+  existsSync(join(fixtures, name, 'names.json')),
+);
+const programOf = (commit: string): string => join(fixtures, commit, 'program.ts');
+const recorded = (commit: string, file: string) =>
+  JSON.parse(readFileSync(join(fixtures, commit, file), 'utf8'));
+
+const release = { ordeal: captured, cluster };
+const commands = await commandNames(release);
+const today = {
+  commands,
+  scenarios: await scenarioNames(release),
+  fields: await jsonFields(release, commands),
+  routes: await routeNames(release),
+};
+const types = new Types(
+  resolve(import.meta.dirname, '../..'),
+  commits.map(programOf).filter(existsSync),
+);
+afterAll(() => types.close());
+
+/**
+ * Names to which 2ca0dccc gave another meaning. The meaning of 2ca8315d is checked under the name
+ * that `docs/upgrading.md` gives for it.
+ */
+function renamed(commit: string, name: string): string {
+  if (commit !== '2ca8315d') return name;
+  return name
+    .replace(/^ordeal: type FaultKind$/, 'ordeal: type FaultKindName')
+    .replace('.evidence[]', '.evidenceText[]');
+}
+
+it('covers both releases so far', () => {
+  expect(commits).toEqual(expect.arrayContaining(['2ca8315d', '2ca0dccc']));
+});
+
+describe.each(commits)('release %s', (commit) => {
+  const names: Record<string, string[]> = recorded(commit, 'names.json');
+
+  it.each(['commands', 'scenarios', 'fields', 'routes'] as const)('keeps its %s', (kind) => {
+    expect(names[kind]!.filter((name) => !today[kind].includes(renamed(commit, name)))).toEqual([]);
+  });
+
+  it.each(['faultKinds', 'properties'] as const)('keeps the names of its %s', (kind) => {
+    expect(names[kind]!.length).toBeGreaterThan(10);
+    expect(names[kind]!.flatMap((name) => rejection(scenario, uses[kind](name)) ?? [])).toEqual([]);
+  });
+
+  it('keeps its exports, and their members, parameters and literals', () => {
+    const [{ edges }, ...nodes] = recorded(commit, 'types.json');
+    const exports = Object.entries(edges).map(([name, node]) => [renamed(commit, name), node]);
+    expect(types.missingFrom([{ edges: Object.fromEntries(exports) }, ...nodes])).toEqual([]);
+  });
+
+  it.runIf(existsSync(programOf(commit)))(
+    'has a program that still compiles and runs',
+    async () => {
+      expect(types.errorsIn(programOf(commit))).toEqual([]);
+      const program = await import(programOf(commit));
+      await program.main(captured);
+    },
+  );
+});
+
+it('notices an export, a member and a literal that are gone', () => {
+  const graph = [
+    { edges: { 'ordeal: value gone': -1, 'ordeal: type TrialResult': 1 } },
+    { edges: { '.lost': -1, '.verdict': 2 } },
+    { literals: ['pass', 'maybe'] },
+  ];
+  expect(types.missingFrom(graph)).toEqual([
+    'ordeal: value gone',
+    'ordeal: type TrialResult.lost',
+    "ordeal: type TrialResult.verdict 'maybe'",
+  ]);
+});
