@@ -60,14 +60,23 @@ class Walk {
   readonly #seen = new Set<string>();
 
   file(given: string): void {
+    try {
+      this.#file(given);
+    } catch {
+      // If a trial needs this file, it reports the error.
+      this.hash.update('\0unreadable');
+    }
+  }
+
+  #file(given: string): void {
     if (!isFile(given)) return;
     const path = realPath(given);
     if (ownFolders.some((folder) => path.startsWith(folder)) || !this.#isNew(path)) return;
     const directory = packageAround(path)?.directory;
-    if (directory !== undefined && path.includes(`${sep}node_modules${sep}`))
-      this.#package(directory);
-    if (path.includes(`${sep}node_modules${sep}`)) this.hash.update(readText(path));
-    else if (sourceName.test(path)) this.#source(path, directory ?? dirname(path));
+    if (path.includes(`${sep}node_modules${sep}`)) {
+      this.hash.update(readText(path));
+      if (directory !== undefined) this.#package(directory);
+    } else if (sourceName.test(path)) this.#source(path, directory ?? dirname(path));
     else {
       const { size } = statSync(path);
       this.hash.update(`\0${size}\0`).update(size > mostDataBytes ? '' : readFileSync(path));
@@ -79,6 +88,7 @@ class Walk {
     const text = readText(path);
     this.hash.update(`\0${text.length}\0${text}`);
     for (const [, specifier] of text.matchAll(specifiers)) {
+      if (/^(dotenv|@nestjs\/config)(\/|$)/.test(specifier!)) this.file(join(root, '.env'));
       if (!/^ordeal(\/|$)/.test(specifier!)) this.file(resolved(specifier!, path));
     }
     for (const [, name] of text.matchAll(fileNames)) {

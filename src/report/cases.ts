@@ -2,6 +2,7 @@
 import type { RunRecord } from '../trial/runner/result.ts';
 import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
+import { withoutSecrets } from './printable.ts';
 import { type Reproduce, runKey, type SweepEnd } from './reporter.ts';
 
 export interface TestCase {
@@ -55,13 +56,13 @@ export function casesOf(end: SweepEnd, reproduce: Reproduce): TestCase[] {
 
 const statuses = { pass: 'passed', fail: 'failed', inconclusive: 'error' } as const;
 
-const plain = (message: string): Finding => ({ message, evidence: [] });
+const plain = (message: string): Finding => ({ message: withoutSecrets(message), evidence: [] });
 
 function findingsOf({ verdict, violations, reason }: RunRecord): Finding[] {
   if (verdict === 'pass') return [];
   const violated = violations.map((one) => ({
-    message: `${propertyLabel(one.property)}: ${violationInWords(one)}`,
-    evidence: one.evidence.map(evidenceLine),
+    message: withoutSecrets(`${propertyLabel(one.property)}: ${violationInWords(one)}`),
+    evidence: one.evidence.map(evidenceLine).map(withoutSecrets),
   }));
   const why = reason === null ? [] : [plain(reason)];
   return verdict === 'fail' ? [...violated, ...why] : [...why, ...violated];

@@ -6,6 +6,7 @@ import { interruption } from '../interruption.ts';
 import type { JobResult } from '../job.ts';
 import { checkLatest } from '../output.ts';
 import { scenarioFile, scenariosOfProject } from '../scenarios.ts';
+import { isCheckout } from '../self.ts';
 import { conduct } from '../sweep/conduct.ts';
 import { type Extent, extentsOf } from '../sweep/jobs.ts';
 import { checkJournalVersion, readJournal, type Unfinished } from '../sweep/journal.ts';
@@ -151,9 +152,10 @@ function resumed(directory: string, names: readonly string[], flags: RunFlags): 
         'again without --resume',
     );
   const { commit } = about();
-  if (commit !== unfinished.commit)
-    process.stderr.write(`ordeal: the earlier part of this run used commit ${unfinished.commit}\n`);
-  return unfinished;
+  if (commit === unfinished.commit) return unfinished;
+  process.stderr.write(`ordeal: the earlier part of this run used commit ${unfinished.commit}\n`);
+  // In a checkout this is the commit of Ordeal itself, so no earlier result counts.
+  return isCheckout ? { ...unfinished, code: {} } : unfinished;
 }
 
 /** The scenarios named, each once. Two of one name would share a folder of results. */

@@ -9,8 +9,9 @@ const reporters: Readonly<Record<(typeof reporterNames)[number], string>> = {
   verbose: 'Like `default`, plus a line for each passing trial.',
   dot: 'One character per trial.',
   json: 'The [results document](#results).',
-  junit: 'JUnit XML with one test case per seed.',
-  ctrf: 'Common Test Report Format JSON.',
+  junit:
+    'JUnit XML with one test case per seed and per problem of the sweep. An inconclusive trial is an `error`, and a muted failure is `skipped`.',
+  ctrf: 'Common Test Report Format JSON. An inconclusive trial is `failed`, with `rawStatus` `error`.',
   github: 'Annotations and a job summary. Enabled automatically in GitHub Actions.',
   html: 'A summary page, and a page for each failure.',
   blob: 'The results of one shard, for `ordeal report --merge`. Default file: `reports/latest/blob.json`.',
