@@ -10,6 +10,7 @@ import {
   existsSync,
   fstatSync,
   fsync,
+  fsyncSync,
   ftruncateSync,
   mkdirSync,
   openSync,
@@ -17,6 +18,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statSync,
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -27,6 +29,7 @@ import {
   type DiskFile,
   diskErrorCodes,
 } from '../host/disk.ts';
+import { isWindows, retrying } from './windows.ts';
 
 export interface RealDiskOptions {
   /**
@@ -47,7 +50,7 @@ export function realDisk(directory: string, { syncs }: RealDiskOptions): RealDis
   const files = new Set<RealFile>();
   return {
     open(path, create = false) {
-      const file = new RealFile(path, at(path), create, syncs, () => files.delete(file));
+      const file = new RealFile(path, at, create, syncs, () => files.delete(file));
       files.add(file);
       return file;
     },
@@ -59,10 +62,24 @@ export function realDisk(directory: string, { syncs }: RealDiskOptions): RealDis
       attempt(path, 'make', () => void mkdirSync(at(path), { recursive: true })),
     list: (path) =>
       existsSync(at(path)) ? attempt(path, 'list', () => readdirSync(at(path)).sort()) : [],
-    rename: (from, to) => attempt(from, 'rename', () => renameSync(at(from), at(to))),
-    remove: (path) =>
-      attempt(path, 'remove', () => rmSync(at(path), { recursive: true, force: true })),
+    rename(from, to) {
+      const rename = (): void =>
+        attempt(from, 'rename', () => retrying(() => renameSync(at(from), at(to))));
+      if (isWindows()) renameClosed([...files], from, to, rename);
+      else rename();
+    },
+    remove(path) {
+      const remove = (): void => rmSync(at(path), { recursive: true, force: true });
+      attempt(path, 'remove', () => retrying(remove));
+      if (isWindows()) for (const file of files) if (isAt(file, path)) file.location = null;
+    },
     async syncDirectory(path) {
+      if (isWindows()) {
+        // Windows cannot sync a directory. NTFS journals changes of names by itself.
+        const isDirectory = attempt(path, 'open', () => statSync(at(path)).isDirectory());
+        if (!isDirectory) throw new DiskError('ENOTDIR', path, 'open');
+        return;
+      }
       const handle = attempt(path, 'open', () => openSync(at(path), directoryOnly));
       try {
         if (syncs) await syncHandle(path, handle);
@@ -75,9 +92,29 @@ export function realDisk(directory: string, { syncs }: RealDiskOptions): RealDis
 
 const directoryOnly = constants.O_RDONLY | constants.O_DIRECTORY;
 
+const isAt = ({ location }: RealFile, path: string): boolean =>
+  location === path || location?.startsWith(`${path}/`) === true;
+
+/** Windows cannot rename a directory while a file in it is open, so those are reopened after. */
+function renameClosed(files: RealFile[], from: string, to: string, rename: () => void): void {
+  const moved = files.filter((file) => isAt(file, from));
+  const replaced = files.filter((file) => isAt(file, to) && !moved.includes(file));
+  for (const file of moved) file.suspend();
+  try {
+    rename();
+    for (const file of replaced) file.location = null;
+    for (const file of moved) file.location = to + file.location!.slice(from.length);
+  } finally {
+    for (const file of moved) file.reopen();
+  }
+}
+
 class RealFile implements DiskFile {
   readonly path: string;
-  readonly #handle: number;
+  /** On Windows: its path after renames, or null once it has been removed or replaced. */
+  location: string | null;
+  readonly #at: (path: string) => string;
+  #handle: number;
   readonly #syncs: boolean;
   readonly #onClose: () => void;
   #open = true;
@@ -86,16 +123,30 @@ class RealFile implements DiskFile {
 
   constructor(
     path: string,
-    fullPath: string,
+    at: (path: string) => string,
     create: boolean,
     syncs: boolean,
     onClose: () => void,
   ) {
     this.path = path;
+    this.location = path;
+    this.#at = at;
     this.#syncs = syncs;
     this.#onClose = onClose;
     const flags = constants.O_RDWR | (create ? constants.O_CREAT : 0);
-    this.#handle = attempt(path, 'open', () => openSync(fullPath, flags));
+    this.#handle = attempt(path, 'open', () => openSync(at(path), flags));
+  }
+
+  /** Releases the handle until `reopen`. No sync may be under way. */
+  suspend(): void {
+    closeSync(this.#handle);
+    this.#open = false;
+  }
+
+  reopen(): void {
+    const path = this.#at(this.location!);
+    this.#handle = attempt(this.path, 'open', () => openSync(path, constants.O_RDWR));
+    this.#open = true;
   }
 
   size(): number {
@@ -131,6 +182,8 @@ class RealFile implements DiskFile {
   async sync(): Promise<void> {
     if (!this.#open) throw new DiskError('EBADF', this.path, 'sync');
     if (!this.#syncs) return;
+    // A sync in the background would hold the handle, and so prevent a rename of its directory.
+    if (isWindows()) return this.#attempt('sync', () => fsyncSync(this.#handle));
     this.#syncing++;
     await syncHandle(this.path, this.#handle).finally(() => {
       this.#syncing--;

@@ -11,6 +11,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { retrying } from './windows.ts';
 
 const host = '127.0.0.1';
 const prefix = '.lock-';
@@ -71,7 +72,7 @@ interface Claim {
 function writeClaim(directory: string, name: string, port: number): void {
   const unfinished = join(directory, `.unfinished${name}`);
   writeFileSync(unfinished, `${process.pid} ${port}\n`);
-  renameSync(unfinished, join(directory, name));
+  retrying(() => renameSync(unfinished, join(directory, name)));
 }
 
 /** A claim of somebody who lives; those of the dead are removed. */

@@ -20,6 +20,7 @@ export const pause = asInTrial(pauseInTrial, {
     together(
       machines.map((name) => {
         const machine = arena.machine(name);
+        if (machine.pauseProblem !== undefined) throw new RangeError(machine.pauseProblem);
         const frozen = machine.state === 'running' ? 1 : 0;
         arena.keeper.pause(machine);
         return { end: () => arena.keeper.resume(machine), effect: () => ({ frozen }) };

@@ -5,6 +5,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
+import { isWindows } from '../../real/windows.ts';
 import { machineOf } from '../layout.ts';
 import { Disturbances } from '../node/disturbances.ts';
 import type { Counts, Order } from '../node/orders.ts';
@@ -44,6 +45,11 @@ export class ChildMachine implements LiveMachine {
 
   get pid(): number | null {
     return this.#child?.pid ?? null;
+  }
+
+  get pauseProblem(): string | undefined {
+    if (!isWindows()) return undefined;
+    return 'pause needs SIGSTOP, which Windows lacks: use cluster(), or isolate the broker';
   }
 
   start(): void {

@@ -14,6 +14,8 @@ export interface LiveMachine {
   readonly state: 'running' | 'paused' | 'stopping' | 'dead';
   /** Of the process that its node runs in. */
   readonly pid: number | null;
+  /** Why `pause` cannot work here, if it cannot. */
+  readonly pauseProblem?: string | undefined;
   /** Begins a new process; there must be none. */
   start(): void;
   /** Ends it at once. `ended` follows. */
