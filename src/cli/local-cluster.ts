@@ -1,26 +1,23 @@
 /**
  * What a cluster on this computer must keep to go on: how many nodes, their ports, its identity.
  */
-import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import * as z from 'zod';
-import { portCount } from '../live/layout.ts';
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { identityFileName } from '../kafka/broker/identity.ts';
+import {
+  type ClusterFile,
+  clusterFileName,
+  clusterFileVersion,
+  newClusterId,
+  readClusterFile,
+  writeClusterFile,
+} from '../live/data/cluster-file.ts';
+import { formatFileName } from '../live/data/format.ts';
+import { brokerPort, machineOf, nodeIds, portCount } from '../live/layout.ts';
 import { takenPort } from '../live/ports.ts';
 import { UsageError } from './exit.ts';
-import { problemOf } from './problem.ts';
 
-const fileSchema = z.strictObject({
-  clusterId: z.string().length(22),
-  brokers: z.int(),
-  port: z.int(),
-  /** Of each node; those beside the first are `disk2`, `disk3`, … in its folder. */
-  logDirectories: z.int().min(1).default(1),
-});
-
-const fileName = 'cluster.json';
-
-export interface LocalCluster extends z.output<typeof fileSchema> {
+export interface LocalCluster extends ClusterFile {
   readonly directory: string;
 }
 
@@ -29,7 +26,7 @@ export interface LocalCluster extends z.output<typeof fileSchema> {
  * folder would be left to a cluster that never was.
  */
 export async function checkPorts(directory: string, brokers: number, port: number): Promise<void> {
-  if (existsSync(join(directory, fileName))) return;
+  if (inData(() => readClusterFile(directory)) !== null) return;
   makeDirectory(directory);
   const last = port + portCount(brokers) - 1;
   const taken = await takenPort(port, last);
@@ -38,6 +35,25 @@ export async function checkPorts(directory: string, brokers: number, port: numbe
     `--port: port ${taken} is in use, and the cluster needs ${port} to ${last}: use ` +
       'another port, or stop the process that listens there',
   );
+}
+
+/**
+ * Throws a UsageError if an older release may still be serving a node that is about to be upgraded
+ * (null: any node). The first release took no lock, so the node's port is the only sign.
+ */
+export async function checkNotServed(directory: string, node: number | null): Promise<void> {
+  const cluster = inData(() => readClusterFile(directory));
+  if (cluster === null) return;
+  for (const id of node === null ? nodeIds(cluster) : [node]) {
+    const has = (name: string): boolean => existsSync(join(directory, machineOf(id), name));
+    if (has(formatFileName) || !has(identityFileName)) continue;
+    const port = brokerPort(cluster, id);
+    if ((await takenPort(port, port)) === null) continue;
+    throw new UsageError(
+      `--data: ${directory} was written by an older release, and port ${port} of node ${id} is ` +
+        'in use: stop the process that listens there, so that the directory can be upgraded',
+    );
+  }
 }
 
 /**
@@ -50,46 +66,36 @@ export function localCluster(
   port: number,
   logDirectories: number | null = null,
 ): LocalCluster {
-  const file = join(directory, fileName);
-  if (!existsSync(file)) {
+  const file = join(directory, clusterFileName);
+  const kept = inData(() => readClusterFile(directory));
+  if (kept === null) {
     makeDirectory(directory);
-    const clusterId = randomBytes(16).toString('base64url');
-    return written(file, { clusterId, brokers, port, logDirectories: logDirectories ?? 1 });
+    const clusterId = newClusterId();
+    return written(directory, { clusterId, brokers, port, logDirectories: logDirectories ?? 1 });
   }
-  const kept = readClusterFile(file);
   if (kept.brokers !== brokers) throw differs(file, '--brokers', kept.brokers, brokers);
   if (kept.port !== port) throw differs(file, '--port', kept.port, port);
-  if (logDirectories === null || logDirectories === kept.logDirectories) {
+  const wanted = logDirectories ?? kept.logDirectories;
+  if (wanted < kept.logDirectories) throw differs(file, '--log-dirs', kept.logDirectories, wanted);
+  if (wanted === kept.logDirectories && kept.version === clusterFileVersion) {
     return { ...kept, directory };
   }
-  if (logDirectories < kept.logDirectories) {
-    throw differs(file, '--log-dirs', kept.logDirectories, logDirectories);
-  }
-  return written(file, { ...kept, logDirectories });
+  return written(directory, { ...kept, logDirectories: wanted });
 }
 
-function written(file: string, cluster: z.output<typeof fileSchema>): LocalCluster {
-  try {
-    writeFileSync(file, `${JSON.stringify(cluster, null, 2)}\n`);
-  } catch (error) {
-    throw new UsageError(`--data: ${(error as Error).message}`);
-  }
-  return { ...cluster, directory: dirname(file) };
+function written(directory: string, cluster: ClusterFile): LocalCluster {
+  return { ...inData(() => writeClusterFile(directory, cluster)), directory };
 }
 
 function makeDirectory(directory: string): void {
-  try {
-    mkdirSync(directory, { recursive: true });
-  } catch (error) {
-    throw new UsageError(`--data: ${(error as Error).message}`);
-  }
+  inData(() => mkdirSync(directory, { recursive: true }));
 }
 
-function readClusterFile(file: string): z.output<typeof fileSchema> {
+function inData<T>(action: () => T): T {
   try {
-    return fileSchema.parse(JSON.parse(readFileSync(file, 'utf8')));
+    return action();
   } catch (error) {
-    throw new UsageError(`--data: ${file} is damaged: ${problemOf(error)}`);
+    throw new UsageError(`--data: ${(error as Error).message}`);
   }
 }
 

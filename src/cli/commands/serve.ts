@@ -7,14 +7,16 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import type { Program, RunningProgram } from '../../host/host.ts';
 import { kafkaNode } from '../../kafka/broker/node.ts';
+import { afterUpgrade } from '../../live/data/upgrade.ts';
 import { brokerPort, host, nodeConfig } from '../../live/layout.ts';
 import { LiveCluster } from '../../live/live-cluster.ts';
 import { ChildMachine, ordersOfParent } from '../../live/machines/child-process.ts';
 import { disturbedNode } from '../../live/node/node.ts';
 import { realHost } from '../../real/host.ts';
 import { LockedError, lockDirectory } from '../../real/lock.ts';
+import { isWindows } from '../../real/windows.ts';
 import { exitCode, UsageError } from '../exit.ts';
-import { checkPorts, type LocalCluster, localCluster } from '../local-cluster.ts';
+import { checkNotServed, checkPorts, type LocalCluster, localCluster } from '../local-cluster.ts';
 import { untilReady } from '../readiness.ts';
 import { entryFile } from '../self.ts';
 import { sendSignal } from '../send-signal.ts';
@@ -35,12 +37,13 @@ export async function serve(flags: ServeFlags): Promise<number> {
   const port = wholeNumber('--port', flags.port, 1, 65_535 - 2 * brokers);
   const { data, logDirs } = flags;
   const directories = logDirs === undefined ? null : wholeNumber('--log-dirs', logDirs, 1, 8);
+  const id = flags.node === undefined ? null : wholeNumber('--node', flags.node, 1, brokers);
   await checkPorts(data, brokers, port);
+  await checkNotServed(data, id);
   const cluster = localCluster(data, brokers, port, directories);
-  if (flags.node !== undefined) {
+  if (id !== null) {
     if (flags.control !== undefined)
       throw new UsageError('--control cannot be combined with --node');
-    const id = wholeNumber('--node', flags.node, 1, brokers);
     return serveOne(cluster, id, flags.underControl ?? false);
   }
   if (flags.control === undefined) return serveAll(cluster, flags);
@@ -86,7 +89,13 @@ const hasEnded = (child: ChildProcess): boolean =>
   child.exitCode !== null || child.signalCode !== null;
 
 function signalAll(nodes: readonly NodeProcess[], signal: NodeJS.Signals): void {
-  for (const { process: child } of nodes) sendSignal(child, signal);
+  for (const { process: child } of nodes) signalNode(child, signal);
+}
+
+/** On Windows SIGTERM kills at once. A node also stops cleanly when its channel closes. */
+export function signalNode(child: ChildProcess, signal: NodeJS.Signals): void {
+  if (signal !== 'SIGTERM' || !isWindows()) sendSignal(child, signal);
+  else if (child.connected) child.disconnect();
 }
 
 const place = (cluster: LocalCluster, id: number, pid: number | undefined): string =>
@@ -115,7 +124,7 @@ async function serveUnderControl(
       if (!wasAsked) process.stderr.write(`node ${id} exited (${how}); restarting it\n`);
       events.ended(wasAsked, how);
     };
-    return new ChildMachine(id, { fork, signal: sendSignal }, { ...events, ended });
+    return new ChildMachine(id, { fork, signal: signalNode }, { ...events, ended });
   });
   const { listenForControl } = await import('../../live/control/server.ts');
   const door = await listenForControl(live, port).catch((error: unknown) => {
@@ -172,6 +181,8 @@ function forkNode(id: number, flags: ServeFlags, more: readonly string[] = []): 
   return fork(entryFile, ['serve', ...optionsOf(flags), '--node', String(id), ...more], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     detached: true,
+    // Passed on to spawn. Without it each node would open a console window.
+    ...{ windowsHide: true },
   });
 }
 
@@ -205,10 +216,10 @@ async function serveOne(cluster: LocalCluster, id: number, underControl: boolean
   });
   try {
     const config = nodeConfig(cluster, id);
-    if (orders === null) return await runNode(cluster, id, directory, kafkaNode(config));
-    const { observe, disturbances } = await orders;
-    const program = disturbedNode(config, observe, disturbances);
-    return await runNode(cluster, id, directory, program);
+    const given = await orders;
+    const node =
+      given === null ? kafkaNode(config) : disturbedNode(config, given.observe, given.disturbances);
+    return await runNode(cluster, id, directory, afterUpgrade(config, node));
   } finally {
     lock.release();
   }
@@ -247,6 +258,7 @@ function runNode(
     // A node started by hand says what the parent says of its nodes; one with a parent ends with
     // it.
     if (process.connected) process.once('disconnect', () => running?.stop());
+    else if (process.send !== undefined) running.stop();
     else {
       process.stdout.write(place(cluster, id, process.pid));
       sayReady(cluster, [id], () => over || stop.requested());

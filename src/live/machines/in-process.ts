@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../base/ids.ts';
 import type { Program } from '../../host/host.ts';
 import { RealMachine } from '../../real/machine.ts';
+import { afterUpgrade } from '../data/upgrade.ts';
 import { type Layout, machineOf, nodeConfig } from '../layout.ts';
 import { Disturbances } from '../node/disturbances.ts';
 import { disturbedNode } from '../node/node.ts';
@@ -34,7 +35,7 @@ export class InProcessMachine implements LiveMachine {
     const observe: MachineEvents['observe'] = (observation) => {
       if (isTold(observation)) events.observe(observation);
     };
-    this.#program = disturbedNode(config, observe, this.#disturbances);
+    this.#program = afterUpgrade(config, disturbedNode(config, observe, this.#disturbances));
     this.#machine = new RealMachine({
       name: this.name,
       directory: join(directory, this.name),

@@ -3,15 +3,22 @@
  * mocked clocks. It does what the test asks over its channel, and ends when that closes, however
  * the test's process came to its end; its temporary data go with it.
  */
-import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { lockDirectory } from '../../real/lock.ts';
 import { issueInWords } from '../../trial/settings/issue.ts';
 import { type OperationName, perform } from '../control/operations.ts';
 import type { ControlDoor } from '../control/server.ts';
-import { type Layout, portCount } from '../layout.ts';
+import {
+  type ClusterFile,
+  clusterFileName,
+  clusterFileVersion,
+  newClusterId,
+  readClusterFile,
+  writeClusterFile,
+} from '../data/cluster-file.ts';
+import { type Layout, machineOf, portCount } from '../layout.ts';
 import { LiveCluster } from '../live-cluster.ts';
 import { InProcessMachine } from '../machines/in-process.ts';
 import { freePorts } from '../ports.ts';
@@ -54,9 +61,11 @@ async function start(given: ClusterOptions): Promise<Started> {
   const directory =
     data === undefined ? mkdtempSync(join(tmpdir(), 'ordeal-cluster-')) : resolve(data);
   if (data === undefined) leave = () => rmSync(directory, { recursive: true, force: true });
-  else leave = (await lockDirectory(directory)).release;
+  else await lockData(directory, brokers);
+  const { clusterId, logDirectories } = identityOf(directory, brokers);
   const layout: Layout = {
-    clusterId: identityOf(directory, brokers),
+    clusterId,
+    logDirectories,
     brokers,
     port: await freePorts(portCount(brokers)),
     settings: testSettings(brokers, settings),
@@ -96,17 +105,30 @@ async function createMissing(
 
 const startTimeoutMs = 30_000;
 
+/** Locks the directory against another `cluster()`, and each node's against `serve`. */
+async function lockData(directory: string, brokers: number): Promise<void> {
+  // A directory that is refused gets no lock file either.
+  storedCluster(directory, brokers);
+  const nodes = Array.from({ length: brokers }, (_, i) => join(directory, machineOf(i + 1)));
+  const releases: (() => void)[] = [];
+  leave = () => {
+    for (const release of releases) release();
+  };
+  for (const path of [directory, ...nodes]) releases.push((await lockDirectory(path)).release);
+}
+
 /** A cluster's id is kept beside its data, and so is its size: the quorum goes by it. */
-function identityOf(directory: string, brokers: number): string {
-  const file = join(directory, 'cluster.json');
-  mkdirSync(directory, { recursive: true });
-  if (!existsSync(file)) {
-    const clusterId = randomBytes(16).toString('base64url');
-    writeFileSync(file, `${JSON.stringify({ clusterId, brokers, port: 9092 }, null, 2)}\n`);
-    return clusterId;
-  }
-  const kept = JSON.parse(readFileSync(file, 'utf8')) as { clusterId: string; brokers: number };
-  if (kept.brokers === brokers) return kept.clusterId;
+function identityOf(directory: string, brokers: number): ClusterFile {
+  const kept = storedCluster(directory, brokers);
+  if (kept?.version === clusterFileVersion) return kept;
+  const made = { clusterId: newClusterId(), brokers, port: 9092, logDirectories: 1 };
+  return writeClusterFile(directory, kept ?? made);
+}
+
+function storedCluster(directory: string, brokers: number): ClusterFile | null {
+  const kept = readClusterFile(directory);
+  if (kept === null || kept.brokers === brokers) return kept;
+  const file = join(directory, clusterFileName);
   throw new RangeError(
     `brokers: ${file} was created with ${kept.brokers} brokers, not ${brokers}: use that number or another data directory`,
   );

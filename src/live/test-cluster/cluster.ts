@@ -163,7 +163,8 @@ class Link {
     this.#waiting.delete(answer.call);
     if (this.#waiting.size === 0) this.#keepAwake(false);
     if (waiting === undefined) return;
-    if ('result' in answer) waiting.resolve(answer.result);
+    // An undefined result does not survive the channel.
+    if (!('problem' in answer)) waiting.resolve(answer.result);
     else
       waiting.reject(
         Object.assign(new Error(answer.problem.message), { name: answer.problem.name }),

@@ -1,0 +1,73 @@
+/**
+ * Brings a node's directory to the current format before the node reads it. Only real nodes do
+ * this: a simulated disk never outlives a release.
+ */
+import { DiskError } from '../../host/disk.ts';
+import type { Host, Program, RunningProgram } from '../../host/host.ts';
+import { identityFileName, openIdentity } from '../../kafka/broker/identity.ts';
+import type { NodeConfig } from '../../kafka/config.ts';
+import { pathIn, readText } from '../../kafka/log/durable-file.ts';
+import { metadataDirectory } from '../../kafka/raft/quorum-settings.ts';
+import { QuorumStateFile } from '../../kafka/raft/quorum-state-file.ts';
+import { RefusalError } from '../../kafka/refusal.ts';
+import { namesIn } from '../../kafka/replication/replica-directory.ts';
+import { dataFormatVersion, formatFileName, parseDataFormat, writeDataFormat } from './format.ts';
+import { isVersion1, upgradeVersion1 } from './version-1.ts';
+
+/** Runs `node` after the upgrade. If the directory is refused, the process exits with 1. */
+export function afterUpgrade(config: NodeConfig, node: Program): Program {
+  return (host) => {
+    let running: RunningProgram | null = null;
+    let isStopping = false;
+    upgradeDirectory(host, config).then(
+      () => {
+        if (isStopping) host.exit(0, 'shut down');
+        else running = node(host);
+      },
+      (error: unknown) => {
+        if (!(error instanceof DiskError || error instanceof RefusalError)) throw error;
+        host.log('error', `node ${config.nodeId} halts: ${error.message}`);
+        host.exit(1, error.message);
+      },
+    );
+    return {
+      stop() {
+        isStopping = true;
+        running?.stop();
+      },
+    };
+  };
+}
+
+/** Rejects with a DiskError, or with a RefusalError before it has changed anything. */
+export async function upgradeDirectory(host: Host, config: NodeConfig): Promise<void> {
+  const { disk } = host;
+  const directory = config.dataDirectory;
+  const path = pathIn(directory, formatFileName);
+  const text = readText(disk, path);
+  const version = text === null ? null : parseDataFormat(text, path);
+  if (version === dataFormatVersion) return;
+  if (disk.exists(pathIn(directory, identityFileName))) {
+    // Refuses the directory of another node or cluster.
+    await openIdentity(host, config);
+  } else if (disk.exists(metadataDirectory(config))) {
+    // The node either refuses this directory or finishes creating it.
+    return;
+  }
+  if (version === 1 || isVersion1(disk, directory)) {
+    // From here on the shapes of the files are mixed, and only this file identifies the format.
+    await writeDataFormat(disk, directory, 1);
+    await upgradeVersion1(disk, directory);
+    // A process that crashed here earlier may have left renames that are not durable yet.
+    for (const name of disk.list(directory)) {
+      const child = pathIn(directory, name);
+      if (/-\d+$/.test(name) && namesIn(disk, child) !== null) await disk.syncDirectory(child);
+    }
+    await disk.syncDirectory(directory);
+    host.log('warn', `upgraded the data directory from format 1 to ${dataFormatVersion}`);
+  } else {
+    // Refuses a damaged file: its restored copy may turn out to have format 1.
+    new QuorumStateFile(disk, metadataDirectory(config)).read();
+  }
+  await writeDataFormat(disk, directory, dataFormatVersion);
+}
