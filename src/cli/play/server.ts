@@ -1,10 +1,12 @@
 /**
  * Serves the page of `ordeal play` on loopback, and takes its moves. The page is the clock: the
- * cluster goes on as often and as far as it asks. A key in the page keeps other pages out.
+ * cluster goes on as often and as far as it asks. Other web pages are kept out by the Host and
+ * Origin headers, by a key in the page, and by a ban on frames.
  */
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import * as z from 'zod';
+import { hasLoopbackHost } from '../../live/control/local-request.ts';
 import { faultSchema } from '../../trial/faults/registry.ts';
 import { problemOf } from '../problem.ts';
 
@@ -26,13 +28,32 @@ export interface Played {
 
 const mostBytes = 100_000;
 
+const safety = {
+  'cache-control': 'no-store',
+  'content-security-policy': "frame-ancestors 'none'",
+  'cross-origin-resource-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+};
+
+function refusalOf(request: IncomingMessage): string | null {
+  if (!hasLoopbackHost(request)) return 'the Host header must be 127.0.0.1 or localhost';
+  const { host, origin } = request.headers;
+  if (origin === undefined || origin === `http://${host}`) return null;
+  return 'requests from other web pages are not allowed';
+}
+
 /** Resolves when it listens. */
 export function servePlay(played: Played, port: number): Promise<Server> {
   const key = randomUUID();
   const server = createServer((request, response) => {
     const answer = (status: number, type: string, text: string): void => {
-      response.writeHead(status, { 'content-type': `${type}; charset=utf-8` }).end(text);
+      response.writeHead(status, { 'content-type': `${type}; charset=utf-8`, ...safety }).end(text);
     };
+    const refusal = refusalOf(request);
+    if (refusal !== null) {
+      answer(403, 'text/plain', refusal);
+      return;
+    }
     if (request.method === 'GET' && request.url === '/') {
       answer(200, 'text/html', played.page(key));
       return;

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { host } from '../layout.ts';
 import { type LiveCluster, NotInTime } from '../live-cluster.ts';
+import { hasLoopbackHost } from './local-request.ts';
 import { openApi } from './open-api.ts';
 import { type OperationName, operations, perform, WrongInput } from './operations.ts';
 
@@ -86,9 +87,9 @@ function statusOf(error: unknown): number {
 }
 
 /** Why this does not come from a program of this computer; null when it does. */
-function foreignness({ headers }: IncomingMessage): string | null {
-  const name = (headers.host ?? '').replace(/:\d+$/, '');
-  if (name !== host && name !== 'localhost') return `the Host header must be ${host}`;
+function foreignness(request: IncomingMessage): string | null {
+  const { headers } = request;
+  if (!hasLoopbackHost(request)) return `the Host header must be ${host}`;
   const isOfPage = headers.origin !== undefined || headers['sec-fetch-site'] !== undefined;
   return isOfPage ? 'requests from web pages are not allowed' : null;
 }
