@@ -1,6 +1,8 @@
 /** The file of a trace: JSON records, one a line, behind a header; written, and read again. */
-import { closeSync, createReadStream, openSync, writeSync } from 'node:fs';
-import { createInterface } from 'node:readline';
+import { closeSync, openSync, writeSync } from 'node:fs';
+import type { ZodType } from 'zod';
+import { readFormatVersion } from '../base/format-version.ts';
+import { printable } from '../report/printable.ts';
 import type { TraceEntry, TraceSink } from '../sim/trace.ts';
 import { explain } from '../trial/scenario/scenario.ts';
 import {
@@ -10,9 +12,14 @@ import {
   type TraceRecord,
   traceHeaderSchema,
   traceRecordSchema,
+  traceVersion,
 } from '../trial/trace/record.ts';
+import { isTabSeparated, TabSeparatedTrace } from '../trial/trace/tab-separated.ts';
 import { UsageError } from './exit.ts';
+import { fileLines, type LineLimits, mebibyte } from './file-lines.ts';
 import { problemOf } from './problem.ts';
+
+export const traceLimits: LineLimits = { fileBytes: 64 * 1024 * mebibyte, lineBytes: 8 * mebibyte };
 
 export interface TraceFile extends TraceSink {
   /** Why some of it is not in the file; null where all is. Twice is the same as once. */
@@ -38,7 +45,7 @@ export function openTraceFile(path: string, header: TraceHeader): TraceFile {
   };
   const flush = (): void => {
     let text = '';
-    for (const entry of waiting) text += lineOf(entry);
+    for (const entry of waiting) text += withinLimit(lineOf(entry), entry);
     waiting.length = 0;
     attempt(() => writeAll(handle, text));
   };
@@ -72,44 +79,75 @@ function lineOf(entry: TraceEntry): string {
   return `${place},"is":"rpc","step":"${step}","peer":"${peer}","api":"${api}","version":${version},"correlationId":${correlationId},"errors":${wrong},"failure":${why}}\n`;
 }
 
+/** A service can log a line of any length, and the trace must stay readable. */
+function withinLimit(line: string, { event, time: atUs, machine }: TraceEntry): string {
+  const { lineBytes } = traceLimits;
+  if (line.length * 3 <= lineBytes || Buffer.byteLength(line) <= lineBytes) return line;
+  const label = `truncated record of ${line.length} characters`;
+  const note = { event, atUs, machine, is: 'note', label, detail: line.slice(0, 4096) };
+  return `${JSON.stringify(note)}\n`;
+}
+
 /** A write to a disk that fills up, or to a pipe, may take less than it was given. */
 function writeAll(handle: number, text: string): void {
   const bytes = Buffer.from(text);
   for (let done = 0; done < bytes.length; ) done += writeSync(handle, bytes, done);
 }
 
-/** The records of a file, in their order. Throws a UsageError that names file and line. */
-export async function* readTraceFile(path: string): AsyncGenerator<TraceRecord> {
+/** The records of a file, validated, in their order. Throws a UsageError that names the line. */
+export function* readTraceFile(path: string, limits = traceLimits): Generator<TraceRecord> {
   if (path.endsWith('.gz'))
     throw new UsageError(
       `${path}: this is a history: export it with --to json or --to edn, or use ordeal ` +
         'replay to write a trace',
     );
-  const input = createReadStream(path, 'utf8');
+  yield* eachLine(path, limits, (line) => validated(traceRecordSchema, JSON.parse(line)));
+}
+
+/**
+ * The records as lines of JSON, without the simulator's own events. Only the header is validated,
+ * which makes this several times faster than `readTraceFile`. Throws a UsageError.
+ */
+export const streamTraceLines = (path: string, limits = traceLimits): Generator<string> =>
+  eachLine(path, limits, (line) => (line.includes('"is":"event"') ? null : line));
+
+/** Passes each record to `read` as a line of JSON, whichever format the file has. */
+function* eachLine<T>(
+  path: string,
+  limits: LineLimits,
+  read: (line: string) => T | null,
+): Generator<T> {
   let number = 0;
+  let old: TabSeparatedTrace | null = null;
+  const convert = (line: string): T | null => {
+    if (number === 1 && isTabSeparated(line)) old = new TabSeparatedTrace();
+    if (old !== null) {
+      const record = old.recordOf(line);
+      if (record === null) throw new Error('expected event, seconds, machine and text');
+      return read(JSON.stringify(record));
+    }
+    if (number > 1) return read(line);
+    const header: unknown = JSON.parse(line);
+    readFormatVersion(header, 'the trace', traceVersion);
+    validated(traceHeaderSchema, header);
+    return null;
+  };
   try {
-    for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
-      number++;
-      const schema = number === 1 ? traceHeaderSchema : traceRecordSchema;
-      const value = parsed(line, `${path}: line ${number}`);
-      const result = schema.safeParse(value);
-      if (!result.success)
-        throw new UsageError(`${path}: line ${number}: ${explain(result.error, value)}`);
-      if (result.data.is !== 'trace') yield result.data;
+    for (const line of fileLines(path, limits)) {
+      const value = convert(++number === 1 ? line.replace(/^\uFEFF/, '') : line);
+      if (value !== null) yield value;
     }
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    throw new UsageError(`${path}: ${(error as Error).message}`);
-  } finally {
-    input.destroy();
+    const where = number === 0 ? path : `${path}: line ${number}`;
+    const kind = error instanceof SyntaxError ? 'not JSON: ' : '';
+    throw new UsageError(`${where}: ${kind}${printable((error as Error).message.slice(0, 2_000))}`);
   }
   if (number === 0) throw new UsageError(`${path}: the file is empty`);
 }
 
-function parsed(line: string, where: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch (error) {
-    throw new UsageError(`${where}: not JSON: ${(error as Error).message}`);
-  }
+function validated<T>(schema: ZodType<T>, value: unknown): T {
+  const result = schema.safeParse(value);
+  if (!result.success) throw new Error(explain(result.error, value));
+  return result.data;
 }

@@ -16,6 +16,8 @@ export interface Focus {
   readonly atUs: number;
   /** Of its record in the trace; −1 where none is meant. */
   readonly place: number;
+  /** The span in which the page has every record; absent if it has the whole trace. */
+  readonly window?: { readonly fromUs: number; readonly toUs: number };
 }
 
 export interface ExplorerProps {
@@ -36,7 +38,7 @@ export function Explorer(props: ExplorerProps) {
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: keys of all that is in it
     <div class="explorer" onKeyDown={cursor.onKeyDown}>
-      <h2>The whole trial</h2>
+      <h2>{focus.window === undefined ? 'The whole trial' : 'The trial around the failure'}</h2>
       <Controls {...{ timeline, wanted, cursor }} found={matches.length} />
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: arrow keys step through its events */}
       <section class="chart" tabIndex={0} aria-label="Timeline: ← and → step, + and − zoom">

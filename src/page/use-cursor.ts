@@ -13,7 +13,7 @@ export type Cursor = ReturnType<typeof useCursor>;
 export function useCursor({ timeline, version, focus, follows }: ExplorerProps) {
   const { endUs, records } = timeline;
   const [wanted, setWanted] = useState<Wanted>(everything);
-  const [view, setView] = useState<View>({ fromUs: 0, toUs: endUs });
+  const [view, setView] = useState<View>(focus.window ?? { fromUs: 0, toUs: endUs });
   const [place, setPlace] = useState(
     () =>
       placeOfLink(timeline) ??

@@ -8,7 +8,8 @@ import { printable } from './printable.ts';
 /** Event, virtual seconds, machine and what happened, with tabs between them. */
 export function traceLine(record: TraceRecord): string {
   const { event, atUs, machine } = record;
-  return `${event}\t${(atUs / 1_000_000).toFixed(6)}\t${machine}\t${traceInWords(record)}`;
+  const seconds = (atUs / 1_000_000).toFixed(6);
+  return printable(`${event}\t${seconds}\t${machine}\t${traceInWords(record)}`);
 }
 
 export function traceInWords(record: TraceRecord): string {

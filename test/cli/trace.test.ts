@@ -62,7 +62,10 @@ describe('ordeal trace', () => {
     const header = '{"is":"trace","version":1,"scenario":"calm","seed":"1"}';
     const cases = [
       ['', 'the file is empty'],
-      ['{"is":"trace","version":9,"scenario":"calm","seed":"1"}', 'line 1: version: '],
+      [
+        '{"is":"trace","version":9,"scenario":"calm","seed":"1"}',
+        'line 1: the trace has format version 9',
+      ],
       [`${header}\n{"is":"wish"}`, 'line 2: is: '],
       [`${header}\nnothing`, 'line 2: not JSON'],
     ];

@@ -28,10 +28,13 @@ export async function trace(file: string, flags: TraceFlags): Promise<number> {
     throw new UsageError(`--to: unknown format "${to}": expected one of ${known}`);
   }
   let waiting: string[] = [];
+  let size = 0;
   for await (const line of format(file, wanted(flags))) {
-    if (waiting.push(line) < 1000) continue;
+    waiting.push(line);
+    size += line.length;
+    if (size < 100_000) continue;
     await say(waiting);
-    waiting = [];
+    [waiting, size] = [[], 0];
   }
   await say(waiting);
   return exitCode.ok;
@@ -41,7 +44,7 @@ export async function trace(file: string, flags: TraceFlags): Promise<number> {
 type Format = (file: string, isWanted: Wanted) => AsyncGenerator<string>;
 
 async function* inWords(file: string, isWanted: Wanted): AsyncGenerator<string> {
-  for await (const record of readTraceFile(file)) if (isWanted(record)) yield traceLine(record);
+  for (const record of readTraceFile(file)) if (isWanted(record)) yield traceLine(record);
 }
 
 const formats: Readonly<Record<string, Format>> = {
@@ -56,23 +59,23 @@ const formats: Readonly<Record<string, Format>> = {
       });
     yield '{"displayTimeUnit":"ms","traceEvents":[';
     yield* lines(perfetto.begin());
-    for await (const record of readTraceFile(file))
+    for (const record of readTraceFile(file))
       if (isWanted(record)) yield* lines(perfetto.of(record));
     yield* lines(perfetto.end());
     yield ']}';
   },
   async *shiviz(file, isWanted) {
     const shiviz = new ShiViz();
-    for await (const record of readTraceFile(file)) {
+    for (const record of readTraceFile(file)) {
       const told = isWanted(record) ? shiviz.of(record) : '';
       if (told !== '') yield told.trimEnd();
     }
   },
   async *json(file) {
-    for (const operation of jepsenHistory(readHistory(file))) yield JSON.stringify(operation);
+    for (const operation of jepsenHistory(await readHistory(file))) yield JSON.stringify(operation);
   },
   async *edn(file) {
-    for (const operation of jepsenHistory(readHistory(file))) yield operationInEdn(operation);
+    for (const operation of jepsenHistory(await readHistory(file))) yield operationInEdn(operation);
   },
 };
 

@@ -78,7 +78,9 @@ export const isSame = (a: Batch | undefined, b: Batch | undefined): boolean =>
  */
 export function partsAt(one: Replica, other: Replica): number | null {
   const end = Math.min(one.end, other.end);
-  const start = Math.max(one.start, other.start);
+  // A page that keeps only a window of the trace does not know the older batches.
+  const known = [one, other].map(({ batches }) => batches[0]?.baseOffset ?? 0);
+  const start = Math.max(one.start, other.start, ...known);
   if (end <= start || isSame(one.at(end - 1), other.at(end - 1))) return null;
   let [low, high] = [start, end - 1];
   while (low < high) {

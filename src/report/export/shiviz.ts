@@ -3,6 +3,7 @@
  * says what happened. https://bestchai.bitbucket.io/shiviz
  */
 import type { TraceRecord } from '../../trial/trace/record.ts';
+import { printable } from '../printable.ts';
 import { traceInWords } from '../trace.ts';
 import { endsOf } from './exchange.ts';
 
@@ -22,7 +23,7 @@ export class ShiViz {
     if (machine === '' || record.is === 'event' || record.is === 'disk') return '';
     const clock = this.#tick(machine, record.is === 'rpc' ? this.#heard(record) : {});
     if (record.is === 'rpc') this.#carry(record, clock);
-    const what = traceInWords(record).replaceAll('\n', ' ');
+    const what = printable(traceInWords(record).replaceAll('\n', ' '));
     return `${machine} ${JSON.stringify(clock)}\n${what}\n`;
   }
 
@@ -37,7 +38,10 @@ export class ShiViz {
 
   #heard(record: Extract<TraceRecord, { is: 'rpc' }>): Clock {
     const direction = { received: 'request', heard: 'answer' }[record.step as string];
-    return this.#sent.get(`${endsOf(record).key} ${direction}`)?.shift() ?? {};
+    const key = `${endsOf(record).key} ${direction}`;
+    const queue = this.#sent.get(key);
+    if (queue?.length === 1) this.#sent.delete(key);
+    return queue?.shift() ?? {};
   }
 
   #carry(record: Extract<TraceRecord, { is: 'rpc' }>, clock: Clock): void {

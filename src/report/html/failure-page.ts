@@ -37,6 +37,8 @@ export interface FailurePage {
   readonly madeBy: string;
   /** Trace and history, compressed, as `payload.ts` describes them. */
   readonly payload: string;
+  /** The span in which the payload has every record, and the limit; absent if it has them all. */
+  readonly window?: { readonly fromUs: number; readonly toUs: number; readonly limit: string };
   readonly assets: PageAssets;
 }
 
@@ -53,22 +55,39 @@ export function failurePage(page: FailurePage): string {
 ${firstScreen(page, title)}
 ${others(record)}
 ${warnings(record)}
+${windowNote(page)}
 <section id="explorer" aria-label="The whole trial" aria-busy="true">
   <noscript><p>The timeline of the trial needs JavaScript.</p></noscript>
 </section>
 </main>
 <footer><p>${page.madeBy} · digest ${record.digest}</p></footer>
-${dataElement('page-data', focusOf(page))}
+${dataElement('page-data', { ...focusOf(page), window: page.window })}
 <script type="application/gzip" id="payload">${new Markup(payload)}</script>`;
   return documentOf(`${title} · ${record.scenario} seed ${record.seed}`, body, assets);
 }
 
 /** What the timeline shows first: the moment that decided, or else when the violation was seen. */
-function focusOf({ record, story: { moments, turn } }: FailurePage): object {
+export function focusOf({
+  record,
+  story: { moments, turn },
+}: Pick<FailurePage, 'record' | 'story'>): {
+  partition: string;
+  atUs: number;
+  place: number;
+} {
   const [first] = record.violations;
   const { atUs, place } = moments[turn ?? 0] ?? { atUs: (first?.at ?? 0) * 1000, place: -1 };
   const partition = String(first?.about.partition ?? '').replace(/#\d+$/, '');
   return { partition, atUs, place };
+}
+
+function windowNote({ window }: FailurePage): Markup | null {
+  if (window === undefined) return null;
+  return html`<p class="note" id="truncated">The trace is longer than the ${window.limit} that a page
+holds. The timeline has every event from ${seconds(window.fromUs)} to ${seconds(window.toUs)}.
+Outside that window it has only faults, phases, processes and changes of the cluster's state, so
+offsets and counts are incomplete. The command under Reproduce writes the whole trace, and
+<code>ordeal trace</code> prints it.</p>`;
 }
 
 function firstScreen(page: FailurePage, title: string): Markup {
