@@ -1,6 +1,6 @@
 /** Defines scenarios and runs them from code. */
 export { sometimes } from './base/mark.ts';
-export { readPlan } from './cli/plan-file.ts';
+export { readPlan } from './cli/read-plan.ts';
 export { explain, type HuntOptions, hunt, type TrialInput, trial } from './run-here.ts';
 export type { FaultContext } from './trial/arena/arena.ts';
 export { type FaultKind, faultKind } from './trial/faults/kind.ts';

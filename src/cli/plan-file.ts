@@ -1,38 +1,14 @@
-/** Reads and writes plan files. */
-import { fileURLToPath } from 'node:url';
-import { type Plan, parseStoredPlan, planVersion, type StoredPlan } from '../trial/plan/plan.ts';
-import type { FileAddress } from '../trial/processes/own-machines.ts';
+/** The plan files that commands write and take. */
+import { type Plan, planVersion, type StoredPlan } from '../trial/plan/plan.ts';
 import { InvalidInputError } from '../trial/scenario/scenario.ts';
 import { packageVersion } from './about.ts';
 import { UsageError } from './exit.ts';
-import { mebibyte, readTextFile } from './text-file.ts';
-
-/** A plan with the most faults, activities and scripted records is smaller. */
-const mostPlanBytes = 32 * mebibyte;
+import { readStoredPlan } from './read-plan.ts';
 
 /** The content of a plan file. `digest` is that of a complete run of the plan, if there was one. */
 export function planText(plan: Plan, digest = ''): string {
   const recorded = { ordealVersion: packageVersion(), ...(digest === '' ? {} : { digest }) };
   return `${JSON.stringify({ version: planVersion, ...recorded, ...plan }, null, 2)}\n`;
-}
-
-/** Throws InvalidInputError. */
-export function readStoredPlan(path: string): StoredPlan {
-  let text: string;
-  try {
-    text = readTextFile(path, mostPlanBytes);
-  } catch (error) {
-    throw new InvalidInputError((error as Error).message);
-  }
-  return parseStoredPlan(text, path);
-}
-
-/**
- * Reads a plan file of this or an earlier release. It may have comments and trailing commas. Throws
- * InvalidInputError, which names the line and the cause.
- */
-export function readPlan(file: string | FileAddress): Plan {
-  return readStoredPlan(typeof file === 'string' ? file : fileURLToPath(file.href)).plan;
 }
 
 /** The plan kept in a file, which must be for this scenario and seed. Throws a UsageError. */

@@ -12,7 +12,7 @@ import { evidenceLine, faultInWords, propertyLabel, violationInWords } from '../
 import { packageVersion } from './about.ts';
 import { UsageError } from './exit.ts';
 import { planName, resultName } from './output.ts';
-import { readStoredPlan } from './plan-file.ts';
+import { readStoredPlan } from './read-plan.ts';
 import { readResult } from './result-file.ts';
 import { writeAside } from './write-aside.ts';
 
@@ -34,12 +34,8 @@ export interface Comparison extends Omit<RecordedRun, 'record'> {
 /** Formats 1 and 2 do not record the version. Both releases called themselves this. */
 const unrecordedVersion = '0.1.0';
 
-/**
- * The run that `plan` came from or, without a plan, the run in the seed's `folder`. Null if none was
- * recorded. Throws a UsageError for a file that cannot be read.
- */
-export function recordedRun(plan: string | null, folder: string): RecordedRun | null {
-  if (plan === null) return runIn(folder);
+/** The run that a plan file came from; null if none was recorded. Throws a UsageError. */
+export function runOfPlan(plan: string): RecordedRun | null {
   // A pipe can be read only once, and the trial needs it.
   if (!existsSync(plan) || !statSync(plan).isFile()) return null;
   try {
@@ -55,7 +51,8 @@ export function recordedRun(plan: string | null, folder: string): RecordedRun | 
   }
 }
 
-function runIn(folder: string): RecordedRun | null {
+/** The run whose result is in `folder`; null if there is none. */
+export function runIn(folder: string): RecordedRun | null {
   const source = join(folder, resultName);
   if (!existsSync(source)) return null;
   try {

@@ -6,6 +6,7 @@ import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../base/format-version.ts';
 import { resultVersion, withTexts } from '../report/json.ts';
 import { givenProblems } from '../report/outcome.ts';
+import { printable } from '../report/printable.ts';
 import type { SweepEnd, SweepProblem } from '../report/reporter.ts';
 import type { RunRecord } from '../trial/runner/result.ts';
 import { storedRecordOf } from '../trial/runner/stored-record.ts';
@@ -68,11 +69,15 @@ export function readSweepResults(path: string): StoredSweep {
 }
 
 function read<T>(path: string, of: string, mostBytes: number, convert: (json: unknown) => T): T {
+  let json: { version?: unknown; ordealVersion?: unknown } | null = null;
   try {
-    return convert(JSON.parse(readTextFile(path, mostBytes).replace(/^\ufeff/, '')));
+    json = JSON.parse(readTextFile(path, mostBytes).replace(/^\ufeff/, ''));
+    return convert(json);
   } catch (error) {
     if (error instanceof NewerFormatError || error instanceof RangeError)
       throw new UsageError(error.message, { cause: error });
-    throw new UsageError(`${path}: not a ${of} result: ${problemOf(error)}`);
+    const release = json?.ordealVersion ?? json?.version;
+    const by = typeof release === 'string' ? ` (written by ordeal ${printable(release)})` : '';
+    throw new UsageError(`${path}: not a ${of} result${by}: ${problemOf(error)}`);
   }
 }

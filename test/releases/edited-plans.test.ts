@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InvalidInputError, type Plan, readPlan } from 'ordeal';
+import { cluster } from 'ordeal/cluster';
 import { afterAll, describe, expect, it } from 'vitest';
 
 const saved = new URL(
@@ -46,4 +47,17 @@ describe('a hand-edited plan', () => {
     expect(() => read(text.replace(from, to).replaceAll('\n', '\r\n'))).toThrow(message);
     expect(() => read(text.replace(from, to))).toThrow(InvalidInputError);
   });
+});
+
+it('is read by the control API, unless its format is newer', async () => {
+  const running = await cluster({ brokers: 1, control: 0 });
+  const post = (body: string) => fetch(`${running.control}/plans`, { method: 'POST', body });
+  const faults = '"faults": [{ "kind": "pause", "target": "b1", "atMs": 60000, "durationMs": 1 },]';
+  try {
+    expect((await post(`\ufeff{ // later\r\n"version": 3, ${faults} }`)).status).toBe(200);
+    const newer = await post(`{ "version": 4, ${faults} }`);
+    expect([newer.status, await newer.text()]).toEqual([400, expect.stringContaining('upgrade')]);
+  } finally {
+    await running.close();
+  }
 });

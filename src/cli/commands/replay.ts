@@ -17,7 +17,14 @@ import { planName, replayFolder } from '../output.ts';
 import { pageName, type Replayed, writeFailurePage } from '../pages/failure-file.ts';
 import { traceLines } from '../pages/run-files.ts';
 import { summaryWith } from '../pages/summary.ts';
-import { compareRuns, comparisonText, recordedRun, saveComparison } from '../recorded-run.ts';
+import {
+  compareRuns,
+  comparisonText,
+  type RecordedRun,
+  runIn,
+  runOfPlan,
+  saveComparison,
+} from '../recorded-run.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { scenarioFile } from '../scenarios.ts';
 import { seedsOf } from '../seeds.ts';
@@ -47,12 +54,13 @@ export interface ReplayFlags {
 export async function replay(name: string, flags: ReplayFlags): Promise<number> {
   const seed = seedsOf({ seed: [flags.seed] })[0]!;
   scenarioFile(name);
+  const ofPlan = flags.plan === undefined ? null : runOfPlan(flags.plan);
   const workers = new Workers(flags.verify === true ? 2 : 1);
   const interrupt = interruption();
   interrupt.signal.addEventListener('abort', () => workers.kill());
   try {
     const described = await describe(workers, name);
-    return await replayIn(workers, described, seed, flags, interrupt);
+    return await replayIn(workers, described, seed, flags, ofPlan, interrupt);
   } catch (error) {
     if (interrupt.signal.aborted) return exitCode.interrupted;
     throw error;
@@ -67,12 +75,13 @@ async function replayIn(
   described: DescribedScenario,
   seed: string,
   flags: ReplayFlags,
+  ofPlan: RecordedRun | null,
   interrupt: Interruption,
 ): Promise<number> {
   const { file, name } = described;
   const bug = flags.bug ?? null;
   const folder = replayFolder(flags.outputDir ?? 'reports', name, seed, bug);
-  const recorded = recordedRun(flags.plan ?? null, dirname(folder));
+  const recorded = flags.plan === undefined ? runIn(dirname(folder)) : ofPlan;
   openFolder(folder);
   const trace = flags.trace ?? join(folder, 'trace.jsonl');
   const untilUs = traceTimeOf(flags.until, '--until', Number.POSITIVE_INFINITY);

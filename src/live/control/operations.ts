@@ -4,6 +4,7 @@
  * these.
  */
 import * as z from 'zod';
+import { planVersion } from '../../trial/plan/plan.ts';
 import { issueInWords } from '../../trial/settings/issue.ts';
 import { conditionSchema } from '../condition.ts';
 import { liveFaultSchema, simulationOnly } from '../faults/registry.ts';
@@ -88,7 +89,10 @@ export const operations = {
     method: 'POST',
     path: '/plans',
     does: "Schedules the faults of a plan, such as one saved from a trial. Each is injected `atMs` from now, or when its trigger fires. The plan's workload is ignored",
-    input: z.looseObject({ faults: z.array(liveFaultSchema).min(1).max(10_000) }),
+    input: z.looseObject({
+      version: z.int().max(planVersion, 'this plan has a newer format: upgrade Ordeal').optional(),
+      faults: z.array(liveFaultSchema).min(1).max(10_000),
+    }),
     output: reports,
     run: ({ faults }, cluster) => cluster.strikes.play(faults),
   }),

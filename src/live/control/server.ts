@@ -4,6 +4,7 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { parseEditedJson } from '../../base/edited-json.ts';
 import { host } from '../layout.ts';
 import { type LiveCluster, NotInTime } from '../live-cluster.ts';
 import { hasLoopbackHost } from './local-request.ts';
@@ -72,7 +73,7 @@ async function answer(cluster: LiveCluster, request: IncomingMessage): Promise<A
   const body = await readBody(request);
   if (body === null) return problem(413, `the request body exceeds ${mostBodyBytes} bytes`);
   try {
-    const given = body === '' ? {} : JSON.parse(body);
+    const given = body === '' ? {} : (parseEditedJson(body) as object);
     return [200, await perform(found.name, { ...given, ...found.fields }, cluster)];
   } catch (error) {
     return problem(statusOf(error), (error as Error).message);

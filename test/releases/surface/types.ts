@@ -16,7 +16,7 @@ import {
   type TypeReference,
 } from 'typescript/unstable/sync';
 
-/** Node 0 is the package. An edge is the index of another node, or -1 if there is no more to record. */
+/** Node 0 is the package. An edge is the index of another node, or -1 for a leaf. */
 export type TypeGraph = { literals?: string[]; edges?: Record<string, number> }[];
 
 type Edges = Map<string, Type[]>;
@@ -132,7 +132,7 @@ export class Types {
     return edges;
   }
 
-  /** A union has the edges of all of its alternatives. Members that libraries declare are left out. */
+  /** A union has the edges of all of its alternatives. Members from libraries are left out. */
   #edges(types: readonly Type[]): Edges {
     const { checker } = this.#project;
     const edges: Edges = new Map();
