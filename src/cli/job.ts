@@ -112,7 +112,8 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
   const { name, breaks = null } = scenario;
   const summary = summaryOf(scenario);
   const configuration = configurationOf(scenario);
-  const about = { asked, file, name, summary, seed, breaks, configuration };
+  const allowed = [...scenario.mayBreak, ...(breaks === null ? [] : [breaks])];
+  const about = { asked, file, name, summary, seed, breaks, allowed, configuration };
   return { ...about, bringsCode: bringsCode(scenario), code: scenarioDigest(file, scenario) };
 }
 

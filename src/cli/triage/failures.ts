@@ -5,18 +5,24 @@ import type { Signature } from '../../trial/shrink/signature.ts';
 import type { JobResult } from '../job.ts';
 import { compareSeeds } from '../seeds.ts';
 
+interface FailedSeed {
+  readonly seed: string;
+  /** Every property that its trial violated. */
+  readonly violated: readonly string[];
+}
+
 /** Seeds that fail alike. */
 export interface Alike {
   readonly scenario: string;
   readonly signature: Signature;
-  readonly seeds: readonly string[];
+  readonly seeds: readonly FailedSeed[];
   /** Of the lowest seed. */
   readonly record: RunRecord;
   readonly plan: Plan;
 }
 
 export class Failures {
-  readonly #kinds = new Map<string, Alike & { readonly seeds: string[] }>();
+  readonly #kinds = new Map<string, Alike & { readonly seeds: FailedSeed[] }>();
 
   /** True where it is the first of its kind. */
   add({ record, failure }: Pick<JobResult, 'record' | 'failure'>): boolean {
@@ -26,7 +32,7 @@ export class Failures {
     const key = keyOf(scenario, signature);
     const known = this.#kinds.get(key);
     const seeds = known?.seeds ?? [];
-    seeds.push(seed);
+    seeds.push({ seed, violated: [...new Set(record.violations.map(({ property }) => property))] });
     const isFirst = known === undefined || compareSeeds(seed, known.record.seed) < 0;
     this.#kinds.set(
       key,

@@ -10,6 +10,7 @@ import type { Plan } from '../../trial/plan/plan.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
 import type { Signature } from '../../trial/shrink/signature.ts';
 import { storyOf } from '../../trial/shrink/story.ts';
+import { propertyLabel } from '../../trial/words.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
@@ -49,12 +50,33 @@ export async function settle(
     const shareMs = (untilMs - performance.now()) / (failures.length - index);
     const found = await settleOne(alike, settling, shareMs);
     if (found === null) return [];
-    const runs = alike.seeds.map((seed) => runKey({ scenario: alike.scenario, seed }));
-    const line = found.status === 'muted' ? { ...found, mutedRuns: runs } : found;
+    const line = found.status === 'muted' ? withMutedRuns(found, alike, settling) : found;
     const same = lines.get(line.id);
     lines.set(line.id, same === undefined ? line : combined(same, line));
   }
   return [...lines.values()].sort((a, b) => b.seeds - a.seeds);
+}
+
+/** A mute does not cover a trial that also violates a property which is new since the mute. */
+function withMutedRuns(
+  line: DistinctFailure,
+  { scenario, signature, seeds }: Alike,
+  { known, scenarios, onTrouble }: Settling,
+): DistinctFailure {
+  const { mutedWith } = known.find(({ id }) => id === line.id)!;
+  const { allowed } = scenarios.get(scenario)!;
+  const covered = [signature.property, ...allowed, ...(mutedWith ?? [])];
+  const isNew = (property: string): boolean => mutedWith !== null && !covered.includes(property);
+  const mutedRuns = seeds
+    .filter(({ violated }) => !violated.some(isNew))
+    .map(({ seed }) => runKey({ scenario, seed }));
+  const other = seeds.find(({ violated }) => violated.some(isNew));
+  if (other === undefined) return { ...line, mutedRuns };
+  onTrouble(
+    `${line.id} is muted, but ${scenario} seed ${other.seed} also violates ` +
+      `${other.violated.filter(isNew).map(propertyLabel).join(', ')}. To accept that, mute it again`,
+  );
+  return { ...line, status: 'known', mutedRuns };
 }
 
 async function settleOne(
@@ -67,7 +89,8 @@ async function settleOne(
   const key = keyOf(scenario, signature);
   const isIt = (seen: Seen): boolean => keyOf(seen.scenario, seen as unknown as Signature) === key;
   const before = known.find(({ first, smallest, last }) => [first, smallest, last].some(isIt));
-  const now = { at: new Date().toISOString(), commit, seeds: seeds.length };
+  const violated = [...new Set(seeds.flatMap((one) => one.violated))];
+  const now = { at: new Date().toISOString(), commit, seeds: seeds.length, violated };
   const isShrunk = before !== undefined && before.smallest.story !== null;
   const found = isShrunk ? null : await smallestOf(alike, settling, wallMs);
   if (interrupted.aborted) return null;

@@ -14,7 +14,7 @@ import { problemOf } from '../problem.ts';
 import { readLimited } from '../read-limited.ts';
 import { writeAside } from '../write-aside.ts';
 
-/** Notes without a version have the same fields as version 1. */
+/** Version 1 added `violated`. */
 const noteVersion = 1;
 const mostNoteMiB = 1;
 export const mostPlanMiB = 32;
@@ -49,6 +49,8 @@ const noteSchema = z.discriminatedUnion('is', [
     marks: z.array(text).default([]),
     /** Of the scenario at that time; null where nobody wrote it down. */
     configuration: text.nullable().default(null),
+    /** Every property that those trials violated. Notes without a version do not have it. */
+    violated: z.array(text).optional(),
   }),
   /** Its plan ran again. */
   z.strictObject({
@@ -75,6 +77,8 @@ export interface Known {
   readonly outcome: Outcome | null;
   /** Why nobody wants to hear of it; null where it counts. */
   readonly muted: string | null;
+  /** The properties that its trials had violated before it was muted; null if that is not known. */
+  readonly mutedWith: readonly string[] | null;
 }
 
 export const storeFolder = (directory: string): string => join(directory, 'store');
@@ -155,6 +159,7 @@ function summed(id: string, notes: readonly Note[]): Known | null {
   const smallest = seen.reduce((best, one) => (sizeOf(one) < sizeOf(best) ? one : best));
   const replay = notes.findLast((note) => note.is === 'replayed');
   const mute = notes.findLast((note) => note.is === 'muted' || note.is === 'unmuted');
+  const lists = seen.filter(({ at }) => at <= (mute?.at ?? '')).map(({ violated }) => violated);
   const isNewer = replay !== undefined && replay.at >= last.at;
   return {
     id,
@@ -163,6 +168,7 @@ function summed(id: string, notes: readonly Note[]): Known | null {
     smallest,
     outcome: isNewer ? replay.outcome : null,
     muted: mute?.is === 'muted' ? mute.reason : null,
+    mutedWith: lists.includes(undefined) ? null : lists.flatMap((list) => list ?? []),
   };
 }
 

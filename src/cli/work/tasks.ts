@@ -24,6 +24,8 @@ export interface DescribedScenario {
   readonly configuration: string;
   /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
   readonly code: string;
+  /** The properties of `breaks` and `mayBreak`. */
+  readonly allowed: readonly string[];
   /** What it breaks by design; null for others. */
   readonly breaks: string | null;
 }

@@ -17,6 +17,7 @@ const scenarioOf = (name: string, seed: string | null = null) => ({
   summary: 'All is calm.',
   configuration: 'abc',
   code: 'abc',
+  allowed: [],
 });
 const [calm, storm] = [scenarioOf('calm'), scenarioOf('storm')];
 

@@ -44,6 +44,7 @@ export const formatsPage = (): string =>
       ['<scenario>/<seed>/play/', 'The plan and result of a `play` session.'],
       ['<scenario>/hunt-<trial>/', 'The plan and result of a failure that `hunt` found.'],
       ['latest/results.json', 'The results document of the last sweep.'],
+      ['latest/last-failed.json', 'The trials that `--last-failed` runs.'],
       ['latest/index.html', 'The summary page that `report` writes.'],
       [
         'store/',

@@ -1,0 +1,75 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { Failures } from '../../../src/cli/triage/failures.ts';
+import { type Settling, settle } from '../../../src/cli/triage/settle.ts';
+import { addNote, readStore } from '../../../src/cli/triage/store.ts';
+import { outcomeOf } from '../../../src/report/outcome.ts';
+import { parsePlan } from '../../../src/trial/plan/plan.ts';
+import { end, failed } from '../../report/records.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'ordeal-settle-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+const plan = parsePlan(
+  '{ "scenario": "chaos", "seed": "7", "workload": {}, "faults": [] }',
+  'plan',
+);
+const chaos = { asked: 'chaos', configuration: 'abc', bringsCode: true, allowed: ['duplicate'] };
+
+/** A sweep of one trial that violates these properties, and is recognized by the first. */
+async function sweep(folder: string, ...properties: string[]) {
+  const violations = properties.map((property) => ({ ...failed.violations[0]!, property }));
+  const record = { ...failed, violations } as typeof failed;
+  const found = new Failures();
+  found.add({
+    record,
+    failure: { plan, signature: { property: properties[0], shape: 'a' } },
+  } as never);
+  const messages: string[] = [];
+  const failures = await settle(found.all, {
+    ...{ folder, known: readStore(folder, expect.fail), commit: 'abc', shrinks: false, tookMs: 0 },
+    scenarios: new Map([['chaos', chaos]]),
+    interrupted: new AbortController().signal,
+    onTrouble: (message: string) => void messages.push(message),
+  } as unknown as Settling);
+  const outcome = outcomeOf({ ...end, records: [record], failures });
+  return { id: failures[0]!.id, outcome, messages };
+}
+
+/** Notes are ordered by their millisecond, so the mute gets one of its own. */
+async function mute(folder: string, id: string): Promise<void> {
+  const pause = () => new Promise((resolve) => setTimeout(resolve, 3));
+  await pause();
+  addNote(folder, id, {
+    is: 'muted',
+    at: new Date().toISOString(),
+    commit: 'abc',
+    reason: 'later',
+  });
+  await pause();
+}
+
+describe('a failure in the store', () => {
+  it('is muted with what its trials had violated, and hides nothing new', async () => {
+    const folder = join(root, 'muted');
+    const { id } = await sweep(folder, 'lost-write', 'unseen');
+    await mute(folder, id);
+    expect((await sweep(folder, 'lost-write', 'unseen', 'duplicate')).outcome).toBe('pass');
+    for (const _ of ['first time', 'second time']) {
+      expect(await sweep(folder, 'lost-write', 'poll-skip')).toMatchObject({
+        outcome: 'fail',
+        messages: [expect.stringContaining('also violates poll-skip')],
+      });
+    }
+    await mute(folder, id);
+    expect((await sweep(folder, 'lost-write', 'poll-skip')).outcome).toBe('pass');
+  });
+
+  it('stays inside the store if its property is named like a path', async () => {
+    const { id } = await sweep(join(root, 'paths', 'store'), '../escaped');
+    expect(readdirSync(join(root, 'paths'))).toEqual(['store']);
+    expect(readdirSync(join(root, 'paths', 'store'))).toEqual([id]);
+  });
+});
