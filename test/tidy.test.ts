@@ -16,7 +16,7 @@ const mayImport: Record<string, readonly string[]> = {
   report: ['base', 'kafka', 'trial'],
   page: ['base', 'kafka', 'trial', 'report'],
   live: ['base', 'host', 'real', 'kafka', 'trial'],
-  cli: ['base', 'host', 'sim', 'real', 'kafka', 'trial', 'report', 'live'],
+  cli: ['base', 'host', 'sim', 'real', 'kafka', 'foreign', 'trial', 'report', 'live'],
   vitest: ['base', 'host', 'sim', 'real', 'kafka', 'trial', 'report'],
 };
 

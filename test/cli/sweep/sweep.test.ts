@@ -92,11 +92,11 @@ describe('a folder of results that another version left', () => {
     expect(readJournal(folder).code).toEqual({});
   });
 
-  it('is told of by its version and its fields, not by a stack', async () => {
+  it('is reported by its fields, not by a stack', async () => {
     mkdirSync(join(folder, 'latest'));
     writeFileSync(results, '{ "version": "0.0.1", "runs": [{ "scenario": "calm" }] }');
     const told = await captured('report', folder);
-    expect(told).toMatchObject({ code: 64, stderr: expect.stringContaining('by ordeal 0.0.1') });
+    expect(told).toMatchObject({ code: 64, stderr: expect.stringContaining('not a sweep result') });
     expect(() => readLastFailed(folder)).toThrow(
       `${results}: runs.0.seed: Invalid input: expected string, received undefined; runs.0.ver`,
     );
