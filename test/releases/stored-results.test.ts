@@ -57,7 +57,7 @@ describe.each(['2ca8315d', '2ca0dccc'])('the results of %s', (commit) => {
     expect(text('reports/latest/results.json')).toBe(before);
   });
 
-  it('shrink from their folder', async () => {
+  it('shrink to a plan that fails without its scenario', async () => {
     enterProject(commit);
     const { code } = await captured('shrink', failed, '--runs', '1', '-j', '1');
     expect(code).toBe(0);
@@ -66,6 +66,9 @@ describe.each(['2ca8315d', '2ca0dccc'])('the results of %s', (commit) => {
       ordealVersion: manifest.version,
       faults: [{ kind: 'crash' }],
     });
+    const plan = json(`${failed}/plan.min.json`);
+    const { result } = await trial({ name: 'kept', description: 'A regression file.', plan });
+    expect(result).toMatchObject({ verdict: 'fail', digest: plan.digest });
   });
 
   it('have a plan that the library runs, read or merely parsed', async () => {

@@ -3,7 +3,7 @@
 import { microsToMs } from '../../base/time.ts';
 import { Coverage } from '../../trial/coverage/coverage.ts';
 import type { SortName } from '../../trial/coverage/sorts.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
+import { configured, type Plan } from '../../trial/plan/plan.ts';
 import { survivesAll } from '../../trial/plan/survives.ts';
 import { type PropertyName, propertyOf } from '../../trial/properties/registry.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
@@ -67,13 +67,15 @@ export async function examine(subject: Subject, watch?: Watch): Promise<Examined
   const run = subject.locates === true ? runLocated : runTrial;
   const { record, outcome } = await timedTrial(scenario, seed, options, run);
   const failure = failureOf(record, scenario.mayBreak);
+  const { cluster, topics, phases, network } = configured(scenario, outcome.plan);
   const reached = (wanted: SortName): string[] =>
     coverage.reached.flatMap(([sort, name, times]) => (sort === wanted && times > 0 ? [name] : []));
   return {
     record,
     timing: timingOf(outcome, failure?.property),
     signature: failure === null ? null : signatureOf(failure),
-    plan: outcome.plan,
+    // A regression file has only the plan, and an old or edited one may omit these.
+    plan: { ...outcome.plan, cluster, topics, phases, network },
     atRisk: reached('risk'),
     marks: reached('mark'),
     sent: sentIn(outcome),
