@@ -1,7 +1,8 @@
 /**
  * A fast-check arbitrary of plans, so that `fc.assert` can search for a failing plan and shrink it.
  */
-import { Arbitrary, type Random, Stream, Value } from 'fast-check';
+import * as fastCheck from 'fast-check';
+import { Arbitrary, type Random, Value } from 'fast-check';
 import { SimRandom } from './sim/random.ts';
 import { drawPlan } from './trial/plan/draw.ts';
 import type { Plan } from './trial/plan/plan.ts';
@@ -17,6 +18,9 @@ import { fits } from './trial/shrink/sound.ts';
 export function plans(given: Scenario | ScenarioInput): Arbitrary<Plan> {
   return new Plans(scenario(given));
 }
+
+type Values = IterableIterator<Value<Plan>>;
+type Shrinks = ReturnType<Arbitrary<Plan>['shrink']>;
 
 const mostSeeds = 0x7fff_ffff;
 
@@ -38,10 +42,16 @@ class Plans extends Arbitrary<Plan> {
     return typeof value === 'object' && value !== null && 'faults' in value;
   }
 
-  override shrink(plan: Plan): Stream<Value<Plan>> {
+  override shrink(plan: Plan): Shrinks {
+    // fast-check 4 needs its own Stream. Version 5 has none, and takes the iterator as it is.
+    const { Stream } = fastCheck as { Stream?: new (values: Values) => Shrinks };
+    const values = this.#smallerThan(plan);
+    return Stream === undefined ? (values as Shrinks) : new Stream(values);
+  }
+
+  *#smallerThan(plan: Plan): Values {
     const survives = survivesAll(this.#scenario, plan);
-    return new Stream(smaller(plan))
-      .filter((one) => fits(this.#scenario, one, survives))
-      .map((one) => new Value(one, undefined));
+    for (const one of smaller(plan))
+      if (fits(this.#scenario, one, survives)) yield new Value(one, undefined);
   }
 }

@@ -1,8 +1,9 @@
 /** Runs a scenario as Vitest tests, one per seed. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
+import { shellWord } from './base/shell-word.ts';
 import { explainWith, trial } from './run-here.ts';
 import type { TrialOutcome } from './trial/runner/trial.ts';
 import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
@@ -38,7 +39,8 @@ async function failure(outcome: TrialOutcome, context: TestContext): Promise<Err
   const { file } = context.task;
   const { scenario: name, seed } = outcome.result;
   const plan = await attached(outcome, context);
-  const again = `npx vitest run ${relative(process.cwd(), file.filepath)} -t "${name} seed ${seed}$"`;
+  const path = shellWord(relative(process.cwd(), file.filepath).replaceAll(sep, '/'));
+  const again = `npx vitest run ${path} -t "${namePattern(name, seed)}"`;
   const error = new Error(`${explainWith(outcome, again)}  plan saved to ${plan}`);
   error.name = outcome.result.verdict === 'fail' ? 'TrialFailed' : 'TrialInconclusive';
   // Where a trial was judged is no news.
@@ -46,10 +48,19 @@ async function failure(outcome: TrialOutcome, context: TestContext): Promise<Err
   return error;
 }
 
+/**
+ * Matches the test's full name, whose parts Vitest 4 joins with a space and Vitest 5 with " > ".
+ * Characters that mean something to a shell or a regular expression become wildcards.
+ */
+function namePattern(name: string, seed: string): string {
+  const literal = (text: string): string => text.replace(/[^\w-]/g, '.');
+  return `${literal(name)} (> )?seed ${literal(seed)}$`;
+}
+
 /** Where vitest keeps the plan beside its results. */
 async function attached({ plan }: TrialOutcome, { annotate }: TestContext): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-plan-'));
-  const path = join(folder, `${plan.scenario}-${plan.seed}.json`);
+  const path = join(folder, `${plan.scenario}-${encodeURIComponent(plan.seed)}.json`);
   writeFileSync(path, `${JSON.stringify(plan, null, 2)}\n`);
   try {
     const annotation = await annotate('the failing plan', 'plan', {

@@ -1,3 +1,4 @@
+import { shellWord } from '../base/shell-word.ts';
 import { commandWords, runtime } from './self.ts';
 
 /**
@@ -15,16 +16,11 @@ export function reproduceCommand(
   if (plan !== null) words.push('--plan', plan);
   if (bug !== null) words.push('--bug', bug);
   if (outputDirectory !== null) words.push('--output-dir', outputDirectory);
-  return words.map(quoted).join(' ');
+  return words.map(shellWord).join(' ');
 }
 
 /** What goes on with a sweep that was cut off. */
 export function resumeCommand(outputDirectory: string | null): string {
   const where = outputDirectory === null ? [] : ['--output-dir', outputDirectory];
-  return [...commandWords[runtime], 'run', '--resume', ...where].map(quoted).join(' ');
-}
-
-/** As one word of a POSIX shell. */
-function quoted(word: string): string {
-  return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  return [...commandWords[runtime], 'run', '--resume', ...where].map(shellWord).join(' ');
 }

@@ -53,7 +53,7 @@ describe('a scenario as tests of vitest', () => {
       /acknowledged-promptly.*\n.*waited for more than five seconds/,
     );
     expect(failureMessages[0]).toContain(
-      'reproduce: npx vitest run test/vitest/project/orders.trials.ts -t "too-slow seed 1$"',
+      'reproduce: npx vitest run test/vitest/project/orders.trials.ts -t "too-slow (> )?seed 1$"',
     );
     const [file] = readdirSync(attachments).filter((name) => name.endsWith('.json'));
     const plan = parsePlan(readFileSync(join(attachments, file!), 'utf8'), file!);

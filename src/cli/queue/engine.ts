@@ -34,8 +34,8 @@ export async function openEngine(url: string, interrupted: AbortSignal): Promise
   const address = publicPart(url);
   const { version, commit } = about();
   const name = `ordeal-${version}-${commit}`;
-  const { bullmq, ioredis } = await packages();
-  const first = new ioredis.Redis(url, { lazyConnect: true, retryStrategy: () => null });
+  const { bullmq, Redis } = await packages();
+  const first = new Redis(url, { lazyConnect: true, retryStrategy: () => null });
   let isRefused = false;
   first.on('error', ({ message }: Error) => {
     isRefused ||= /^(WRONGPASS|NOAUTH)/.test(message);
@@ -73,7 +73,9 @@ function publicPart(url: string): string {
 
 async function packages() {
   try {
-    return { bullmq: await import('bullmq'), ioredis: await import('ioredis') };
+    // The default export is the class. Early ioredis 5 releases have no named export of it.
+    const Redis = (await import('ioredis')).default as unknown as typeof import('ioredis').Redis;
+    return { bullmq: await import('bullmq'), Redis };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error;
     throw new UsageError('--queue: two more packages are required: npm install bullmq ioredis');
