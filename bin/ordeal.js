@@ -5,6 +5,11 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const isNode = !('Bun' in globalThis || 'Deno' in globalThis);
 const isCheckout = existsSync(new URL('../src/cli/main.ts', import.meta.url));
+if (isCheckout && import.meta.url.includes('/node_modules/')) {
+  console.error('ordeal: this package was installed from git, but its build script did not run.');
+  console.error('With Bun, run `bun pm trust ordeal`. Otherwise reinstall with scripts enabled.');
+  process.exit(70);
+}
 const runsSources = isCheckout && !isNode;
 const place = runsSources ? '../src' : '../dist/src';
 const extension = runsSources ? 'ts' : 'js';
@@ -19,8 +24,8 @@ if ('Bun' in globalThis) {
     setup(build) {
       for (const [path, { default: built }] of Object.entries(manifest.exports)) {
         const name = built.slice(built.lastIndexOf('/') + 1).replace('.js', `.${extension}`);
-        build.module(path.replace('.', 'ordeal'), async () => ({
-          exports: await import(`${place}/${name}`),
+        build.module(path.replace('.', 'ordeal'), () => ({
+          exports: import.meta.require(`${place}/${name}`),
           loader: 'object',
         }));
       }
@@ -36,7 +41,7 @@ async function build() {
   await buildSources().catch((error) => {
     if (error.syscall === undefined) throw error;
     console.error(`ordeal: cannot build the sources of this checkout: ${error.message}`);
-    console.error('Run the command once as who may write there: after that it only reads.');
+    console.error('Run the command once as a user who can write there. Later runs only read.');
     process.exit(70);
   });
 }

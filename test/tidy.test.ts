@@ -57,7 +57,12 @@ const rankOf = (folder: string): number =>
 const deterministicWings = ['base', 'host', 'sim', 'kafka', 'trial'];
 
 /** The files whose task it is to touch what is banned elsewhere. */
-const free = ['src/sim/pump.ts', 'src/sim/guard.ts', 'src/sim/doors.ts'];
+const free = [
+  'src/sim/pump.ts',
+  'src/sim/guard.ts',
+  'src/sim/doors.ts',
+  'src/kafka/records/zstd-codec.ts',
+];
 
 const ambient: readonly [RegExp, string][] = [
   [/\bDate\.now\b|\bnew Date\(\)/, 'system time'],

@@ -40,11 +40,12 @@ export async function loadScenario(nameOrPath: string): Promise<LoadedScenario> 
   const file = scenarioFile(nameOrPath);
   let loaded: unknown;
   try {
-    ({ default: loaded } = await moduleOf(file));
+    loaded = defaultExportOf(await moduleOf(file));
   } catch (error) {
     if (error instanceof InvalidInputError) throw new UsageError(`${file}: ${error.message}`);
     const problem = error instanceof Error ? error.message : String(error);
-    throw new UsageError(`${file}: cannot be loaded: ${problem}`);
+    const remedy = file.endsWith('.cts') ? '. Rename it to .ts and use export default' : '';
+    throw new UsageError(`${file}: cannot be loaded: ${problem}${remedy}`);
   }
   if (loaded === undefined) {
     throw new UsageError(`${file}: has no default export; write export default scenario({ … })`);
@@ -55,6 +56,12 @@ export async function loadScenario(nameOrPath: string): Promise<LoadedScenario> 
     throw new UsageError(`${file}: its default export is a promise; write export default await …`);
   }
   return { asked: nameOrPath, file, scenario: check(file, loaded) };
+}
+
+/** An ES module that was compiled to CommonJS has its default export one level deeper. */
+function defaultExportOf({ default: exported }: { readonly default?: unknown }): unknown {
+  const compiled = exported as { __esModule?: unknown; default?: unknown } | null | undefined;
+  return compiled?.__esModule === true ? compiled.default : exported;
 }
 
 /** Loads under the guard: what a module draws or asks of a clock would differ in each process. */

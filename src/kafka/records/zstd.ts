@@ -1,17 +1,14 @@
 /**
  * zstd: frames behind one another, each with or without the length of its content, and skippable
- * ones among them. The codec is WebAssembly, which has to be set up before the first call: whoever
- * imports this module waits for it (5 ms, once a process), so nobody else has to think of it.
+ * ones among them.
  *
  * The codec makes room for what a frame says it holds. So each frame is measured first: its blocks
  * say how much they can give at most, and a frame that claims more is damaged.
  */
-import * as codec from '@bokuweb/zstd-wasm';
 import { littleEndian } from '../../base/bytes.ts';
 import { TooLargeError, UnpackedBytes } from './unpacked-bytes.ts';
 import { RecordsError } from './varint.ts';
-
-await codec.init();
+import * as codec from './zstd-codec.ts';
 
 const frameMagic = 0xfd2fb528;
 /** Sixteen magics, which differ in the low four bits. */
