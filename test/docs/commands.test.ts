@@ -31,7 +31,7 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 /** Replacements that make a command cheap, and independent of this machine's ports. */
 const scaled: readonly (readonly [RegExp, string])[] = [
   [/\$\{\{.*?\}\}/g, '1'],
-  [/scenarios\/\*\.ts/, 'scenarios/orders.ts'],
+  [/scenarios\/(regressions\/)?\*\.ts/, 'scenarios/orders.ts'],
   [/--runs \d+/, '--runs 1'],
   [/^((?:run|hunt) .*--budget) \w+/, '$1 1t'],
   [/^((?:shrink|explain) .*--budget) \w+/, '$1 1s'],

@@ -14,30 +14,33 @@ jobs:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with: { node-version: 24, cache: npm }
       - run: npm ci
+      # Each saved regression has a fixed plan, so one run is enough.
+      - if: hashFiles('scenarios/regressions/*.ts') != ''
+        run: npx ordeal run scenarios/regressions/*.ts --runs 1
       - run: npx ordeal run scenarios/*.ts --runs 20
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: reports, path: reports }
 
-  # Looks for what no fixed seed has found; each night begins with the plans of the nights before.
+  # Searches for failures that the fixed seeds miss, starting from the plans of earlier nights.
   hunt:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: corpus
           key: ordeal-corpus-${{ github.run_id }}
           restore-keys: ordeal-corpus-
       - run: npx ordeal hunt scenarios/*.ts --budget 30m --seed ${{ github.run_number }} --corpus corpus
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: reports, path: reports }
