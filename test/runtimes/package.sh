@@ -1,24 +1,24 @@
 #!/usr/bin/env bash
-# Packs the package, installs it into an empty project, and runs scenarios of a user's own there on
-# Node, Deno and Bun, each as it is typed: `bash test/runtimes/package.sh`, with the commands of all
-# three on the path. Says what went wrong and ends with 1, or ends with 0.
+# Installs the package into empty projects and uses it as a user does on Node, Deno and Bun.
+# Run `bash test/runtimes/package.sh` with all three on the path. It tests the last commit, which
+# npm builds from its git URL. With --long it also installs from git with Bun, and runs `npm pack`.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 project=$(mktemp -d)
-trap 'rm -rf "$project"' EXIT
+trap 'rm -rf "$project" "$project".bun-*' EXIT
 
 fail() {
   echo "$*" >&2
   exit 1
 }
 
-cd "$root"
-package=$(npm pack --silent --pack-destination "$project" | tail -n 1)
+cd "$project"
+url="git+file://$root#$(git -C "$root" rev-parse HEAD)"
+package=$(npm pack --silent --prefer-offline "$url" | tail -n 1)
 names=$(tar -tzf "$project/$package")
 wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs)/' <<<"$names")" || true)
 [ -z "$wrong" ] || fail "the package holds sources or tests: $wrong"
 
-cd "$project"
 echo '{}' >package.json
 npm install --prefer-offline --no-audit --no-fund --loglevel=error "./$package"
 
@@ -32,19 +32,46 @@ cat >plain.js <<END
 import { scenario } from 'ordeal';
 export default scenario({ name: 'plain', $fields });
 END
+cat >common.cjs <<END
+const { scenario } = require('ordeal');
+module.exports = scenario({ name: 'common', $fields });
+END
+cat >compiled.cjs <<END
+Object.defineProperty(exports, '__esModule', { value: true });
+exports.default = require('ordeal').scenario({ name: 'compiled', $fields });
+END
 "$root/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --module nodenext typed.ts
 
+scenarios='typed.ts plain.js common.cjs compiled.cjs steady'
 digests=
 for command in 'npx ordeal' 'deno x ordeal' 'bun run --bun ordeal'; do
-  echo "$command run typed.ts plain.js steady"
-  $command run typed.ts plain.js steady --seed 1 -j 2 --output-dir results >output.txt 2>&1 ||
+  echo "$command run $scenarios"
+  $command run $scenarios --seed 1 -j 1 --output-dir results >output.txt 2>&1 ||
     fail "$(cat output.txt)"
-  grep -q '^3 passed, 0 did not' output.txt || fail "$(cat output.txt)"
+  grep -q '^5 passed, 0 did not' output.txt || fail "$(cat output.txt)"
   found=$(grep -o '"digest": *"[^"]*"' results/latest/results.json)
   [ -z "$digests" ] || [ "$digests" = "$found" ] || fail "other digests: $found, not $digests"
   digests=$found
   rm -r results
 done
+
+node -e "for (const entry of ['', '/process', '/sim', '/client', '/cluster', '/checkers'])
+  require('ordeal' + entry)"
+
+# Runs a built-in scenario in a new project, after Bun has installed the package from this source.
+with_bun() (
+  cd "$(mktemp -d "$project.bun-XXXX")"
+  echo '{}' >package.json
+  echo "bun add --trust $1"
+  bun add --dev --trust "$1" >output.txt 2>&1 || fail "$(cat output.txt)"
+  bun run --bun ordeal run steady --seed 1 >output.txt 2>&1 || fail "$(cat output.txt)"
+)
+with_bun "$project/$package"
+if [ "${1:-}" = --long ]; then
+  with_bun "$url"
+  packed=$(cd "$root" && npm pack --dry-run --json --silent)
+  grep -q dist/cluster-process.js <<<"$packed" || fail "npm pack does not build the package"
+fi
 
 # Every other entry, with types; and the page on writing has a program that runs trials from code.
 cat >entries.mts <<END
@@ -101,6 +128,14 @@ seed=$(sed -n '1s/.* seed \([0-9]*\) .*/\1/p' shown.txt)
 [ -s "$(sed -n 's/^report: //p' output.txt)" ] || fail "no report: $(cat output.txt)"
 line=$(sed -n 's/^ *> \([0-9]*\) |.*/\1/p' shown.txt)
 sed -i "$line{h;d};$((line + 1))G" service/billing.ts
-npx vitest run test/orders.test.ts -t "orders seed $seed\$" >output.txt 2>&1 || fail "$(cat output.txt)"
+npx vitest run test/orders.test.ts -t "orders (> )?seed $seed\$" >output.txt 2>&1 || fail "$(cat output.txt)"
 grep -q '1 passed' output.txt || fail "$(cat output.txt)"
+
+# The workflow runs saved regressions, and uses no action that needs GitHub's removed Node 20.
+workflow=.github/workflows/ordeal.yml
+grep -q 'ordeal run scenarios/regressions/' $workflow || fail 'the workflow skips the regressions'
+! grep -E 'actions/((checkout|setup-node|cache)@v[1-4]|upload-artifact@v[1-5])$' $workflow ||
+  fail 'the workflow uses deprecated actions'
+
+bash "$root/test/runtimes/peers.sh" "$project/$package"
 echo 'the package runs on Node, Deno and Bun, with equal digests'

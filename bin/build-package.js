@@ -1,0 +1,58 @@
+// Builds the contents of the package into `dist/`. It uses no shell commands, so it runs on Windows.
+// With --prepare it builds only when a package manager is installing Ordeal from a git URL.
+import { execFileSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const clusterProcess = join(root, 'dist/cluster-process.js');
+const remove = (path) => rmSync(join(root, path), { recursive: true, force: true });
+const run = (...words) => execFileSync(process.execPath, words, { cwd: root, stdio: 'inherit' });
+
+if (!process.argv.includes('--prepare')) await build();
+else if (!existsSync(clusterProcess)) await prepare();
+
+async function prepare() {
+  // npm builds in a temporary clone that has the development dependencies, and packs the result.
+  if (process.env.npm_package_resolved) return build();
+  // Bun copies the whole repository into node_modules, without the development dependencies.
+  const isBun = 'Bun' in globalThis || process.env.npm_config_user_agent?.startsWith('bun/');
+  if (isBun && root.split(/[/\\]/).includes('node_modules')) buildInCopy();
+}
+
+/** Builds outside node_modules, where tsc can emit declarations, and leaves what a tarball has. */
+function buildInCopy() {
+  const bun = 'Bun' in globalThis ? process.execPath : process.env.npm_execpath;
+  const copy = mkdtempSync(join(tmpdir(), 'ordeal-build-'));
+  try {
+    cpSync(root, copy, { recursive: true, filter: (path) => path !== join(root, 'node_modules') });
+    execFileSync(bun, ['install', '--ignore-scripts'], { cwd: copy, stdio: 'inherit' });
+    run(join(copy, 'bin/build-package.js'));
+    cpSync(join(copy, 'dist'), join(root, 'dist'), { recursive: true });
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+  for (const path of ['src', 'scenarios', 'test', 'tsconfig.json']) remove(path);
+}
+
+async function build() {
+  const require = createRequire(import.meta.url);
+  remove('dist');
+  const typescript = dirname(require.resolve('typescript/package.json'));
+  run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json');
+  for (const folder of ['scenarios/corpus', 'scenarios/clients'])
+    cpSync(join(root, folder), join(root, 'dist', folder), { recursive: true });
+  run('dist/src/cli/pages/build.js');
+  await require('esbuild').build({
+    entryPoints: [join(root, 'src/live/test-cluster/main.ts')],
+    outfile: clusterProcess,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    packages: 'external',
+    logLevel: 'warning',
+  });
+}
