@@ -4,28 +4,29 @@ import { defineConfig, type Plugin } from 'vitest/config';
 import { buildSources } from './bin/build-sources.js';
 
 /** What is nothing but simulation leaves nothing behind for the file after it. */
-const simulated = ['base', 'kafka', 'regressions', 'report', 'sim', 'trial'];
+const simulated = ['base', 'kafka', 'report', 'sim', 'trial'];
 const filesOf = (folders: string): string => `test/${folders}/**/*.test.ts`;
 
-/** The slowest files, two fifths of the time. They run only with `LONG_TESTS=1`, or by name. */
+/**
+ * Tests that start many processes or replay long trials: `npm run test:long`. The command line's
+ * other tests, which `npm test` runs, cover the same commands with one process each.
+ */
 const long = [
-  'regressions/regressions',
+  'cli/{control,coverage,groups,kills,readiness,replay,report,search,serve,services}',
+  'cli/{shrink,signals,transactions,exit-codes,usage,queue/queue,sweep/left-running}',
   'docs/commands',
-  'foreign/clients/bugs',
+  'foreign/clients/*',
+  'golden/*',
   'order-service',
-  ...['search', 'signals', 'sweep/left-running', 'replay', 'shrink', 'kills'].map(
-    (n) => `cli/${n}`,
-  ),
+  'page/{play,trace-viewer}',
+  'regressions/*',
 ].map((name) => `test/${name}.test.ts`);
-const isNamed = (file: string): boolean =>
-  process.argv.some((word) => word.startsWith('test/') && file.startsWith(word));
-const skipped = process.env.LONG_TESTS === '1' ? [] : long.filter((file) => !isNamed(file));
 
 /**
- * On Node tests load the sources as the command does, from `dist/`: natively, which is a fifth less work
- * than through vite. Who watches needs vite, which knows what an edit concerns.
+ * On Node and Deno, tests load the sources natively from `dist/`, which is a fifth less work than
+ * loading them through Vite. Watch mode needs Vite, which knows which tests an edit affects.
  */
-const loadsBuilt = !('Bun' in globalThis || 'Deno' in globalThis) && process.argv.includes('run');
+const loadsBuilt = !('Bun' in globalThis) && process.argv.includes('run');
 if (loadsBuilt) await buildSources();
 const built: Plugin = {
   name: 'built-sources',
@@ -51,6 +52,7 @@ export default defineConfig({
   },
   test: {
     pool: 'forks',
+    setupFiles: ['test/seed-properties.ts'],
     server: { deps: { external: [/\/dist\/(src|scenarios)\//] } },
     // One more than CI has cores: clusters on real sockets wait for their time-outs a third of the time.
     maxWorkers: 3,
@@ -64,7 +66,6 @@ export default defineConfig({
         test: {
           name: 'simulated',
           include: [filesOf(`{${simulated.join()}}`)],
-          exclude: skipped,
           // One process for many files: they share what was loaded and compiled, four tenths of
           // the work.
           isolate: false,
@@ -75,9 +76,10 @@ export default defineConfig({
         test: {
           name: 'apart',
           include: ['test/**/*.test.ts'],
-          exclude: [filesOf(`{${simulated.join()}}`), ...skipped],
+          exclude: [filesOf(`{${simulated.join()}}`), ...long],
         },
       },
+      { extends: true, test: { name: 'long', include: long } },
     ],
   },
 });

@@ -9,9 +9,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { KafkaClient } from '../../src/kafka/client/client.ts';
 import { realHost } from '../../src/real/host.ts';
+import { SimRandom } from '../../src/sim/random.ts';
+import { testSeed } from '../seed.ts';
 import { ServedCluster } from './served-cluster.ts';
 
 const kills = Number(process.env.KILLS ?? 4);
+const random = new SimRandom(String(testSeed), '').stream('kills');
 const partitions = 3;
 const topic = 'orders';
 
@@ -46,9 +49,9 @@ it(
     const acknowledged: string[][] = Array.from({ length: partitions }, () => []);
     const writing = write(acknowledged);
     for (let i = 0; i < kills; i++) {
-      await pause(Math.random() * 4_000);
-      const target = `b${1 + Math.floor(Math.random() * 3)}`;
-      const durationMs = Math.floor(Math.random() * 1_000);
+      await pause(random.int(4_000));
+      const target = `b${1 + random.int(3)}`;
+      const durationMs = random.int(1_000);
       await ask('/faults', { kind: 'crash', target, durationMs });
     }
     await ask('/wait', { until: { isWhole: true }, timeoutMs: 120_000 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { SimRandom } from '../../src/sim/random.ts';
 import { ServedCluster } from '../cli/served-cluster.ts';
+import { testSeed } from '../seed.ts';
 import { FrameSource } from './frames.ts';
 import { fuzz } from './run.ts';
 
@@ -21,7 +22,7 @@ describe('a real cluster under mutated frames', () => {
   it('serves on, with no bug in its log', async () => {
     const cluster = await ServedCluster.start();
     try {
-      const options = { frames: 2000, seed: 'in short', withinMs: 20_000, say: () => {} };
+      const options = { frames: 2000, seed: String(testSeed), withinMs: 20_000, say: () => {} };
       const result = await fuzz(cluster, options);
       expect(result.problems).toEqual([]);
       expect(result.outcomes.answered).toBeGreaterThan(250);

@@ -8,6 +8,7 @@ import { metadataApi } from '../../../src/kafka/protocol/apis/03-metadata.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 import { FrameSource, fuzzTopics } from '../../fuzz/frames.ts';
 import { hostileRun } from '../../fuzz/hostile-run.ts';
+import { testSeed } from '../../seed.ts';
 import { TestCluster } from './cluster.ts';
 
 const frames = 5000;
@@ -15,7 +16,7 @@ const perBatch = 250;
 
 describe('a cluster under mutated frames', () => {
   it('answers the next valid request, whatever came before', async () => {
-    const cluster = new TestCluster({ brokers: [1], seed: 'mutated-frames' });
+    const cluster = new TestCluster({ brokers: [1], seed: `mutated-frames ${testSeed}` });
     await cluster.allBrokersLive();
     await cluster.createTopic('canary', 1, 1);
     const source = new FrameSource(new SimRandom('mutated-frames', '').stream('frames'));

@@ -139,7 +139,7 @@ describe('any scenario', () => {
     const property = fc.asyncProperty(input, async (given) => {
       if (verdicts < runs && (await ends(given, null))) verdicts++;
     });
-    await fc.assert(property, { numRuns: runs * 10, seed: 1, endOnFailure: true });
+    await fc.assert(property, { numRuns: runs * 10, endOnFailure: true });
     expect(verdicts).toBeGreaterThan(runs / 4);
   });
 
@@ -159,7 +159,7 @@ describe('any scenario', () => {
     const property = fc.asyncProperty(plans, async (plan) => {
       if (verdicts < runs && (await ends(calm, plan))) verdicts++;
     });
-    await fc.assert(property, { numRuns: runs * 4, seed: 1, endOnFailure: true });
+    await fc.assert(property, { numRuns: runs * 4, endOnFailure: true });
     expect(verdicts).toBeGreaterThan(runs / 4);
   });
 });

@@ -153,7 +153,7 @@ describe('order', () => {
       const byKey = [0, 1, 2].every((key) => rises(firsts.filter((n) => n % 3 === key)));
       expect(inversions('per-key', all).length === 0).toBe(byKey);
     });
-    fc.assert(holds, { seed: 1, numRuns: 500 });
+    fc.assert(holds, { numRuns: 500 });
   });
 
   it('is inconclusive if no two inputs share a key', async () => {

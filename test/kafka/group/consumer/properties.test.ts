@@ -6,18 +6,19 @@ import {
   kafkaConsumerRules,
 } from '../../../../src/kafka/group/consumer/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { testSeed } from '../../../seed.ts';
 import { play } from './dialogue.ts';
 
 describe('a consumer group, whatever comes', () => {
   it('keeps what it promises', { timeout: 120_000 }, () => {
-    const found = play({}, { numRuns: 250 });
+    const found = play({}, { seed: testSeed, numRuns: 250 });
     if (found.failed) {
       throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
     }
   });
 
   it('keeps it with members of the classic protocol too', { timeout: 120_000 }, () => {
-    const found = play({}, { numRuns: 250 }, true);
+    const found = play({}, { seed: testSeed, numRuns: 250 }, true);
     if (found.failed) {
       throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
     }
