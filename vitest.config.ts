@@ -14,7 +14,9 @@ const filesOf = (folders: string): string => `test/${folders}/**/*.test.ts`;
 const long = [
   'cli/{control,coverage,groups,kills,readiness,replay,report,search,serve,services}',
   'cli/{shrink,signals,transactions,exit-codes,usage,queue/queue,sweep/left-running}',
+  'cli/{queue/recovery,sweep/false-pass}',
   'docs/commands',
+  'live/{cluster,serve-stored}',
   'foreign/clients/*',
   'golden/*',
   'order-service',

@@ -47,10 +47,12 @@ import unhealed from './unhealed.js';
 trials(unhealed, { seeds: [1, 11] });
 END
   export NO_COLOR=1
-  ! npx vitest run >output.txt 2>&1 || fail 'failing trials pass:'
+  # Vitest 5 and fast-check 5 do not work on Node 20, so they run on Deno.
+  vitest=$([ $end = 0 ] && echo npx vitest || echo deno x -A vitest)
+  ! $vitest run >output.txt 2>&1 || fail 'failing trials pass:'
   reproduce=$(sed -n 's/^ *reproduce: //p' output.txt | head -n 1)
   [ -n "$reproduce" ] || fail 'no command to reproduce the failure:'
-  ! sh -c "$reproduce" >output.txt 2>&1 || fail "$reproduce passes:"
+  ! sh -c "${reproduce/npx vitest/$vitest}" >output.txt 2>&1 || fail "$reproduce passes:"
   grep -q '1 failed | 1 skipped' output.txt || fail "$reproduce does not run its one test:"
 
   cat >shrinks.js <<'END'
@@ -63,7 +65,6 @@ const found = fc.check(fc.property(given, (plan) => plan.faults.length === 0), {
 assert(found.numShrinks > 0);
 assert.equal(found.counterexample[0].faults.length, 1);
 END
-  # On Deno, because fast-check 5 does not load on Node 20.
   deno run -A shrinks.js >output.txt 2>&1 || fail 'fast-check does not shrink a plan:'
 
   queue=redis://127.0.0.1:$port
