@@ -17,10 +17,10 @@ const long = [
   'cli/{queue/recovery,sweep/false-pass}',
   'docs/commands',
   'live/{cluster,serve-stored}',
-  'foreign/clients/*',
+  'node-runtime/clients/*',
   'golden/*',
   'order-service',
-  'page/{play,trace-viewer}',
+  'browser/{play,trace-viewer}',
   'regressions/*',
 ].map((name) => `test/${name}.test.ts`);
 
@@ -38,7 +38,7 @@ const built: Plugin = {
     const path = named.startsWith('.') ? resolve(importer, '..', named) : named;
     const place = relative(import.meta.dirname, path);
     // Pages are made for browsers.
-    const isBuilt = /^(src\/(?!page\/)|scenarios\/).*\.ts$/.test(place);
+    const isBuilt = /^(src\/(?!report\/browser\/)|scenarios\/).*\.ts$/.test(place);
     return isBuilt ? resolve(import.meta.dirname, 'dist', place.replace(/ts$/, 'js')) : null;
   },
 };

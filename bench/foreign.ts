@@ -1,10 +1,10 @@
 /** What npm packages cost that run as they are, on simulated machines. */
 import { join } from 'node:path';
 import { secondsToMicros } from '../src/base/time.ts';
-import { nodeProgram } from '../src/foreign/node-program.ts';
+import { nodeProgram } from '../src/node-runtime/node-program.ts';
 import { World } from '../src/sim/world.ts';
-import { ForeignClients } from '../test/foreign/clients/cluster.ts';
-import { clients } from '../test/foreign/clients/traffic.ts';
+import { ForeignClients } from '../test/node-runtime/clients/cluster.ts';
+import { clients } from '../test/node-runtime/clients/traffic.ts';
 import type { BenchRow } from './row.ts';
 
 export async function benchForeign(share = 1): Promise<BenchRow[]> {

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { gzipSync } from 'node:zlib';
-import { pageAssets } from '../src/cli/pages/assets.ts';
-import { writeFailurePage } from '../src/cli/pages/failure-file.ts';
-import { hasBrowser, openBrowser, openFile } from '../test/page/browser.ts';
-import { traceOf } from '../test/page/sample.ts';
+import { pageAssets } from '../src/sweep/results/pages/assets.ts';
+import { writeFailurePage } from '../src/sweep/results/pages/failure-file.ts';
+import { hasBrowser, openBrowser, openFile } from '../test/browser/browser.ts';
+import { traceOf } from '../test/browser/sample.ts';
 import { beyond } from '../test/report/records.ts';
 import type { BenchRow } from './row.ts';
 

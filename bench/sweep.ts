@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { describe } from '../src/cli/work/describe.ts';
-import { Workers } from '../src/cli/work/workers.ts';
+import { describe } from '../src/sweep/workers/describe.ts';
+import { Workers } from '../src/sweep/workers/workers.ts';
 import type { BenchRow } from './row.ts';
 
 const launcher = resolve(import.meta.dirname, '../bin/ordeal.js');

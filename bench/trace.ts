@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import reference from '../scenarios/reference.ts';
-import { openTraceFile } from '../src/cli/trace-file.ts';
+import { openTraceFile } from '../src/sweep/results/trace-file.ts';
 import { runTrial } from '../src/trial/runner/trial.ts';
 import { traceVersion } from '../src/trial/trace/record.ts';
 import type { BenchRow } from './row.ts';

@@ -45,7 +45,7 @@ async function build() {
   run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json');
   for (const folder of ['scenarios/corpus', 'scenarios/clients'])
     cpSync(join(root, folder), join(root, 'dist', folder), { recursive: true });
-  run('dist/src/cli/pages/build.js');
+  run('dist/src/sweep/results/pages/build.js');
   await require('esbuild').build({
     entryPoints: [join(root, 'src/live/test-cluster/main.ts')],
     outfile: clusterProcess,

@@ -1,7 +1,7 @@
 /** Defines scenarios and runs them from code. */
 export { sometimes } from './base/mark.ts';
-export { readPlan } from './cli/read-plan.ts';
-export { explain, type HuntOptions, hunt, type TrialInput, trial } from './run-here.ts';
+export { explain, type HuntOptions, hunt, type TrialInput, trial } from './sweep/library.ts';
+export { readPlan } from './sweep/results/read-plan.ts';
 export type { FaultContext } from './trial/arena/arena.ts';
 export { type FaultKind, faultKind } from './trial/faults/kind.ts';
 export type { Fault, FaultKindName } from './trial/faults/registry.ts';

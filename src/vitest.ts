@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { shellWord } from './base/shell-word.ts';
-import { planText } from './cli/plan-file.ts';
-import { explainWith, trial } from './run-here.ts';
+import { explainWith, trial } from './sweep/library.ts';
+import { planText } from './sweep/results/plan-file.ts';
 import type { TrialOutcome } from './trial/runner/trial.ts';
 import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
 
@@ -59,7 +59,10 @@ function namePattern(name: string, seed: string): string {
 }
 
 /** Where vitest keeps the plan beside its results. */
-async function attached({ plan, result }: TrialOutcome, { annotate }: TestContext): Promise<string> {
+async function attached(
+  { plan, result }: TrialOutcome,
+  { annotate }: TestContext,
+): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-plan-'));
   const path = join(folder, `${plan.scenario}-${encodeURIComponent(plan.seed)}.json`);
   writeFileSync(path, planText(plan, result.digest));

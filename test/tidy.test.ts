@@ -16,7 +16,8 @@ const mayImport: Record<string, readonly string[]> = {
   report: ['base', 'kafka', 'trial'],
   page: ['base', 'kafka', 'trial', 'report'],
   live: ['base', 'host', 'real', 'kafka', 'trial'],
-  cli: ['base', 'host', 'sim', 'real', 'kafka', 'foreign', 'trial', 'report', 'live'],
+  cli: ['base', 'host', 'sim', 'real', 'kafka', 'foreign', 'trial', 'report', 'live', 'sweep'],
+  sweep: ['base', 'host', 'sim', 'kafka', 'trial', 'report', 'node-runtime'],
   vitest: ['base', 'host', 'sim', 'real', 'kafka', 'trial', 'report'],
 };
 

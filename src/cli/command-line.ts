@@ -4,8 +4,11 @@
  */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { NewerFormatError } from '../base/format-version.ts';
+import { packageVersion } from '../sweep/about.ts';
+import { exitCode, UsageError } from '../sweep/exit.ts';
+import { reporterNames } from '../sweep/results/reporter-names.ts';
+import type { RunFlags } from '../sweep/run/settings.ts';
 import { traceSorts } from '../trial/trace/record.ts';
-import { packageVersion } from './about.ts';
 import type { BugsFlags } from './commands/bugs.ts';
 import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';
@@ -20,9 +23,6 @@ import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TraceFlags } from './commands/trace.ts';
 import type { TriageFlags } from './commands/triage.ts';
 import type { WorkerFlags } from './commands/worker.ts';
-import { exitCode, UsageError } from './exit.ts';
-import { reporterNames } from './reporter-names.ts';
-import type { RunFlags } from './sweep/settings.ts';
 
 /** The command tree. The CLI reference is generated from it. */
 export function program(done: Done): Command {

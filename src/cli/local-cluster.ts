@@ -15,7 +15,7 @@ import {
 import { formatFileName } from '../live/data/format.ts';
 import { brokerPort, machineOf, nodeIds, portCount } from '../live/layout.ts';
 import { takenPort } from '../live/ports.ts';
-import { UsageError } from './exit.ts';
+import { UsageError } from '../sweep/exit.ts';
 
 export interface LocalCluster extends ClusterFile {
   readonly directory: string;

@@ -2,13 +2,14 @@
  * Where the process begins: the command line, or a worker that serves one. Neither loads what only
  * the other needs.
  */
+
+import { workerFlag } from '../sweep/workers/worker-process.ts';
 import { watchOutput } from './standard-output.ts';
-import { workerFlag } from './work/worker-process.ts';
 
 const output = watchOutput();
 const [first, second] = process.argv.slice(2);
 if (first === workerFlag) {
-  const { serveParent } = await import('./work/serve-parent.ts');
+  const { serveParent } = await import('../sweep/workers/serve-parent.ts');
   serveParent(Number(second));
 } else {
   const { commandLine } = await import('./command-line.ts');

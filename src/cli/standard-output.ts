@@ -1,6 +1,6 @@
-import { exitCode } from './exit.ts';
-import { problemOf } from './problem.ts';
-import { escapeOutput } from './safe-output.ts';
+import { exitCode } from '../sweep/exit.ts';
+import { problemOf } from '../sweep/files/problem.ts';
+import { escapeOutput } from '../sweep/safe-output.ts';
 
 /**
  * Watches over standard output. Whoever reads it may go first (`ordeal list | head`): the work goes

@@ -1,4 +1,4 @@
-import { UsageError } from './exit.ts';
+import { UsageError } from '../sweep/exit.ts';
 
 /** Virtual microseconds of a flag that names a moment in seconds. Throws a UsageError. */
 export function traceTimeOf(text: string | undefined, flag: string, otherwise: number): number {

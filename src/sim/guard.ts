@@ -39,10 +39,15 @@ const library = /\/node_modules\//;
  * Wings whose task it is to touch the outside, and the files of others that do: the pump, and what
  * reads the code of packages.
  */
-const readsPackages = '../foreign/loader/package-files.';
-const facingOutside = ['../cli/', '../real/', '../report/', './pump.', readsPackages].map((path) =>
-  pathOf(new URL(path, import.meta.url).href),
-);
+const readsPackages = '../node-runtime/loader/package-files.';
+const facingOutside = [
+  '../cli/',
+  '../sweep/',
+  '../real/',
+  '../report/',
+  './pump.',
+  readsPackages,
+].map((path) => pathOf(new URL(path, import.meta.url).href));
 
 /** The doors of this runtime, found once: later ones might be guards. */
 let doors: Door[] | null = null;

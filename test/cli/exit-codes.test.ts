@@ -1,8 +1,8 @@
 /** What a run ends with, whatever a scenario's module or the outside world does to it. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { describe as describeScenario } from '../../src/cli/work/describe.ts';
-import { Workers } from '../../src/cli/work/workers.ts';
+import { describe as describeScenario } from '../../src/sweep/workers/describe.ts';
+import { Workers } from '../../src/sweep/workers/workers.ts';
 import { captured } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 

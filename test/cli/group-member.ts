@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sendSignal } from '../../src/cli/send-signal.ts';
+import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 import { type MemberOptions, runMember } from './kafkajs-member.ts';
 
 export interface ReadRecord {

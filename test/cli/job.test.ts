@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { timedTrial } from '../../src/cli/job.ts';
-import { compare } from '../../src/cli/verify.ts';
+import { timedTrial } from '../../src/sweep/workers/job.ts';
+import { compare } from '../../src/sweep/workers/verify.ts';
 import { scenario } from '../../src/trial/scenario/scenario.ts';
 
 const calm = {

@@ -2,12 +2,12 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { UsageError } from '../../src/cli/exit.ts';
-import { claimFolder } from '../../src/cli/folder-claim.ts';
-import { makeFolder } from '../../src/cli/make-folder.ts';
-import { checkLatest, saveLatest } from '../../src/cli/output.ts';
-import { openTraceFile } from '../../src/cli/trace-file.ts';
-import { writeAside } from '../../src/cli/write-aside.ts';
+import { UsageError } from '../../src/sweep/exit.ts';
+import { makeFolder } from '../../src/sweep/files/make-folder.ts';
+import { writeAside } from '../../src/sweep/files/write-aside.ts';
+import { claimFolder } from '../../src/sweep/results/folder-claim.ts';
+import { checkLatest, saveLatest } from '../../src/sweep/results/output.ts';
+import { openTraceFile } from '../../src/sweep/results/trace-file.ts';
 
 let folder: string;
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import { request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, expect, it, vi } from 'vitest';
-import { servePlay } from '../../src/cli/play/server.ts';
+import { servePlay } from '../../src/cli/play-server.ts';
 
 const move = vi.fn(async () => ({}));
 const server = await servePlay({ page: (key) => key, move }, 0);

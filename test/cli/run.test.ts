@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { describe as describeScenario } from '../../src/cli/work/describe.ts';
-import { Workers } from '../../src/cli/work/workers.ts';
 import { resultsSchema } from '../../src/report/results-schema.ts';
+import { describe as describeScenario } from '../../src/sweep/workers/describe.ts';
+import { Workers } from '../../src/sweep/workers/workers.ts';
 import { captured } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 

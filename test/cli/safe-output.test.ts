@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runFolder } from '../../src/cli/output.ts';
-import { escapeOutput, verbatim } from '../../src/cli/safe-output.ts';
-import { writeAside } from '../../src/cli/write-aside.ts';
+import { writeAside } from '../../src/sweep/files/write-aside.ts';
+import { runFolder } from '../../src/sweep/results/output.ts';
+import { escapeOutput, verbatim } from '../../src/sweep/safe-output.ts';
 import { captured } from './captured.ts';
 
 function written(chunk: string | Uint8Array, isTTY = false): string {

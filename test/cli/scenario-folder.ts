@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { sendSignal } from '../../src/cli/send-signal.ts';
+import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 
 const launcher = resolve(import.meta.dirname, '../../bin/ordeal.js');
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
-import { UsageError } from '../../src/cli/exit.ts';
-import { parseBudget } from '../../src/cli/search.ts';
+import { UsageError } from '../../src/sweep/exit.ts';
+import { parseBudget } from '../../src/sweep/hunt/search.ts';
 import { exhibits } from '../../src/trial/museum/registry.ts';
 import { parsePlan } from '../../src/trial/plan/plan.ts';
 import { captured } from './captured.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { UsageError } from '../../src/cli/exit.ts';
-import { compareSeeds, isOfShard, parseCount, parseShard, seedsOf } from '../../src/cli/seeds.ts';
+import { UsageError } from '../../src/sweep/exit.ts';
+import { compareSeeds, isOfShard, parseCount, parseShard, seedsOf } from '../../src/sweep/seeds.ts';
 
 describe('the seeds of a run', () => {
   it('is seed 1 without a flag', () => {

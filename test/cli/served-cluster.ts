@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { sendSignal } from '../../src/cli/send-signal.ts';
+import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const launcher = join(root, 'bin/ordeal.js');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { WorkerAttempts } from '../../src/cli/shrink/attempts.ts';
-import type { Workers } from '../../src/cli/work/workers.ts';
+import { WorkerAttempts } from '../../src/sweep/shrink/attempts.ts';
+import type { Workers } from '../../src/sweep/workers/workers.ts';
 import type { Plan } from '../../src/trial/plan/plan.ts';
 
 /** None of the plans breaks anything. */

@@ -1,9 +1,9 @@
 /** Signals to a run and to its workers, in ordinary trials and in one that never ends. */
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
-import { sendSignal } from '../../src/cli/send-signal.ts';
-import { runSweep } from '../../src/cli/work/sweep.ts';
-import { Workers } from '../../src/cli/work/workers.ts';
+import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
+import { runSweep } from '../../src/sweep/workers/sweep.ts';
+import { Workers } from '../../src/sweep/workers/workers.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 
 const folder = new ScenarioFolder();

@@ -8,12 +8,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { brotliDecompressSync, gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { writeFailurePage } from '../../src/cli/pages/failure-file.ts';
-import { readHistory, traceLines } from '../../src/cli/pages/run-files.ts';
-import { traceWindow } from '../../src/cli/pages/trace-window.ts';
-import { readResult } from '../../src/cli/result-file.ts';
-import { openTraceFile, readTraceFile, traceLimits } from '../../src/cli/trace-file.ts';
 import { clusterAt } from '../../src/report/walk.ts';
+import { writeFailurePage } from '../../src/sweep/results/pages/failure-file.ts';
+import { readHistory, traceLines } from '../../src/sweep/results/pages/run-files.ts';
+import { traceWindow } from '../../src/sweep/results/pages/trace-window.ts';
+import { readResult } from '../../src/sweep/results/result-file.ts';
+import { openTraceFile, readTraceFile, traceLimits } from '../../src/sweep/results/trace-file.ts';
 import type { TraceRecord } from '../../src/trial/trace/record.ts';
 import { captured } from './captured.ts';
 

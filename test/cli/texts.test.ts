@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { progressLine } from '../../src/cli/progress.ts';
-import { reproduceCommand } from '../../src/cli/reproduce.ts';
-import { commandWords, runtime } from '../../src/cli/self.ts';
+import { progressLine } from '../../src/sweep/progress.ts';
+import { reproduceCommand } from '../../src/sweep/results/reproduce.ts';
+import { commandWords, runtime } from '../../src/sweep/self.ts';
 import { passed } from '../report/records.ts';
 
 describe('progress', () => {

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
 import { localCluster } from '../../src/cli/local-cluster.ts';
-import { stockScenarioNames } from '../../src/cli/scenarios.ts';
+import { stockScenarioNames } from '../../src/sweep/scenarios.ts';
 import { captured } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 

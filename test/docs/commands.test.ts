@@ -7,7 +7,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { sendSignal } from '../../src/cli/send-signal.ts';
+import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 import { captured } from '../cli/captured.ts';
 import { scenarios } from '../cli/scenario-folder.ts';
 import { freePorts } from '../cli/served-cluster.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { runtime } from '../../src/cli/self.ts';
+import { runtime } from '../../src/sweep/self.ts';
 import { run } from './child.ts';
 import { drawn, isSetAside, rooms, type SetAside } from './draw.ts';
 import { hasFound, huntVerdict, isMisfire, unitVerdict } from './judge.ts';

@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { sendSignal } from '../../src/cli/send-signal.ts';
 import { LockedError, lockDirectory } from '../../src/real/lock.ts';
+import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
 
 let directory: string;
 let holder: ChildProcess | null = null;

@@ -20,7 +20,7 @@ const runtimes: Readonly<Record<string, readonly string[]>> = {
   bun: ['bun', 'bin/ordeal.js'],
 };
 
-const foreignTraffic = 'test/foreign/clients/digests.ts';
+const foreignTraffic = 'test/node-runtime/clients/digests.ts';
 const scripts: Readonly<Record<string, readonly string[]>> = {
   node: [process.execPath, '--import', 'tsx'],
   deno: ['deno', 'run', '-A'],

@@ -11,9 +11,9 @@ import threads from 'node:worker_threads';
 import zlib from 'node:zlib';
 import seedrandom from 'seedrandom';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runtime } from '../../src/cli/self.ts';
 import { EscapeError, installGuard } from '../../src/sim/guard.ts';
 import { World } from '../../src/sim/world.ts';
+import { runtime } from '../../src/sweep/self.ts';
 
 const escapes: [string, () => unknown][] = [
   ['Date.now', () => Date.now()],

@@ -2,15 +2,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { table } from '../../report/format.ts';
+import { type Findings, readFindings } from '../../sweep/bugs/findings.ts';
+import type { MutationScore } from '../../sweep/bugs/page.ts';
+import { Tour } from '../../sweep/bugs/tour.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { interruption } from '../../sweep/interruption.ts';
+import { parseCount } from '../../sweep/seeds.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
 import type { Exhibit } from '../../trial/museum/exhibit.ts';
 import { exhibitOf, exhibits } from '../../trial/museum/registry.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { interruption } from '../interruption.ts';
-import { type Findings, readFindings } from '../museum/findings.ts';
-import type { MutationScore } from '../museum/page.ts';
-import { Tour } from '../museum/tour.ts';
-import { parseCount } from '../seeds.ts';
-import { Workers } from '../work/workers.ts';
 import { huntSeed, workersOf } from './hunt.ts';
 
 export interface BugsFlags {

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { table } from '../../report/format.ts';
-import { UsageError } from '../exit.ts';
-import { packageRoot } from '../self.ts';
+import { UsageError } from '../../sweep/exit.ts';
+import { packageRoot } from '../../sweep/self.ts';
 
 const folder = join(packageRoot, 'docs');
 const ending = '.md';

@@ -4,27 +4,33 @@ import { join } from 'node:path';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
 import { describeFailure, failureTable } from '../../report/terminal.ts';
+import { about } from '../../sweep/about.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { makeFolder } from '../../sweep/files/make-folder.ts';
+import { writeAside } from '../../sweep/files/write-aside.ts';
+import { readCorpus, stockCorpus, writeCorpus } from '../../sweep/hunt/corpus.ts';
+import {
+  type Budget,
+  type Found,
+  parseBudget,
+  runSearch,
+  usualSearch,
+} from '../../sweep/hunt/search.ts';
+import { interruption } from '../../sweep/interruption.ts';
+import { progressLine } from '../../sweep/progress.ts';
+import { filesOf, planName, runFolder } from '../../sweep/results/output.ts';
+import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { parseCount, seedsOf } from '../../sweep/seeds.ts';
+import { type Alike, Failures } from '../../sweep/triage/failures.ts';
+import { type Settling, settle } from '../../sweep/triage/settle.ts';
+import { readStore, storeFolder } from '../../sweep/triage/store.ts';
+import { describe } from '../../sweep/workers/describe.ts';
+import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
 import { Tally } from '../../trial/coverage/tally.ts';
 import type { Hunt } from '../../trial/hunt/hunt.ts';
 import { mostHuntSeed } from '../../trial/hunt/hunt.ts';
 import type { Plan } from '../../trial/plan/plan.ts';
-import { about } from '../about.ts';
-import { readCorpus, stockCorpus, writeCorpus } from '../corpus.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { interruption } from '../interruption.ts';
-import { makeFolder } from '../make-folder.ts';
-import { filesOf, planName, runFolder } from '../output.ts';
-import { progressLine } from '../progress.ts';
-import { reproduceCommand } from '../reproduce.ts';
-import { type Budget, type Found, parseBudget, runSearch, usualSearch } from '../search.ts';
-import { parseCount, seedsOf } from '../seeds.ts';
-import { type Alike, Failures } from '../triage/failures.ts';
-import { type Settling, settle } from '../triage/settle.ts';
-import { readStore, storeFolder } from '../triage/store.ts';
-import { describe } from '../work/describe.ts';
-import type { DescribedScenario } from '../work/tasks.ts';
-import { Workers } from '../work/workers.ts';
-import { writeAside } from '../write-aside.ts';
 
 export interface HuntFlags {
   readonly budget: string;

@@ -5,13 +5,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { printable } from '../../report/printable.ts';
+import { UsageError } from '../../sweep/exit.ts';
+import { commandWords, runtime } from '../../sweep/self.ts';
+import type { Discovered, ServiceToRun } from '../../sweep/workers/discover.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
 import { isReservedName } from '../../trial/processes/own-machines.ts';
-import { UsageError } from '../exit.ts';
-import type { Discovered, ServiceToRun } from '../init/discover.ts';
 import { templateFiles, writeFiles } from '../init/project-files.ts';
 import { matchedOutputs, scenarioText } from '../init/scenario-text.ts';
-import { commandWords, runtime } from '../self.ts';
-import { Workers } from '../work/workers.ts';
 
 export interface InitFlags {
   readonly entry?: string;

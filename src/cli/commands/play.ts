@@ -2,17 +2,17 @@
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { playPage } from '../../report/html/play-page.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { interruption } from '../../sweep/interruption.ts';
+import { planName, runFolder } from '../../sweep/results/output.ts';
+import { pageAssets } from '../../sweep/results/pages/assets.ts';
+import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { seedsOf } from '../../sweep/seeds.ts';
+import { describe } from '../../sweep/workers/describe.ts';
+import type { PlayMove, PlayNews } from '../../sweep/workers/play-session.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
 import { headlineOf, violationInWords } from '../../trial/words.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { interruption } from '../interruption.ts';
-import { planName, runFolder } from '../output.ts';
-import { pageAssets } from '../pages/assets.ts';
-import { type PageMove, servePlay } from '../play/server.ts';
-import type { PlayMove, PlayNews } from '../play/session.ts';
-import { reproduceCommand } from '../reproduce.ts';
-import { seedsOf } from '../seeds.ts';
-import { describe } from '../work/describe.ts';
-import { Workers } from '../work/workers.ts';
+import { type PageMove, servePlay } from '../play-server.ts';
 
 export interface PlayFlags {
   readonly seed: string;

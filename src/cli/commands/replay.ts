@@ -5,18 +5,17 @@ import { atSecond } from '../../report/format.ts';
 import { serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
 import { clusterAt } from '../../report/walk.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import type { TraceRecord } from '../../trial/trace/record.ts';
-import { faultInWords } from '../../trial/words.ts';
-import { runUnderDebugger } from '../debug/debug-session.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { type Interruption, interruption } from '../interruption.ts';
-import type { JobResult } from '../job.ts';
-import { makeFolder } from '../make-folder.ts';
-import { planName, replayFolder } from '../output.ts';
-import { pageName, type Replayed, writeFailurePage } from '../pages/failure-file.ts';
-import { traceLines } from '../pages/run-files.ts';
-import { summaryWith } from '../pages/summary.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { makeFolder } from '../../sweep/files/make-folder.ts';
+import { type Interruption, interruption } from '../../sweep/interruption.ts';
+import { planName, replayFolder } from '../../sweep/results/output.ts';
+import {
+  pageName,
+  type Replayed,
+  writeFailurePage,
+} from '../../sweep/results/pages/failure-file.ts';
+import { traceLines } from '../../sweep/results/pages/run-files.ts';
+import { summaryWith } from '../../sweep/results/pages/summary.ts';
 import {
   compareRuns,
   comparisonText,
@@ -24,18 +23,23 @@ import {
   runIn,
   runOfPlan,
   saveComparison,
-} from '../recorded-run.ts';
-import { reproduceCommand } from '../reproduce.ts';
-import { scenarioFile } from '../scenarios.ts';
-import { seedsOf } from '../seeds.ts';
+} from '../../sweep/results/recorded-run.ts';
+import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { scenarioFile } from '../../sweep/scenarios.ts';
+import { seedsOf } from '../../sweep/seeds.ts';
+import { describe } from '../../sweep/workers/describe.ts';
+import type { JobResult } from '../../sweep/workers/job.ts';
+import { unfinished } from '../../sweep/workers/sweep.ts';
+import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
+import type { Repetition } from '../../sweep/workers/verify.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import type { TraceRecord } from '../../trial/trace/record.ts';
+import { faultInWords } from '../../trial/words.ts';
+import { runUnderDebugger } from '../debug-session.ts';
 import { serviceLogs } from '../service-logs.ts';
 import { traceTimeOf } from '../trace-time.ts';
-import type { Repetition } from '../verify.ts';
 import { walkTrace } from '../walk-trace.ts';
-import { describe } from '../work/describe.ts';
-import { unfinished } from '../work/sweep.ts';
-import type { DescribedScenario } from '../work/tasks.ts';
-import { Workers } from '../work/workers.ts';
 
 export interface ReplayFlags {
   readonly seed: string;

@@ -5,20 +5,24 @@ import { htmlReporter } from '../../report/html/sweep-page.ts';
 import { printable } from '../../report/printable.ts';
 import type { Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
 import { describeFailure } from '../../report/terminal.ts';
+import { packageVersion } from '../../sweep/about.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { writeAside } from '../../sweep/files/write-aside.ts';
+import { interruption } from '../../sweep/interruption.ts';
+import { latest, planName, runFolder } from '../../sweep/results/output.ts';
+import { pageAssets } from '../../sweep/results/pages/assets.ts';
+import { indexName, pagesFrom } from '../../sweep/results/pages/failure-file.ts';
+import {
+  chosenForPages,
+  replayDiffered,
+  writePages,
+} from '../../sweep/results/pages/sweep-pages.ts';
+import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { readSweepResults } from '../../sweep/results/result-file.ts';
+import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folder.ts';
+import { parseCount } from '../../sweep/seeds.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
 import type { RunRecord } from '../../trial/runner/result.ts';
-import { packageVersion } from '../about.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { interruption } from '../interruption.ts';
-import { latest, planName, runFolder } from '../output.ts';
-import { pageAssets } from '../pages/assets.ts';
-import { indexName, pagesFrom } from '../pages/failure-file.ts';
-import { chosenForPages, replayDiffered, writePages } from '../pages/sweep-pages.ts';
-import { reproduceCommand } from '../reproduce.ts';
-import { readSweepResults } from '../result-file.ts';
-import { keptTrial, UnknownScenarioFile } from '../result-folder.ts';
-import { parseCount } from '../seeds.ts';
-import { Workers } from '../work/workers.ts';
-import { writeAside } from '../write-aside.ts';
 import { replay } from './replay.ts';
 
 export interface ReportFlags {

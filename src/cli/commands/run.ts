@@ -1,27 +1,27 @@
 /** `ordeal run`: scenarios over seeds, a verdict for each, files and reports. */
-import { about } from '../about.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { claimFolder } from '../folder-claim.ts';
-import { interruption } from '../interruption.ts';
-import type { JobResult } from '../job.ts';
-import { checkLatest } from '../output.ts';
-import { scenarioFile, scenariosOfProject } from '../scenarios.ts';
-import { isCheckout } from '../self.ts';
-import { conduct } from '../sweep/conduct.ts';
-import { type Extent, extentsOf } from '../sweep/jobs.ts';
-import { checkJournalVersion, readJournal, type Unfinished } from '../sweep/journal.ts';
+import { about } from '../../sweep/about.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { interruption } from '../../sweep/interruption.ts';
+import { claimFolder } from '../../sweep/results/folder-claim.ts';
+import { checkLatest } from '../../sweep/results/output.ts';
+import { conduct } from '../../sweep/run/conduct.ts';
+import { type Extent, extentsOf } from '../../sweep/run/jobs.ts';
+import { checkJournalVersion, readJournal, type Unfinished } from '../../sweep/run/journal.ts';
 import {
   failedExtents,
   filesOfFailed,
   type LastFailed,
   readLastFailed,
-} from '../sweep/last-failed.ts';
-import { type ExtentFlags, type RunFlags, settingsOf } from '../sweep/settings.ts';
-import { Troubles } from '../sweep/troubles.ts';
-import { changeIn } from '../sweep/watch.ts';
-import { describe } from '../work/describe.ts';
-import type { DescribedScenario } from '../work/tasks.ts';
-import { Workers } from '../work/workers.ts';
+} from '../../sweep/run/last-failed.ts';
+import { type ExtentFlags, type RunFlags, settingsOf } from '../../sweep/run/settings.ts';
+import { Troubles } from '../../sweep/run/troubles.ts';
+import { changeIn } from '../../sweep/run/watch.ts';
+import { scenarioFile, scenariosOfProject } from '../../sweep/scenarios.ts';
+import { isCheckout } from '../../sweep/self.ts';
+import { describe } from '../../sweep/workers/describe.ts';
+import type { JobResult } from '../../sweep/workers/job.ts';
+import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
 
 /** Runs and returns the exit code. Throws a UsageError. */
 export async function run(names: readonly string[], flags: RunFlags): Promise<number> {

@@ -15,11 +15,11 @@ import { disturbedNode } from '../../live/node/node.ts';
 import { realHost } from '../../real/host.ts';
 import { LockedError, lockDirectory } from '../../real/lock.ts';
 import { isWindows } from '../../real/windows.ts';
-import { exitCode, UsageError } from '../exit.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { entryFile } from '../../sweep/self.ts';
+import { sendSignal } from '../../sweep/workers/send-signal.ts';
 import { checkNotServed, checkPorts, type LocalCluster, localCluster } from '../local-cluster.ts';
 import { untilReady } from '../readiness.ts';
-import { entryFile } from '../self.ts';
-import { sendSignal } from '../send-signal.ts';
 
 export interface ServeFlags {
   readonly brokers: string;

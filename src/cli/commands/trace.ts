@@ -3,10 +3,10 @@ import { jepsenHistory, operationInEdn } from '../../report/export/jepsen.ts';
 import { Perfetto } from '../../report/export/perfetto.ts';
 import { ShiViz } from '../../report/export/shiviz.ts';
 import { traceLine } from '../../report/trace.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { readHistory } from '../../sweep/results/pages/run-files.ts';
+import { readTraceFile } from '../../sweep/results/trace-file.ts';
 import { type TraceRecord, type TraceSort, traceSorts } from '../../trial/trace/record.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { readHistory } from '../pages/run-files.ts';
-import { readTraceFile } from '../trace-file.ts';
 import { traceTimeOf } from '../trace-time.ts';
 
 export interface TraceFlags {

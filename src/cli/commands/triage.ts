@@ -1,10 +1,10 @@
 /** `ordeal triage`: the failures that the store knows, and which of them nobody wants to hear of. */
 import { join } from 'node:path';
 import { counted, inShort, table } from '../../report/format.ts';
-import { about } from '../about.ts';
-import { exitCode, UsageError } from '../exit.ts';
-import { reproduceCommand } from '../reproduce.ts';
-import { addNote, type Known, readStore, storeFolder } from '../triage/store.ts';
+import { about } from '../../sweep/about.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { addNote, type Known, readStore, storeFolder } from '../../sweep/triage/store.ts';
 
 export interface TriageFlags {
   readonly mute?: string;

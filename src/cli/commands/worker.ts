@@ -1,9 +1,9 @@
 /** `ordeal worker`: runs trials of whatever sweep hands them out over a queue. */
 import { counted } from '../../report/format.ts';
-import { exitCode } from '../exit.ts';
-import { interruption } from '../interruption.ts';
-import { openEngine } from '../queue/engine.ts';
-import { takeChunks } from '../queue/take-chunks.ts';
+import { exitCode } from '../../sweep/exit.ts';
+import { interruption } from '../../sweep/interruption.ts';
+import { openEngine } from '../../sweep/queue/engine.ts';
+import { takeChunks } from '../../sweep/queue/take-chunks.ts';
 import { workersOf } from './hunt.ts';
 
 export interface WorkerFlags {

@@ -1,8 +1,8 @@
 /** Writes files into a project. It never overwrites one, but it adds a section to AGENTS.md. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { UsageError } from '../exit.ts';
-import { packageRoot } from '../self.ts';
+import { UsageError } from '../../sweep/exit.ts';
+import { packageRoot } from '../../sweep/self.ts';
 
 const templates = join(packageRoot, 'templates');
 const forAgents = 'AGENTS.md';

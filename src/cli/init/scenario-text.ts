@@ -1,5 +1,5 @@
 /** The source of a scenario for a service whose topics are known. */
-import type { Discovered, Output } from './discover.ts';
+import type { Discovered, Output } from '../../sweep/workers/discover.ts';
 
 export interface Written {
   readonly name: string;

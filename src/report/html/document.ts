@@ -1,7 +1,7 @@
 /** The frame of every page: one file that asks nobody for anything. */
 import { html, Markup } from './markup.ts';
 
-/** What the build makes of `src/page`. */
+/** What the build makes of `src/report/browser`. */
 export interface PageAssets {
   readonly script: string;
   readonly style: string;

@@ -4,7 +4,7 @@
  * machine and process.
  */
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
-import type { SourceSite } from '../../foreign/probe/probe.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Change } from './operations.ts';
 
 export type { SourceSite };

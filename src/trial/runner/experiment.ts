@@ -6,10 +6,10 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
-import { spinning } from '../../foreign/process/spinning.ts';
 import type { ClientRules } from '../../kafka/client/rules.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import { listenToRpc, type RpcEvent } from '../../kafka/rpc/tap.ts';
+import { spinning } from '../../node-runtime/process/spinning.ts';
 import { EscapeError } from '../../sim/guard.ts';
 import { longestTailUs } from '../../sim/latency.ts';
 import { SimRandom } from '../../sim/random.ts';

@@ -4,8 +4,8 @@
  */
 
 import { microsToMs } from '../../base/time.ts';
-import { resolve } from '../../foreign/loader/resolve.ts';
 import type { Program } from '../../host/host.ts';
+import { resolve } from '../../node-runtime/loader/resolve.ts';
 import { MemberRecorder, sendRecorder } from '../clients/workload-module.ts';
 import type { GroupMember } from '../groups/group.ts';
 import { InvalidInputError, type Scenario } from '../scenario/scenario.ts';
@@ -30,12 +30,12 @@ export function checkClient({ workload: { client } }: Pick<Scenario, 'workload'>
 
 export class ForeignClients {
   readonly #experiment: Experiment;
-  readonly #nodeProgram: typeof import('../../foreign/node-program.ts').nodeProgram;
+  readonly #nodeProgram: typeof import('../../node-runtime/node-program.ts').nodeProgram;
   #sessions = 0;
 
   private constructor(
     experiment: Experiment,
-    nodeProgram: typeof import('../../foreign/node-program.ts').nodeProgram,
+    nodeProgram: typeof import('../../node-runtime/node-program.ts').nodeProgram,
   ) {
     this.#experiment = experiment;
     this.#nodeProgram = nodeProgram;
@@ -44,7 +44,7 @@ export class ForeignClients {
   /** Null where the clients are ours. */
   static async of(experiment: Experiment): Promise<ForeignClients | null> {
     if (experiment.plan.workload.client === undefined) return null;
-    const { nodeProgram } = await import('../../foreign/node-program.ts');
+    const { nodeProgram } = await import('../../node-runtime/node-program.ts');
     return new ForeignClients(experiment, nodeProgram);
   }
 

@@ -4,8 +4,8 @@
  */
 import { sometimes } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
-import { checkImports } from '../../foreign/loader/check-imports.ts';
 import type { Program } from '../../host/host.ts';
+import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { ProcessEvent } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
@@ -183,7 +183,7 @@ class Instance {
     const trial = this.#trial();
     if (program !== undefined) return (host) => program(host, trial);
     // Loaded where it is needed: it brings a whole runtime with it.
-    const { nodeProgram } = await import('../../foreign/node-program.ts');
+    const { nodeProgram } = await import('../../node-runtime/node-program.ts');
     const brokers = Object.fromEntries(
       brokerVariables.map((one) => [one, trial.brokers.join(',')]),
     );

@@ -2,7 +2,7 @@
  * One trial: warm-up, chaos, healing, calm, final reading, verdict. Everything in it is decided by
  * scenario, seed and plan; the result and its digest are the same each time and on each runtime.
  */
-import { stopTrackingSites } from '../../foreign/probe/current-site.ts';
+import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
 import type { Scenario } from '../scenario/scenario.ts';
 import { conclude, type TrialOutcome } from './conclude.ts';
 import { EndsEarly, Experiment, type TrialOptions } from './experiment.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rulesOf } from '../../../src/cli/job.ts';
-import { Dissent } from '../../../src/cli/museum/dissent.ts';
+import { Dissent } from '../../../src/sweep/bugs/dissent.ts';
+import { rulesOf } from '../../../src/sweep/workers/job.ts';
 import { exhibits } from '../../../src/trial/museum/registry.ts';
 import { runTrial, type TrialOptions } from '../../../src/trial/runner/trial.ts';
 import { scenario } from '../../../src/trial/scenario/scenario.ts';

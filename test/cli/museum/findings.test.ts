@@ -4,9 +4,9 @@ import {
   isKnown,
   keepFindings,
   readFindings,
-} from '../../../src/cli/museum/findings.ts';
-import { Tour } from '../../../src/cli/museum/tour.ts';
-import { Workers } from '../../../src/cli/work/workers.ts';
+} from '../../../src/sweep/bugs/findings.ts';
+import { Tour } from '../../../src/sweep/bugs/tour.ts';
+import { Workers } from '../../../src/sweep/workers/workers.ts';
 import { exhibitOf } from '../../../src/trial/museum/registry.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 

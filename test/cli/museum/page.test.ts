@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Fate, ShrunkFailure } from '../../../src/cli/museum/findings.ts';
-import { type MutationScore, museumPage, type Shown } from '../../../src/cli/museum/page.ts';
+import type { Fate, ShrunkFailure } from '../../../src/sweep/bugs/findings.ts';
+import { type MutationScore, museumPage, type Shown } from '../../../src/sweep/bugs/page.ts';
 import { exhibitOf, exhibits } from '../../../src/trial/museum/registry.ts';
 
 const none: Fate = {

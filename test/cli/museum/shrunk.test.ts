@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
-import { Shrinker } from '../../../src/cli/museum/shrunk.ts';
-import { describe as describeScenario } from '../../../src/cli/work/describe.ts';
-import { Workers } from '../../../src/cli/work/workers.ts';
+import { Shrinker } from '../../../src/sweep/bugs/shrunk.ts';
+import { describe as describeScenario } from '../../../src/sweep/workers/describe.ts';
+import { Workers } from '../../../src/sweep/workers/workers.ts';
 import { parsePlan } from '../../../src/trial/plan/plan.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { sendSignal } from '../../../src/cli/send-signal.ts';
+import { sendSignal } from '../../../src/sweep/workers/send-signal.ts';
 import { ScenarioFolder, type Started } from '../scenario-folder.ts';
 
 const isThere = spawnSync('redis-server', ['--version']).status === 0;

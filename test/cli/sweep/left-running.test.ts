@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { sendSignal } from '../../../src/cli/send-signal.ts';
+import { sendSignal } from '../../../src/sweep/workers/send-signal.ts';
 import { captured } from '../captured.ts';
 import { ScenarioFolder, scenarios } from '../scenario-folder.ts';
 

@@ -2,13 +2,13 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { JobResult } from '../../../src/cli/job.ts';
-import { shortener } from '../../../src/cli/sweep/brief.ts';
-import { idleKinds } from '../../../src/cli/sweep/idle.ts';
-import { countOf, extentsOf, idOfJob, jobsOf } from '../../../src/cli/sweep/jobs.ts';
-import { Journal, readJournal } from '../../../src/cli/sweep/journal.ts';
-import { readLastFailed } from '../../../src/cli/sweep/last-failed.ts';
-import { settingsOf } from '../../../src/cli/sweep/settings.ts';
+import { shortener } from '../../../src/sweep/run/brief.ts';
+import { idleKinds } from '../../../src/sweep/run/idle.ts';
+import { countOf, extentsOf, idOfJob, jobsOf } from '../../../src/sweep/run/jobs.ts';
+import { Journal, readJournal } from '../../../src/sweep/run/journal.ts';
+import { readLastFailed } from '../../../src/sweep/run/last-failed.ts';
+import { settingsOf } from '../../../src/sweep/run/settings.ts';
+import type { JobResult } from '../../../src/sweep/workers/job.ts';
 import { failed, passed } from '../../report/records.ts';
 import { captured } from '../captured.ts';
 

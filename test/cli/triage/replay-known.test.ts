@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { outcomeOf } from '../../../src/cli/triage/replay-known.ts';
-import type { Seen } from '../../../src/cli/triage/store.ts';
+import { outcomeOf } from '../../../src/sweep/triage/replay-known.ts';
+import type { Seen } from '../../../src/sweep/triage/store.ts';
 import { signatureOf } from '../../../src/trial/shrink/signature.ts';
 import { failed } from '../../report/records.ts';
 

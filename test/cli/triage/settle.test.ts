@@ -2,10 +2,10 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { Failures } from '../../../src/cli/triage/failures.ts';
-import { type Settling, settle } from '../../../src/cli/triage/settle.ts';
-import { addNote, readStore } from '../../../src/cli/triage/store.ts';
 import { outcomeOf } from '../../../src/report/outcome.ts';
+import { Failures } from '../../../src/sweep/triage/failures.ts';
+import { type Settling, settle } from '../../../src/sweep/triage/settle.ts';
+import { addNote, readStore } from '../../../src/sweep/triage/store.ts';
 import { parsePlan } from '../../../src/trial/plan/plan.ts';
 import { end, failed } from '../../report/records.ts';
 

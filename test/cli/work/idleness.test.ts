@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { idleIn, processorSecondsOf } from '../../../src/cli/work/idleness.ts';
+import { idleIn, processorSecondsOf } from '../../../src/sweep/workers/idleness.ts';
 
 describe('a second without progress', () => {
   it('counts whole for a worker that says so, and for one that works without an end', () => {

@@ -1,7 +1,12 @@
 /** The recording endpoint of a flow: an HTTP/1.1 server that notes each request and responds. */
-import { headersOf, type MessageHead, MessageParser } from '../../../foreign/modules/http/parse.ts';
+
 import type { Program } from '../../../host/host.ts';
 import type { Connection, ConnectionHandler } from '../../../host/network.ts';
+import {
+  headersOf,
+  type MessageHead,
+  MessageParser,
+} from '../../../node-runtime/modules/http/parse.ts';
 import { allEndsOf, type End, isCallOf } from './ends.ts';
 import type { Flow, HttpCall } from './flow.ts';
 

@@ -1,5 +1,5 @@
 /** Reads the records of a load from a JSON Lines file. */
-import { readDataFile } from '../../../foreign/loader/package-files.ts';
+import { readDataFile } from '../../../node-runtime/loader/package-files.ts';
 import { type EncodedRecord, encodeRecord, isLoadRecord } from './load.ts';
 
 const mostBytes = 64 * 1024 * 1024;

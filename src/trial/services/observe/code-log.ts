@@ -4,7 +4,7 @@
  */
 import type { Micros } from '../../../base/ids.ts';
 import { secondsToMicros } from '../../../base/time.ts';
-import type { CodeProbe, ProbedProcess, SourceSite } from '../../../foreign/probe/probe.ts';
+import type { CodeProbe, ProbedProcess, SourceSite } from '../../../node-runtime/probe/probe.ts';
 
 export interface Thrown {
   readonly atUs: Micros;

@@ -1,6 +1,6 @@
 /** What is known about one process of a service. The observers write it; the checks read it. */
 import type { Micros, Offset } from '../../../base/ids.ts';
-import type { Crash } from '../../../foreign/probe/probe.ts';
+import type { Crash } from '../../../node-runtime/probe/probe.ts';
 import type { SourceSite } from '../../history/observed.ts';
 import { CodeLog } from './code-log.ts';
 

@@ -1,7 +1,7 @@
 /** Collects the steps that lead to one violation of a service. They become its evidence. */
 import type { Micros } from '../../../base/ids.ts';
 import { microsToMs } from '../../../base/time.ts';
-import { readText } from '../../../foreign/loader/package-files.ts';
+import { readText } from '../../../node-runtime/loader/package-files.ts';
 import type { Proof } from '../../checkers/contract.ts';
 import type { CommitEvent, ProduceEvent, SourceSite } from '../../history/observed.ts';
 import type { ServiceStep, SourceExcerpt, StepFacts, WriteFate } from '../../history/steps.ts';

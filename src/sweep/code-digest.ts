@@ -1,0 +1,138 @@
+/**
+ * Digests that show whether two machines, or two runs, test the same code. They depend on contents
+ * only, not on where the project is checked out.
+ *
+ * Sources are scanned as text: every quoted import specifier and every quoted name of an existing
+ * file counts. A path that a program computes at run time is not found.
+ */
+import { createHash, type Hash } from 'node:crypto';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, resolve as resolvePath, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { isFile, readText, realPath } from '../node-runtime/loader/package-files.ts';
+import { packageAround, resolve } from '../node-runtime/loader/resolve.ts';
+import type { Scenario } from '../trial/scenario/scenario.ts';
+import { packageRoot, stockFolder } from './self.ts';
+
+const specifiers = /\b(?:from|import|require)\s*(?:\(\s*)?['"`]([^'"`\s]{1,300})['"`]/g;
+const fileNames = /['"`]([\w./-]{0,300}\.[a-z]\w{0,9})['"`]/gi;
+const sourceName = /\.[cm]?[jt]sx?$/;
+/** Of a larger data file only the size counts. */
+const mostDataBytes = 64 * 1_048_576;
+
+/** A process keeps the modules that it has loaded, so it also keeps their digest. */
+const digests = new Map<string, string>();
+
+/** Covers the scenario's values, its file, its services, their imports and package versions. */
+export function scenarioDigest(file: string, scenario: Scenario): string {
+  const known = digests.get(file);
+  if (known !== undefined) return known;
+  const walk = new Walk();
+  for (const value of Object.values(scenario)) walk.hash.update(portable(value));
+  if (dirname(file) !== stockFolder) walk.file(file);
+  const entries = Object.values(scenario.machines).map(({ entry }) => entry);
+  const data = scenario.load.map((load) => load.file);
+  for (const given of [...entries, ...data]) {
+    const text = String(given ?? '');
+    if (text !== '') walk.file(text.startsWith('file:') ? fileURLToPath(text) : resolvePath(text));
+  }
+  const digest = walk.hash.digest('hex').slice(0, 16);
+  digests.set(file, digest);
+  return digest;
+}
+
+/** Values can come from the environment, so they count in addition to the source text. */
+function portable(value: unknown): string {
+  try {
+    const text = JSON.stringify(value, (key, one) =>
+      ['entry', 'cwd', 'file'].includes(key) ? undefined : one,
+    );
+    return String(text).replaceAll(process.cwd(), '.');
+  } catch {
+    return 'not JSON';
+  }
+}
+
+const ownFolders = ['src', join('dist', 'src')].map((name) => join(packageRoot, name) + sep);
+
+class Walk {
+  readonly hash: Hash = createHash('sha256');
+  readonly #seen = new Set<string>();
+
+  file(given: string): void {
+    try {
+      this.#file(given);
+    } catch {
+      // If a trial needs this file, it reports the error.
+      this.hash.update('\0unreadable');
+    }
+  }
+
+  #file(given: string): void {
+    if (!isFile(given)) return;
+    const path = realPath(given);
+    if (ownFolders.some((folder) => path.startsWith(folder)) || !this.#isNew(path)) return;
+    const directory = packageAround(path)?.directory;
+    if (path.includes(`${sep}node_modules${sep}`)) {
+      this.hash.update(readText(path));
+      if (directory !== undefined) this.#package(directory);
+    } else if (sourceName.test(path)) this.#source(path, directory ?? dirname(path));
+    else {
+      const { size } = statSync(path);
+      this.hash.update(`\0${size}\0`).update(size > mostDataBytes ? '' : readFileSync(path));
+    }
+  }
+
+  #source(path: string, root: string): void {
+    // The loader's cache makes sure that trials of this process run the text that is hashed here.
+    const text = readText(path);
+    this.hash.update(`\0${text.length}\0${text}`);
+    for (const [, specifier] of text.matchAll(specifiers)) {
+      if (/^(dotenv|@nestjs\/config)(\/|$)/.test(specifier!)) this.file(join(root, '.env'));
+      if (!/^ordeal(\/|$)/.test(specifier!)) this.file(resolved(specifier!, path));
+    }
+    for (const [, name] of text.matchAll(fileNames)) {
+      if (name!.startsWith('/')) continue;
+      for (const base of [dirname(path), root]) this.file(resolvePath(base, name!));
+    }
+    this.file(join(root, 'tsconfig.json'));
+  }
+
+  /** The installed version of a package, and of everything that it depends on. */
+  #package(folder: string): void {
+    const directory = realpathSync(folder);
+    if (!this.#isNew(directory)) return;
+    const { name, version, dependencies } = JSON.parse(readText(join(directory, 'package.json')));
+    this.hash.update(`\0${name}@${version}`);
+    // A package.json without a name only sets the module type of a subfolder.
+    const outer = name === undefined ? packageAround(directory)?.directory : undefined;
+    if (outer !== undefined) this.#package(outer);
+    for (const dependency of Object.keys(dependencies ?? {})) {
+      const found = installed(dependency, directory);
+      if (found !== null) this.#package(found);
+    }
+  }
+
+  #isNew(path: string): boolean {
+    return this.#seen.size < this.#seen.add(path).size;
+  }
+}
+
+/** Empty for a built-in module, and for text that only looks like an import. */
+function resolved(specifier: string, from: string): string {
+  for (const way of ['import', 'require'] as const) {
+    try {
+      const found = resolve(specifier, from, way);
+      return found.is === 'file' ? found.path : '';
+    } catch {
+      // It may resolve the other way.
+    }
+  }
+  return '';
+}
+
+function installed(name: string, from: string): string | null {
+  const directory = join(from, 'node_modules', name);
+  if (existsSync(join(directory, 'package.json'))) return directory;
+  return dirname(from) === from ? null : installed(name, dirname(from));
+}

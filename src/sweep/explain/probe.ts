@@ -1,0 +1,42 @@
+/** The worker's side of an explanation: one changed plan, or one other future, tried. */
+import type { Outcome } from '../../trial/explain/needs.ts';
+import type { Plan } from '../../trial/plan/plan.ts';
+import type { PropertyName } from '../../trial/properties/registry.ts';
+import type { TrialOptions } from '../../trial/runner/trial.ts';
+import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+import { loadScenario } from '../scenarios.ts';
+import { rulesOf, timedTrial, type Watch } from '../workers/job.ts';
+
+export interface Probe {
+  /** Path of the scenario's file. */
+  readonly scenario: string;
+  readonly seed: string;
+  readonly plan: Plan;
+  readonly bug: string | null;
+  /** The property that the failure breaks. */
+  readonly property: PropertyName;
+  readonly future: TrialOptions['future'];
+}
+
+/** Whether the promise breaks. */
+export async function probe(given: Probe, watch?: Watch): Promise<Outcome> {
+  const { seed, plan, future, property } = given;
+  const { scenario } = await loadScenario(given.scenario);
+  const alike = losses.includes(property) ? losses : [property];
+  const options = { plan, watch, future: future ?? null, ...rulesOf(given.bug) };
+  // Beyond the promise only what the scenario asks for is judged: so each is asked for in turn.
+  const asked = scenario.breaks === undefined ? [undefined] : alike;
+  try {
+    for (const breaks of asked) {
+      const { record } = await timedTrial({ ...scenario, breaks }, seed, options);
+      if (record.violations.some((one) => alike.includes(one.property))) return 'breaks';
+    }
+    return 'holds';
+  } catch (error) {
+    if (error instanceof InvalidInputError) return 'impossible';
+    throw error;
+  }
+}
+
+/** One cause: which of them a lost write breaks depends on what was read behind it, and is left. */
+const losses: readonly PropertyName[] = ['lost-write', 'acked-not-lost'];

@@ -1,0 +1,116 @@
+/**
+ * Keeps what runs gave: `reports/<scenario>/<seed>/` with plan, result and history, below it
+ * `replay/` with those of its latest replay, and `reports/latest/` with the newest sweep's reports.
+ * What cannot be kept is told, and takes nothing else with it.
+ */
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { DigestRecording } from '../../sim/trace.ts';
+import type { History } from '../../trial/history/history.ts';
+import { eventAsJson } from '../../trial/history/observed.ts';
+import type { Plan } from '../../trial/plan/plan.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import { UsageError } from '../exit.ts';
+import { plainName } from '../files/plain-name.ts';
+import { problemOf } from '../files/problem.ts';
+import { writeAside } from '../files/write-aside.ts';
+import { historyVersion } from './history-file.ts';
+import { planText } from './plan-file.ts';
+import { resultText } from './result-file.ts';
+
+/** A seed that decides as an exhibit of the museum does is another trial. */
+export const runFolder = (
+  directory: string,
+  scenario: string,
+  seed: string,
+  bug: string | null = null,
+): string =>
+  join(directory, plainName(scenario), plainName(bug === null ? seed : `${seed}-${bug}`));
+
+export const replayFolder = (...trial: Parameters<typeof runFolder>): string =>
+  join(runFolder(...trial), 'replay');
+
+export const planName = 'plan.json';
+/** Beside it, when it was shrunk. */
+export const smallestName = 'plan.min.json';
+
+export const resultName = 'result.json';
+
+/** What came of a trial, and the name or path by which its scenario is found again. */
+export interface KeptRun {
+  readonly file: string;
+  readonly record: RunRecord;
+  readonly plan: Plan;
+  /** The trial ended at its first violation, so a replay has another digest. */
+  readonly stoppedEarly?: boolean;
+}
+
+/** Plan and result, as files of a folder. */
+export const filesOf = ({ file, record, plan, stoppedEarly }: KeptRun): Record<string, string> => ({
+  [planName]: planText(plan, stoppedEarly ? '' : record.digest),
+  [resultName]: resultText(file, record),
+});
+
+/** Returns why the files could not be kept; null when they are. */
+export function saveRun(folder: string, run: KeptRun, history: History): string | null {
+  return writeAside(folder, {
+    ...filesOf(run),
+    'history.jsonl.gz': gzipSync(historyLines(history), { level: 1 }),
+  });
+}
+
+export function saveDigests(file: string, digests: DigestRecording): void {
+  writeFileSync(file, digests.toBytes());
+}
+
+/** One JSON value a line: a header, all sends, then all polls, then the final reads. */
+function historyLines(history: History): string {
+  const lines = [
+    JSON.stringify({ type: 'history', version: historyVersion }),
+    ...history.sends.map((send) => JSON.stringify({ type: 'send', ...send })),
+    ...history.polls.map((poll) => JSON.stringify({ type: 'poll', ...poll })),
+    ...history.operations.all.map((one) => JSON.stringify({ type: 'operation', ...one })),
+    ...history.views.map((view) => JSON.stringify({ type: 'broker-view', ...view })),
+    ...history.finalReads.map((read) => JSON.stringify({ type: 'final-read', ...read })),
+    // The built-in workload alone is already described by its sends and polls.
+    ...(history.othersWrite ? history.observed.events : []).map((event) =>
+      JSON.stringify({ type: 'observed', ...eventAsJson(event) }),
+    ),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** The one name beside those of scenarios in the folder of results. */
+export const latest = 'latest';
+
+/** Throws a UsageError where the place of the newest sweep's files is taken by something else. */
+export function checkLatest(directory: string): void {
+  const folder = join(directory, latest);
+  const found = statSync(folder, { throwIfNoEntry: false });
+  if (found === undefined || found.isDirectory()) return;
+  throw new UsageError(
+    `--output-dir: ${folder} is a file, but the latest results go there: move it, or use ` +
+      'another directory',
+  );
+}
+
+/**
+ * Puts the newest sweep's files, such as `results.json`, into `<directory>/latest/`, in place of
+ * the last one's. Returns why that could not be done; null when it was.
+ */
+export function saveLatest(
+  directory: string,
+  files: Readonly<Record<string, string>>,
+): string | null {
+  const folder = join(directory, latest);
+  const problem = writeAside(folder, files);
+  if (problem !== null) return problem;
+  try {
+    for (const name of readdirSync(folder))
+      if (!Object.hasOwn(files, name)) rmSync(join(folder, name), { recursive: true, force: true });
+    return null;
+  } catch (error) {
+    return problemOf(error);
+  }
+}

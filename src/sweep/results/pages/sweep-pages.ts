@@ -1,0 +1,81 @@
+/**
+ * Pages for the failures of a sweep. Its trials ran untraced; each that gets a page runs again with
+ * a trace, which determinism makes the same trial.
+ */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { distinctFailures } from '../../../report/html/sweep-page.ts';
+import type { Reproduce } from '../../../report/reporter.ts';
+import type { RunRecord } from '../../../trial/runner/result.ts';
+import { makeFolder } from '../../files/make-folder.ts';
+import { problemOf } from '../../files/problem.ts';
+import { describe } from '../../workers/describe.ts';
+import type { Workers } from '../../workers/workers.ts';
+import { replayFolder, runFolder } from '../output.ts';
+import { keptTrial } from '../result-folder.ts';
+import { pageName, writeFailurePage } from './failure-file.ts';
+
+export interface PagesWanted {
+  readonly directory: string;
+  readonly records: readonly RunRecord[];
+  readonly most: number;
+  readonly reproduce: Reproduce;
+}
+
+/** One of each distinct failure first, then others, until there are enough. */
+export function chosenForPages(records: readonly RunRecord[], most: number): RunRecord[] {
+  const groups = distinctFailures(records.filter(({ violations }) => violations.length > 0));
+  const firsts = groups.map(([first]) => first!);
+  const others = groups.flatMap(([, ...rest]) => rest.filter(({ verdict }) => verdict === 'fail'));
+  return [...firsts, ...others].slice(0, most);
+}
+
+export const replayDiffered = 'the replay differed from the original run';
+
+export interface Written {
+  readonly record: RunRecord;
+  readonly page: string;
+  /** Why there is none; null where there is. */
+  readonly problem: string | null;
+}
+
+/** Tells of each page as soon as it stands. */
+export async function* writePages(workers: Workers, wanted: PagesWanted): AsyncGenerator<Written> {
+  for (const record of chosenForPages(wanted.records, wanted.most)) {
+    const { scenario, seed } = record;
+    const folder = replayFolder(wanted.directory, scenario, seed);
+    yield { record, page: join(folder, pageName), problem: await pageFor(workers, wanted, record) };
+  }
+}
+
+async function pageFor(
+  workers: Workers,
+  { directory, reproduce }: PagesWanted,
+  record: RunRecord,
+): Promise<string | null> {
+  const { scenario: name, seed } = record;
+  const kept = keptTrial(runFolder(directory, name, seed));
+  if (kept === null) return `the results of seed ${seed} were not saved`;
+  const folder = replayFolder(directory, name, seed);
+  const trace = join(folder, '.trace.jsonl');
+  try {
+    makeFolder(folder);
+    const asRun = { bug: null, digestsFile: null };
+    const job = { scenario: kept.scenario, name, seed, plan: kept.plan, trace, folder, ...asRun };
+    const again = await workers.ask(0, 'replay', job);
+    if (again.record.digest !== record.digest) return replayDiffered;
+    if (again.unsaved !== null) return again.unsaved;
+    const { summary } = await describe(workers, kept.scenario);
+    return await writeFailurePage({
+      record: again.record,
+      folder,
+      trace,
+      reproduce: reproduce(record),
+      summary,
+    });
+  } catch (error) {
+    return problemOf(error);
+  } finally {
+    rmSync(trace, { force: true });
+  }
+}

@@ -1,0 +1,28 @@
+/** Reads plan files, for the command and the library. */
+import { fileURLToPath } from 'node:url';
+import { type Plan, parseStoredPlan, type StoredPlan } from '../../trial/plan/plan.ts';
+import type { FileAddress } from '../../trial/processes/own-machines.ts';
+import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+import { mebibyte, readTextFile } from '../files/text-file.ts';
+
+/** A plan with the most faults, activities and scripted records is smaller. */
+const mostPlanBytes = 32 * mebibyte;
+
+/** Throws InvalidInputError. */
+export function readStoredPlan(path: string): StoredPlan {
+  let text: string;
+  try {
+    text = readTextFile(path, mostPlanBytes);
+  } catch (error) {
+    throw new InvalidInputError((error as Error).message);
+  }
+  return parseStoredPlan(text, path);
+}
+
+/**
+ * Reads a plan file of this or an earlier release. It may have comments and trailing commas. Throws
+ * InvalidInputError, which names the line and the cause.
+ */
+export function readPlan(file: string | FileAddress): Plan {
+  return readStoredPlan(typeof file === 'string' ? file : fileURLToPath(file.href)).plan;
+}

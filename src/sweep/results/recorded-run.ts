@@ -1,0 +1,126 @@
+/**
+ * Compares a replay with the run that was recorded. A seed and a plan give the same run only with
+ * the same version of Ordeal, the same scenario and the same service code.
+ */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { NewerFormatError } from '../../base/format-version.ts';
+import { printable } from '../../report/printable.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+import { evidenceLine, faultInWords, propertyLabel, violationInWords } from '../../trial/words.ts';
+import { packageVersion } from '../about.ts';
+import { UsageError } from '../exit.ts';
+import { writeAside } from '../files/write-aside.ts';
+import { planName, resultName } from './output.ts';
+import { readStoredPlan } from './read-plan.ts';
+import { readResult } from './result-file.ts';
+
+export interface RecordedRun {
+  /** The file that has the digest. */
+  readonly source: string;
+  readonly ordealVersion: string;
+  readonly digest: string;
+  /** Null if only the plan was kept. */
+  readonly record: RunRecord | null;
+}
+
+/** The field `recorded` of a replay's `result.json`. */
+export interface Comparison extends Omit<RecordedRun, 'record'> {
+  readonly matches: boolean;
+  readonly message: string;
+}
+
+/** Formats 1 and 2 do not record the version. Both releases called themselves this. */
+const unrecordedVersion = '0.1.0';
+
+/** The run that a plan file came from; null if none was recorded. Throws a UsageError. */
+export function runOfPlan(plan: string): RecordedRun | null {
+  // A pipe can be read only once, and the trial needs it.
+  if (!existsSync(plan) || !statSync(plan).isFile()) return null;
+  try {
+    const { digest, ordealVersion = unrecordedVersion } = readStoredPlan(plan).recorded;
+    // A hunt stops a trial at its first violation, so its digest is not that of a whole run.
+    const isOfHunt = /^hunt-\d+$/.test(basename(dirname(resolve(plan))));
+    const beside = basename(plan) === planName && !isOfHunt ? runIn(dirname(plan)) : null;
+    if (digest === undefined || digest === beside?.digest) return beside;
+    return { source: plan, ordealVersion, digest, record: null };
+  } catch (error) {
+    if (error instanceof InvalidInputError) throw new UsageError(`--plan: ${error.message}`);
+    throw error;
+  }
+}
+
+/** The run whose result is in `folder`; null if there is none. */
+export function runIn(folder: string): RecordedRun | null {
+  const source = join(folder, resultName);
+  if (!existsSync(source)) return null;
+  try {
+    const { record, ordealVersion = unrecordedVersion } = readResult(source);
+    return record.digest === '' ? null : { source, ordealVersion, digest: record.digest, record };
+  } catch (error) {
+    // The replay does not need this file, unless a newer release owns the folder.
+    if (!(error instanceof UsageError) || error.cause instanceof NewerFormatError) throw error;
+    process.stderr.write(`ordeal: cannot compare with the recorded run: ${error.message}\n`);
+    return null;
+  }
+}
+
+export function compareRuns(recorded: RecordedRun, now: RunRecord, bug: string | null): Comparison {
+  const { source, ordealVersion, digest } = recorded;
+  const matches = digest === now.digest;
+  const message = matches
+    ? `This run matches the one recorded in ${source}.`
+    : `This run differs from the one recorded in ${source}: its digest is ${now.digest}, ` +
+      `not ${digest}. ${causeOf(recorded, bug)}`;
+  return { source, ordealVersion, digest, matches, message };
+}
+
+function causeOf({ ordealVersion }: RecordedRun, bug: string | null): string {
+  if (ordealVersion !== packageVersion())
+    return (
+      `Ordeal ${ordealVersion} recorded it, and this is ${packageVersion()}. A seed gives the ` +
+      'same run only within one version, and with the same plan, scenario and service code.'
+    );
+  const others = bug === null ? 'or the code of a service' : 'the code of a service or --bug';
+  return `The version of Ordeal is the same, so the plan, the scenario, ${others} has changed.`;
+}
+
+/** A replay that differs cannot show the recorded failure, so this prints what was stored of it. */
+export function comparisonText({ matches, message }: Comparison, recorded: RecordedRun): string {
+  return textOf([message, ...(matches ? [] : recordedLines(recorded))]);
+}
+
+/** Adds the comparison to the result in `folder`. Returns why that failed, or null. */
+export function saveComparison(folder: string, recorded: Comparison): string | null {
+  const result = JSON.parse(readFileSync(join(folder, resultName), 'utf8')) as object;
+  const text = `${JSON.stringify({ ...result, recorded }, null, 2)}\n`;
+  return writeAside(folder, { [resultName]: text });
+}
+
+/** What to print when the plan in `folder` violated nothing. Empty if it never did. */
+export function failureNotRepeated(folder: string): string {
+  const recorded = runIn(folder);
+  if (!recorded?.record?.violations.length) return '';
+  const message = `This run differs from the one recorded in ${recorded.source}.`;
+  return textOf([`${message} ${causeOf(recorded, null)}`, ...recordedLines(recorded)]);
+}
+
+function recordedLines({ record }: RecordedRun): string[] {
+  if (record === null) return [];
+  const { verdict, reason, violations, faults } = record;
+  const firsts = violations.filter(
+    (one, at) => violations.findIndex(({ property }) => property === one.property) === at,
+  );
+  return [
+    `The recorded verdict was: ${verdict}${reason === null ? '' : ` (${reason})`}`,
+    ...firsts.flatMap((one) => [
+      `  ${propertyLabel(one.property)}: ${violationInWords(one)}`,
+      ...one.evidence.map((evidence) => `    ${evidenceLine(evidence)}`),
+    ]),
+    ...(firsts.length === 0 ? [] : faults.map((fault) => `  fault: ${faultInWords(fault)}`)),
+  ];
+}
+
+const textOf = (lines: readonly string[]): string =>
+  lines.map((line) => `${printable(line)}\n`).join('');

@@ -1,0 +1,26 @@
+import { shellWord } from '../../base/shell-word.ts';
+import { commandWords, runtime } from '../self.ts';
+
+/**
+ * The command that runs a seed again, with its plan if that was kept; `scenario` and
+ * `outputDirectory` as the user gave them; `bug`: the exhibit by whose rules it decides.
+ */
+export function reproduceCommand(
+  scenario: string,
+  seed: string,
+  plan: string | null,
+  outputDirectory: string | null,
+  bug: string | null = null,
+): string {
+  const words = [...commandWords[runtime], 'replay', scenario, '--seed', seed];
+  if (plan !== null) words.push('--plan', plan);
+  if (bug !== null) words.push('--bug', bug);
+  if (outputDirectory !== null) words.push('--output-dir', outputDirectory);
+  return words.map(shellWord).join(' ');
+}
+
+/** What goes on with a sweep that was cut off. */
+export function resumeCommand(outputDirectory: string | null): string {
+  const where = outputDirectory === null ? [] : ['--output-dir', outputDirectory];
+  return [...commandWords[runtime], 'run', '--resume', ...where].map(shellWord).join(' ');
+}

@@ -1,0 +1,83 @@
+/**
+ * Writes a trial's `result.json`. Reads it and a sweep's `results.json`, in the format of any
+ * release. Old files are converted in memory and never rewritten.
+ */
+import * as z from 'zod';
+import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
+import { resultVersion, withTexts } from '../../report/json.ts';
+import { givenProblems } from '../../report/outcome.ts';
+import { printable } from '../../report/printable.ts';
+import type { SweepEnd, SweepProblem } from '../../report/reporter.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import { storedRecordOf } from '../../trial/runner/stored-record.ts';
+import { packageVersion } from '../about.ts';
+import { UsageError } from '../exit.ts';
+import { problemOf } from '../files/problem.ts';
+import { mebibyte, readTextFile } from '../files/text-file.ts';
+
+const mostResultBytes = 64 * mebibyte;
+const mostSweepBytes = 256 * mebibyte;
+
+/** `file` is the name or path by which the scenario is found again. */
+export function resultText(file: string, record: RunRecord): string {
+  const header = { version: resultVersion, ordealVersion: packageVersion(), file };
+  return `${JSON.stringify({ ...header, ...record, ...withTexts(record) }, null, 2)}\n`;
+}
+
+const headerSchema = z.object({ file: z.string(), ordealVersion: z.string() }).partial();
+
+/** Format 1 has no `file`, and formats 1 and 2 have no `ordealVersion`. */
+export type StoredResult = z.output<typeof headerSchema> & { readonly record: RunRecord };
+
+/** Throws a UsageError. */
+export function readResult(path: string): StoredResult {
+  return read(path, 'trial', mostResultBytes, (json) => {
+    readFormatVersion(json, path, resultVersion);
+    return { ...headerSchema.parse(json), record: storedRecordOf(json) };
+  });
+}
+
+const listOf = <T>() => z.array(z.custom<T>()).default([]);
+
+const sweepSchema = z.object({
+  version: z.string(),
+  commit: z.string(),
+  runtime: z.string(),
+  cut: z.custom<SweepEnd['cut']>().default(null),
+  runs: z.array(z.unknown()),
+  failures: listOf<SweepEnd['failures'][number]>(),
+  replayed: listOf<SweepEnd['replayed'][number]>(),
+  problems: listOf<SweepProblem>().transform(givenProblems),
+  idle: z.array(z.string()).default([]),
+  differences: z.custom<SweepEnd['differences']>().default(null),
+  coverage: z.custom<SweepEnd['coverage']>().default(null),
+});
+
+export type StoredSweep = Omit<z.output<typeof sweepSchema>, 'runs'> & {
+  readonly records: readonly RunRecord[];
+};
+
+/** Throws a UsageError. */
+export function readSweepResults(path: string): StoredSweep {
+  return read(path, 'sweep', mostSweepBytes, (json) => {
+    // Here `version` has always been the version of the package.
+    const { formatVersion: version } = Object(json) as { formatVersion?: unknown };
+    if (version !== undefined) readFormatVersion({ version }, path, resultVersion);
+    const { runs, ...sweep } = sweepSchema.parse(json);
+    return { ...sweep, records: runs.map(storedRecordOf) };
+  });
+}
+
+function read<T>(path: string, of: string, mostBytes: number, convert: (json: unknown) => T): T {
+  let json: { version?: unknown; ordealVersion?: unknown } | null = null;
+  try {
+    json = JSON.parse(readTextFile(path, mostBytes).replace(/^\ufeff/, ''));
+    return convert(json);
+  } catch (error) {
+    if (error instanceof NewerFormatError || error instanceof RangeError)
+      throw new UsageError(error.message, { cause: error });
+    const release = json?.ordealVersion ?? json?.version;
+    const by = typeof release === 'string' ? ` (written by ordeal ${printable(release)})` : '';
+    throw new UsageError(`${path}: not a ${of} result${by}: ${problemOf(error)}`);
+  }
+}

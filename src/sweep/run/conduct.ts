@@ -1,0 +1,225 @@
+/** A sweep from its first trial to its end: reports, triage, exit code. */
+
+import { join } from 'node:path';
+import { outcomeOf } from '../../report/outcome.ts';
+import type {
+  Difference,
+  Reproduce,
+  SweepEnd,
+  SweepProblem,
+  SweepStart,
+} from '../../report/reporter.ts';
+import { Tally } from '../../trial/coverage/tally.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import { type About, about } from '../about.ts';
+import { exitCodeOf } from '../exit.ts';
+import { progressLine } from '../progress.ts';
+import { openEngine } from '../queue/engine.ts';
+import { handOut } from '../queue/hand-out.ts';
+import { planName, runFolder } from '../results/output.ts';
+import { assetsFor, tellWhy } from '../results/pages/tell-why.ts';
+import { Reports } from '../results/reports.ts';
+import { reproduceCommand, resumeCommand } from '../results/reproduce.ts';
+import { compareSeeds } from '../seeds.ts';
+import { Failures } from '../triage/failures.ts';
+import { replayKnown } from '../triage/replay-known.ts';
+import { settle } from '../triage/settle.ts';
+import { readStore, storeFolder } from '../triage/store.ts';
+import type { JobResult } from '../workers/job.ts';
+import { runSweep } from '../workers/sweep.ts';
+import type { DescribedScenario } from '../workers/tasks.ts';
+import type { Workers } from '../workers/workers.ts';
+import { shortener } from './brief.ts';
+import { identityOf } from './identity.ts';
+import { idleKinds } from './idle.ts';
+import { countOf, type Extent, idOfJob, jobsOf } from './jobs.ts';
+import { Journal, type Unfinished } from './journal.ts';
+import { type FailedRun, lastFailedFile } from './last-failed.ts';
+import type { Settings } from './settings.ts';
+import type { Troubles } from './troubles.ts';
+
+export interface Prepared {
+  readonly extents: readonly Extent[];
+  readonly settings: Settings;
+  readonly workers: Workers;
+  readonly repeaters: Workers | null;
+  readonly interrupted: AbortSignal;
+  readonly troubles: Troubles;
+  /** What a sweep that is resumed has done, and what this one would be resumed by. */
+  readonly unfinished: Unfinished;
+  /** With `--last-failed`, what had failed. It stays on that list until it passes. */
+  readonly failedBefore: readonly FailedRun[];
+}
+
+export async function conduct(prepared: Prepared): Promise<number> {
+  const { extents, settings, workers, interrupted, troubles, unfinished } = prepared;
+  const { directory, shrinks } = settings;
+  const scenarios = new Map(extents.map(({ scenario }) => [scenario.name, scenario]));
+  const made = about();
+  const { commit } = made;
+  const sum = new Sum(settings, unfinished.results);
+  const reproduce = reproducer(scenarios, settings, sum);
+  const assets = await assetsFor(settings.reporters);
+  const reports = new Reports(settings.reporters, directory, reproduce, assets);
+  const folder = storeFolder(directory);
+  const known = readStore(folder, troubles.tell);
+  const journal = new Journal(directory, unfinished, (problem) => troubles.notKept(problem));
+  const start = startOf(made, prepared);
+  reports.begin(start);
+  for (const result of unfinished.results) if (result.internal !== null) troubles.add(result);
+  const { tell: onTrouble } = troubles;
+  const triage = { workers, scenarios, folder, known, commit, interrupted, onTrouble };
+  const replayed = await replayKnown(triage, troubles.error);
+  reports.replayed(replayed);
+  const begun = performance.now();
+  await runAll(prepared, { sum, reports, journal });
+  const tookMs = performance.now() - begun;
+  const failures = await settle(sum.failures.all, { ...triage, shrinks, tookMs });
+  const records = inOrder(sum.records, [...scenarios.keys()]);
+  const found: SweepEnd = {
+    records,
+    differences: settings.verifies ? sum.differences : null,
+    failures,
+    replayed,
+    idle: idleKinds(records),
+    coverage: sum.tally?.sum() ?? null,
+    wallMs: performance.now() - begun,
+    outputDirectory: directory,
+    cut: cutOf(prepared, sum),
+    problems: [...troubles.problems, ...untested(prepared, sum)],
+  };
+  const { end, problem } = reports.end(found, lastFailedFile(start, found, prepared.failedBefore));
+  troubles.notKept(problem);
+  // Not before all is told and written: a night's work could be lost in between.
+  if (end.cut === null && problem === null) journal.end();
+  else process.stderr.write(`to resume: ${resumeCommand(settings.outputDir)}\n`);
+  if (settings.keeps !== 'none') await tellWhy(prepared, end, reproduce);
+  return exitCodeOf[outcomeOf(end)];
+}
+
+/** What came of the trials so far. */
+class Sum {
+  readonly records: RunRecord[] = [];
+  readonly differences: Difference[] = [];
+  readonly failures = new Failures();
+  readonly tally: Tally | null;
+  /** Runs whose files are there. */
+  readonly #kept = new Set<string>();
+  failed = 0;
+
+  constructor({ counts }: Settings, results: readonly JobResult[]) {
+    this.tally = counts ? new Tally() : null;
+    for (const result of results) this.add(result);
+  }
+
+  add(result: JobResult): void {
+    const { record, difference, internal, reached, isKept } = result;
+    this.records.push(record);
+    this.failures.add(result);
+    if (isKept) this.#kept.add(idOfJob(record.scenario, record.seed));
+    if (reached !== null) this.tally?.add(reached);
+    if (difference !== null) this.differences.push(difference);
+    if (record.verdict === 'fail' || difference !== null || internal !== null) this.failed++;
+  }
+
+  isKept({ scenario, seed }: RunRecord): boolean {
+    return this.#kept.has(idOfJob(scenario, seed));
+  }
+}
+
+interface Telling {
+  readonly sum: Sum;
+  readonly reports: Reports;
+  readonly journal: Journal;
+}
+
+async function runAll(prepared: Prepared, { sum, reports, journal }: Telling): Promise<void> {
+  const { extents, settings, workers, repeaters, interrupted, troubles } = prepared;
+  const { bail, budget, keeps } = settings;
+  const untilMs = performance.now() + budget.wallMs;
+  const done = new Set(sum.records.map(({ scenario, seed }) => idOfJob(scenario, seed)));
+  const total = countOf(extents);
+  const runs = total === null ? null : total - done.size;
+  const progress = progressLine({ runs, wallMs: budget.wallMs });
+  const brief = shortener();
+  try {
+    const sweep = {
+      jobs: jobsOf(extents, settings, done),
+      interrupted,
+      stopped: () => sum.failed >= bail || performance.now() > untilMs,
+      onResult(whole: JobResult) {
+        const result = keeps === 'all' ? whole : brief(whole);
+        sum.add(result);
+        journal.add(result);
+        progress.clear();
+        troubles.add(result);
+        reports.record(result.record);
+        progress.add(result.record, sum.failed);
+      },
+    };
+    const codeOf = (name: string): string => prepared.unfinished.code[name]!;
+    if (settings.queue === null) await runSweep({ ...sweep, workers, repeaters });
+    else await handOut(await openEngine(settings.queue, interrupted), sweep, codeOf);
+  } finally {
+    progress.clear();
+  }
+}
+
+/** Where only the budget ends it, its end is no cut. */
+function cutOf({ extents, interrupted, settings }: Prepared, sum: Sum): SweepEnd['cut'] {
+  if (interrupted.aborted) return 'interrupted';
+  if (sum.failed >= settings.bail && sum.records.length !== countOf(extents))
+    return 'enough failures';
+  const count = countOf(extents);
+  return count === null || sum.records.length >= count ? null : 'out of time';
+}
+
+function startOf(made: About, { extents, settings }: Prepared): SweepStart {
+  const described = extents.map(({ scenario }) => scenario);
+  return {
+    ...made,
+    scenarios: described.map(({ name }) => name),
+    startedMs: Date.now(),
+    runs: countOf(extents),
+    identity: identityOf(described, settings),
+  };
+}
+
+/** A budget may end a sweep early, but a scenario without any trial has not passed. */
+function untested({ extents, interrupted, settings }: Prepared, sum: Sum): SweepProblem[] {
+  if (interrupted.aborted || sum.failed >= settings.bail) return [];
+  const { shard } = settings;
+  if (shard !== null && countOf(extents) === 0) {
+    const message = `no trial ran: shard ${shard.index}/${shard.count} has no seed. Use fewer shards or more seeds`;
+    return [{ kind: 'incomplete', message }];
+  }
+  const tested = new Set(sum.records.map(({ scenario }) => scenario));
+  return extents
+    .filter(({ scenario, seeds }) => seeds?.length !== 0 && !tested.has(scenario.name))
+    .map(({ scenario }) => ({
+      kind: 'incomplete',
+      message: `no trial of ${scenario.name} ran within the budget. Raise --budget`,
+    }));
+}
+
+function reproducer(
+  scenarios: ReadonlyMap<string, DescribedScenario>,
+  { directory, outputDir }: Settings,
+  sum: Sum,
+): Reproduce {
+  return (record, anywhere = false) => {
+    const { scenario, seed } = record;
+    const { asked } = scenarios.get(scenario)!;
+    if (anywhere) return reproduceCommand(asked, seed, null, null);
+    const plan = join(runFolder(directory, scenario, seed), planName);
+    return reproduceCommand(asked, seed, sum.isKept(record) ? plan : null, outputDir);
+  };
+}
+
+/** By scenario, as they were named, then by seed. */
+export function inOrder(records: readonly RunRecord[], scenarios: readonly string[]): RunRecord[] {
+  const order = new Map(scenarios.map((name, index) => [name, index]));
+  return records.toSorted(
+    (a, b) => order.get(a.scenario)! - order.get(b.scenario)! || compareSeeds(a.seed, b.seed),
+  );
+}

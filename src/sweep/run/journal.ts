@@ -1,0 +1,112 @@
+/**
+ * What a sweep has done so far, a line for each trial, so that `--resume` goes on from there, also
+ * after the process was killed. It goes when the sweep is whole.
+ */
+import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { readFormatVersion } from '../../base/format-version.ts';
+import { packageVersion } from '../about.ts';
+import { UsageError } from '../exit.ts';
+import { problemOf } from '../files/problem.ts';
+import { readLimited, readStart } from '../files/read-limited.ts';
+import type { JobResult } from '../workers/job.ts';
+import { recordSchema } from './record-schema.ts';
+import type { ExtentFlags } from './settings.ts';
+
+/** Stored as `formatVersion`, because `version` is that of Ordeal. Version 1 added `code`. */
+const formatVersion = 1;
+const mostMiB = 256;
+
+const headerSchema = z.object({
+  is: z.literal('sweep'),
+  version: z.string(),
+  commit: z.string(),
+  names: z.array(z.string()),
+  flags: z.record(z.string(), z.unknown()),
+  code: z.record(z.string(), z.string()).default({}),
+});
+
+const resultSchema = z.object({ record: recordSchema });
+
+export interface Header {
+  readonly commit: string;
+  /** Scenarios as the user named them. */
+  readonly names: readonly string[];
+  readonly flags: ExtentFlags;
+  /** By scenario name, the digest of the code that produced the results. */
+  readonly code: Readonly<Record<string, string>>;
+}
+
+export interface Unfinished extends Header {
+  readonly results: readonly JobResult[];
+}
+
+const fileIn = (directory: string): string => join(directory, '.unfinished.jsonl');
+
+/** Throws a NewerFormatError if a later release wrote the journal, which must then be kept. */
+export function checkJournalVersion(directory: string): void {
+  const file = fileIn(directory);
+  const [, found] = /"formatVersion":(\d+)/.exec(readStart(file)) ?? [];
+  readFormatVersion({ version: Number(found ?? 0) }, file, formatVersion);
+}
+
+/** What there is to go on from. Throws a UsageError where there is nothing. */
+export function readJournal(directory: string): Unfinished {
+  const file = fileIn(directory);
+  if (!existsSync(file)) throw new UsageError(`--resume: no interrupted run in ${directory}`);
+  checkJournalVersion(directory);
+  const [first, ...lines] = readLimited(file, mostMiB).split('\n');
+  const header = headerSchema.safeParse(parsed(first!));
+  if (!header.success)
+    throw new UsageError(`--resume: ${file} is damaged: delete it and start again`);
+  // The process may have been killed within its last line. A trial without a valid line runs again.
+  const results = lines.map(parsed).filter((line) => resultSchema.safeParse(line).success);
+  const { version, commit, names, flags } = header.data;
+  // A seed means the same run only within one version.
+  const code = version === packageVersion() ? header.data.code : {};
+  return { commit, names, flags: flags as ExtentFlags, code, results: results as JobResult[] };
+}
+
+function parsed(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return null;
+  }
+}
+
+export class Journal {
+  readonly #file: string;
+  readonly #onTrouble: (problem: string) => void;
+
+  /** `results`: those of the sweep that is resumed. */
+  constructor(
+    directory: string,
+    { results, ...header }: Unfinished,
+    onTrouble: (problem: string) => void,
+  ) {
+    this.#file = fileIn(directory);
+    this.#onTrouble = onTrouble;
+    const first = { is: 'sweep', formatVersion, version: packageVersion(), ...header };
+    const lines = [first, ...results].map((one) => `${JSON.stringify(one)}\n`);
+    this.#write(() => writeFileSync(this.#file, lines.join('')));
+  }
+
+  add(result: JobResult): void {
+    this.#write(() => appendFileSync(this.#file, `${JSON.stringify(result)}\n`));
+  }
+
+  /** The sweep is whole. */
+  end(): void {
+    rmSync(this.#file, { force: true });
+  }
+
+  #write(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      this.#onTrouble(problemOf(error));
+    }
+  }
+}

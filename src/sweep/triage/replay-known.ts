@@ -1,0 +1,72 @@
+/** Runs the plans of known failures again, before anything else. */
+
+import { join } from 'node:path';
+import type { Replayed } from '../../report/reporter.ts';
+import { parsePlan } from '../../trial/plan/plan.ts';
+import { breaks } from '../../trial/shrink/signature.ts';
+import { UsageError } from '../exit.ts';
+import { readLimited } from '../files/read-limited.ts';
+import { reproduceCommand } from '../results/reproduce.ts';
+import type { Examined } from '../shrink/attempt.ts';
+import type { Settling } from './settle.ts';
+import { addNote, mostPlanMiB, type Outcome, type Seen } from './store.ts';
+
+/** Those that were seen last; the others wait for `ordeal triage`. */
+const mostReplayed = 50;
+
+export async function replayKnown(
+  settling: Omit<Settling, 'shrinks' | 'tookMs'>,
+  onError: (problem: string) => void,
+): Promise<Replayed[]> {
+  const { workers, scenarios, folder, known, commit, interrupted, onTrouble } = settling;
+  const due = known.filter(({ smallest }) => scenarios.has(smallest.scenario)).slice(-mostReplayed);
+  const results: Replayed[] = [];
+  const queue = [...due.entries()];
+  const drive = async (worker: number): Promise<void> => {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      const [index, { id, smallest, outcome: before, muted }] = next;
+      const { seed, scenario, property, file } = smallest;
+      const path = join(folder, id, smallest.plan);
+      try {
+        const { file: scenarioFile, configuration } = scenarios.get(scenario)!;
+        // The plan holds the configuration of its time: where that was changed, its seed runs.
+        const isOther = ![null, configuration].includes(smallest.configuration);
+        const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
+        const subject = { scenario: scenarioFile, seed, plan, bug: null };
+        const outcome = outcomeOf(await workers.ask(worker, 'examine', subject), smallest);
+        const reproduce = reproduceCommand(file, seed, isOther ? null : path, null);
+        results[index] = { id, scenario, property, outcome, muted, reproduce };
+        const note = { is: 'replayed', at: new Date().toISOString(), commit, outcome } as const;
+        const problem = outcome === before ? null : addNote(folder, id, note);
+        if (problem !== null) onTrouble(problem);
+      } catch (error) {
+        if (interrupted.aborted) return;
+        // A plan that no longer fits its scenario is obsolete. Other errors may hide the failure.
+        const isHarmless = muted !== null || error instanceof UsageError;
+        const remedy = `To forget this failure, delete ${join(folder, id)}`;
+        const report = isHarmless ? onTrouble : onError;
+        report(`could not replay ${id}: ${(error as Error).message}. ${remedy}`);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: workers.count }, (_, index) => drive(index)));
+  return results.filter((one) => one !== undefined);
+}
+
+/**
+ * Fixed means that what led to the failure happened, and the failure did not. Of the marks on the
+ * way half are enough: who mends a cause may well mend what followed from it.
+ */
+export function outcomeOf({ record, atRisk, marks }: Replay, seen: Seen): Outcome {
+  if (breaks(record, seen)) return 'still fails';
+  const effective = record.faults.filter(({ tookEffect }) => tookEffect).length;
+  const passed = seen.marks.filter((mark) => marks.includes(mark)).length;
+  const isReached =
+    record.verdict !== 'inconclusive' &&
+    effective >= seen.effective &&
+    (!seen.atRisk || atRisk.includes(seen.property)) &&
+    passed * 2 >= seen.marks.length;
+  return isReached ? 'fixed' : 'no longer reached';
+}
+
+type Replay = Pick<Examined, 'record' | 'atRisk' | 'marks'>;

@@ -1,0 +1,200 @@
+/**
+ * What a sweep says of its failures in the end: a line for each distinct one. One that the store
+ * does not know is shrunk, as far as there is time, and kept there.
+ */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { combined } from '../../report/merge.ts';
+import { type DistinctFailure, runKey } from '../../report/reporter.ts';
+import type { Plan } from '../../trial/plan/plan.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import type { Signature } from '../../trial/shrink/signature.ts';
+import { storyOf } from '../../trial/shrink/story.ts';
+import { propertyLabel } from '../../trial/words.ts';
+import { reproduceCommand } from '../results/reproduce.ts';
+import { shrinkingLine } from '../shrink/progress.ts';
+import { shrinkFailure } from '../shrink/shrink-failure.ts';
+import type { DescribedScenario } from '../workers/tasks.ts';
+import type { Workers } from '../workers/workers.ts';
+import { type Alike, keyOf } from './failures.ts';
+import { addNote, addPlan, type Known, type Seen } from './store.ts';
+
+export interface Settling {
+  readonly workers: Workers;
+  /** By name. */
+  readonly scenarios: ReadonlyMap<string, DescribedScenario>;
+  /** The store's folder, and what it knew before the sweep. */
+  readonly folder: string;
+  readonly known: readonly Known[];
+  readonly commit: string;
+  /** Whether what is new is shrunk. */
+  readonly shrinks: boolean;
+  /** What the trials took: a tenth of it may go into shrinking. */
+  readonly tookMs: number;
+  readonly interrupted: AbortSignal;
+  onTrouble(problem: string): void;
+}
+
+/** For all failures together; a night of trials is worth more than a minute. */
+const leastShrinkingMs = 60_000;
+const mostRuns = 400;
+
+/** Those of most seeds first; none where it is interrupted. */
+export async function settle(
+  failures: readonly Alike[],
+  settling: Settling,
+): Promise<DistinctFailure[]> {
+  const untilMs = performance.now() + Math.max(leastShrinkingMs, settling.tookMs / 10);
+  const lines = new Map<string, DistinctFailure>();
+  for (const [index, alike] of failures.entries()) {
+    const shareMs = (untilMs - performance.now()) / (failures.length - index);
+    const found = await settleOne(alike, settling, shareMs);
+    if (found === null) return [];
+    const line = found.status === 'muted' ? withMutedRuns(found, alike, settling) : found;
+    const same = lines.get(line.id);
+    lines.set(line.id, same === undefined ? line : combined(same, line));
+  }
+  return [...lines.values()].sort((a, b) => b.seeds - a.seeds);
+}
+
+/** A mute does not cover a trial that also violates a property which is new since the mute. */
+function withMutedRuns(
+  line: DistinctFailure,
+  { scenario, signature, seeds }: Alike,
+  { known, scenarios, onTrouble }: Settling,
+): DistinctFailure {
+  const { mutedWith } = known.find(({ id }) => id === line.id)!;
+  const { allowed } = scenarios.get(scenario)!;
+  const covered = [signature.property, ...allowed, ...(mutedWith ?? [])];
+  const isNew = (property: string): boolean => mutedWith !== null && !covered.includes(property);
+  const mutedRuns = seeds
+    .filter(({ violated }) => !violated.some(isNew))
+    .map(({ seed }) => runKey({ scenario, seed }));
+  const other = seeds.find(({ violated }) => violated.some(isNew));
+  if (other === undefined) return { ...line, mutedRuns };
+  onTrouble(
+    `${line.id} is muted, but ${scenario} seed ${other.seed} also violates ` +
+      `${other.violated.filter(isNew).map(propertyLabel).join(', ')}. To accept that, mute it again`,
+  );
+  return { ...line, status: 'known', mutedRuns };
+}
+
+async function settleOne(
+  alike: Alike,
+  settling: Settling,
+  wallMs: number,
+): Promise<DistinctFailure | null> {
+  const { scenario, signature, record, seeds } = alike;
+  const { folder, commit, known, interrupted } = settling;
+  const key = keyOf(scenario, signature);
+  const isIt = (seen: Seen): boolean => keyOf(seen.scenario, seen as unknown as Signature) === key;
+  const before = known.find(({ first, smallest, last }) => [first, smallest, last].some(isIt));
+  const violated = [...new Set(seeds.flatMap((one) => one.violated))];
+  const now = { at: new Date().toISOString(), commit, seeds: seeds.length, violated };
+  const isShrunk = before !== undefined && before.smallest.story !== null;
+  const found = isShrunk ? null : await smallestOf(alike, settling, wallMs);
+  if (interrupted.aborted) return null;
+  if (before !== undefined && !found?.isShrunk) {
+    const seen: Seen = { ...before.smallest, ...now };
+    keep(settling, before.id, seen);
+    return lineOf(before.id, { ...seen, scenario }, before, settling, record.seed);
+  }
+  const { plan, record: last, atRisk, marks, ...how } = found!;
+  const story = how.isShrunk ? storyOf(plan) : null;
+  // Equal symptoms of two scenarios with their own code are two bugs, whatever faults show them.
+  const { bringsCode } = settling.scenarios.get(scenario)!;
+  const id = before?.id ?? idOf(signature, bringsCode ? scenario : (story ?? scenario));
+  const { name, problem } = addPlan(folder, id, plan);
+  if (problem !== null) settling.onTrouble(problem);
+  const seen: Seen = {
+    is: 'seen',
+    ...now,
+    file: settling.scenarios.get(scenario)!.asked,
+    scenario,
+    ...signature,
+    seed: record.seed,
+    story,
+    plan: name,
+    faults: plan.faults.length,
+    records: plan.workload.script?.length ?? null,
+    effective: last.faults.filter(({ tookEffect }) => tookEffect).length,
+    atRisk,
+    marks: [...marks],
+    configuration: settling.scenarios.get(scenario)!.configuration,
+  };
+  keep(settling, id, seen);
+  const same = known.find((one) => one.id === id);
+  return lineOf(id, seen, same, settling, record.seed);
+}
+
+function keep({ folder, onTrouble }: Settling, id: string, seen: Seen): void {
+  const problem = addNote(folder, id, seen);
+  if (problem !== null) onTrouble(problem);
+}
+
+interface Smallest {
+  readonly plan: Plan;
+  readonly record: RunRecord;
+  readonly isShrunk: boolean;
+  readonly atRisk: boolean;
+  readonly marks: readonly string[];
+}
+
+/** As it failed, where there is no time to shrink it or that cannot be. */
+async function smallestOf(
+  { scenario, plan, record }: Alike,
+  { workers, scenarios, shrinks, interrupted, onTrouble }: Settling,
+  wallMs: number,
+): Promise<Smallest> {
+  const whole = { plan, record, isShrunk: false, atRisk: false, marks: [] };
+  if (!shrinks || wallMs <= 0 || interrupted.aborted || record.violations.length === 0)
+    return whole;
+  const progress = shrinkingLine();
+  const { file } = scenarios.get(scenario)!;
+  const subject = { scenario: file, seed: record.seed, plan, bug: null };
+  try {
+    const limits = { runs: mostRuns, wallMs, interrupted };
+    const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
+    return shrunk === null ? whole : { ...shrunk, isShrunk: true };
+  } catch (error) {
+    if (!interrupted.aborted) {
+      onTrouble(`could not shrink ${scenario} seed ${record.seed}: ${(error as Error).message}`);
+    }
+    return whole;
+  } finally {
+    progress.clear();
+  }
+}
+
+function lineOf(
+  id: string,
+  seen: Seen,
+  before: Known | undefined,
+  { folder }: Settling,
+  first: string,
+): DistinctFailure {
+  const { file, seed, plan, scenario, property, shape, story, seeds, faults, records } = seen;
+  const muted = before?.muted ?? null;
+  return {
+    id,
+    status: muted !== null ? 'muted' : before === undefined ? 'new' : 'known',
+    scenario,
+    property,
+    shape,
+    story,
+    seeds,
+    first,
+    faults,
+    records,
+    since: (before?.first ?? seen).commit,
+    reproduce: reproduceCommand(file, seed, join(folder, id, plan), null),
+  };
+}
+
+/** `lost-write-3f2a91`: the same for the same failure, whoever finds it. */
+function idOf({ property, shape }: Signature, story: string): string {
+  const hash = createHash('sha256').update(JSON.stringify([property, shape, story]));
+  // The id names a directory, and a custom property can have any name.
+  const name = property.replace(/^\.|[/\\:\p{Cc}]/gu, '_').slice(0, 60);
+  return `${name}-${hash.digest('hex').slice(0, 6)}`;
+}

@@ -1,0 +1,126 @@
+/**
+ * Finds the topics of a service by running it without faults: first idle, to see what it reads, and
+ * then with sample records, to see what it writes.
+ */
+import { topicOf } from '../../trial/history/incarnations.ts';
+import type { RecordContent } from '../../trial/history/observed.ts';
+import type { TrialOutcome } from '../../trial/runner/trial.ts';
+import { InvalidInputError, scenario } from '../../trial/scenario/scenario.ts';
+import { violationInWords } from '../../trial/words.ts';
+import { UsageError } from '../exit.ts';
+import { timedTrial, type Watch } from './job.ts';
+
+export interface ServiceToRun {
+  /** An absolute path. */
+  readonly entry: string;
+  readonly name: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export interface Output {
+  readonly topic: string;
+  /** The JSON field that has the sample's id, if every sample had an output with it. */
+  readonly idField: string | null;
+  readonly keepsKey: boolean;
+}
+
+export interface Discovered {
+  readonly inputs: readonly string[];
+  readonly outputs: readonly Output[];
+  /** Topics that it asked for, but neither read nor wrote. */
+  readonly others: readonly string[];
+  /** What went wrong in the last run. */
+  readonly problem: string | null;
+}
+
+const samples = 8;
+const sampleOf = (n: number): { key: string; value: string } => ({
+  key: `a${n % 8}`,
+  value: JSON.stringify({ id: `o${n}` }),
+});
+/** A scenario needs a topic before any is known. */
+const placeholder = 'ordeal.init';
+const mostRuns = 5;
+
+/** Throws a UsageError if the entry cannot be loaded. */
+export async function discover(service: ServiceToRun, watch: Watch): Promise<Discovered> {
+  const topics = new Set<string>();
+  let inputs: string[] = [];
+  for (let runs = 1; ; runs++) {
+    const outcome = await run(service, [...topics], inputs, watch);
+    const { observed } = outcome.history;
+    const written = observed.of('produce').filter(({ machine }) => machine === service.name);
+    const read = [
+      ...observed.of('assignment').flatMap(({ partitions }) => partitions.map(topicOf)),
+      ...observed.of('delivery').map(({ topic }) => topic),
+    ];
+    const missing = outcome.result.warnings?.filter(({ rule }) => rule === 'unknown-topic') ?? [];
+    const before = topics.size + inputs.length;
+    const named = [...read, ...written.map(({ topic }) => topic), ...missing.map((w) => w.detail)];
+    for (const topic of named) if (isOrdinary(topic) && topics.size < 20) topics.add(topic);
+    const targets = new Set(written.map(({ topic }) => topic));
+    // A topic that it reads and writes, such as one for retries, gets no load.
+    inputs = [...new Set(read)].filter((topic) => topics.has(topic) && !targets.has(topic)).sort();
+    if (topics.size + inputs.length !== before && runs < mostRuns) continue;
+    const outputs = [...targets]
+      .filter((topic) => topics.has(topic))
+      .sort()
+      .map((topic) => {
+        const records = written.flatMap((one) => (one.topic === topic ? one.records : []));
+        return outputOf(topic, records);
+      });
+    const others = [...topics].filter((topic) => !inputs.includes(topic) && !targets.has(topic));
+    const { violations, reason } = outcome.result;
+    const problem = violations[0] === undefined ? reason : violationInWords(violations[0]);
+    return { inputs, outputs, others, problem };
+  }
+}
+
+const isOrdinary = (topic: string): boolean =>
+  topic !== placeholder && /^(?!__)[a-zA-Z0-9._-]{1,249}$/.test(topic);
+
+async function run(
+  { entry, env, name }: ServiceToRun,
+  topics: readonly string[],
+  inputs: readonly string[],
+  watch: Watch,
+): Promise<TrialOutcome> {
+  try {
+    const given = scenario({
+      name: 'init',
+      description: 'Finds the topics of a service.',
+      cluster: { settings: { autoCreateTopicsEnable: true } },
+      topics: (topics.length === 0 ? [placeholder] : topics).map((one) => ({
+        name: one,
+        partitions: 1,
+      })),
+      workload: { producers: 0, consumers: 0 },
+      machines: { [name]: { entry, env, catchUpWithinMs: 10_000, stopWithinMs: 10_000 } },
+      load: inputs.map((topic) => ({ topic, count: samples, record: sampleOf })),
+      faults: {},
+      phases: { chaosMs: inputs.length === 0 ? 10_000 : 0, calmMs: 2_000 },
+    });
+    return (await timedTrial(given, '1', { watch })).outcome;
+  } catch (error) {
+    if (!(error instanceof InvalidInputError)) throw error;
+    throw new UsageError(`--entry: ${error.message.replace(/^machines\.\S+\.entry: /, '')}`);
+  }
+}
+
+function outputOf(topic: string, records: readonly RecordContent[]): Output {
+  const parsed = records.map(({ key, value }) => ({ key, fields: fieldsOf(value) }));
+  const all = Array.from({ length: samples }, (_, n) => n);
+  const of = (field: string, n: number) => parsed.find(({ fields }) => fields[field] === `o${n}`);
+  const names = Object.keys(parsed[0]?.fields ?? {});
+  const idField = names.find((field) => all.every((n) => of(field, n) !== undefined)) ?? null;
+  const keepsKey = idField !== null && all.every((n) => of(idField, n)!.key === sampleOf(n).key);
+  return { topic, idField, keepsKey };
+}
+
+function fieldsOf(value: string | null): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(value ?? '{}')) as Record<string, unknown>;
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * The worker's side of `ordeal play`: one trial that waits in its chaos for the next move. Between
+ * moves it stands still, so that it goes as fast as whoever plays wants it to.
+ */
+import type { Fault } from '../../trial/faults/registry.ts';
+import type { Plan } from '../../trial/plan/plan.ts';
+import type { Hand, Move } from '../../trial/runner/hand.ts';
+import type { RunRecord } from '../../trial/runner/result.ts';
+import { recordOf, type TraceRecord } from '../../trial/trace/record.ts';
+import { writeAside } from '../files/write-aside.ts';
+import { filesOf } from '../results/output.ts';
+import { loadScenario, nameToGive } from '../scenarios.ts';
+import { timedTrial } from './job.ts';
+
+export type PlayMove =
+  | { readonly begin: { readonly scenario: string; readonly seed: string } }
+  /** Goes on for so long, then strikes. */
+  | { readonly onMs: number; readonly strike: Fault | null }
+  /** Chaos is over: the cluster heals and is judged, and the plan is kept in this folder. */
+  | { readonly judge: string };
+
+export interface PlayNews {
+  /** What has happened since the last move, but for disks and events of the kernel. */
+  readonly records: readonly TraceRecord[];
+  readonly problem: string | null;
+  /** When all is over. */
+  readonly result: RunRecord | null;
+}
+
+/** The trial under way, seen from the moves. */
+class Session implements Hand {
+  records: TraceRecord[] = [];
+  readonly file: string;
+  #atMs = 0;
+  #move: (move: Move | null) => void = () => {};
+  #ready: (problem: string | null) => void = () => {};
+  readonly over: Promise<{ readonly record: RunRecord; readonly plan: Plan }>;
+
+  constructor({ file, scenario }: Awaited<ReturnType<typeof loadScenario>>, seed: string) {
+    this.file = file;
+    const write = (entry: Parameters<typeof recordOf>[0]): void => {
+      const { is } = entry.fact;
+      if (is !== 'event' && is !== 'disk') this.records.push(recordOf(entry));
+    };
+    this.over = timedTrial(scenario, seed, { hand: this, trace: { write } }).then(
+      ({ record, outcome: { plan } }) => ({ record, plan }),
+    );
+  }
+
+  next(problem: string | null): Promise<Move | null> {
+    this.#ready(problem);
+    return new Promise((move) => {
+      this.#move = move;
+    });
+  }
+
+  /** Until the trial waits for its next move, or is over. */
+  async go(onMs: number | null, strike: Fault | null): Promise<string | null> {
+    const ready = new Promise<string | null>((resolve) => {
+      this.#ready = resolve;
+    });
+    this.#atMs += onMs ?? 0;
+    this.#move(onMs === null ? null : { atMs: this.#atMs, strike });
+    return Promise.race([ready, this.over.then(() => null)]);
+  }
+
+  taken(): TraceRecord[] {
+    return this.records.splice(0);
+  }
+}
+
+let session: Session | null = null;
+
+export async function play(move: PlayMove): Promise<PlayNews> {
+  if ('begin' in move) {
+    session = new Session(await loadScenario(move.begin.scenario), move.begin.seed);
+    const problem = await session.go(0, null);
+    return { records: session.taken(), problem, result: null };
+  }
+  if (session === null) throw new Error('no trial is running');
+  if ('onMs' in move) {
+    const problem = await session.go(move.onMs, move.strike);
+    return { records: session.taken(), problem, result: null };
+  }
+  await session.go(null, null);
+  const { record, plan } = await session.over;
+  const kept = filesOf({ file: nameToGive(session.file), record, plan });
+  return { records: session.taken(), problem: writeAside(move.judge, kept), result: record };
+}

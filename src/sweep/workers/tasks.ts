@@ -1,0 +1,74 @@
+/** What a parent asks its workers for, and what the two say to each other. */
+import type { Difference } from '../../report/reporter.ts';
+import type { Outcome } from '../../trial/explain/needs.ts';
+import type { Probe } from '../explain/probe.ts';
+import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
+import type { DebugJob } from './debug-trial.ts';
+import type { Discovered, ServiceToRun } from './discover.ts';
+import type { Job, JobResult, ReplayJob, SearchJob, SearchResult, Watch } from './job.ts';
+import type { PlayMove, PlayNews } from './play-session.ts';
+import type { Repetition } from './verify.ts';
+
+export interface DescribedScenario {
+  /** The name or path that the user gave. */
+  readonly asked: string;
+  readonly file: string;
+  readonly name: string;
+  /** What happens in it, in a sentence. */
+  readonly summary: string;
+  /** Of a regression the seed under which it failed; null for others. */
+  readonly seed: string | null;
+  /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
+  readonly bringsCode: boolean;
+  /** Of all but its faults: another one where somebody changes any of it. */
+  readonly configuration: string;
+  /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
+  readonly code: string;
+  /** The properties of `breaks` and `mayBreak`. */
+  readonly allowed: readonly string[];
+  /** What it breaks by design; null for others. */
+  readonly breaks: string | null;
+}
+
+export interface Tasks {
+  /** Loads a scenario and checks all that can be checked before anything runs. */
+  describe(asked: string, watch: Watch): Promise<DescribedScenario>;
+  run(job: Job, watch: Watch): Promise<JobResult>;
+  replay(job: ReplayJob, watch: Watch): Promise<JobResult>;
+  /** One trial of a hunt. */
+  search(job: SearchJob, watch: Watch): Promise<SearchResult>;
+  /** A trial that is to be shrunk. */
+  examine(subject: Subject, watch: Watch): Promise<Examined>;
+  attempt(attempt: Attempt, watch: Watch): Promise<Attempted | null>;
+  /** A changed plan, or another future, of a failure that is explained. */
+  probe(probe: Probe, watch: Watch): Promise<Outcome>;
+  /** Goes on with the trial that somebody plays. */
+  play(move: PlayMove): Promise<PlayNews>;
+  /** Runs a service to find its topics. */
+  discover(service: ServiceToRun, watch: Watch): Promise<Discovered>;
+  /** The second run of `--verify`. */
+  repeat(repetition: Repetition, watch: Watch): Promise<Difference | null>;
+  /** The run of `replay --debug`. */
+  debug(job: DebugJob): Promise<null>;
+}
+
+export type TaskName = keyof Tasks;
+export type Input<Name extends TaskName> = Parameters<Tasks[Name]>[0];
+export type Output<Name extends TaskName> = Awaited<ReturnType<Tasks[Name]>>;
+
+export interface Request {
+  readonly task: TaskName;
+  readonly input: unknown;
+}
+
+export type Answer =
+  | { readonly result: unknown }
+  /** Wrong input from the user. */
+  | { readonly usage: string }
+  /** The stack of what the task threw. */
+  | { readonly error: string };
+
+/** Said about once a second while a task is under way: virtual time, −1 before a trial begins. */
+export interface Beat {
+  readonly virtualUs: number;
+}

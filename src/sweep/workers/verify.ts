@@ -1,0 +1,81 @@
+/**
+ * `--verify`: a seed runs a second time in another process, so that what a process has of its own
+ * (a number drawn when a module was loaded, its id, its memory) shows as a difference. What is
+ * compared is the digest after each event and the result; where the events differ, a third run
+ * tells what the first of those that differ is.
+ */
+import { readFileSync } from 'node:fs';
+import type { Difference } from '../../report/reporter.ts';
+import { traceLine } from '../../report/trace.ts';
+import { DigestRecording, type TraceEntry } from '../../sim/trace.ts';
+import type { RunRecord, TrialResult } from '../../trial/runner/result.ts';
+import { runTrial, type TrialOutcome } from '../../trial/runner/trial.ts';
+import { recordOf } from '../../trial/trace/record.ts';
+import { loadPlan } from '../results/plan-file.ts';
+import { loadScenario } from '../scenarios.ts';
+import { guarded, rulesOf, type Watch } from './job.ts';
+
+/** The second run of a seed: what it needs to know of the first. */
+export interface Repetition {
+  readonly scenario: string;
+  readonly first: RunRecord;
+  /** Where the first run left the digest after each event. */
+  readonly digestsFile: string;
+  /** Path of a plan in place of the seed's own. */
+  readonly plan: string | null;
+  /** The exhibit of the museum whose rules cluster and clients go by; null: the right ones. */
+  readonly bug: string | null;
+}
+
+const mostLinesTold = 5;
+
+/** Runs the seed again and says how it differs; null: not at all. */
+export async function repeat(repetition: Repetition, watch?: Watch): Promise<Difference | null> {
+  const { first, digestsFile } = repetition;
+  const { scenario } = await loadScenario(repetition.scenario);
+  const { seed } = first;
+  const plan = repetition.plan === null ? null : loadPlan(repetition.plan, scenario.name, seed);
+  const options = { plan, watch, ...rulesOf(repetition.bug) };
+  const again = await guarded(() => runTrial(scenario, seed, { ...options, recordDigests: true }));
+  const digests = DigestRecording.fromBytes(readFileSync(digestsFile));
+  const difference = compare({ result: first, digests }, again);
+  if (difference === null) return null;
+  const { event, message } = difference;
+  if (event === null) return { scenario: first.scenario, seed, message };
+  const lines: string[] = [];
+  const write = (entry: TraceEntry): void => {
+    if (entry.event === event) lines.push(traceLine(recordOf(entry)));
+  };
+  await guarded(() => runTrial(scenario, seed, { ...options, trace: { write } }));
+  const told = lines.slice(0, mostLinesTold).join('\n    ') || 'missing: the run ends earlier';
+  return {
+    scenario: first.scenario,
+    seed,
+    message: `${message}; in a third run that event is\n    ${told}`,
+  };
+}
+
+type Recorded = Pick<TrialOutcome, 'result' | 'digests'>;
+
+/** How two recorded runs of a seed differ: in events, or only in what was made of them. */
+export function compare(
+  first: Recorded,
+  second: Recorded,
+): { readonly event: number | null; readonly message: string } | null {
+  const event = first.digests!.firstDifference(second.digests!);
+  if (event !== null) {
+    const digests = `digest ${first.result.digest}, then ${second.result.digest}`;
+    return { event, message: `${digests}; the first event that differs is number ${event}` };
+  }
+  const fields = Object.entries(second.result)
+    .filter(([name, value]) => {
+      const other: unknown = first.result[name as keyof TrialResult];
+      return JSON.stringify(value) !== JSON.stringify(other);
+    })
+    .map(([name]) => name);
+  if (fields.length === 0) return null;
+  return {
+    event: null,
+    message: `the events are the same, but these fields differ: ${fields.join(', ')}`,
+  };
+}
