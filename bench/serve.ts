@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { assert } from '../src/base/assert.ts';
-import { findKafka, withClusters } from '../test/differential/side-by-side.ts';
+import { findKafka, withClusters } from '../tools/differential/side-by-side.ts';
 import { costOf } from './cost.ts';
 import { type BenchRow, print } from './row.ts';
 

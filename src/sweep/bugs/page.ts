@@ -165,7 +165,7 @@ function mutationSection(score: MutationScore | null): string {
   const { seed, sample, huntBudgetMs, setAside = 0 } = score;
   const budget = `${Math.round(huntBudgetMs / 1000)}s`;
   const flags = `--seed ${seed} --sample ${sample} --hunt-budget ${budget}`;
-  const aside = `${setAside} more mutants are equivalent; \`test/mutation/set-aside.json\` says why.\n`;
+  const aside = `${setAside} more mutants are equivalent; \`tools/mutation/set-aside.json\` says why.\n`;
   return `
 ## Mutation testing
 

@@ -30,7 +30,7 @@ const shown = (id: string, drawn: Fate, hunted: Fate): Shown => ({
   hunted,
 });
 
-const facts = { folder: 'docs/museum', trials: 40, seed: 1, mutation: null, shrunk: [] };
+const facts = { folder: 'scenarios/bugs', trials: 40, seed: 1, mutation: null, shrunk: [] };
 
 describe('the page of the museum', () => {
   const page = museumPage(
@@ -58,7 +58,7 @@ describe('the page of the museum', () => {
     expect(rowOf('KIP-101')).toContain('| 8 (16 s) | 2 (4 s) | `duplicate` |');
     expect(rowOf('KIP-101')).toContain('`replay swarm --seed 1000008 --bug KIP-101`');
     expect(rowOf('KIP-996')).toContain(
-      '`replay swarm --seed 1000020 --plan docs/museum/KIP-996.json --bug KIP-996`',
+      '`replay swarm --seed 1000020 --plan scenarios/bugs/KIP-996.json --bug KIP-996`',
     );
     expect(rowOf('KAFKA-13091')).toMatch(
       /(\| not in 40 \(changed a decision in 3\) ){2}\| {2}\| {2}\|$/,

@@ -11,17 +11,17 @@ import { root } from './types.ts';
 const read = <T>(path: string): T => JSON.parse(readFileSync(join(root, path), 'utf8'));
 
 export function bugsPage(): string {
-  const { seed, searched, shrunk } = read<Findings>('docs/museum/findings.json');
+  const { seed, searched, shrunk } = read<Findings>('scenarios/bugs/findings.json');
   const shown = exhibits.flatMap((exhibit) => {
     const fates = searched[exhibit.id];
     return fates === undefined ? [] : [{ exhibit, ...fates }];
   });
   const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
   return museumPage(shown, {
-    folder: 'docs/museum',
+    folder: 'scenarios/bugs',
     trials: Math.max(...shown.map(({ drawn }) => drawn.trials)),
     seed,
-    mutation: read<MutationScore>('docs/mutation-score.json'),
+    mutation: read<MutationScore>('tools/mutation/score.json'),
     shrunk: ids.flatMap((id) => shrunk[id] ?? []),
   }).replace('\n\n', `\n\n${generatedNote}\n\n`);
 }

@@ -6,8 +6,8 @@
 import { describe, expect, it } from 'vitest';
 import { metadataApi } from '../../../src/kafka/protocol/apis/03-metadata.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
-import { FrameSource, fuzzTopics } from '../../fuzz/frames.ts';
-import { hostileRun } from '../../fuzz/hostile-run.ts';
+import { FrameSource, fuzzTopics } from '../../../tools/fuzz/frames.ts';
+import { hostileRun } from '../../../tools/fuzz/hostile-run.ts';
 import { testSeed } from '../../seed.ts';
 import { TestCluster } from './cluster.ts';
 

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { runtime } from '../../src/sweep/self.ts';
-import { run } from './child.ts';
-import { drawn, isSetAside, rooms, type SetAside } from './draw.ts';
-import { hasFound, huntVerdict, isMisfire, unitVerdict } from './judge.ts';
-import { applied, type Mutant, mutantsOf } from './mutants.ts';
-import { type Judged, Records } from './records.ts';
-import { scoreOf, told } from './report.ts';
+import { run } from '../../tools/mutation/child.ts';
+import { drawn, isSetAside, rooms, type SetAside } from '../../tools/mutation/draw.ts';
+import { hasFound, huntVerdict, isMisfire, unitVerdict } from '../../tools/mutation/judge.ts';
+import { applied, type Mutant, mutantsOf } from '../../tools/mutation/mutants.ts';
+import { type Judged, Records } from '../../tools/mutation/records.ts';
+import { scoreOf, told } from '../../tools/mutation/report.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const scratch = mkdtempSync(join(tmpdir(), 'ordeal-mutation-test-'));

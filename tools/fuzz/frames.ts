@@ -10,7 +10,7 @@ import { apis } from '../../src/kafka/protocol/apis.ts';
 import { encodeRequest } from '../../src/kafka/protocol/message.ts';
 import type { Api, Field, Fields } from '../../src/kafka/protocol/schema.ts';
 import { buildBatch } from '../../src/kafka/records/builder.ts';
-import { defaultsOf } from '../kafka/protocol/arbitraries.ts';
+import { defaultsOf } from '../../test/kafka/protocol/arbitraries.ts';
 import { mutate, mutateBatch } from './mutations.ts';
 
 export interface Frame {

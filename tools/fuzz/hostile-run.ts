@@ -11,7 +11,7 @@ import { apiVersionsApi } from '../../src/kafka/protocol/apis/18-api-versions.ts
 import { apiByKey } from '../../src/kafka/protocol/apis.ts';
 import type { Api } from '../../src/kafka/protocol/schema.ts';
 import { SimRandom } from '../../src/sim/random.ts';
-import { TestCluster } from '../kafka/broker/cluster.ts';
+import { TestCluster } from '../../test/kafka/broker/cluster.ts';
 import { fuzzTopics } from './frames.ts';
 import { HostileClient, type Surroundings } from './hostile-client.ts';
 

@@ -22,8 +22,8 @@ export function differencesPage(version: string, judged: readonly Judged[]): str
     '`npm run differential` starts Apache Kafka and `ordeal serve` with three nodes each, ' +
       'sends the same',
     'requests to both and compares the responses field by field. The requests are',
-    'in [test/differential/dialogues](../../test/differential/dialogues), the reasons below in',
-    '[test/differential/explained.ts](../../test/differential/explained.ts).',
+    'in [tools/differential/dialogues](../../tools/differential/dialogues), the reasons below in',
+    '[tools/differential/explained.ts](../../tools/differential/explained.ts).',
     '',
     '## What is compared',
     '',

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, ServedCluster } from '../cli/served-cluster.ts';
+import { freePorts, ServedCluster } from '../../test/cli/served-cluster.ts';
 
 export const nodeIds = [1, 2, 3] as const;
 

@@ -9,7 +9,7 @@
  *   --within MS  how long the next valid request may take, 1000 by default
  */
 import { parseArgs } from 'node:util';
-import { ServedCluster } from '../cli/served-cluster.ts';
+import { ServedCluster } from '../../test/cli/served-cluster.ts';
 import { fuzz } from './run.ts';
 
 const { values } = parseArgs({

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { SimRandom } from '../../src/sim/random.ts';
+import { FrameSource } from '../../tools/fuzz/frames.ts';
+import { fuzz } from '../../tools/fuzz/run.ts';
 import { ServedCluster } from '../cli/served-cluster.ts';
 import { testSeed } from '../seed.ts';
-import { FrameSource } from './frames.ts';
-import { fuzz } from './run.ts';
 
 describe('frames that hurt', () => {
   it('are the same for the same seed, and others for another', () => {

@@ -21,7 +21,7 @@ import type { Channel } from '../../src/kafka/rpc/contract.ts';
 import { request } from '../../src/kafka/rpc/request.ts';
 import { realHost } from '../../src/real/host.ts';
 import { SimRandom } from '../../src/sim/random.ts';
-import type { ServedCluster } from '../cli/served-cluster.ts';
+import type { ServedCluster } from '../../test/cli/served-cluster.ts';
 import { FrameSource } from './frames.ts';
 import { type Outcome, Wire } from './wire.ts';
 
