@@ -3,7 +3,7 @@
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { identityFileName } from '../kafka/broker/identity.ts';
+import { identityFileName } from '../kafka/broker/lifecycle/identity.ts';
 import {
   type ClusterFile,
   clusterFileName,

@@ -9,9 +9,9 @@ import type { Handler, ServedApi } from '../rpc/served-api.ts';
 import type { TransactionCoordinator } from '../transaction/coordinator.ts';
 import type { Verifier } from '../transaction/verifier.ts';
 import type { AutoCreation } from './auto-creation.ts';
-import type { FetchSessions } from './fetch-sessions.ts';
+import type { ProducerIds } from './coordination/producer-ids.ts';
+import type { FetchSessions } from './fetch/fetch-sessions.ts';
 import type { Forwarder } from './forwarder.ts';
-import type { ProducerIds } from './producer-ids.ts';
 
 export interface BrokerContext {
   readonly host: Host;

@@ -18,17 +18,17 @@ import { RefusalError } from '../refusal.ts';
 import type { Intercept, OnFailure, Server } from '../rpc/contract.ts';
 import { controllerApis } from './apis.ts';
 import { BrokerRole } from './broker-role.ts';
-import { readFormerShutdown, removeCleanShutdownMark } from './clean-shutdown.ts';
-import { heedFindings } from './former-life.ts';
-import { openIdentity } from './identity.ts';
-import { cannotListen, startListener } from './listener.ts';
+import { readFormerShutdown, removeCleanShutdownMark } from './lifecycle/clean-shutdown.ts';
+import { heedFindings } from './lifecycle/former-life.ts';
+import { openIdentity } from './lifecycle/identity.ts';
 import {
   type FoundDirectories,
   formerOfAll,
   foundDirectory,
   markCleanShutdown,
   openDirectories,
-} from './log-directories.ts';
+} from './lifecycle/log-directories.ts';
+import { cannotListen, startListener } from './listener.ts';
 import { MetadataPublisher } from './metadata-publisher.ts';
 import { kafkaNodeRules, type NodeRules } from './node-rules.ts';
 import { requestFailures } from './request-failures.ts';

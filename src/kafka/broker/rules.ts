@@ -3,7 +3,7 @@
  * swapped. KAFKA ids are those of Kafka's issue tracker.
  */
 import type { BrokerEpoch } from '../../base/ids.ts';
-import type { Finding } from './clean-shutdown.ts';
+import type { Finding } from './lifecycle/clean-shutdown.ts';
 
 /** What became of the logs in this process, as it comes to the end of a shutdown. */
 export interface ShutdownOutcome {

@@ -20,7 +20,7 @@ import { errorCode, KafkaError } from '../protocol/errors.ts';
 import type { Api } from '../protocol/schema.ts';
 import type { Request } from '../rpc/contract.ts';
 import { bootstrapRecords } from './bootstrap.ts';
-import { balanceLeaders, fenceBroker } from './fencing.ts';
+import { balanceLeaders, fenceBroker } from './brokers/fencing.ts';
 import { type ControllerRules, kafkaControllerRules } from './rules.ts';
 import type { Decider, Decisions } from './served.ts';
 import { Tenure } from './tenure.ts';

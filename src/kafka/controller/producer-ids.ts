@@ -8,8 +8,8 @@ import type {
   AllocateProducerIdsResponse,
 } from '../protocol/apis/67-allocate-producer-ids.ts';
 import { errorCode } from '../protocol/errors.ts';
+import { currentBroker } from './brokers/heartbeat.ts';
 import { type Decision, type DecisionContext, noRecords } from './decision.ts';
-import { currentBroker } from './heartbeat.ts';
 
 export const producerIdBlockSize = 1000;
 

@@ -4,8 +4,8 @@
  * a directory with open files on its broker, and a broker that runs out of those ends.
  */
 import { errorCode } from '../protocol/errors.ts';
-import { type Refusal, refusal } from './assignment.ts';
 import { type DecisionContext, maxRecordsPerRequest } from './decision.ts';
+import { type Refusal, refusal } from './topics/assignment.ts';
 
 /**
  * Times the number of brokers, all that the cluster holds: what Kafka's makers advise. Kafka itself

@@ -30,21 +30,21 @@ import type { Request } from '../rpc/contract.ts';
 import { refusedElections, refusedReassignments } from '../rpc/error-answers.ts';
 import { type ServedApi, serve } from '../rpc/served-api.ts';
 import type { Session } from '../rpc/session.ts';
-import { alterConfigs, replaceConfigs } from './alter-configs.ts';
-import { alterPartition } from './alter-partition.ts';
-import { alterReassignments } from './alter-reassignments.ts';
-import { assignDirectories } from './assign-directories.ts';
-import { createPartitions } from './create-partitions.ts';
-import { createTopics } from './create-topics.ts';
+import { assignDirectories } from './brokers/assign-directories.ts';
+import { brokerHeartbeat } from './brokers/heartbeat.ts';
+import { registerBroker } from './brokers/register-broker.ts';
+import { unregister } from './brokers/unregister-broker.ts';
+import { alterConfigs, replaceConfigs } from './configs/alter-configs.ts';
+import { updateFeatures } from './configs/update-features.ts';
 import type { Decision } from './decision.ts';
-import { deleteTopics, wantedTopics } from './delete-topics.ts';
-import { electLeaders } from './elect-leaders.ts';
-import { brokerHeartbeat } from './heartbeat.ts';
 import { allocateProducerIds } from './producer-ids.ts';
-import { registerBroker } from './register-broker.ts';
 import type { Tenure } from './tenure.ts';
-import { unregister } from './unregister-broker.ts';
-import { updateFeatures } from './update-features.ts';
+import { alterPartition } from './topics/alter-partition.ts';
+import { alterReassignments } from './topics/alter-reassignments.ts';
+import { createPartitions } from './topics/create-partitions.ts';
+import { createTopics } from './topics/create-topics.ts';
+import { deleteTopics, wantedTopics } from './topics/delete-topics.ts';
+import { electLeaders } from './topics/elect-leaders.ts';
 
 /** What a request is decided with, beside its body. */
 export interface Arrival {

@@ -9,9 +9,9 @@ import type { RandomStream } from '../../host/random.ts';
 import type { NodeConfig, NodeSettings } from '../config.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
-import type { PlacingContext } from './assignment.ts';
+import { BrokerSessions } from './brokers/sessions.ts';
 import type { ControllerRules } from './rules.ts';
-import { BrokerSessions } from './sessions.ts';
+import type { PlacingContext } from './topics/assignment.ts';
 
 export class Tenure implements PlacingContext {
   readonly image: MetadataImage;

@@ -11,7 +11,7 @@ import { MalformedError } from '../protocol/malformed.ts';
 import { isControl, isTransactional, lastOffset, producerId } from '../records/batch.ts';
 import { readEndMarker } from '../records/control.ts';
 import { forEachBatch, readRecords } from '../records/reader.ts';
-import type { LedPartition } from '../replication/led-partition.ts';
+import type { LedPartition } from '../replication/leader/led-partition.ts';
 
 /** What is read of a log. */
 export interface LogReader<R> {

@@ -12,7 +12,7 @@ import type { Host } from '../../host/host.ts';
 import { type KafkaPoint, pass } from '../points.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { MarkerTerms, Verification } from '../replication/contract.ts';
-import type { LedLog, LedPartition } from '../replication/led-partition.ts';
+import type { LedLog, LedPartition } from '../replication/leader/led-partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { Loader, type LogReader } from './loader.ts';
 import { type Settle, Writes } from './writes.ts';

@@ -12,7 +12,7 @@ import type { MetadataDelta, MetadataImage, PartitionState } from '../metadata/i
 import { offsetsTopic } from '../metadata/internal-topics.ts';
 import { pass } from '../points.ts';
 import { errorCode } from '../protocol/errors.ts';
-import type { LeadershipListener } from '../replication/leaderships.ts';
+import type { LeadershipListener } from '../replication/leader/leaderships.ts';
 import type { ClassicGroupMachine } from './classic/contract.ts';
 import { ClassicMembers } from './classic-members.ts';
 import type { ConsumerGroup } from './consumer/group.ts';

@@ -25,7 +25,7 @@ import { errorCode } from '../protocol/errors.ts';
 import { buildBatch } from '../records/builder.ts';
 import { buildEndMarker } from '../records/control.ts';
 import type { MarkerTerms, Verification } from '../replication/contract.ts';
-import type { LedPartition } from '../replication/led-partition.ts';
+import type { LedPartition } from '../replication/leader/led-partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { ConsumerRecord } from './consumer/contract.ts';
 import { Group } from './group.ts';

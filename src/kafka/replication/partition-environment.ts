@@ -3,8 +3,8 @@ import type { Host } from '../../host/host.ts';
 import type { NodeConfig } from '../config.ts';
 import type { Observe } from '../observation.ts';
 import type { Completions } from './completions.ts';
-import type { BrokersView, IsrProposal } from './leader-state.ts';
-import type { Leaderships } from './leaderships.ts';
+import type { BrokersView, IsrProposal } from './leader/leader-state.ts';
+import type { Leaderships } from './leader/leaderships.ts';
 import type { Partition } from './partition.ts';
 import type { ReplicationRules } from './rules.ts';
 

@@ -6,7 +6,7 @@ import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { TopicSettings } from '../config.ts';
 import type { PartitionState } from '../metadata/state.ts';
 import type { Observe } from '../observation.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderState } from './leader/leader-state.ts';
 
 export class PartitionObserver {
   readonly #observe: Observe;

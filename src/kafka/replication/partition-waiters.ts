@@ -1,8 +1,8 @@
 /** All that waits for something to happen to one partition. */
 import type { Offset } from '../../base/ids.ts';
 import { errorCode } from '../protocol/errors.ts';
-import { FetchWatchers } from './delayed-fetch.ts';
-import type { ProduceWaiter } from './delayed-produce.ts';
+import { FetchWatchers } from './leader/delayed-fetch.ts';
+import type { ProduceWaiter } from './leader/delayed-produce.ts';
 import { OffsetWaitList } from './wait-list.ts';
 
 export class PartitionWaiters {

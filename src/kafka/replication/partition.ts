@@ -22,20 +22,20 @@ import type { AppendResult, Log } from '../log/log.ts';
 import type { PartitionState } from '../metadata/state.ts';
 import { errorCode, KafkaError } from '../protocol/errors.ts';
 import type { ProducePartition, Verification } from './contract.ts';
-import { Flusher } from './flusher.ts';
-import type { FetchAnswer, FetchAsked, FollowerMove } from './follower-state.ts';
-import { FollowerState } from './follower-state.ts';
+import type { ReplicaStore, StoredReplica } from './directories/replica-store.ts';
+import type { FetchAnswer, FetchAsked, FollowerMove } from './follower/follower-state.ts';
+import { FollowerState } from './follower/follower-state.ts';
 import type {
   FollowerProgress,
   IsrProposal,
   ProposalAnswer,
   ProposalOutcome,
-} from './leader-state.ts';
-import { LeaderState } from './leader-state.ts';
+} from './leader/leader-state.ts';
+import { LeaderState } from './leader/leader-state.ts';
+import { Flusher } from './maintenance/flusher.ts';
 import type { PartitionEnvironment } from './partition-environment.ts';
 import { PartitionObserver } from './partition-observer.ts';
 import { PartitionWaiters } from './partition-waiters.ts';
-import type { ReplicaStore, StoredReplica } from './replica-store.ts';
 import type { LogOffsets } from './rules.ts';
 
 type Appending = Pick<ProducePartition, 'records' | 'verified' | 'marker'>;

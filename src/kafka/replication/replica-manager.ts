@@ -26,7 +26,6 @@ import { pass } from '../points.ts';
 import { errorCode, KafkaError } from '../protocol/errors.ts';
 import { openChannel } from '../rpc/channel.ts';
 import type { Channel, OnFailure } from '../rpc/contract.ts';
-import { Cleaner } from './cleaner.ts';
 import { Completions } from './completions.ts';
 import type {
   ControllerLink,
@@ -41,28 +40,34 @@ import type {
   Verification,
 } from './contract.ts';
 import { Deadlines } from './deadlines.ts';
-import { DirectoryAssignments } from './directory-assignments.ts';
-import type { DirectoryMove } from './directory-move.ts';
-import { Fetchers } from './fetchers.ts';
+import { DirectoryAssignments } from './directories/directory-assignments.ts';
+import type { DirectoryMove } from './directories/directory-move.ts';
+import { LogDirectories } from './directories/log-directories.ts';
+import type { FormerLogs, LogDirectory } from './directories/replica-store.ts';
+import { ReplicaStore } from './directories/replica-store.ts';
+import { Fetchers } from './follower/fetchers.ts';
 import { HostedPartitions } from './hosted-partitions.ts';
-import { IsrProposals } from './isr-proposals.ts';
-import type { BrokersView } from './leader-state.ts';
-import { type LeadershipListener, Leaderships } from './leaderships.ts';
-import { LedPartition } from './led-partition.ts';
-import { endOffsetForEpoch, failedEpochEnd, failedListOffset, listOffset } from './list-offsets.ts';
-import { LogDirectories } from './log-directories.ts';
-import { Maintenance } from './maintenance.ts';
+import { IsrProposals } from './leader/isr-proposals.ts';
+import type { BrokersView } from './leader/leader-state.ts';
+import { type LeadershipListener, Leaderships } from './leader/leaderships.ts';
+import { LedPartition } from './leader/led-partition.ts';
+import {
+  endOffsetForEpoch,
+  failedEpochEnd,
+  failedListOffset,
+  listOffset,
+} from './leader/list-offsets.ts';
+import { type Deletion, type DeletionResult, deleteRecords } from './leader/record-deletions.ts';
+import { rackAware } from './leader/replica-selector.ts';
+import { Serving } from './leader/serving.ts';
+import { Cleaner } from './maintenance/cleaner.ts';
+import { Maintenance } from './maintenance/maintenance.ts';
+import { Scrubber } from './maintenance/scrubber.ts';
 import type { Partition } from './partition.ts';
 import type { PartitionEnvironment } from './partition-environment.ts';
-import { type Deletion, type DeletionResult, deleteRecords } from './record-deletions.ts';
 import { ReplicaRoles } from './replica-roles.ts';
-import { rackAware } from './replica-selector.ts';
-import type { FormerLogs, LogDirectory } from './replica-store.ts';
-import { ReplicaStore } from './replica-store.ts';
 import type { ReplicationRules } from './rules.ts';
 import { kafkaReplicationRules } from './rules.ts';
-import { Scrubber } from './scrubber.ts';
-import { Serving } from './serving.ts';
 
 export interface ReplicaManagerOptions {
   readonly host: Host;

@@ -16,16 +16,16 @@ import type { MetadataDelta, MetadataImage } from '../metadata/image.ts';
 import { topicSettings } from '../metadata/image.ts';
 import { quorumTopic } from '../metadata/internal-topics.ts';
 import type { PartitionState } from '../metadata/state.ts';
-import type { DirectoryAssignments } from './directory-assignments.ts';
-import { DirectoryMoves } from './directory-moves.ts';
-import type { Fetchers } from './fetchers.ts';
+import type { DirectoryAssignments } from './directories/directory-assignments.ts';
+import { DirectoryMoves } from './directories/directory-moves.ts';
+import type { LogDirectories } from './directories/log-directories.ts';
+import type { OpenedReplicas, ReplicaStore, StoredReplica } from './directories/replica-store.ts';
+import { whyStray } from './directories/stray.ts';
+import type { Fetchers } from './follower/fetchers.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';
-import type { IsrProposals } from './isr-proposals.ts';
-import type { LogDirectories } from './log-directories.ts';
+import type { IsrProposals } from './leader/isr-proposals.ts';
 import { Partition } from './partition.ts';
 import type { PartitionEnvironment } from './partition-environment.ts';
-import type { OpenedReplicas, ReplicaStore, StoredReplica } from './replica-store.ts';
-import { whyStray } from './stray.ts';
 
 export interface ReplicaRolesOptions {
   readonly environment: PartitionEnvironment;

@@ -10,7 +10,7 @@ import type { MetadataImage, PartitionState } from '../metadata/image.ts';
 import { transactionsTopic } from '../metadata/internal-topics.ts';
 import { pass } from '../points.ts';
 import { errorCode } from '../protocol/errors.ts';
-import type { LeadershipListener } from '../replication/leaderships.ts';
+import type { LeadershipListener } from '../replication/leader/leaderships.ts';
 import { type Decide, type OnAnswer, refusal } from './decision.ts';
 import { type ShardEnvironment, TransactionShard } from './shard.ts';
 

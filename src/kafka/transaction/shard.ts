@@ -17,7 +17,7 @@ import { transactionsTopic } from '../metadata/internal-topics.ts';
 import type { Observe } from '../observation.ts';
 import { errorCode } from '../protocol/errors.ts';
 import { buildBatch } from '../records/builder.ts';
-import type { LedPartition } from '../replication/led-partition.ts';
+import type { LedPartition } from '../replication/leader/led-partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type Decide, type Decision, type OnAnswer, refusal } from './decision.ts';
 import { complete, isOverdue, timeOut } from './ending.ts';

@@ -4,13 +4,13 @@
  */
 import { DiskError } from '../../host/disk.ts';
 import type { Host, Program, RunningProgram } from '../../host/host.ts';
-import { identityFileName, openIdentity } from '../../kafka/broker/identity.ts';
+import { identityFileName, openIdentity } from '../../kafka/broker/lifecycle/identity.ts';
 import type { NodeConfig } from '../../kafka/config.ts';
 import { pathIn, readText } from '../../kafka/log/durable-file.ts';
 import { metadataDirectory } from '../../kafka/raft/quorum-settings.ts';
 import { QuorumStateFile } from '../../kafka/raft/quorum-state-file.ts';
 import { RefusalError } from '../../kafka/refusal.ts';
-import { namesIn } from '../../kafka/replication/replica-directory.ts';
+import { namesIn } from '../../kafka/replication/directories/replica-directory.ts';
 import { dataFormatVersion, formatFileName, parseDataFormat, writeDataFormat } from './format.ts';
 import { isVersion1, upgradeVersion1 } from './version-1.ts';
 

@@ -12,7 +12,7 @@
  */
 import type { BrokerEpoch, Offset } from '../../base/ids.ts';
 import type { Disk } from '../../host/disk.ts';
-import { writeCleanShutdownMark } from '../../kafka/broker/clean-shutdown.ts';
+import { writeCleanShutdownMark } from '../../kafka/broker/lifecycle/clean-shutdown.ts';
 import { encodeCheckpoint, readCheckpoint } from '../../kafka/log/checkpoint.ts';
 import { pathIn, readText, writeText } from '../../kafka/log/durable-file.ts';
 import { EpochCache } from '../../kafka/log/epoch-cache.ts';
@@ -20,13 +20,16 @@ import { epochCheckpointName, parseOffsetFileName } from '../../kafka/log/names.
 import { type ElectionState, noElection } from '../../kafka/raft/election-state.ts';
 import { quorumDirectoryName, quorumStateName } from '../../kafka/raft/quorum-settings.ts';
 import { QuorumStateFile } from '../../kafka/raft/quorum-state-file.ts';
-import { OffsetCheckpoint, recoveryPointCheckpoint } from '../../kafka/replication/checkpoints.ts';
 import {
   formatMetadata,
   kindOfDirectory,
   namesIn,
   partitionMetadataName,
-} from '../../kafka/replication/replica-directory.ts';
+} from '../../kafka/replication/directories/replica-directory.ts';
+import {
+  OffsetCheckpoint,
+  recoveryPointCheckpoint,
+} from '../../kafka/replication/maintenance/checkpoints.ts';
 
 /** Whether a directory without `format.json` has format 1. Changes nothing. */
 export function isVersion1(disk: Disk, directory: string): boolean {

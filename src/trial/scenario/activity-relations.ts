@@ -2,7 +2,7 @@
  * What activities must be to the cluster, its topics and its clients. Each problem names field,
  * value and remedy.
  */
-import { TopicNames, topicNameProblem } from '../../kafka/controller/topic-names.ts';
+import { TopicNames, topicNameProblem } from '../../kafka/controller/topics/topic-names.ts';
 import { brokerConfigsProblem } from '../../kafka/metadata/broker-configs.ts';
 import { groupConfigProblem } from '../../kafka/metadata/group-configs.ts';
 import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';

@@ -2,7 +2,7 @@
  * What the fields of a scenario must be to each other, beyond the bounds that each has for itself.
  * Each problem names field, value and remedy. All of it is known before anything runs.
  */
-import { TopicNames, topicNameProblem } from '../../kafka/controller/topic-names.ts';
+import { TopicNames, topicNameProblem } from '../../kafka/controller/topics/topic-names.ts';
 import { topicConfigsProblem } from '../../kafka/metadata/topic-configs.ts';
 import type { Activity } from '../activities/registry.ts';
 import { acceptedKindNames, type Fault, ownFaultProblems } from '../faults/registry.ts';

@@ -8,7 +8,7 @@ import type { Host } from '../../../src/host/host.ts';
 import { immediatePoints } from '../../../src/host/points.ts';
 import { brokerApis } from '../../../src/kafka/broker/apis.ts';
 import type { BrokerContext } from '../../../src/kafka/broker/context.ts';
-import { FetchSessions } from '../../../src/kafka/broker/fetch-sessions.ts';
+import { FetchSessions } from '../../../src/kafka/broker/fetch/fetch-sessions.ts';
 import { defaultNodeSettings, type NodeConfig } from '../../../src/kafka/config.ts';
 import { MetadataImage } from '../../../src/kafka/metadata/image.ts';
 import { registerBrokerRecord } from '../../../src/kafka/metadata/records/00-register-broker.ts';

@@ -4,8 +4,8 @@ import type { Log } from '../../../src/kafka/log/log.ts';
 import { alterReplicaLogDirsApi } from '../../../src/kafka/protocol/apis/34-alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from '../../../src/kafka/protocol/apis/35-describe-log-dirs.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import type { ReplicaStore } from '../../../src/kafka/replication/directories/replica-store.ts';
 import type { Partition } from '../../../src/kafka/replication/partition.ts';
-import type { ReplicaStore } from '../../../src/kafka/replication/replica-store.ts';
 import { answerTo, configOf, contextWith, standIn } from './ask.ts';
 import { TestCluster } from './cluster.ts';
 

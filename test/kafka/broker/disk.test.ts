@@ -6,23 +6,23 @@ import {
   readFormerShutdown,
   removeCleanShutdownMark,
   writeCleanShutdownMark,
-} from '../../../src/kafka/broker/clean-shutdown.ts';
-import { dataFiles } from '../../../src/kafka/broker/data-files.ts';
-import { heedFindings } from '../../../src/kafka/broker/former-life.ts';
-import { openIdentity, openLogDirectory } from '../../../src/kafka/broker/identity.ts';
+} from '../../../src/kafka/broker/lifecycle/clean-shutdown.ts';
+import { dataFiles } from '../../../src/kafka/broker/lifecycle/data-files.ts';
+import { heedFindings } from '../../../src/kafka/broker/lifecycle/former-life.ts';
+import { openIdentity, openLogDirectory } from '../../../src/kafka/broker/lifecycle/identity.ts';
 import {
   formerOfAll,
   foundDirectory,
   openDirectories,
-} from '../../../src/kafka/broker/log-directories.ts';
+} from '../../../src/kafka/broker/lifecycle/log-directories.ts';
 import { kafkaNode } from '../../../src/kafka/broker/node.ts';
 import { type BrokerRules, kafkaBrokerRules } from '../../../src/kafka/broker/rules.ts';
 import { withChecksum, writeText } from '../../../src/kafka/log/durable-file.ts';
 import { observeNothing } from '../../../src/kafka/observation.ts';
 import { noElection } from '../../../src/kafka/raft/election-state.ts';
 import { QuorumStateFile } from '../../../src/kafka/raft/quorum-state-file.ts';
-import { formatMetadata } from '../../../src/kafka/replication/replica-directory.ts';
-import { noSuspects } from '../../../src/kafka/replication/replica-store.ts';
+import { formatMetadata } from '../../../src/kafka/replication/directories/replica-directory.ts';
+import { noSuspects } from '../../../src/kafka/replication/directories/replica-store.ts';
 import { World } from '../../../src/sim/world.ts';
 import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
 import { configOf, ordersId } from './ask.ts';

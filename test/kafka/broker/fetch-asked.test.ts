@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { askedPartitions, forgottenPartitions } from '../../../src/kafka/broker/fetch-asked.ts';
+import {
+  askedPartitions,
+  forgottenPartitions,
+} from '../../../src/kafka/broker/fetch/fetch-asked.ts';
 import type { FetchRequest } from '../../../src/kafka/protocol/apis/01-fetch.ts';
 import { emptyId, ordersId, standIn } from './ask.ts';
 

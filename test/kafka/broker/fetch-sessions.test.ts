@@ -1,7 +1,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { FetchSessions, type SessionRequest } from '../../../src/kafka/broker/fetch-sessions.ts';
+import {
+  FetchSessions,
+  type SessionRequest,
+} from '../../../src/kafka/broker/fetch/fetch-sessions.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { FetchPartition, FetchResult } from '../../../src/kafka/replication/contract.ts';
 

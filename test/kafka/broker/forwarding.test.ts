@@ -4,9 +4,9 @@ import type {
   ControllerChannel,
   OnControllerResponse,
 } from '../../../src/kafka/broker/controller-channel.ts';
+import { ProducerIds } from '../../../src/kafka/broker/coordination/producer-ids.ts';
 import { Forwarder } from '../../../src/kafka/broker/forwarder.ts';
 import { isNotController } from '../../../src/kafka/broker/not-controller.ts';
-import { ProducerIds } from '../../../src/kafka/broker/producer-ids.ts';
 import { createTopicsApi } from '../../../src/kafka/protocol/apis/19-create-topics.ts';
 import { deleteTopicsApi } from '../../../src/kafka/protocol/apis/20-delete-topics.ts';
 import { initProducerIdApi } from '../../../src/kafka/protocol/apis/22-init-producer-id.ts';

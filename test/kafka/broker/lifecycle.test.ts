@@ -3,7 +3,7 @@ import type {
   ControllerChannel,
   OnControllerResponse,
 } from '../../../src/kafka/broker/controller-channel.ts';
-import { BrokerLifecycle } from '../../../src/kafka/broker/lifecycle.ts';
+import { BrokerLifecycle } from '../../../src/kafka/broker/lifecycle/lifecycle.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { Api } from '../../../src/kafka/protocol/schema.ts';
 import { configOf } from './ask.ts';

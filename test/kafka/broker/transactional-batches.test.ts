@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { BrokerContext } from '../../../src/kafka/broker/context.ts';
-import { type Checked, verifyBatches } from '../../../src/kafka/broker/transactional-batches.ts';
+import {
+  type Checked,
+  verifyBatches,
+} from '../../../src/kafka/broker/coordination/transactional-batches.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import type { ProducePartition } from '../../../src/kafka/replication/contract.ts';

@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { alterConfigs, replaceConfigs } from '../../../src/kafka/controller/alter-configs.ts';
+import {
+  alterConfigs,
+  replaceConfigs,
+} from '../../../src/kafka/controller/configs/alter-configs.ts';
 import { topicSettings } from '../../../src/kafka/metadata/image.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { type ClusterLook, cluster, topicId } from './fixtures.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { alterPartition } from '../../../src/kafka/controller/alter-partition.ts';
 import type { ControllerRules } from '../../../src/kafka/controller/rules.ts';
+import { alterPartition } from '../../../src/kafka/controller/topics/alter-partition.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { type BrokerLook, cluster, essence, type PartitionLook, topicId } from './fixtures.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { alterPartition } from '../../../src/kafka/controller/alter-partition.ts';
-import { alterReassignments } from '../../../src/kafka/controller/alter-reassignments.ts';
-import { createPartitions } from '../../../src/kafka/controller/create-partitions.ts';
-import { fenceBroker, unfenceBroker } from '../../../src/kafka/controller/fencing.ts';
+import { fenceBroker, unfenceBroker } from '../../../src/kafka/controller/brokers/fencing.ts';
+import { alterPartition } from '../../../src/kafka/controller/topics/alter-partition.ts';
+import { alterReassignments } from '../../../src/kafka/controller/topics/alter-reassignments.ts';
+import { createPartitions } from '../../../src/kafka/controller/topics/create-partitions.ts';
 import { electionOf } from '../../../src/kafka/metadata/observe.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { type Cluster, type ClusterLook, cluster, dirs, topicId } from './fixtures.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { assignDirectories } from '../../../src/kafka/controller/assign-directories.ts';
+import { assignDirectories } from '../../../src/kafka/controller/brokers/assign-directories.ts';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { type ClusterLook, cluster, dirs, type PartitionLook, topicId } from './fixtures.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { electLeaders } from '../../../src/kafka/controller/elect-leaders.ts';
+import { electLeaders } from '../../../src/kafka/controller/topics/elect-leaders.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { type ClusterLook, cluster } from './fixtures.ts';
 

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { ControllerRules } from '../../../src/kafka/controller/rules.ts';
 import {
   changePartition,
   mayLeadIn,
   type PartitionChange,
-} from '../../../src/kafka/controller/elect.ts';
-import type { ControllerRules } from '../../../src/kafka/controller/rules.ts';
+} from '../../../src/kafka/controller/topics/elect.ts';
 import { cluster, essence, type PartitionLook } from './fixtures.ts';
 
 interface Case {

@@ -5,7 +5,7 @@ import {
   hasLeaderships,
   unfenceBroker,
   unregisterBroker,
-} from '../../../src/kafka/controller/fencing.ts';
+} from '../../../src/kafka/controller/brokers/fencing.ts';
 import type { BrokerState } from '../../../src/kafka/metadata/image.ts';
 import { type Cluster, cluster } from './fixtures.ts';
 

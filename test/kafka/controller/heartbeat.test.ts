@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { brokerHeartbeat } from '../../../src/kafka/controller/heartbeat.ts';
+import { brokerHeartbeat } from '../../../src/kafka/controller/brokers/heartbeat.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { type BrokerLook, cluster, dirs, type PartitionLook } from './fixtures.ts';
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { placementProblem, placeReplicas } from '../../../src/kafka/controller/placement.ts';
+import { placementProblem, placeReplicas } from '../../../src/kafka/controller/topics/placement.ts';
 import type { BrokerState } from '../../../src/kafka/metadata/image.ts';
 import { countingRandom } from './fixtures.ts';
 

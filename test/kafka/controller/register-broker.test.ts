@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { registerBroker } from '../../../src/kafka/controller/register-broker.ts';
+import { registerBroker } from '../../../src/kafka/controller/brokers/register-broker.ts';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { type ClusterLook, cluster, dirs, essence, incarnation } from './fixtures.ts';

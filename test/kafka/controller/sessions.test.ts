@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { BrokerSessions } from '../../../src/kafka/controller/sessions.ts';
+import { BrokerSessions } from '../../../src/kafka/controller/brokers/sessions.ts';
 
 describe('sessions', () => {
   it('end when nothing is heard for longer than the timeout, the longest silent first', () => {

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { createPartitions } from '../../../src/kafka/controller/create-partitions.ts';
-import { createTopics } from '../../../src/kafka/controller/create-topics.ts';
-import { deleteTopics } from '../../../src/kafka/controller/delete-topics.ts';
+import { createPartitions } from '../../../src/kafka/controller/topics/create-partitions.ts';
+import { createTopics } from '../../../src/kafka/controller/topics/create-topics.ts';
+import { deleteTopics } from '../../../src/kafka/controller/topics/delete-topics.ts';
 import { unassignedDirectory } from '../../../src/kafka/metadata/directories.ts';
 import type { MetadataRecord } from '../../../src/kafka/metadata/records.ts';
 import type { CreateTopicsRequest } from '../../../src/kafka/protocol/apis/19-create-topics.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { updateFeatures } from '../../../src/kafka/controller/update-features.ts';
+import { updateFeatures } from '../../../src/kafka/controller/configs/update-features.ts';
 import { MetadataImage } from '../../../src/kafka/metadata/image.ts';
 import { upgradeType } from '../../../src/kafka/protocol/apis/57-update-features.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { changePartition, mayLeadIn } from '../../../src/kafka/controller/elect.ts';
-import { fenceBroker } from '../../../src/kafka/controller/fencing.ts';
+import { fenceBroker } from '../../../src/kafka/controller/brokers/fencing.ts';
+import { changePartition, mayLeadIn } from '../../../src/kafka/controller/topics/elect.ts';
 import { MetadataImage } from '../../../src/kafka/metadata/image.ts';
 import { applyCommitted } from '../../../src/kafka/metadata/observe.ts';
 import type { MetadataRecord } from '../../../src/kafka/metadata/records.ts';

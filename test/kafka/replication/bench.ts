@@ -23,9 +23,9 @@ import type {
   ProducePartition,
   ProduceResult,
 } from '../../../src/kafka/replication/contract.ts';
+import { noSuspects } from '../../../src/kafka/replication/directories/replica-store.ts';
 import type { Partition } from '../../../src/kafka/replication/partition.ts';
 import { ReplicaManager } from '../../../src/kafka/replication/replica-manager.ts';
-import { noSuspects } from '../../../src/kafka/replication/replica-store.ts';
 import {
   kafkaReplicationRules,
   type ReplicationRules,

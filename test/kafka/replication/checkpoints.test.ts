@@ -4,7 +4,7 @@ import {
   highWatermarkCheckpoint,
   OffsetCheckpoint,
   parseCheckpoint,
-} from '../../../src/kafka/replication/checkpoints.ts';
+} from '../../../src/kafka/replication/maintenance/checkpoints.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 const entries = [

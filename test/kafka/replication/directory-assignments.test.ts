@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { AssignDirectoriesAnswer } from '../../../src/kafka/replication/contract.ts';
-import { DirectoryAssignments } from '../../../src/kafka/replication/directory-assignments.ts';
+import { DirectoryAssignments } from '../../../src/kafka/replication/directories/directory-assignments.ts';
 import type { Bench } from './bench.ts';
 import { ManualHost } from './manual-host.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lostDirectory } from '../../../src/kafka/metadata/directories.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { highWatermarkCheckpoint } from '../../../src/kafka/replication/checkpoints.ts';
+import { highWatermarkCheckpoint } from '../../../src/kafka/replication/maintenance/checkpoints.ts';
 import {
   answerAssignment,
   Bench,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TopicSettings } from '../../../src/kafka/config.ts';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
-import { Flusher } from '../../../src/kafka/replication/flusher.ts';
+import { Flusher } from '../../../src/kafka/replication/maintenance/flusher.ts';
 import {
   kafkaReplicationRules,
   type ReplicationRules,

@@ -26,9 +26,12 @@ import type {
   FetchResult,
   FetchWork,
 } from '../../../src/kafka/replication/contract.ts';
-import { readPartition, takeArrival } from '../../../src/kafka/replication/fetch-read.ts';
-import type { IsrProposal, ProposalAnswer } from '../../../src/kafka/replication/leader-state.ts';
-import { Leaderships } from '../../../src/kafka/replication/leaderships.ts';
+import { readPartition, takeArrival } from '../../../src/kafka/replication/leader/fetch-read.ts';
+import type {
+  IsrProposal,
+  ProposalAnswer,
+} from '../../../src/kafka/replication/leader/leader-state.ts';
+import { Leaderships } from '../../../src/kafka/replication/leader/leaderships.ts';
 import { Partition } from '../../../src/kafka/replication/partition.ts';
 import type { ReplicationRules } from '../../../src/kafka/replication/rules.ts';
 import { kafkaReplicationRules } from '../../../src/kafka/replication/rules.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import { LeaderState } from '../../../src/kafka/replication/leader-state.ts';
+import { LeaderState } from '../../../src/kafka/replication/leader/leader-state.ts';
 import { kafkaReplicationRules as rules } from '../../../src/kafka/replication/rules.ts';
 import { Bench } from './bench.ts';
 

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
-import type { Deletion, DeletionResult } from '../../../src/kafka/replication/record-deletions.ts';
+import type {
+  Deletion,
+  DeletionResult,
+} from '../../../src/kafka/replication/leader/record-deletions.ts';
 import { Bench, batchOf, fencing } from './bench.ts';
 
 /** Follower 2 or 3 says that it has three records, and where its log starts. */

@@ -7,7 +7,7 @@ import {
   kindOfDirectory,
   moveAside,
   parseMetadata,
-} from '../../../src/kafka/replication/replica-directory.ts';
+} from '../../../src/kafka/replication/directories/replica-directory.ts';
 import { MemoryDisk } from '../log/memory-disk.ts';
 
 const topicId = 'dG9waWMtb3JkZXJzLS0wMQ';

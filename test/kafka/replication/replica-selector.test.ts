@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { BrokersView, LeaderState } from '../../../src/kafka/replication/leader-state.ts';
-import { rackAware } from '../../../src/kafka/replication/replica-selector.ts';
+import type {
+  BrokersView,
+  LeaderState,
+} from '../../../src/kafka/replication/leader/leader-state.ts';
+import { rackAware } from '../../../src/kafka/replication/leader/replica-selector.ts';
 
 interface Follower {
   readonly node: number;

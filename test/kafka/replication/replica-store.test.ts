@@ -4,7 +4,7 @@ import { writeText } from '../../../src/kafka/log/durable-file.ts';
 import {
   highWatermarkCheckpoint,
   recoveryPointCheckpoint,
-} from '../../../src/kafka/replication/checkpoints.ts';
+} from '../../../src/kafka/replication/maintenance/checkpoints.ts';
 import { Bench, firstSegment, otherTopicId, topicId, topicRemoval } from './bench.ts';
 import { ManualHost } from './manual-host.ts';
 import type { MemoryDisk } from './memory-disk.ts';

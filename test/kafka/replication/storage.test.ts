@@ -5,7 +5,7 @@ import { buildEndMarker } from '../../../src/kafka/records/control.ts';
 import {
   highWatermarkCheckpoint,
   recoveryPointCheckpoint,
-} from '../../../src/kafka/replication/checkpoints.ts';
+} from '../../../src/kafka/replication/maintenance/checkpoints.ts';
 import { Bench, batchOf, otherTopicId, topicId } from './bench.ts';
 import type { ManualHost } from './manual-host.ts';
 import { settle } from './manual-host.ts';

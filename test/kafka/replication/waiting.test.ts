@@ -3,9 +3,12 @@ import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { Completions } from '../../../src/kafka/replication/completions.ts';
 import type { FetchWork, ProduceResult } from '../../../src/kafka/replication/contract.ts';
 import { Deadlines, Expiring } from '../../../src/kafka/replication/deadlines.ts';
-import type { FetchReading } from '../../../src/kafka/replication/delayed-fetch.ts';
-import { DelayedFetch, FetchWatchers } from '../../../src/kafka/replication/delayed-fetch.ts';
-import { DelayedProduce } from '../../../src/kafka/replication/delayed-produce.ts';
+import type { FetchReading } from '../../../src/kafka/replication/leader/delayed-fetch.ts';
+import {
+  DelayedFetch,
+  FetchWatchers,
+} from '../../../src/kafka/replication/leader/delayed-fetch.ts';
+import { DelayedProduce } from '../../../src/kafka/replication/leader/delayed-produce.ts';
 import { PartitionWaiters } from '../../../src/kafka/replication/partition-waiters.ts';
 import { OffsetWaitList } from '../../../src/kafka/replication/wait-list.ts';
 import { ManualHost } from './manual-host.ts';

@@ -27,9 +27,9 @@ import type { ProducePartition, ProduceResult } from '../../replication/contract
 import type { Request } from '../../rpc/contract.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
+import { type Checked, verifyBatches } from '../coordination/transactional-batches.ts';
 import { isProblem, type Problem, producedBatch } from '../produced-batch.ts';
 import { endpointsOf } from '../topic-view.ts';
-import { type Checked, verifyBatches } from '../transactional-batches.ts';
 
 type TopicData = RequestOf<typeof produceApi>['topicData'];
 type Answer = ResponseInput<typeof produceApi>;

@@ -24,8 +24,8 @@ import type { Request } from '../../rpc/contract.ts';
 import { errorAnswer } from '../../rpc/error-answers.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
-import { askedPartitions, forgottenPartitions } from '../fetch-asked.ts';
-import type { SessionTurn } from '../fetch-sessions.ts';
+import { askedPartitions, forgottenPartitions } from '../fetch/fetch-asked.ts';
+import type { SessionTurn } from '../fetch/fetch-sessions.ts';
 import { endpointsOf } from '../topic-view.ts';
 
 type Body = RequestOf<typeof fetchApi>;

@@ -7,7 +7,7 @@
  */
 import { deleteRecordsApi } from '../../protocol/apis/21-delete-records.ts';
 import { errorCode } from '../../protocol/errors.ts';
-import type { DeletionResult } from '../../replication/record-deletions.ts';
+import type { DeletionResult } from '../../replication/leader/record-deletions.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerHandler } from '../context.ts';
 

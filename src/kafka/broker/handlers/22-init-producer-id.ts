@@ -15,7 +15,7 @@ import { serve } from '../../rpc/served-api.ts';
 import { initProducer } from '../../transaction/beginning.ts';
 import type { TransactionAnswer } from '../../transaction/decision.ts';
 import type { BrokerHandler } from '../context.ts';
-import { fencedCode } from '../fenced-code.ts';
+import { fencedCode } from '../coordination/fenced-code.ts';
 
 const firstWithProducerFenced = 4;
 

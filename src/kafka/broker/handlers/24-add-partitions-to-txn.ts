@@ -18,7 +18,7 @@ import { addPartitions, verifyPartition } from '../../transaction/beginning.ts';
 import type { OnAnswer } from '../../transaction/decision.ts';
 import type { TransactionPartition } from '../../transaction/transaction.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
-import { fencedCode } from '../fenced-code.ts';
+import { fencedCode } from '../coordination/fenced-code.ts';
 
 type Topics = AddPartitionsToTxnRequest['topics'];
 type CodeOf = (partition: TransactionPartition) => number;

@@ -7,7 +7,7 @@ import { errorCode } from '../../protocol/errors.ts';
 import { serve } from '../../rpc/served-api.ts';
 import { addPartitions } from '../../transaction/beginning.ts';
 import type { BrokerHandler } from '../context.ts';
-import { fencedCode } from '../fenced-code.ts';
+import { fencedCode } from '../coordination/fenced-code.ts';
 
 const firstWithProducerFenced = 2;
 

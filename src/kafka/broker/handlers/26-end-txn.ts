@@ -12,7 +12,7 @@ import { serve } from '../../rpc/served-api.ts';
 import { refusal, type TransactionAnswer } from '../../transaction/decision.ts';
 import { endTransaction } from '../../transaction/ending.ts';
 import type { BrokerHandler } from '../context.ts';
-import { fencedCode } from '../fenced-code.ts';
+import { fencedCode } from '../coordination/fenced-code.ts';
 
 const firstWithProducerFenced = 2;
 const firstOfSecondProtocol = 5;

@@ -9,8 +9,8 @@ import { logDirectoryName } from '../../config.ts';
 import type { Log } from '../../log/log.ts';
 import { describeLogDirsApi } from '../../protocol/apis/35-describe-log-dirs.ts';
 import { errorCode } from '../../protocol/errors.ts';
+import type { LogDirectory } from '../../replication/directories/replica-store.ts';
 import type { Partition } from '../../replication/partition.ts';
-import type { LogDirectory } from '../../replication/replica-store.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerHandler } from '../context.ts';
 

@@ -9,7 +9,7 @@ import { type PartInTransaction, partInTransaction } from '../../../kafka/record
 import {
   parseMetadata,
   partitionMetadataName,
-} from '../../../kafka/replication/replica-directory.ts';
+} from '../../../kafka/replication/directories/replica-directory.ts';
 import type { SimDisk } from '../../../sim/disk.ts';
 import { FileContent } from '../../../sim/disk-file.ts';
 import { Directory } from '../../../sim/disk-journal.ts';
