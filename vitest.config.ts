@@ -4,7 +4,7 @@ import { defineConfig, type Plugin } from 'vitest/config';
 import { buildSources } from './bin/build-sources.js';
 
 /** What is nothing but simulation leaves nothing behind for the file after it. */
-const simulated = ['base', 'kafka', 'report', 'sim', 'trial'];
+const simulated = ['base', 'kafka', 'report', 'sim', 'harness', 'kafka-suite'];
 const filesOf = (folders: string): string => `test/${folders}/**/*.test.ts`;
 
 /**

@@ -1,10 +1,10 @@
 import reference from '../scenarios/reference.ts';
 import { zeroUuid } from '../src/base/ids.ts';
+import { Judge } from '../src/harness/check/judge.ts';
 import type { Observation } from '../src/kafka/observation.ts';
-import { Judge } from '../src/trial/checkers/judge.ts';
-import { History } from '../src/trial/history/history.ts';
-import type { Transaction } from '../src/trial/history/transactions.ts';
-import { guaranteesOf } from '../src/trial/plan/guarantees-of.ts';
+import { guaranteesOf } from '../src/kafka-suite/config/guarantees-of.ts';
+import { History } from '../src/kafka-suite/history/history.ts';
+import type { Transaction } from '../src/kafka-suite/history/transactions.ts';
 import type { BenchRow } from './row.ts';
 
 /**

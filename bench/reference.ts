@@ -1,7 +1,7 @@
 import reference from '../scenarios/reference.ts';
-import { type GroupProtocol, groupSchema, protocols } from '../src/trial/groups/group.ts';
-import { runTrial } from '../src/trial/runner/trial.ts';
-import type { Scenario } from '../src/trial/scenario/scenario.ts';
+import { runTrial } from '../src/harness/run/trial.ts';
+import { type GroupProtocol, groupSchema, protocols } from '../src/kafka-suite/config/group.ts';
+import type { Scenario } from '../src/kafka-suite/config/scenario.ts';
 import type { BenchRow } from './row.ts';
 
 /**

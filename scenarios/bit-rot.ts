@@ -1,4 +1,4 @@
-import { scenario } from '../src/trial/scenario/scenario.ts';
+import { scenario } from '../src/kafka-suite/config/scenario.ts';
 
 export default scenario({
   name: 'bit-rot',

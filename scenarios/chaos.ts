@@ -1,5 +1,5 @@
-import { drawnKindNames } from '../src/trial/faults/registry.ts';
-import { scenario } from '../src/trial/scenario/scenario.ts';
+import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { drawnKindNames } from '../src/kafka-suite/faults/registry.ts';
 
 export default scenario({
   name: 'chaos',

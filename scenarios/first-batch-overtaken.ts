@@ -1,4 +1,4 @@
-import { scenario } from '../src/trial/scenario/scenario.ts';
+import { scenario } from '../src/kafka-suite/config/scenario.ts';
 
 const producers = 16;
 const roundMs = 20_000;

@@ -1,6 +1,6 @@
-import { groupActivityNames } from '../src/trial/activities/registry.ts';
-import { drawnKindNames } from '../src/trial/faults/registry.ts';
-import { scenario } from '../src/trial/scenario/scenario.ts';
+import { groupActivityNames } from '../src/kafka-suite/activities/registry.ts';
+import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { drawnKindNames } from '../src/kafka-suite/faults/registry.ts';
 
 export default scenario({
   name: 'group-chaos',

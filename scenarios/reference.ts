@@ -1,5 +1,5 @@
-import { faultKindNames } from '../src/trial/faults/registry.ts';
-import { scenario } from '../src/trial/scenario/scenario.ts';
+import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { faultKindNames } from '../src/kafka-suite/faults/registry.ts';
 
 export default scenario({
   name: 'reference',

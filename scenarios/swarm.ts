@@ -1,6 +1,6 @@
-import { activityKindNames } from '../src/trial/activities/registry.ts';
-import { drawnKindNames } from '../src/trial/faults/registry.ts';
-import { scenario } from '../src/trial/scenario/scenario.ts';
+import { activityKindNames } from '../src/kafka-suite/activities/registry.ts';
+import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { drawnKindNames } from '../src/kafka-suite/faults/registry.ts';
 
 export default scenario({
   name: 'swarm',

@@ -1,4 +1,4 @@
-import { scenario } from '../src/trial/scenario/scenario.ts';
+import { scenario } from '../src/kafka-suite/config/scenario.ts';
 
 const setVersion = { kind: 'set-transaction-version', by: 'a1' } as const;
 

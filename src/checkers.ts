@@ -1,4 +1,6 @@
 /** Types and evidence helpers for custom checkers and invariants. */
+
+export { type Property, property } from './harness/check/property.ts';
 export type {
   Case,
   Checker,
@@ -8,7 +10,7 @@ export type {
   Proof,
   Report,
   Violation,
-} from './trial/checkers/contract.ts';
+} from './kafka-suite/checks/contract.ts';
 export {
   type Evidence,
   operationEvidence,
@@ -18,8 +20,8 @@ export {
   seenEvidence as eventEvidence,
   seenEvidence,
   sendEvidence,
-} from './trial/checkers/evidence.ts';
-export type { History, OwnRecord, Poll, Send } from './trial/history/history.ts';
+} from './kafka-suite/checks/evidence.ts';
+export type { History, OwnRecord, Poll, Send } from './kafka-suite/history/history.ts';
 export type {
   AdminEvent,
   AssignmentEvent,
@@ -32,8 +34,7 @@ export type {
   ProcessEvent,
   ProduceEvent,
   TransactionEvent,
-} from './trial/history/observed.ts';
-export type { Operation } from './trial/history/operations.ts';
-export type { ProcessEnd, ProcessReport } from './trial/history/processes.ts';
-export type { Seen as ClusterEvent, Seen } from './trial/history/seen.ts';
-export { type Property, property } from './trial/properties/property.ts';
+} from './kafka-suite/history/observed.ts';
+export type { Operation } from './kafka-suite/history/operations.ts';
+export type { ProcessEnd, ProcessReport } from './kafka-suite/history/processes.ts';
+export type { Seen as ClusterEvent, Seen } from './kafka-suite/model/seen.ts';

@@ -3,13 +3,13 @@
  */
 import * as fastCheck from 'fast-check';
 import { Arbitrary, type Random, Value } from 'fast-check';
+import { smaller } from './harness/search/shrink/smaller.ts';
+import type { Plan } from './kafka-suite/config/plan.ts';
+import { type Scenario, type ScenarioInput, scenario } from './kafka-suite/config/scenario.ts';
+import { survivesAll } from './kafka-suite/config/survives.ts';
+import { drawPlan } from './kafka-suite/generate/draw.ts';
+import { fits } from './kafka-suite/search/shrink/sound.ts';
 import { SimRandom } from './sim/random.ts';
-import { drawPlan } from './trial/plan/draw.ts';
-import type { Plan } from './trial/plan/plan.ts';
-import { survivesAll } from './trial/plan/survives.ts';
-import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
-import { smaller } from './trial/shrink/smaller.ts';
-import { fits } from './trial/shrink/sound.ts';
 
 /**
  * The plans that a scenario's seeds generate. They shrink as in `ordeal shrink`: towards fewer

@@ -2,7 +2,7 @@
  * Lets a process add operations and facts to a trial's history. Outside a trial these functions do
  * nothing, so they can stay in production code.
  */
-import type { OpenOperation, ProcessTrial, Told } from './trial/processes/process-trial.ts';
+import type { OpenOperation, ProcessTrial, Told } from './kafka-suite/services/process-trial.ts';
 
 export type { OpenOperation, ProcessTrial, Told };
 

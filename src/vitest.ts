@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { shellWord } from './base/shell-word.ts';
+import type { TrialOutcome } from './harness/run/trial.ts';
+import { type Scenario, type ScenarioInput, scenario } from './kafka-suite/config/scenario.ts';
 import { explainWith, trial } from './sweep/library.ts';
 import { planText } from './sweep/results/plan-file.ts';
-import type { TrialOutcome } from './trial/runner/trial.ts';
-import { type Scenario, type ScenarioInput, scenario } from './trial/scenario/scenario.ts';
 
 export interface TrialsOptions {
   /** A count (seeds 1 to n) or a list of seeds. Default: 10. */

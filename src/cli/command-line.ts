@@ -4,11 +4,11 @@
  */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { NewerFormatError } from '../base/format-version.ts';
+import { traceSorts } from '../harness/trace/record.ts';
 import { packageVersion } from '../sweep/about.ts';
 import { exitCode, UsageError } from '../sweep/exit.ts';
 import { reporterNames } from '../sweep/results/reporter-names.ts';
 import type { RunFlags } from '../sweep/run/settings.ts';
-import { traceSorts } from '../trial/trace/record.ts';
 import type { BugsFlags } from './commands/bugs.ts';
 import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';

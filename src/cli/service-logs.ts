@@ -1,8 +1,8 @@
 /** `replay --logs`: what the services printed, with the virtual time and the machine. */
 import { microsToMs } from '../base/time.ts';
+import type { TraceRecord } from '../harness/trace/record.ts';
 import { atSecond } from '../report/format.ts';
 import { printable } from '../report/printable.ts';
-import type { TraceRecord } from '../trial/trace/record.ts';
 
 /** Starts and ends of the processes are included, in brackets. `lines` are those of a trace. */
 export function* serviceLogs(

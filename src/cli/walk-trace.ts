@@ -1,8 +1,8 @@
 /** `ordeal replay --step`: a trace, event by event, as lines are typed or piped in. */
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
+import type { TraceRecord } from '../harness/trace/record.ts';
 import { Walk, walkHelp } from '../report/walk.ts';
-import type { TraceRecord } from '../trial/trace/record.ts';
 
 export async function walkTrace(records: readonly TraceRecord[], fromUs: number): Promise<void> {
   const { stdin: input, stdout: output } = process;

@@ -4,9 +4,9 @@
  */
 import type { BrokerEpoch, NodeId, Offset } from '../base/ids.ts';
 import type { Observation } from '../kafka/observation.ts';
-import type { Roster } from '../trial/arena/roster.ts';
-import { ClusterView } from '../trial/history/cluster-view.ts';
-import { coordinatorOf } from '../trial/targets/group-roles.ts';
+import { coordinatorOf } from '../kafka-suite/faults/targets/group-roles.ts';
+import { ClusterView } from '../kafka-suite/model/cluster-view.ts';
+import type { Roster } from '../kafka-suite/model/roster.ts';
 import { GroupsView } from './groups-view.ts';
 import { brokerPort, host, type Layout, machineOf, nodeIds } from './layout.ts';
 import type { LiveMachine } from './machines/machine.ts';

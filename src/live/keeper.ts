@@ -3,7 +3,7 @@
  * itself is started again after a moment, unless a fault holds the machine down. Of overlapping
  * faults only the last to end sets a machine free.
  */
-import { HoldCounts } from '../trial/arena/hold-counts.ts';
+import { HoldCounts } from '../harness/faults/controls/hold-counts.ts';
 import type { LiveMachine } from './machines/machine.ts';
 
 const restartDelayMs = 1_000;

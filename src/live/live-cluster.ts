@@ -4,11 +4,14 @@
  * own or all in this one.
  */
 import type { NodeId } from '../base/ids.ts';
+import type { ActiveFault } from '../harness/faults/kind.ts';
 import { KafkaClient } from '../kafka/client/client.ts';
 import type { Observation } from '../kafka/observation.ts';
+import {
+  coordinatorPartition,
+  transactionPartition,
+} from '../kafka-suite/faults/targets/group-roles.ts';
 import { realHost } from '../real/host.ts';
-import type { ActiveFault } from '../trial/faults/kind.ts';
-import { coordinatorPartition, transactionPartition } from '../trial/targets/group-roles.ts';
 import { StateOfCluster } from './cluster-state.ts';
 import { type Condition, missing } from './condition.ts';
 import type { Arena } from './faults/arena.ts';

@@ -3,9 +3,9 @@
  * its duration or when it is ended. What became of it is data at any time.
  */
 import * as z from 'zod';
+import type { ActiveFault } from '../harness/faults/kind.ts';
+import { subjectOf, triggerNeverFired, Watch } from '../harness/faults/trigger.ts';
 import type { Observation } from '../kafka/observation.ts';
-import type { ActiveFault } from '../trial/faults/kind.ts';
-import { subjectOf, triggerNeverFired, Watch } from '../trial/faults/trigger.ts';
 import type { StateOfCluster } from './cluster-state.ts';
 import type { Arena } from './faults/arena.ts';
 import type { Struck } from './faults/kind.ts';

@@ -1,9 +1,9 @@
 /** A sweep as test cases, for the formats that know only those: JUnit and CTRF. */
-import type { RunRecord } from '../trial/runner/result.ts';
-import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
+import type { RunRecord } from '../harness/run/result.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
 import { withoutSecrets } from './printable.ts';
 import { type Reproduce, runKey, type SweepEnd } from './reporter.ts';
+import { evidenceLine, propertyLabel, violationInWords } from './text/words.ts';
 
 export interface TestCase {
   /** The scenario, or `ordeal` for a problem of the whole sweep. */

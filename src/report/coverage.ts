@@ -1,8 +1,8 @@
 /** What a sweep has reached, as tables for a terminal. */
 
-import type { CoverageSum, Row, SortSum } from '../trial/coverage/tally.ts';
-import { propertyLabel } from '../trial/words.ts';
+import type { CoverageSum, Row, SortSum } from '../harness/search/coverage/tally.ts';
 import { counted, grouped, table } from './format.ts';
+import { propertyLabel } from './text/words.ts';
 
 /** Ends with a line feed; one table for each sort that anything is known of. */
 export function coverageTables({ trials, sorts }: CoverageSum): string {

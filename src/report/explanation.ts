@@ -1,5 +1,6 @@
 /** What a failure needs, in sentences. */
 import { microsToMs } from '../base/time.ts';
+import type { FaultReport } from '../harness/faults/executor.ts';
 import type {
   Edge,
   Explanation,
@@ -7,11 +8,10 @@ import type {
   Futures,
   Part,
   SettingNeed,
-} from '../trial/explain/explanation.ts';
-import { currentName } from '../trial/fault-words.ts';
-import type { FaultReport } from '../trial/faults/executor.ts';
-import { spaced } from '../trial/observation-words.ts';
+} from '../harness/search/explain/explanation.ts';
 import { atSecond } from './format.ts';
+import { currentName } from './text/fault-words.ts';
+import { spaced } from './text/observation-words.ts';
 
 /** `reports` tells whom the same faults struck. */
 export function explanationInWords(

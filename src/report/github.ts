@@ -1,9 +1,9 @@
-import type { SourceSite } from '../trial/history/observed.ts';
-import { evidenceLine, propertyLabel, violationInWords } from '../trial/words.ts';
+import type { SourceSite } from '../kafka-suite/history/observed.ts';
 import { problemsOf } from './outcome.ts';
 import { printable } from './printable.ts';
 import type { Difference, Reporter, Reproduce } from './reporter.ts';
 import { stepsOf } from './services.ts';
+import { evidenceLine, propertyLabel, violationInWords } from './text/words.ts';
 
 /**
  * GitHub workflow commands: an annotation for each thing that went wrong or was not the same.

@@ -1,13 +1,13 @@
-import type { RunRecord } from '../trial/runner/result.ts';
+import type { RunRecord } from '../harness/run/result.ts';
+import { outcomeOf, problemsOf } from './outcome.ts';
+import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
 import {
   evidenceLine,
   faultEffectInWords,
   propertyLabel,
   targetInWords,
   violationInWords,
-} from '../trial/words.ts';
-import { outcomeOf, problemsOf } from './outcome.ts';
-import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
+} from './text/words.ts';
 
 /** The format of `result.json`, `results.json` and the JSON reporter. */
 export const resultVersion = 3;

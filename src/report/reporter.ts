@@ -2,8 +2,9 @@
  * A reporter turns a stream of run records into text for somebody. It runs nothing and writes
  * nowhere: what it returns goes to the stream or file that its front door chose.
  */
-import type { CoverageSum } from '../trial/coverage/tally.ts';
-import type { RunRecord } from '../trial/runner/result.ts';
+
+import type { RunRecord } from '../harness/run/result.ts';
+import type { CoverageSum } from '../harness/search/coverage/tally.ts';
 
 export interface SweepStart {
   readonly version: string;

@@ -1,12 +1,12 @@
 /** The user's services in terminal output: a violation's story, their traffic, and warnings. */
 import { microsToMs } from '../base/time.ts';
-import type { ServiceStep } from '../trial/history/steps.ts';
-import type { TrialResult, ViolationReport } from '../trial/runner/result.ts';
-import { siteInWords, stepInWords } from '../trial/service-words.ts';
-import type { Warning } from '../trial/services/warnings.ts';
+import type { TrialResult, ViolationReport } from '../harness/run/result.ts';
+import type { ServiceStep } from '../kafka-suite/history/steps.ts';
+import type { Warning } from '../kafka-suite/services/warnings.ts';
 import { atSecond, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
+import { siteInWords, stepInWords } from './text/service-words.ts';
 
 /** The steps of a violation by a service; empty for any other violation. */
 export const stepsOf = ({ evidence }: Pick<ViolationReport, 'evidence'>): ServiceStep[] =>

@@ -1,14 +1,6 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 import { microsToMs } from '../base/time.ts';
-import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../trial/runner/result.ts';
-import {
-  evidenceInWords,
-  faultInWords,
-  propertyInWords,
-  propertyLabel,
-  timeOf,
-  violationInWords,
-} from '../trial/words.ts';
+import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../harness/run/result.ts';
 import { coverageTables } from './coverage.ts';
 import { atSecond, counted, duration, grouped, inShort, table } from './format.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
@@ -24,6 +16,14 @@ import {
   type SweepProblem,
 } from './reporter.ts';
 import { serviceTable, stepsOf, storyLines, warningLines } from './services.ts';
+import {
+  evidenceInWords,
+  faultInWords,
+  propertyInWords,
+  propertyLabel,
+  timeOf,
+  violationInWords,
+} from './text/words.ts';
 
 export interface TerminalOptions {
   /** Adds a line for each passing run too. */

@@ -1,9 +1,9 @@
 /** Records of a trace in words, one line each. */
 
-import { currentName } from '../trial/fault-words.ts';
-import { observationInWords } from '../trial/observation-words.ts';
-import type { TraceRecord } from '../trial/trace/record.ts';
+import type { TraceRecord } from '../harness/trace/record.ts';
 import { printable } from './printable.ts';
+import { currentName } from './text/fault-words.ts';
+import { observationInWords } from './text/observation-words.ts';
 
 /** Event, virtual seconds, machine and what happened, with tabs between them. */
 export function traceLine(record: TraceRecord): string {

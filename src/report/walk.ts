@@ -1,5 +1,5 @@
 /** Walks through a trace record by record: takes a line that somebody typed, gives what to show. */
-import type { TraceRecord } from '../trial/trace/record.ts';
+import type { TraceRecord } from '../harness/trace/record.ts';
 import { ClusterState } from './cluster/state.ts';
 import { clusterInWords } from './cluster/words.ts';
 import { atSecond } from './format.ts';

@@ -9,9 +9,9 @@ import { createHash, type Hash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve as resolvePath, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Scenario } from '../kafka-suite/config/scenario.ts';
 import { isFile, readText, realPath } from '../node-runtime/loader/package-files.ts';
 import { packageAround, resolve } from '../node-runtime/loader/resolve.ts';
-import type { Scenario } from '../trial/scenario/scenario.ts';
 import { packageRoot, stockFolder } from './self.ts';
 
 const specifiers = /\b(?:from|import|require)\s*(?:\(\s*)?['"`]([^'"`\s]{1,300})['"`]/g;

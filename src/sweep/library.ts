@@ -2,13 +2,14 @@
  * Trials run from code, in this process and one at a time: for tests, and for tools of one's own.
  * The command runs them in processes of their own instead, so that it can end what never ends.
  */
+
+import { runLocated, type TrialOptions, type TrialOutcome } from '../harness/run/trial.ts';
+import { Coverage } from '../harness/search/coverage/coverage.ts';
+import { Hunt, roundSize } from '../harness/search/hunt/hunt.ts';
+import { type Plan, storedPlanOf } from '../kafka-suite/config/plan.ts';
+import { type Scenario, type ScenarioInput, scenario } from '../kafka-suite/config/scenario.ts';
 import { describeFailure } from '../report/terminal.ts';
 import { installGuard } from '../sim/guard.ts';
-import { Coverage } from '../trial/coverage/coverage.ts';
-import { Hunt, roundSize } from '../trial/hunt/hunt.ts';
-import { type Plan, storedPlanOf } from '../trial/plan/plan.ts';
-import { runLocated, type TrialOptions, type TrialOutcome } from '../trial/runner/trial.ts';
-import { type Scenario, type ScenarioInput, scenario } from '../trial/scenario/scenario.ts';
 
 export interface TrialInput {
   /** Determines all random choices. Default: 1. */

@@ -1,5 +1,5 @@
+import type { RunRecord } from '../harness/run/result.ts';
 import { counted, duration } from '../report/format.ts';
-import type { RunRecord } from '../trial/runner/result.ts';
 
 /** All of it is said between trials, or from the process that runs none. */
 export interface Progress {

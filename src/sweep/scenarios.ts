@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { InvalidInputError, type Scenario, scenario } from '../kafka-suite/config/scenario.ts';
 import { installGuard } from '../sim/guard.ts';
-import { InvalidInputError, type Scenario, scenario } from '../trial/scenario/scenario.ts';
 import { UsageError } from './exit.ts';
 import { latest } from './results/output.ts';
 import { stockExtension, stockFolder, stockModule, userModules } from './self.ts';

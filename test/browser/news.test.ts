@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import { News } from '../../src/report/browser/play/news.ts';
-import type { TraceRecord } from '../../src/trial/trace/record.ts';
 
 const place = (atUs: number, machine: string) => ({ event: atUs, atUs, machine });
 const process = (atUs: number, machine: string, change: 'start' | 'crash'): TraceRecord => ({

@@ -1,10 +1,10 @@
 /** A failure with hostile texts everywhere, and as many events as are asked for. */
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import { failurePage } from '../../src/report/html/failure-page.ts';
 import { storyOf } from '../../src/report/story/story.ts';
 import { pageAssets } from '../../src/sweep/results/pages/assets.ts';
-import type { TraceRecord } from '../../src/trial/trace/record.ts';
 import { beyond } from '../report/records.ts';
 
 export const hostile = '</script><img src=x onerror="alert(1)"><!--';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { scenario } from '../../src/kafka-suite/config/scenario.ts';
 import { timedTrial } from '../../src/sweep/workers/job.ts';
 import { compare } from '../../src/sweep/workers/verify.ts';
-import { scenario } from '../../src/trial/scenario/scenario.ts';
 
 const calm = {
   name: 'calm',

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { traceRecordSchema } from '../../src/trial/trace/record.ts';
+import { traceRecordSchema } from '../../src/harness/trace/record.ts';
 import { captured } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 

@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { brotliDecompressSync, gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import { clusterAt } from '../../src/report/walk.ts';
 import { writeFailurePage } from '../../src/sweep/results/pages/failure-file.ts';
 import { readHistory, traceLines } from '../../src/sweep/results/pages/run-files.ts';
 import { traceWindow } from '../../src/sweep/results/pages/trace-window.ts';
 import { readResult } from '../../src/sweep/results/result-file.ts';
 import { openTraceFile, readTraceFile, traceLimits } from '../../src/sweep/results/trace-file.ts';
-import type { TraceRecord } from '../../src/trial/trace/record.ts';
 import { captured } from './captured.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-traces-'));

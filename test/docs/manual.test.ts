@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { faultAliases } from '../../src/trial/faults/aliases.ts';
-import { renamedProperties } from '../../src/trial/properties/names.ts';
+import { renamedProperties } from '../../src/kafka-suite/checks/names.ts';
+import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter((page) => !page.startsWith('docs/reference/'));

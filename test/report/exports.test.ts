@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import { type HistoryLine, jepsenHistory, operationInEdn } from '../../src/report/export/jepsen.ts';
 import { Perfetto } from '../../src/report/export/perfetto.ts';
 import { ShiViz, shivizPattern } from '../../src/report/export/shiviz.ts';
-import type { TraceRecord } from '../../src/trial/trace/record.ts';
 
 const about = { is: 'rpc', api: 'Fetch', version: 17, correlationId: 3 } as const;
 const quiet = { errors: [], failure: null };

@@ -1,10 +1,10 @@
 /** Stories of groups: who had a record in hand, and what became of it. */
 import { describe, expect, it } from 'vitest';
+import type { ViolationReport } from '../../src/harness/run/result.ts';
+import type { TraceRecord } from '../../src/harness/trace/record.ts';
+import type { Evidence } from '../../src/kafka-suite/checks/evidence.ts';
 import { storyOf } from '../../src/report/story/story.ts';
 import { momentInWords } from '../../src/report/story/words.ts';
-import type { Evidence } from '../../src/trial/checkers/evidence.ts';
-import type { ViolationReport } from '../../src/trial/runner/result.ts';
-import type { TraceRecord } from '../../src/trial/trace/record.ts';
 
 const partition = 'orders-0';
 const memberId = 'm1-1334f348-afd7-46b3-a9c8-740feddb2a62';

@@ -6,7 +6,7 @@ import { jsonReporter } from '../../src/report/json.ts';
 import { junitReporter } from '../../src/report/junit.ts';
 import { summaryReporter } from '../../src/report/summary.ts';
 import { terminalReporter } from '../../src/report/terminal.ts';
-import { faultEffectInWords, violationInWords } from '../../src/trial/words.ts';
+import { faultEffectInWords, violationInWords } from '../../src/report/text/words.ts';
 import {
   beyond,
   difference,

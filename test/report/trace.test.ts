@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { type TraceRecord, traceRecordSchema } from '../../src/harness/trace/record.ts';
 import { traceLine } from '../../src/report/trace.ts';
-import { type TraceRecord, traceRecordSchema } from '../../src/trial/trace/record.ts';
 
 const place = { event: 12, atUs: 1_500_001, machine: 'b1' };
 const rpc = { ...place, is: 'rpc', peer: 'b2:9092', api: 'Fetch', version: 17 } as const;

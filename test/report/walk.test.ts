@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import { Walk, walkHelp } from '../../src/report/walk.ts';
-import type { TraceRecord } from '../../src/trial/trace/record.ts';
 
 const trace = ['starts', 'reads', 'crashes', 'starts again'].map(
   (message, at): TraceRecord => ({

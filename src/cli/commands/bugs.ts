@@ -1,6 +1,8 @@
 /** `ordeal bugs`: the museum of historical bugs, listed, or searched for blind and shrunk. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
+import { exhibitOf, exhibits } from '../../kafka-suite/bugs/registry.ts';
 import { table } from '../../report/format.ts';
 import { type Findings, readFindings } from '../../sweep/bugs/findings.ts';
 import type { MutationScore } from '../../sweep/bugs/page.ts';
@@ -9,8 +11,6 @@ import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { interruption } from '../../sweep/interruption.ts';
 import { parseCount } from '../../sweep/seeds.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import type { Exhibit } from '../../trial/museum/exhibit.ts';
-import { exhibitOf, exhibits } from '../../trial/museum/registry.ts';
 import { huntSeed, workersOf } from './hunt.ts';
 
 export interface BugsFlags {

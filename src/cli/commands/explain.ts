@@ -5,6 +5,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
+import type { ViolationReport } from '../../harness/run/result.ts';
+import { OutOfTime } from '../../harness/search/explain/needs.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
 import { resultVersion } from '../../report/json.ts';
@@ -12,6 +14,7 @@ import { printable } from '../../report/printable.ts';
 import type { Story } from '../../report/story/moment.ts';
 import { momentInWords } from '../../report/story/words.ts';
 import { describeFailure } from '../../report/terminal.ts';
+import { headlineOf, violationInWords } from '../../report/text/words.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { explainFailure } from '../../sweep/explain/explain-failure.ts';
 import { ExplainProgress } from '../../sweep/explain/progress.ts';
@@ -31,9 +34,6 @@ import { parseCount, seedsOf } from '../../sweep/seeds.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
 import { type Crew, Workers } from '../../sweep/workers/workers.ts';
-import { OutOfTime } from '../../trial/explain/needs.ts';
-import type { ViolationReport } from '../../trial/runner/result.ts';
-import { headlineOf, violationInWords } from '../../trial/words.ts';
 import { workersOf } from './hunt.ts';
 
 export interface ExplainFlags {

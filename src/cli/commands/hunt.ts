@@ -1,6 +1,10 @@
 /** `ordeal hunt`: searches for plans that fail, and keeps one of each distinct failure. */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { Tally } from '../../harness/search/coverage/tally.ts';
+import type { Hunt } from '../../harness/search/hunt/hunt.ts';
+import { mostHuntSeed } from '../../harness/search/hunt/hunt.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
 import { describeFailure, failureTable } from '../../report/terminal.ts';
@@ -27,10 +31,6 @@ import { readStore, storeFolder } from '../../sweep/triage/store.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import { Tally } from '../../trial/coverage/tally.ts';
-import type { Hunt } from '../../trial/hunt/hunt.ts';
-import { mostHuntSeed } from '../../trial/hunt/hunt.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
 
 export interface HuntFlags {
   readonly budget: string;

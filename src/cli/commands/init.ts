@@ -4,12 +4,12 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { isReservedName } from '../../kafka-suite/services/own-machines.ts';
 import { printable } from '../../report/printable.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { commandWords, runtime } from '../../sweep/self.ts';
 import type { Discovered, ServiceToRun } from '../../sweep/workers/discover.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import { isReservedName } from '../../trial/processes/own-machines.ts';
 import { templateFiles, writeFiles } from '../init/project-files.ts';
 import { matchedOutputs, scenarioText } from '../init/scenario-text.ts';
 

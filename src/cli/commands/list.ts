@@ -1,6 +1,6 @@
 import { table } from '../../report/format.ts';
+import { propertyLabel } from '../../report/text/words.ts';
 import { loadScenario, stockScenarioNames, summaryOf } from '../../sweep/scenarios.ts';
-import { propertyLabel } from '../../trial/words.ts';
 
 /**
  * `ordeal list`: the stock scenarios, a line each, from the first sentence of their descriptions.

@@ -2,6 +2,7 @@
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { playPage } from '../../report/html/play-page.ts';
+import { headlineOf, violationInWords } from '../../report/text/words.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { interruption } from '../../sweep/interruption.ts';
 import { planName, runFolder } from '../../sweep/results/output.ts';
@@ -11,7 +12,6 @@ import { seedsOf } from '../../sweep/seeds.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { PlayMove, PlayNews } from '../../sweep/workers/play-session.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import { headlineOf, violationInWords } from '../../trial/words.ts';
 import { type PageMove, servePlay } from '../play-server.ts';
 
 export interface PlayFlags {

@@ -1,9 +1,12 @@
 /** `ordeal replay`: one seed again, with its plan if one is given, and with the full trace. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { RunRecord } from '../../harness/run/result.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import { atSecond } from '../../report/format.ts';
 import { serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
+import { faultInWords } from '../../report/text/words.ts';
 import { clusterAt } from '../../report/walk.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
@@ -33,9 +36,6 @@ import { unfinished } from '../../sweep/workers/sweep.ts';
 import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
 import type { Repetition } from '../../sweep/workers/verify.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import type { TraceRecord } from '../../trial/trace/record.ts';
-import { faultInWords } from '../../trial/words.ts';
 import { runUnderDebugger } from '../debug-session.ts';
 import { serviceLogs } from '../service-logs.ts';
 import { traceTimeOf } from '../trace-time.ts';

@@ -1,6 +1,7 @@
 /** `ordeal report`: pages that tell why, of one trial's results or of a whole sweep's. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RunRecord } from '../../harness/run/result.ts';
 import { htmlReporter } from '../../report/html/sweep-page.ts';
 import { printable } from '../../report/printable.ts';
 import type { Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
@@ -22,7 +23,6 @@ import { readSweepResults } from '../../sweep/results/result-file.ts';
 import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folder.ts';
 import { parseCount } from '../../sweep/seeds.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
 import { replay } from './replay.ts';
 
 export interface ReportFlags {

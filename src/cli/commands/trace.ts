@@ -1,4 +1,6 @@
 /** `ordeal trace`: the records of a trace in words, or as other tools read them. */
+
+import { type TraceRecord, type TraceSort, traceSorts } from '../../harness/trace/record.ts';
 import { jepsenHistory, operationInEdn } from '../../report/export/jepsen.ts';
 import { Perfetto } from '../../report/export/perfetto.ts';
 import { ShiViz } from '../../report/export/shiviz.ts';
@@ -6,7 +8,6 @@ import { traceLine } from '../../report/trace.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { readHistory } from '../../sweep/results/pages/run-files.ts';
 import { readTraceFile } from '../../sweep/results/trace-file.ts';
-import { type TraceRecord, type TraceSort, traceSorts } from '../../trial/trace/record.ts';
 import { traceTimeOf } from '../trace-time.ts';
 
 export interface TraceFlags {

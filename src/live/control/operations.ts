@@ -4,8 +4,8 @@
  * these.
  */
 import * as z from 'zod';
-import { planVersion } from '../../trial/plan/plan.ts';
-import { issueInWords } from '../../trial/settings/issue.ts';
+import { issueInWords } from '../../harness/scenario/issue.ts';
+import { planVersion } from '../../kafka-suite/config/plan.ts';
 import { conditionSchema } from '../condition.ts';
 import { liveFaultSchema, simulationOnly } from '../faults/registry.ts';
 import type { LiveCluster } from '../live-cluster.ts';

@@ -1,9 +1,9 @@
 /** Faults of single responses, which show how a client handles an unknown or failed outcome. */
 import * as z from 'zod';
+import { apiName } from '../../harness/faults/fields.ts';
+import type { ActiveFault } from '../../harness/faults/kind.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
-import { apiName } from '../../trial/faults/fields.ts';
-import type { ActiveFault } from '../../trial/faults/kind.ts';
-import * as simulated from '../../trial/faults/kinds/lost-response.ts';
+import * as simulated from '../../kafka-suite/faults/kinds/lost-response.ts';
 import type { Peers } from '../node/orders.ts';
 import { type Arena, together } from './arena.ts';
 import { ordered } from './connections.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../base/ids.ts';
-import type { ActiveFault, Effect } from '../../trial/faults/kind.ts';
+import type { ActiveFault, Effect } from '../../harness/faults/kind.ts';
 import type { Keeper } from '../keeper.ts';
 import type { LiveMachine } from '../machines/machine.ts';
 import type { Order } from '../node/orders.ts';

@@ -1,8 +1,8 @@
 /** Faults between brokers, and between brokers and clients: what a bad network does. */
 import * as z from 'zod';
-import { clog as clogInTrial } from '../../trial/faults/kinds/clog.ts';
-import { isolate as isolateInTrial } from '../../trial/faults/kinds/isolate.ts';
-import { oneWayPartition as oneWayInTrial } from '../../trial/faults/kinds/one-way-partition.ts';
+import { clog as clogInTrial } from '../../harness/faults/kinds/clog.ts';
+import { isolate as isolateInTrial } from '../../harness/faults/kinds/isolate.ts';
+import { oneWayPartition as oneWayInTrial } from '../../harness/faults/kinds/one-way-partition.ts';
 import type { Order, Peers } from '../node/orders.ts';
 import { type Arena, together } from './arena.ts';
 import { asInTrial, liveKind, type Struck } from './kind.ts';

@@ -1,4 +1,4 @@
-import { fullDisk as fullInTrial } from '../../trial/faults/kinds/full-disk.ts';
+import { fullDisk as fullInTrial } from '../../harness/faults/kinds/full-disk.ts';
 import { together } from './arena.ts';
 import { asInTrial } from './kind.ts';
 

@@ -4,10 +4,10 @@
  * only a real client can be met by is added.
  */
 import * as z from 'zod';
-import { needsField } from '../../trial/faults/fields.ts';
-import type { ActiveFault, FaultKind } from '../../trial/faults/kind.ts';
-import { sightOf } from '../../trial/faults/sights.ts';
-import { whenSchema } from '../../trial/faults/trigger.ts';
+import { needsField } from '../../harness/faults/fields.ts';
+import type { ActiveFault, FaultKind } from '../../harness/faults/kind.ts';
+import { whenSchema } from '../../harness/faults/trigger.ts';
+import { sightOf } from '../../kafka-suite/faults/sights.ts';
 import { isTold } from '../machines/machine.ts';
 import type { Arena } from './arena.ts';
 

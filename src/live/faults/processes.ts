@@ -1,7 +1,7 @@
 /** Faults that end or freeze a broker's process. */
-import { crash as crashInTrial } from '../../trial/faults/kinds/crash.ts';
-import { pause as pauseInTrial } from '../../trial/faults/kinds/pause.ts';
-import { restart as restartInTrial } from '../../trial/faults/kinds/restart.ts';
+import { crash as crashInTrial } from '../../harness/faults/kinds/crash.ts';
+import { pause as pauseInTrial } from '../../harness/faults/kinds/pause.ts';
+import { restart as restartInTrial } from '../../harness/faults/kinds/restart.ts';
 import { type Arena, together } from './arena.ts';
 import { asInTrial, type Struck } from './kind.ts';
 

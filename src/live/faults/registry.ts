@@ -3,8 +3,8 @@
  * object and two lines here.
  */
 import * as z from 'zod';
-import type { ActiveFault } from '../../trial/faults/kind.ts';
-import { acceptedKindNames } from '../../trial/faults/registry.ts';
+import type { ActiveFault } from '../../harness/faults/kind.ts';
+import { acceptedKindNames } from '../../kafka-suite/faults/registry.ts';
 import { errorAnswer, errorResponse, lostAnswer, lostResponse } from './answers.ts';
 import type { Arena } from './arena.ts';
 import { clog, cut, disconnect, isolate, lag, oneWayPartition } from './connections.ts';

@@ -2,9 +2,13 @@
  * Whom a fault on a live cluster means: as in a plan, or a client by the id that it gives itself.
  */
 
-import { transactionCoordinatorOf } from '../../trial/targets/group-roles.ts';
-import { resolveTarget, targetKinds, targetProblem } from '../../trial/targets/registry.ts';
-import type { Stage } from '../../trial/targets/target.ts';
+import type { Stage } from '../../harness/faults/targets/target.ts';
+import { transactionCoordinatorOf } from '../../kafka-suite/faults/targets/group-roles.ts';
+import {
+  resolveTarget,
+  targetKinds,
+  targetProblem,
+} from '../../kafka-suite/faults/targets/registry.ts';
 import type { Struck } from './kind.ts';
 
 const client = /^client (.+)$/;

@@ -6,8 +6,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { issueInWords } from '../../harness/scenario/issue.ts';
 import { lockDirectory } from '../../real/lock.ts';
-import { issueInWords } from '../../trial/settings/issue.ts';
 import { type OperationName, perform } from '../control/operations.ts';
 import type { ControlDoor } from '../control/server.ts';
 import {

@@ -1,6 +1,6 @@
 /** What a cluster for a test is started with. */
 import * as z from 'zod';
-import { settingsSchema } from '../../trial/settings/settings.ts';
+import { settingsSchema } from '../../kafka-suite/config/settings.ts';
 
 const topicName = z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/, 'expected a valid Kafka topic name');
 

@@ -7,7 +7,7 @@ import {
   defaultTopicSettings,
   type NodeSettings,
 } from '../../kafka/config.ts';
-import type { SettingsOverrides } from '../../trial/settings/settings.ts';
+import type { SettingsOverrides } from '../../kafka-suite/config/settings.ts';
 
 export function testSettings(brokers: number, given: SettingsOverrides): Partial<NodeSettings> {
   const { topicDefaults, ...settings } = given;

@@ -1,8 +1,8 @@
 /** What a page shows: the records of a trace and the operations of its clients, by time. */
 
-import type { Poll, Send } from '../../trial/history/history.ts';
-import type { Operation } from '../../trial/history/operations.ts';
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
+import type { Poll, Send } from '../../kafka-suite/history/history.ts';
+import type { Operation } from '../../kafka-suite/history/operations.ts';
 import type { ClientRecord, PageRecord } from './record.ts';
 
 /** Lines of a history, as the folder of a run keeps them. */

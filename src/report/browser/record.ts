@@ -1,5 +1,5 @@
 /** What the page goes through: the records of a trace, and the operations of clients among them. */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 
 /** An operation of a client, as a record among those of the trace. */
 export interface ClientRecord {

@@ -1,6 +1,7 @@
 /** One of a user's machines, as the observed events of a trace describe it up to a moment. */
-import type { ObservedEvent } from '../../trial/history/observed.ts';
-import type { TraceRecord } from '../../trial/trace/record.ts';
+
+import type { TraceRecord } from '../../harness/trace/record.ts';
+import type { ObservedEvent } from '../../kafka-suite/history/observed.ts';
 
 export type ObservedRecord = Extract<TraceRecord, { is: 'observed' }>;
 

@@ -2,6 +2,8 @@
  * The cluster at a moment: what the records of a trace add up to when they are taken in their
  * order. The page of a failure, its story and `replay --until` read it; nothing is asked of a node.
  */
+
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import type {
   GroupObservation,
   LogObservation,
@@ -10,7 +12,6 @@ import type {
   PartitionObservation,
   QuorumObservation,
 } from '../../kafka/observation.ts';
-import type { TraceRecord } from '../../trial/trace/record.ts';
 import { memberName } from '../story/group-life.ts';
 import { Group } from './group.ts';
 import { Replica } from './replica.ts';

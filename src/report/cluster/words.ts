@@ -1,6 +1,7 @@
 /** The cluster at a moment, for a terminal. */
-import { currentName } from '../../trial/fault-words.ts';
+
 import { table } from '../format.ts';
+import { currentName } from '../text/fault-words.ts';
 import { partsAt, type Replica } from './replica.ts';
 import type { ClusterState, PartitionState } from './state.ts';
 

@@ -1,5 +1,5 @@
 /** Both sides of a request told as one thing. */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 
 export type Rpc = Extract<TraceRecord, { is: 'rpc' }>;
 

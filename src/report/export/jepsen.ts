@@ -3,7 +3,7 @@
  * `send` and `poll`, each invoked and completed. One of its processes does one thing at a time; a
  * producer with several sends under way is several of them.
  */
-import type { Poll, Send } from '../../trial/history/history.ts';
+import type { Poll, Send } from '../../kafka-suite/history/history.ts';
 
 export type HistoryLine =
   | ({ readonly type: 'send' } & Send)

@@ -3,7 +3,7 @@
  * requests, arrows for messages, and counters for high watermarks and lag; one more for phases and
  * faults. https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU
  */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import { ClusterState } from '../cluster/state.ts';
 import { traceInWords } from '../trace.ts';
 import { endsOf, type Rpc } from './exchange.ts';

@@ -2,7 +2,7 @@
  * A trace as ShiViz reads it: for each event a line with its host and vector clock, and one that
  * says what happened. https://bestchai.bitbucket.io/shiviz
  */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import { printable } from '../printable.ts';
 import { traceInWords } from '../trace.ts';
 import { endsOf } from './exchange.ts';

@@ -3,9 +3,14 @@
  * it came about, the proof, and how to see it again. Below it the script shows the whole trial.
  */
 import { microsToMs } from '../../base/time.ts';
-import type { Evidence } from '../../trial/checkers/evidence.ts';
-import type { Explanation } from '../../trial/explain/explanation.ts';
-import type { RunRecord, ViolationReport } from '../../trial/runner/result.ts';
+import type { RunRecord, ViolationReport } from '../../harness/run/result.ts';
+import type { Explanation } from '../../harness/search/explain/explanation.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
+import { explanationInWords } from '../explanation.ts';
+import { counted } from '../format.ts';
+import { stepsOf } from '../services.ts';
+import type { Story } from '../story/moment.ts';
+import { momentInWords } from '../story/words.ts';
 import {
   evidenceInWords,
   headlineOf,
@@ -13,12 +18,7 @@ import {
   propertyLabel,
   timeOf,
   violationInWords,
-} from '../../trial/words.ts';
-import { explanationInWords } from '../explanation.ts';
-import { counted } from '../format.ts';
-import { stepsOf } from '../services.ts';
-import type { Story } from '../story/moment.ts';
-import { momentInWords } from '../story/words.ts';
+} from '../text/words.ts';
 import { course } from './course.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { dataElement, html, Markup } from './markup.ts';

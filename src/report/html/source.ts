@@ -1,6 +1,6 @@
 /** The source lines around the line at fault, for the page of a service's failure. */
-import type { ServiceStep } from '../../trial/history/steps.ts';
-import { siteInWords } from '../../trial/service-words.ts';
+import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+import { siteInWords } from '../text/service-words.ts';
 import { html, type Markup } from './markup.ts';
 
 export function sourceSection(steps: readonly ServiceStep[]): Markup | null {

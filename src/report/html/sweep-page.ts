@@ -3,9 +3,8 @@
  * and marks its trials reached. It is made of results alone.
  */
 
-import type { CoverageSum } from '../../trial/coverage/tally.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import { headlineOf, propertyLabel, violationInWords } from '../../trial/words.ts';
+import type { RunRecord } from '../../harness/run/result.ts';
+import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
 import { withLabels } from '../coverage.ts';
 import { counted, duration, grouped } from '../format.ts';
 import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';
@@ -18,6 +17,7 @@ import {
   type SweepStart,
 } from '../reporter.ts';
 import { smallestInWords } from '../terminal.ts';
+import { headlineOf, propertyLabel, violationInWords } from '../text/words.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { html, Markup } from './markup.ts';
 

@@ -2,7 +2,7 @@
  * Follows a partition in a group of consumers: whose it is, who commits past the record, and who
  * dies with it.
  */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { Fact, Moment } from './moment.ts';
 import type { Subject } from './subject.ts';

@@ -2,7 +2,7 @@
  * What each machine of a story was, and had, all along: the rows of its picture. Where the story is
  * of a record, who has a copy of it; of a partition, who leads or owns it; else who controls.
  */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { memberName } from './group-life.ts';
 

@@ -2,7 +2,7 @@
  * What a story is made of: things that happened in a trial and matter to one violation, as data.
  * `words.ts` tells them.
  */
-import type { Evidence } from '../../trial/checkers/evidence.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { Lane } from './lanes.ts';
 
 export interface At {

@@ -1,7 +1,7 @@
 /** What the evidence of a violation shows, as moments of its story. */
-import type { Evidence } from '../../trial/checkers/evidence.ts';
-import { answerInWords, seenInWords } from '../../trial/seen-words.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { ClusterState } from '../cluster/state.ts';
+import { answerInWords, seenInWords } from '../text/seen-words.ts';
 import type { Fact, Moment } from './moment.ts';
 import type { Subject } from './subject.ts';
 

@@ -1,5 +1,5 @@
 /** Follows who leads the quorum: the story of violations that concern no record. */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { Moment } from './moment.ts';
 

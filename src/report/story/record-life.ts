@@ -2,7 +2,7 @@
  * Follows one record through a trace: who takes it in, who has a copy, who leads without it, and
  * how the copies go.
  */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import { type Batch, isSame } from '../cluster/replica.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { Fact, Moment } from './moment.ts';

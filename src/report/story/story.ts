@@ -3,11 +3,11 @@
  * and its clients is followed through the trace; of all that the weightiest moments are told, and
  * before them the faults that struck the machines concerned.
  */
-import type { ViolationReport } from '../../trial/runner/result.ts';
-import type { TraceRecord } from '../../trial/trace/record.ts';
-import { violationInWords } from '../../trial/words.ts';
+import type { ViolationReport } from '../../harness/run/result.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import { ClusterState } from '../cluster/state.ts';
 import { stepsOf } from '../services.ts';
+import { violationInWords } from '../text/words.ts';
 import { Causes } from './causes.ts';
 import { GroupLife } from './group-life.ts';
 import { Lanes } from './lanes.ts';

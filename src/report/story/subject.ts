@@ -1,6 +1,7 @@
 /** What a violation is about, read from its evidence: records at places, a group, machines. */
-import type { Evidence } from '../../trial/checkers/evidence.ts';
-import type { ViolationReport } from '../../trial/runner/result.ts';
+
+import type { ViolationReport } from '../../harness/run/result.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 
 /** A record that stands, or stood, at a place. */
 export interface RecordSubject {

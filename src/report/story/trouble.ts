@@ -1,5 +1,5 @@
 /** Requests of the case's clients that were refused or not answered. */
-import type { TraceRecord } from '../../trial/trace/record.ts';
+import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { ClusterState, PartitionState } from '../cluster/state.ts';
 import type { Moment } from './moment.ts';
 import type { Subject, Wait } from './subject.ts';

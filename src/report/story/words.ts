@@ -1,7 +1,7 @@
 /** A failure's story in sentences. */
-import type { FaultReport } from '../../trial/faults/executor.ts';
-import { evidenceInWords, listInWords, strikeInWords } from '../../trial/words.ts';
+import type { FaultReport } from '../../harness/faults/executor.ts';
 import { duration } from '../format.ts';
+import { evidenceInWords, listInWords, strikeInWords } from '../text/words.ts';
 import type { Fact, Moment } from './moment.ts';
 
 type Of<Is extends Fact['is']> = Extract<Fact, { is: Is }>;

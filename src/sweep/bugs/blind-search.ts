@@ -3,7 +3,7 @@
  * exhibit can guide it; each of its trials runs again under those exhibits that would have decided
  * something otherwise in it, until one fails.
  */
-import type { Plan } from '../../trial/plan/plan.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { type Found, runSearch } from '../hunt/search.ts';
 import type { DescribedScenario } from '../workers/tasks.ts';
 import type { Workers } from '../workers/workers.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RulesOnTrial } from '../../trial/coverage/decisions.ts';
-import { type Exhibit, swapped } from '../../trial/museum/exhibit.ts';
+import { type Exhibit, swapped } from '../../kafka-suite/bugs/exhibit.ts';
+import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
 
 type Rule = (...inputs: unknown[]) => unknown;
 type Room = Record<string, Rule>;

@@ -1,8 +1,8 @@
 /** `docs/museum.md`: what blind searches found of the museum's exhibits, and what they cannot. */
 
-import type { Exhibit } from '../../trial/museum/exhibit.ts';
-import { exhibits } from '../../trial/museum/registry.ts';
-import { propertyLabel } from '../../trial/words.ts';
+import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
+import { exhibits } from '../../kafka-suite/bugs/registry.ts';
+import { propertyLabel } from '../../report/text/words.ts';
 import type { Fate, ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { shrunkSection } from './shrunk-table.ts';

@@ -1,5 +1,5 @@
 import { counted, grouped } from '../../report/format.ts';
-import { propertyLabel } from '../../trial/words.ts';
+import { propertyLabel } from '../../report/text/words.ts';
 import type { ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { mostRuns } from './shrunk.ts';

@@ -3,7 +3,7 @@
  * page, so that whoever reads it has it again within a second.
  */
 import { join } from 'node:path';
-import type { Plan } from '../../trial/plan/plan.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';

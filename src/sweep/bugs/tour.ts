@@ -5,11 +5,11 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
+import { exhibits } from '../../kafka-suite/bugs/registry.ts';
+import { type Plan, parsePlan } from '../../kafka-suite/config/plan.ts';
 import { counted } from '../../report/format.ts';
-import type { Exhibit } from '../../trial/museum/exhibit.ts';
-import { exhibits } from '../../trial/museum/registry.ts';
-import { type Plan, parsePlan } from '../../trial/plan/plan.ts';
-import { propertyLabel } from '../../trial/words.ts';
+import { propertyLabel } from '../../report/text/words.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { readCorpus, stockCorpus } from '../hunt/corpus.ts';
 import { usualSearch } from '../hunt/search.ts';

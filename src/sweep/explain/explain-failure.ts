@@ -1,6 +1,12 @@
 /** Explains one failure over the workers: what it needs, and since when it could not be helped. */
-import type { Explanation, Futures, Part } from '../../trial/explain/explanation.ts';
-import { inTime, needsOf, type Outcome, settingsOf, type Try } from '../../trial/explain/needs.ts';
+import type { Explanation, Futures, Part } from '../../harness/search/explain/explanation.ts';
+import {
+  inTime,
+  needsOf,
+  type Outcome,
+  settingsOf,
+  type Try,
+} from '../../harness/search/explain/needs.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { Probe } from './probe.ts';
 

@@ -1,9 +1,10 @@
 /** The worker's side of an explanation: one changed plan, or one other future, tried. */
-import type { Outcome } from '../../trial/explain/needs.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { PropertyName } from '../../trial/properties/registry.ts';
-import type { TrialOptions } from '../../trial/runner/trial.ts';
-import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+
+import type { TrialOptions } from '../../harness/run/trial.ts';
+import type { Outcome } from '../../harness/search/explain/needs.ts';
+import type { PropertyName } from '../../kafka-suite/checks/registry.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
+import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
 import { loadScenario } from '../scenarios.ts';
 import { rulesOf, timedTrial, type Watch } from '../workers/job.ts';
 

@@ -1,6 +1,6 @@
-import { OutOfTime } from '../../trial/explain/needs.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
+import type { RunRecord } from '../../harness/run/result.ts';
+import { OutOfTime } from '../../harness/search/explain/needs.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import type { Examined, Subject } from '../shrink/attempt.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { Crew } from '../workers/workers.ts';

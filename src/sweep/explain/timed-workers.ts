@@ -1,4 +1,4 @@
-import { OutOfTime } from '../../trial/explain/needs.ts';
+import { OutOfTime } from '../../harness/search/explain/needs.ts';
 import type { Crew, Workers } from '../workers/workers.ts';
 
 /** The longest delay that a timer accepts. */

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import { type Plan, parsePlan } from '../../trial/plan/plan.ts';
-import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+import { type Plan, parsePlan } from '../../kafka-suite/config/plan.ts';
+import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';

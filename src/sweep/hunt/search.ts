@@ -3,8 +3,8 @@
  * spent. By hunting, each round learns from the one before; by plain drawing, each trial is another
  * seed. For a seed and a number of trials it is the same with any number of workers.
  */
-import { type Candidate, Hunt, roundSize } from '../../trial/hunt/hunt.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
+import { type Candidate, Hunt, roundSize } from '../../harness/search/hunt/hunt.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { UsageError } from '../exit.ts';
 import type { SearchJob, SearchResult } from '../workers/job.ts';
 import type { DescribedScenario } from '../workers/tasks.ts';

@@ -6,11 +6,11 @@
 import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import type { RunRecord } from '../../harness/run/result.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
+import type { History } from '../../kafka-suite/history/history.ts';
+import { eventAsJson } from '../../kafka-suite/history/observed.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
-import type { History } from '../../trial/history/history.ts';
-import { eventAsJson } from '../../trial/history/observed.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
 import { UsageError } from '../exit.ts';
 import { plainName } from '../files/plain-name.ts';
 import { problemOf } from '../files/problem.ts';

@@ -1,6 +1,6 @@
 /** The plan files that commands write and take. */
-import { type Plan, planVersion, type StoredPlan } from '../../trial/plan/plan.ts';
-import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+import { type Plan, planVersion, type StoredPlan } from '../../kafka-suite/config/plan.ts';
+import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { readStoredPlan } from './read-plan.ts';

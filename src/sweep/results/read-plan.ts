@@ -1,8 +1,8 @@
 /** Reads plan files, for the command and the library. */
 import { fileURLToPath } from 'node:url';
-import { type Plan, parseStoredPlan, type StoredPlan } from '../../trial/plan/plan.ts';
-import type { FileAddress } from '../../trial/processes/own-machines.ts';
-import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+import { type Plan, parseStoredPlan, type StoredPlan } from '../../kafka-suite/config/plan.ts';
+import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
+import type { FileAddress } from '../../kafka-suite/services/own-machines.ts';
 import { mebibyte, readTextFile } from '../files/text-file.ts';
 
 /** A plan with the most faults, activities and scripted records is smaller. */

@@ -5,10 +5,15 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { NewerFormatError } from '../../base/format-version.ts';
+import type { RunRecord } from '../../harness/run/result.ts';
+import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
 import { printable } from '../../report/printable.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import { InvalidInputError } from '../../trial/scenario/scenario.ts';
-import { evidenceLine, faultInWords, propertyLabel, violationInWords } from '../../trial/words.ts';
+import {
+  evidenceLine,
+  faultInWords,
+  propertyLabel,
+  violationInWords,
+} from '../../report/text/words.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { writeAside } from '../files/write-aside.ts';

@@ -4,6 +4,7 @@
  */
 import { appendFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import type { RunRecord } from '../../harness/run/result.ts';
 import { blobReporter, type Files } from '../../report/blob.ts';
 import { ctrfReporter } from '../../report/ctrf.ts';
 import { dotReporter } from '../../report/dot.ts';
@@ -16,7 +17,6 @@ import { mutedIn } from '../../report/outcome.ts';
 import type { Replayed, Reporter, Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
 import { summaryReporter } from '../../report/summary.ts';
 import { terminalReporter } from '../../report/terminal.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { writeAside } from '../files/write-aside.ts';

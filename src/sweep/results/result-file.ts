@@ -4,16 +4,16 @@
  */
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
+import type { RunRecord } from '../../harness/run/result.ts';
 import { resultVersion, withTexts } from '../../report/json.ts';
 import { givenProblems } from '../../report/outcome.ts';
 import { printable } from '../../report/printable.ts';
 import type { SweepEnd, SweepProblem } from '../../report/reporter.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import { storedRecordOf } from '../../trial/runner/stored-record.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { mebibyte, readTextFile } from '../files/text-file.ts';
+import { storedRecordOf } from './stored-record.ts';
 
 const mostResultBytes = 64 * mebibyte;
 const mostSweepBytes = 256 * mebibyte;

@@ -2,9 +2,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { ZodType } from 'zod';
 import { readFormatVersion } from '../../base/format-version.ts';
-import { printable } from '../../report/printable.ts';
-import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
-import { explain } from '../../trial/scenario/scenario.ts';
 import {
   factOf,
   recordOf,
@@ -13,8 +10,11 @@ import {
   traceHeaderSchema,
   traceRecordSchema,
   traceVersion,
-} from '../../trial/trace/record.ts';
-import { isTabSeparated, TabSeparatedTrace } from '../../trial/trace/tab-separated.ts';
+} from '../../harness/trace/record.ts';
+import { isTabSeparated, TabSeparatedTrace } from '../../harness/trace/tab-separated.ts';
+import { explain } from '../../kafka-suite/config/scenario.ts';
+import { printable } from '../../report/printable.ts';
+import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 import { UsageError } from '../exit.ts';
 import { fileLines, type LineLimits, mebibyte } from '../files/file-lines.ts';
 import { problemOf } from '../files/problem.ts';

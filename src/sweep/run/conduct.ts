@@ -1,6 +1,8 @@
 /** A sweep from its first trial to its end: reports, triage, exit code. */
 
 import { join } from 'node:path';
+import type { RunRecord } from '../../harness/run/result.ts';
+import { Tally } from '../../harness/search/coverage/tally.ts';
 import { outcomeOf } from '../../report/outcome.ts';
 import type {
   Difference,
@@ -9,8 +11,6 @@ import type {
   SweepProblem,
   SweepStart,
 } from '../../report/reporter.ts';
-import { Tally } from '../../trial/coverage/tally.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
 import { type About, about } from '../about.ts';
 import { exitCodeOf } from '../exit.ts';
 import { progressLine } from '../progress.ts';

@@ -1,19 +1,24 @@
 /** The worker's side of a shrink: one plan, tried. */
 
 import { microsToMs } from '../../base/time.ts';
-import { Coverage } from '../../trial/coverage/coverage.ts';
-import type { SortName } from '../../trial/coverage/sorts.ts';
-import { configured, type Plan } from '../../trial/plan/plan.ts';
-import { survivesAll } from '../../trial/plan/survives.ts';
-import { type PropertyName, propertyOf } from '../../trial/properties/registry.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import { runLocated, runTrial, type TrialOutcome } from '../../trial/runner/trial.ts';
-import type { Scenario } from '../../trial/scenario/scenario.ts';
-import type { ScriptedRecord } from '../../trial/scenario/workload.ts';
-import type { Timing } from '../../trial/shrink/attempts.ts';
-import { sentIn } from '../../trial/shrink/sent.ts';
-import { breaks, failureOf, type Signature, signatureOf } from '../../trial/shrink/signature.ts';
-import { fits } from '../../trial/shrink/sound.ts';
+import type { RunRecord } from '../../harness/run/result.ts';
+import { runLocated, runTrial, type TrialOutcome } from '../../harness/run/trial.ts';
+import { Coverage } from '../../harness/search/coverage/coverage.ts';
+import type { Timing } from '../../harness/search/shrink/attempts.ts';
+import {
+  breaks,
+  failureOf,
+  type Signature,
+  signatureOf,
+} from '../../harness/search/shrink/signature.ts';
+import { type PropertyName, propertyOf } from '../../kafka-suite/checks/registry.ts';
+import { configured, type Plan } from '../../kafka-suite/config/plan.ts';
+import type { Scenario } from '../../kafka-suite/config/scenario.ts';
+import { survivesAll } from '../../kafka-suite/config/survives.ts';
+import type { ScriptedRecord } from '../../kafka-suite/config/workload.ts';
+import type { SortName } from '../../kafka-suite/search/coverage/sorts.ts';
+import { sentIn } from '../../kafka-suite/search/shrink/sent.ts';
+import { fits } from '../../kafka-suite/search/shrink/sound.ts';
 import { loadScenario } from '../scenarios.ts';
 import { rulesOf, timedTrial, type Watch } from '../workers/job.ts';
 

@@ -1,6 +1,7 @@
 /** Plans tried over the workers of a shrink, each once, within a number of runs and a time. */
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { Attempts, Failing } from '../../trial/shrink/attempts.ts';
+
+import type { Attempts, Failing } from '../../harness/search/shrink/attempts.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { Attempt, Attempted } from './attempt.ts';
 

@@ -1,7 +1,7 @@
 /** A shrunk plan as a scenario file, to be kept for good beside the code that it once broke. */
 import { createHash } from 'node:crypto';
 import { join, relative } from 'node:path';
-import { violationInWords } from '../../trial/words.ts';
+import { violationInWords } from '../../report/text/words.ts';
 import { planText } from '../results/plan-file.ts';
 import { regressionsFolder } from '../scenarios.ts';
 import type { Shrunk } from './shrink-failure.ts';

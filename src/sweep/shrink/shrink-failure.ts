@@ -1,9 +1,10 @@
 /** Shrinks one failure: its trial, then smaller ones, then the smallest twice, to be sure of it. */
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import type { Failing } from '../../trial/shrink/attempts.ts';
-import { shrink } from '../../trial/shrink/shrink.ts';
-import { breaks, type Signature } from '../../trial/shrink/signature.ts';
+
+import type { RunRecord } from '../../harness/run/result.ts';
+import type { Failing } from '../../harness/search/shrink/attempts.ts';
+import { shrink } from '../../harness/search/shrink/shrink.ts';
+import { breaks, type Signature } from '../../harness/search/shrink/signature.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { Examined, Subject } from './attempt.ts';
 import { type Limits, WorkerAttempts } from './attempts.ts';

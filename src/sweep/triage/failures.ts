@@ -1,7 +1,8 @@
 /** The failures of a sweep, by what they are recognised by. */
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import type { Signature } from '../../trial/shrink/signature.ts';
+
+import type { RunRecord } from '../../harness/run/result.ts';
+import type { Signature } from '../../harness/search/shrink/signature.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { compareSeeds } from '../seeds.ts';
 import type { JobResult } from '../workers/job.ts';
 

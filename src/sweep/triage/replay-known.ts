@@ -1,9 +1,9 @@
 /** Runs the plans of known failures again, before anything else. */
 
 import { join } from 'node:path';
+import { breaks } from '../../harness/search/shrink/signature.ts';
+import { parsePlan } from '../../kafka-suite/config/plan.ts';
 import type { Replayed } from '../../report/reporter.ts';
-import { parsePlan } from '../../trial/plan/plan.ts';
-import { breaks } from '../../trial/shrink/signature.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { reproduceCommand } from '../results/reproduce.ts';

@@ -4,13 +4,13 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import type { RunRecord } from '../../harness/run/result.ts';
+import type { Signature } from '../../harness/search/shrink/signature.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
+import { storyOf } from '../../kafka-suite/search/shrink/story.ts';
 import { combined } from '../../report/merge.ts';
 import { type DistinctFailure, runKey } from '../../report/reporter.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import type { Signature } from '../../trial/shrink/signature.ts';
-import { storyOf } from '../../trial/shrink/story.ts';
-import { propertyLabel } from '../../trial/words.ts';
+import { propertyLabel } from '../../report/text/words.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';

@@ -8,7 +8,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';

@@ -1,6 +1,6 @@
 /** The worker's side of `replay --debug`. */
-import { runTrial } from '../../trial/runner/trial.ts';
-import { InvalidInputError } from '../../trial/scenario/scenario.ts';
+import { runTrial } from '../../harness/run/trial.ts';
+import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
 import { UsageError } from '../exit.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import { loadScenario } from '../scenarios.ts';

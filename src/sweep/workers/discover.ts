@@ -2,11 +2,12 @@
  * Finds the topics of a service by running it without faults: first idle, to see what it reads, and
  * then with sample records, to see what it writes.
  */
-import { topicOf } from '../../trial/history/incarnations.ts';
-import type { RecordContent } from '../../trial/history/observed.ts';
-import type { TrialOutcome } from '../../trial/runner/trial.ts';
-import { InvalidInputError, scenario } from '../../trial/scenario/scenario.ts';
-import { violationInWords } from '../../trial/words.ts';
+
+import type { TrialOutcome } from '../../harness/run/trial.ts';
+import { InvalidInputError, scenario } from '../../kafka-suite/config/scenario.ts';
+import type { RecordContent } from '../../kafka-suite/history/observed.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import { violationInWords } from '../../report/text/words.ts';
 import { UsageError } from '../exit.ts';
 import { timedTrial, type Watch } from './job.ts';
 

@@ -1,25 +1,25 @@
 /** One run of one seed, in a worker process: trial, guard, wall time, files. */
 import { createHash } from 'node:crypto';
 import type { Micros } from '../../base/ids.ts';
-import type { Difference } from '../../report/reporter.ts';
-import { installGuard } from '../../sim/guard.ts';
-import { Coverage, type Reached } from '../../trial/coverage/coverage.ts';
-import type { RulesOnTrial } from '../../trial/coverage/decisions.ts';
-import { swapped } from '../../trial/museum/exhibit.ts';
-import { exhibitOf } from '../../trial/museum/registry.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
-import { planOfScenario } from '../../trial/plan/regression.ts';
-import { type RunRecord, strikesOf } from '../../trial/runner/result.ts';
+import { type RunRecord, strikesOf } from '../../harness/run/result.ts';
 import {
   checkTrial,
   runLocated,
   runTrial,
   type TrialOptions,
   type TrialOutcome,
-} from '../../trial/runner/trial.ts';
-import { InvalidInputError, type Scenario } from '../../trial/scenario/scenario.ts';
-import { failureOf, type Signature, signatureOf } from '../../trial/shrink/signature.ts';
-import { traceVersion } from '../../trial/trace/record.ts';
+} from '../../harness/run/trial.ts';
+import { planOfScenario } from '../../harness/scenario/regression.ts';
+import { Coverage, type Reached } from '../../harness/search/coverage/coverage.ts';
+import { failureOf, type Signature, signatureOf } from '../../harness/search/shrink/signature.ts';
+import { traceVersion } from '../../harness/trace/record.ts';
+import { swapped } from '../../kafka-suite/bugs/exhibit.ts';
+import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
+import { InvalidInputError, type Scenario } from '../../kafka-suite/config/scenario.ts';
+import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
+import type { Difference } from '../../report/reporter.ts';
+import { installGuard } from '../../sim/guard.ts';
 import { Dissent } from '../bugs/dissent.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { UsageError } from '../exit.ts';

@@ -2,11 +2,12 @@
  * The worker's side of `ordeal play`: one trial that waits in its chaos for the next move. Between
  * moves it stands still, so that it goes as fast as whoever plays wants it to.
  */
-import type { Fault } from '../../trial/faults/registry.ts';
-import type { Plan } from '../../trial/plan/plan.ts';
-import type { Hand, Move } from '../../trial/runner/hand.ts';
-import type { RunRecord } from '../../trial/runner/result.ts';
-import { recordOf, type TraceRecord } from '../../trial/trace/record.ts';
+
+import type { Hand, Move } from '../../harness/run/hand.ts';
+import type { RunRecord } from '../../harness/run/result.ts';
+import { recordOf, type TraceRecord } from '../../harness/trace/record.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
+import type { Fault } from '../../kafka-suite/faults/registry.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { filesOf } from '../results/output.ts';
 import { loadScenario, nameToGive } from '../scenarios.ts';

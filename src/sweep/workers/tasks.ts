@@ -1,6 +1,7 @@
 /** What a parent asks its workers for, and what the two say to each other. */
+
+import type { Outcome } from '../../harness/search/explain/needs.ts';
 import type { Difference } from '../../report/reporter.ts';
-import type { Outcome } from '../../trial/explain/needs.ts';
 import type { Probe } from '../explain/probe.ts';
 import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
 import type { DebugJob } from './debug-trial.ts';

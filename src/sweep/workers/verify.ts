@@ -5,12 +5,12 @@
  * tells what the first of those that differ is.
  */
 import { readFileSync } from 'node:fs';
+import type { RunRecord, TrialResult } from '../../harness/run/result.ts';
+import { runTrial, type TrialOutcome } from '../../harness/run/trial.ts';
+import { recordOf } from '../../harness/trace/record.ts';
 import type { Difference } from '../../report/reporter.ts';
 import { traceLine } from '../../report/trace.ts';
 import { DigestRecording, type TraceEntry } from '../../sim/trace.ts';
-import type { RunRecord, TrialResult } from '../../trial/runner/result.ts';
-import { runTrial, type TrialOutcome } from '../../trial/runner/trial.ts';
-import { recordOf } from '../../trial/trace/record.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import { loadScenario } from '../scenarios.ts';
 import { guarded, rulesOf, type Watch } from './job.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { runTrial, type TrialOptions } from '../../../src/harness/run/trial.ts';
+import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
+import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
 import { Dissent } from '../../../src/sweep/bugs/dissent.ts';
 import { rulesOf } from '../../../src/sweep/workers/job.ts';
-import { exhibits } from '../../../src/trial/museum/registry.ts';
-import { runTrial, type TrialOptions } from '../../../src/trial/runner/trial.ts';
-import { scenario } from '../../../src/trial/scenario/scenario.ts';
 
 const short = scenario({
   name: 'short',

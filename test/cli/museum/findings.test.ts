@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
+import { exhibitOf } from '../../../src/kafka-suite/bugs/registry.ts';
 import {
   type Findings,
   isKnown,
@@ -7,7 +8,6 @@ import {
 } from '../../../src/sweep/bugs/findings.ts';
 import { Tour } from '../../../src/sweep/bugs/tour.ts';
 import { Workers } from '../../../src/sweep/workers/workers.ts';
-import { exhibitOf } from '../../../src/trial/museum/registry.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 
 const folder = new ScenarioFolder();

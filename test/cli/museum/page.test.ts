@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { exhibitOf, exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
 import type { Fate, ShrunkFailure } from '../../../src/sweep/bugs/findings.ts';
 import { type MutationScore, museumPage, type Shown } from '../../../src/sweep/bugs/page.ts';
-import { exhibitOf, exhibits } from '../../../src/trial/museum/registry.ts';
 
 const none: Fate = {
   trial: null,

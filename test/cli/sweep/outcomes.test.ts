@@ -3,13 +3,13 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
+import { Tally } from '../../../src/harness/search/coverage/tally.ts';
 import { outcomeOf } from '../../../src/report/outcome.ts';
 import type { SweepEnd } from '../../../src/report/reporter.ts';
 import { exitCodeOf } from '../../../src/sweep/exit.ts';
 import { assetsFor } from '../../../src/sweep/results/pages/tell-why.ts';
 import { reporterNames } from '../../../src/sweep/results/reporter-names.ts';
 import { chosenReporters, Reports } from '../../../src/sweep/results/reports.ts';
-import { Tally } from '../../../src/trial/coverage/tally.ts';
 import * as records from '../../report/records.ts';
 import { captured } from '../captured.ts';
 import { identity } from '../merge/blobs.ts';

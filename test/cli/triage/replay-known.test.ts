@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { signatureOf } from '../../../src/harness/search/shrink/signature.ts';
 import { outcomeOf } from '../../../src/sweep/triage/replay-known.ts';
 import type { Seen } from '../../../src/sweep/triage/store.ts';
-import { signatureOf } from '../../../src/trial/shrink/signature.ts';
 import { failed } from '../../report/records.ts';
 
 /** A plan that was kept: one of its faults took effect, and it came through three rare branches. */

@@ -2,11 +2,11 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { outcomeOf } from '../../../src/report/outcome.ts';
 import { Failures } from '../../../src/sweep/triage/failures.ts';
 import { type Settling, settle } from '../../../src/sweep/triage/settle.ts';
 import { addNote, readStore } from '../../../src/sweep/triage/store.ts';
-import { parsePlan } from '../../../src/trial/plan/plan.ts';
 import { end, failed } from '../../report/records.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-settle-'));

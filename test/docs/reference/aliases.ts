@@ -1,6 +1,6 @@
 import { formerPages } from '../../../src/cli/commands/docs.ts';
-import { faultAliases } from '../../../src/trial/faults/aliases.ts';
-import { renamedProperties } from '../../../src/trial/properties/names.ts';
+import { renamedProperties } from '../../../src/kafka-suite/checks/names.ts';
+import { faultAliases } from '../../../src/kafka-suite/faults/aliases.ts';
 import { code, page, table } from './markdown.ts';
 
 const inCode: readonly (readonly [where: string, old: string, current: string])[] = [

@@ -106,12 +106,12 @@ function section(sources: Sources, entry: string, exported: Name): string {
 
 /** Types that the exports use, although no entry exports them: by name, their files. */
 const supporting: Readonly<Record<string, string>> = {
-  FaultKindInput: 'src/trial/faults/kind.ts',
-  ActiveFault: 'src/trial/faults/kind.ts',
-  PropertyDefinition: 'src/trial/properties/property.ts',
-  StatementHandlers: 'src/trial/checkers/statements/contract.ts',
-  DemandHandlers: 'src/trial/checkers/statements/contract.ts',
-  ReceiptHandlers: 'src/trial/checkers/statements/contract.ts',
+  FaultKindInput: 'src/harness/faults/kind.ts',
+  ActiveFault: 'src/harness/faults/kind.ts',
+  PropertyDefinition: 'src/harness/check/property.ts',
+  StatementHandlers: 'src/kafka-suite/checks/requests.ts',
+  DemandHandlers: 'src/kafka-suite/checks/requests.ts',
+  ReceiptHandlers: 'src/kafka-suite/checks/requests.ts',
 };
 
 export function apiPage(sources: Sources): string {

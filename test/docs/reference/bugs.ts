@@ -1,10 +1,10 @@
 /** The bug catalogue, from the stored results of `ordeal bugs --hunt --page docs/museum.md`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
 import type { Findings } from '../../../src/sweep/bugs/findings.ts';
 import { type MutationScore, museumPage } from '../../../src/sweep/bugs/page.ts';
 import { stockScenarioNames } from '../../../src/sweep/scenarios.ts';
-import { exhibits } from '../../../src/trial/museum/registry.ts';
 import { generatedNote } from './markdown.ts';
 import { root } from './types.ts';
 

@@ -1,13 +1,13 @@
 import * as z from 'zod';
+import { commonFields } from '../../../src/harness/faults/fields.ts';
 import { kafkaPoints } from '../../../src/kafka/points.ts';
+import { faultKinds } from '../../../src/kafka-suite/faults/registry.ts';
+import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
+import { targetKinds } from '../../../src/kafka-suite/faults/targets/registry.ts';
 import { operations } from '../../../src/live/control/operations.ts';
 import { liveKinds } from '../../../src/live/faults/registry.ts';
 import { liveTargets } from '../../../src/live/faults/targets.ts';
 import { clusterOptionsSchema } from '../../../src/live/test-cluster/options.ts';
-import { commonFields } from '../../../src/trial/faults/fields.ts';
-import { faultKinds } from '../../../src/trial/faults/registry.ts';
-import { sightsOf } from '../../../src/trial/faults/sights.ts';
-import { targetKinds } from '../../../src/trial/targets/registry.ts';
 import { fieldsOf, fieldTable, parametersOf } from './fields.ts';
 import { code, glossary, page, table } from './markdown.ts';
 import type { Sources } from './types.ts';
@@ -16,7 +16,7 @@ const isLive = (kind: string): boolean => liveKinds.some(({ name }) => name === 
 const aliasFields = ['answers', 'when.seen', 'byHand'];
 
 export function faultsPage(sources: Sources): string {
-  const input = sources.exportedType('src/trial/faults/registry.ts', 'FaultInput');
+  const input = sources.exportedType('src/kafka-suite/faults/registry.ts', 'FaultInput');
   const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
   const events = (['partitions', 'nodes', 'groups', 'transactions'] as const).map((subject) => [
     subject,

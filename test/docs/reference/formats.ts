@@ -1,6 +1,6 @@
+import { traceSorts, traceVersion } from '../../../src/harness/trace/record.ts';
 import { resultsSchema } from '../../../src/report/results-schema.ts';
 import type { reporterNames } from '../../../src/sweep/results/reporter-names.ts';
-import { traceSorts, traceVersion } from '../../../src/trial/trace/record.ts';
 import { fieldsOf } from './fields.ts';
 import { code, glossary, page, table } from './markdown.ts';
 

@@ -1,6 +1,6 @@
-import type { Pledge } from '../../../src/trial/guarantees/guarantees.ts';
-import { propertyLabel } from '../../../src/trial/properties/names.ts';
-import { properties } from '../../../src/trial/properties/registry.ts';
+import { propertyLabel } from '../../../src/kafka-suite/checks/names.ts';
+import { properties } from '../../../src/kafka-suite/checks/registry.ts';
+import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
 import { code, glossary, page, table } from './markdown.ts';
 
 const guarantees: Readonly<Record<Pledge, string>> = {

@@ -24,7 +24,7 @@ import { QuorumStateFile } from '../../../src/kafka/raft/quorum-state-file.ts';
 import { formatMetadata } from '../../../src/kafka/replication/directories/replica-directory.ts';
 import { noSuspects } from '../../../src/kafka/replication/directories/replica-store.ts';
 import { World } from '../../../src/sim/world.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { configOf, ordersId } from './ask.ts';
 import { TestCluster } from './cluster.ts';
 import { Files } from './damage.ts';

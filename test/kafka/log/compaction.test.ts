@@ -13,7 +13,7 @@ import type { LogObservation } from '../../../src/kafka/observation.ts';
 import * as batch from '../../../src/kafka/records/batch.ts';
 import { type BatchOptions, buildBatch } from '../../../src/kafka/records/builder.ts';
 import { readRecords } from '../../../src/kafka/records/reader.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import {
   atOnce,
   compact,

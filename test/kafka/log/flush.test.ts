@@ -4,7 +4,7 @@ import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import type { Log } from '../../../src/kafka/log/log.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import type { LogObservation } from '../../../src/kafka/observation.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import {
   batchOf,
   contents,

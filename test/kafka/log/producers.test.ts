@@ -5,7 +5,7 @@ import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import { errorCode, KafkaError } from '../../../src/kafka/protocol/errors.ts';
 import { maxSequence } from '../../../src/kafka/records/batch.ts';
 import { buildEndMarker } from '../../../src/kafka/records/control.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { batchOf, contents, fileOf, filesOf, ofTimes, openLog, startMs } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 

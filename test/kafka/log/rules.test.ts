@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { kafkaLogRules, type LogRules } from '../../../src/kafka/log/rules.ts';
 import { errorCode, KafkaError } from '../../../src/kafka/protocol/errors.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { batchOf, contents, openLog } from './logs.ts';
 import { MemoryDisk } from './memory-disk.ts';
 

@@ -5,7 +5,7 @@ import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { QuorumStateFile } from '../../../src/kafka/raft/quorum-state-file.ts';
 import type { RaftRules } from '../../../src/kafka/raft/rules.ts';
 import type { FileContent } from '../../../src/sim/disk-file.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { Cluster } from './cluster.ts';
 
 async function led(cluster: Cluster): Promise<void> {

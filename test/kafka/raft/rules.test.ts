@@ -6,7 +6,7 @@ import {
   type RaftRules,
   type VoteQuestion,
 } from '../../../src/kafka/raft/rules.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { Lab } from './lab.ts';
 
 interface Table {

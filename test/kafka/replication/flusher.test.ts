@@ -6,7 +6,7 @@ import {
   kafkaReplicationRules,
   type ReplicationRules,
 } from '../../../src/kafka/replication/rules.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { ManualHost, settle } from './manual-host.ts';
 
 /** A log whose flushes end when the test says. */

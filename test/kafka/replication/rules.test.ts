@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import type { IsrCandidate } from '../../../src/kafka/replication/rules.ts';
 import { kafkaReplicationRules as rules } from '../../../src/kafka/replication/rules.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 
 const broker = { epoch: 100, fenced: false, inControlledShutdown: false };
 const candidate: IsrCandidate = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ReplicationRules } from '../../../src/kafka/replication/rules.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import type { LabOptions } from './lab.ts';
 import { Broken, settle } from './lab-promises.ts';
 import { runScript } from './script.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { initProducerIdApi } from '../../../src/kafka/protocol/apis/22-init-producer-id.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { kafkaTransactionRules } from '../../../src/kafka/transaction/rules.ts';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { TransactionCluster } from './cluster.ts';
 
 const refusals = 10;

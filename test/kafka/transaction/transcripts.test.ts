@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { wrongRulesOf } from '../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../kafka-suite/bugs/wrong-rules-of.ts';
 import { transcript } from './transcript.ts';
 
 const golden = (name: string, script: string): Promise<void> =>

@@ -2,7 +2,7 @@
  * Draws the part of a timeline that is in view, and nothing else. Far away, records are a shade per
  * pixel; close by, each message is an arrow.
  */
-import { currentName } from '../../../trial/fault-words.ts';
+import { currentName } from '../../text/fault-words.ts';
 import { matchFrom } from '../selection.ts';
 import { drawMessages, drawOperations } from './exchanges.ts';
 import { eachInView, label, type Scene } from './scene.ts';

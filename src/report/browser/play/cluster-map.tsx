@@ -1,8 +1,8 @@
 /** The nodes in a ring with their links, and the services below it. All can be clicked. */
 
-import { currentName } from '../../../trial/fault-words.ts';
 import type { ClusterState } from '../../cluster/state.ts';
 import { counted } from '../../format.ts';
+import { currentName } from '../../text/fault-words.ts';
 
 import { byName } from '../services-table.tsx';
 

@@ -1,4 +1,4 @@
-import { exhibitOf } from '../../../trial/museum/registry.ts';
+import { exhibitOf } from '../../../kafka-suite/bugs/registry.ts';
 
 /** What a trial is about, and by whose wrong rule it was decided, if by any. */
 export function summaryWith(summary: string, bug: string | null): string {

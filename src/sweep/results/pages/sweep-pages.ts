@@ -4,9 +4,9 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RunRecord } from '../../../harness/run/result.ts';
 import { distinctFailures } from '../../../report/html/sweep-page.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
-import type { RunRecord } from '../../../trial/runner/result.ts';
 import { makeFolder } from '../../files/make-folder.ts';
 import { problemOf } from '../../files/problem.ts';
 import { describe } from '../../workers/describe.ts';

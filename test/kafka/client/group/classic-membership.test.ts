@@ -11,7 +11,7 @@ import type { ClassicInput } from '../../../../src/kafka/group/classic/contract.
 import { ClassicGroup } from '../../../../src/kafka/group/classic/group.ts';
 import { kafkaClassicRules } from '../../../../src/kafka/group/classic/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 import { Lab, subscriptionOf } from './classic-lab.ts';
 import { textOf } from './scripted-world.ts';
 

@@ -4,7 +4,7 @@ import { newMemberId } from '../../../../src/kafka/client/group/member/member-id
 import type { MemberSettings } from '../../../../src/kafka/client/group/member/membership.ts';
 import { clientRules } from '../../../../src/kafka/client/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 import { memberSettings, ScriptedWorld, textOf } from './scripted-world.ts';
 
 const api = 'ConsumerGroupHeartbeat';

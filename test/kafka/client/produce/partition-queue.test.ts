@@ -9,7 +9,7 @@ import {
 import { type ClientRules, clientRules } from '../../../../src/kafka/client/rules.ts';
 import { notTimed } from '../../../../src/kafka/client/wake-timer.ts';
 import { estimateRecordSize } from '../../../../src/kafka/records/builder.ts';
-import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 
 /** A queue whose producer has id 7 and raises its epoch when asked to. */
 class QueueLab {

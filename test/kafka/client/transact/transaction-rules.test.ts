@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { transactionRules } from '../../../../src/kafka/client/transact/transaction-rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 
 it('a producer whose id is another one’s is over, and does not go on with a new id', () => {
   const { invalidProducerIdMapping: code, producerFenced, concurrentTransactions } = errorCode;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClassicState, CommitClaim } from '../../../../src/kafka/group/classic/contract.ts';
 import { type ClassicRules, kafkaClassicRules } from '../../../../src/kafka/group/classic/rules.ts';
 import { errorName } from '../../../../src/kafka/protocol/errors.ts';
-import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 import { transcript } from './transcript.ts';
 
 const rules = kafkaClassicRules;

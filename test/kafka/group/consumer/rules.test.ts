@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nothingHeld } from '../../../../src/kafka/group/consumer/partitions.ts';
 import { kafkaConsumerRules } from '../../../../src/kafka/group/consumer/rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { wrongRulesOf } from '../../../trial/museum/wrong-rules-of.ts';
+import { wrongRulesOf } from '../../../kafka-suite/bugs/wrong-rules-of.ts';
 
 const held = (...partitions: number[]) =>
   partitions.length === 0

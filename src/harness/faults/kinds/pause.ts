@@ -1,0 +1,27 @@
+import { microsToMs } from '../../../base/time.ts';
+import { isUp } from '../controls/is-up.ts';
+import { faultKind } from '../kind.ts';
+
+export const pause = faultKind({
+  name: 'pause',
+  description: 'freezes the process, like a long garbage collection pause. Its timers fire late',
+  story: '% freezes|freeze for ~',
+  harm: 'nothing',
+  onClients: true,
+  unseats: true,
+  fields: {},
+  inject({ machine, context: { supervisor, world } }) {
+    const strikes = isUp(machine);
+    const since = world.now;
+    let until: number | null = null;
+    supervisor.pause(machine);
+    return {
+      end() {
+        supervisor.resume(machine);
+        until = world.now;
+      },
+      effect: () => (strikes ? { frozenMs: microsToMs((until ?? world.now) - since) } : {}),
+    };
+  },
+  messages: { frozenMs: 'froze the process for % ms' },
+});

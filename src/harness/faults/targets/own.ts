@@ -1,0 +1,39 @@
+/** Machines of the scenario's own, by what they run. */
+import type { Roster } from '../../../kafka-suite/model/roster.ts';
+import type { TargetKind } from './target.ts';
+
+function ownTarget(
+  word: string,
+  kind: Pick<TargetKind, 'means' | 'many'> & {
+    choose(machines: readonly string[]): readonly string[];
+  },
+): TargetKind {
+  const prefix = `${word} `;
+  const machinesOf = (name: string, { own }: Roster): readonly string[] => own.get(name) ?? [];
+  return {
+    form: `${prefix}<process>`,
+    means: kind.means,
+    many: kind.many,
+    match: (text) =>
+      /^\w+ [a-z0-9-]+$/.test(text) && text.startsWith(prefix) ? text.slice(prefix.length) : null,
+    names: ({ roster }) => [...roster.own.keys()],
+    resolve: (name, { roster }) => kind.choose(machinesOf(name, roster)),
+    candidates: machinesOf,
+    draw({ roster }, random) {
+      const names = [...roster.own.keys()];
+      return names.length === 0 ? null : `${prefix}${names[random.int(names.length)]}`;
+    },
+  };
+}
+
+export const anyOwn = ownTarget('a', {
+  means: 'the last instance of that entry of `machines`',
+  many: false,
+  choose: (machines) => machines.slice(-1),
+});
+
+export const everyOwn = ownTarget('every', {
+  means: 'all instances of that entry of `machines`',
+  many: true,
+  choose: (machines) => machines,
+});

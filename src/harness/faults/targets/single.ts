@@ -1,0 +1,77 @@
+/** Targets that mean one machine, by its name or by what it is in the cluster. */
+import type { RandomStream } from '../../../host/random.ts';
+import type { Roster } from '../../../kafka-suite/model/roster.ts';
+import { plainTarget, type TargetKind } from './target.ts';
+
+const machineName = /^(?!controller$)[a-z][a-z0-9-]*$/;
+
+/** Machines by their names, of one sort. */
+function named(form: string, means: string, sort: (roster: Roster) => readonly string[]) {
+  const target: TargetKind = {
+    form,
+    means,
+    many: false,
+    match: (text) => (machineName.test(text) ? text : null),
+    names: ({ roster }) => sort(roster),
+    resolve: (name) => [name],
+    candidates: (name) => [name],
+    draw({ roster }, random: RandomStream) {
+      const machines = sort(roster);
+      return machines.length === 0 ? null : machines[random.int(machines.length)]!;
+    },
+  };
+  return target;
+}
+
+export const node = named(
+  '<node>',
+  'a broker (`b1`) or dedicated controller (`k1`) by name',
+  (r) => r.nodes,
+);
+export const client = named(
+  '<client>',
+  'one of your `machines` (`billing1`), or a built-in producer (`p1`), consumer (`c1`) or group member (`m1`)',
+  (r) => [...r.clients],
+);
+
+export const controller = plainTarget('controller', {
+  means: 'the active controller',
+  many: false,
+  resolve: ({ view, roster }) => (view.controller < 0 ? [] : [roster.machineOf(view.controller)]),
+  candidates: (roster) => roster.voters,
+  drawn: true,
+});
+
+/** For repeats: whoever had the role when the fault before struck, may have lost it by it. */
+export const lastStruck = plainTarget('previous target', {
+  alias: 'last struck',
+  means: 'the machines that the previous fault was injected on',
+  many: true,
+  resolve: (stage) => stage.lastStruck,
+  candidates: (roster) => [...roster.nodes, ...roster.clients],
+  drawn: false,
+});
+
+/** The moment of a trigger is most dangerous to whoever has just done what was seen. */
+export const whoWasSeen = plainTarget('trigger node', {
+  alias: 'who was seen',
+  means: 'the node that the trigger event is about, such as the newly elected leader',
+  many: false,
+  resolve: (stage) => stage.seen,
+  candidates: (roster) => roster.nodes,
+  drawn: false,
+});
+
+export const whoAsked = plainTarget('trigger client', {
+  alias: 'who asked',
+  means:
+    'the client or service that a `*-response` trigger event is addressed to. It has not received the response yet',
+  many: false,
+  resolve: (stage) => stage.asked ?? [],
+  candidates: (roster) => roster.clients,
+  drawn: false,
+});
+
+/** Whether it means anybody only in a fault with a trigger. */
+export const isOfTrigger = (target: string): boolean =>
+  whoWasSeen.match(target) !== null || whoAsked.match(target) !== null;

@@ -1,0 +1,178 @@
+/**
+ * The hunt: searches for failing plans. It keeps the plans that reached something new and varies
+ * them; new seeds come in between. Deterministic for its seed and number of trials, however many
+ * run at once: candidates are given out in rounds, and a round learns in the order of its numbers.
+ */
+import { assert } from '../../../base/assert.ts';
+import { drawOne } from '../../../base/draw.ts';
+import type { RandomStream } from '../../../host/random.ts';
+import type { Plan } from '../../../kafka-suite/config/plan.ts';
+import { isFree } from '../../../kafka-suite/search/vary-activities.ts';
+import { SimRandom } from '../../../sim/random.ts';
+import { type Features, weightOf } from '../coverage/coverage.ts';
+import { type CorpusMember, chooseCorpus, costOf } from './corpus.ts';
+import { vary } from './mutate.ts';
+
+export interface Candidate {
+  /** Its number in the hunt, from 1. */
+  readonly number: number;
+  readonly scenario: string;
+  readonly seed: string;
+  /** A varied plan; null for the seed's own. */
+  readonly plan: Plan | null;
+}
+
+/** What one trial of a candidate brought. */
+export interface Catch {
+  readonly candidate: Candidate;
+  readonly plan: Plan;
+  readonly features: Features;
+  readonly events: number;
+}
+
+/** A plan that reached something first. */
+interface Kept extends CorpusMember {
+  readonly scenario: string;
+}
+
+/** So many candidates are given out before any of them is learned from. */
+export const roundSize = 8;
+
+/** So many trials at most; seeds of candidates leave room for as many. */
+export const mostTrials = 1_000_000;
+export const mostHuntSeed = Math.floor(Number.MAX_SAFE_INTEGER / mostTrials) - 1;
+
+export class Hunt {
+  readonly #scenarios: readonly string[];
+  readonly #random: RandomStream;
+  readonly #seed: number;
+  /** Plans to begin with that are not given out yet, the next one last. */
+  readonly #corpus: Plan[];
+  readonly #kept: Kept[] = [];
+  /** By feature: in how many trials, and the highest bucket of its count: 1, 2, 3–4, 5–8, … */
+  readonly #reached = new Map<string, { trials: number; bucket: number }>();
+  #given = 0;
+
+  /**
+   * `scenarios` are their names; each is drawn from in turn. `seed` is at most `mostHuntSeed`.
+   * `corpus`: plans that earlier hunts have kept.
+   */
+  constructor(scenarios: readonly string[], seed: number, corpus: readonly Plan[] = []) {
+    assert(seed <= mostHuntSeed, 'seeds of candidates are safe integers');
+    this.#scenarios = scenarios;
+    this.#seed = seed;
+    this.#corpus = [...corpus].reverse();
+    this.#random = new SimRandom(String(seed), 'hunt/').stream('candidates');
+  }
+
+  /** Features reached so far. */
+  get reached(): number {
+    return this.#reached.size;
+  }
+
+  /** The next round of candidates. */
+  round(): Candidate[] {
+    return Array.from({ length: roundSize }, () => this.#next());
+  }
+
+  /** So many seeds with plans of their own, for plain drawing. */
+  seeds(count: number): Candidate[] {
+    return Array.from({ length: count }, () => this.#fresh(++this.#given));
+  }
+
+  /** Learns from a round, given in the order of its numbers. True for each that was new. */
+  learn(round: readonly Catch[]): readonly boolean[] {
+    return round.map(({ candidate, plan, features, events }) => {
+      if (!this.#count(features)) return false;
+      this.#kept.push({ scenario: candidate.scenario, plan, features, events });
+      return true;
+    });
+  }
+
+  /** At most so many plans for the next hunt to begin with. */
+  corpus(most: number): Plan[] {
+    return chooseCorpus(this.#kept, most);
+  }
+
+  #next(): Candidate {
+    const number = ++this.#given;
+    // Of four, three of the corpus: what it reaches is known, a seed may reach something else.
+    const known = number % 4 === 0 ? undefined : this.#corpus.pop();
+    if (known !== undefined)
+      return { number, scenario: known.scenario, seed: known.seed, plan: known };
+    // A variation keeps its configuration, and most of what is rare needs another one.
+    const varies = this.#kept.length > 0 && this.#random.int(2) > 0;
+    if (varies) return this.#varied(number);
+    return this.#fresh(number);
+  }
+
+  #fresh(number: number): Candidate {
+    const scenario = this.#scenarios[number % this.#scenarios.length]!;
+    return { number, scenario, seed: this.#seedOf(number), plan: null };
+  }
+
+  /** A seed that `replay` takes, another for each candidate. */
+  #seedOf(number: number): string {
+    return String(this.#seed * mostTrials + number);
+  }
+
+  #varied(number: number): Candidate {
+    const one = this.#draw(this.#kept);
+    const alike = this.#kept.filter((other) => isSameCluster(one.plan, other.plan));
+    const other = drawOne(alike, this.#random);
+    const plan = vary(one.plan, other.plan, this.#random);
+    // Another seed under the plan: other latencies, other interleavings.
+    const seed = this.#random.int(2) === 0 ? plan.seed : this.#seedOf(number);
+    return { number, scenario: one.scenario, seed, plan: { ...plan, seed } };
+  }
+
+  /**
+   * Of a few drawn, the one that has most of what is rare by now, for its cost. Its variations make
+   * that less rare, so that the hunt moves on.
+   */
+  #draw(kept: readonly Kept[]): Kept {
+    const some = Array.from({ length: contenders }, () => drawOne(kept, this.#random));
+    const worths = some.map((one) => this.#rarityOf(one.features) / costOf(one));
+    return some[worths.indexOf(Math.max(...worths))]!;
+  }
+
+  #rarityOf(features: Features): number {
+    let sum = 0;
+    for (const feature of features.keys())
+      sum += weightOf(feature) / this.#reached.get(feature)!.trials;
+    return sum;
+  }
+
+  /** True where any is new, or came more often than ever. */
+  #count(features: Features): boolean {
+    let isNew = false;
+    for (const [feature, count] of features) {
+      const { trials = 0, bucket = 0 } = this.#reached.get(feature) ?? {};
+      const now = bucketOf(count);
+      if (now > bucket) isNew = true;
+      this.#reached.set(feature, { trials: trials + 1, bucket: Math.max(bucket, now) });
+    }
+    return isNew;
+  }
+}
+
+const contenders = 6;
+
+function bucketOf(count: number): number {
+  let bucket = 1;
+  for (let rest = count; rest > 1; rest = Math.ceil(rest / 2)) bucket++;
+  return bucket;
+}
+
+/** Whether faults of one plan mean the same machines and partitions under the other. */
+function isSameCluster(a: Plan, b: Plan): boolean {
+  return shapeOf(a) === shapeOf(b);
+}
+
+/** All that decides what may be struck, and what the budget allows. */
+function shapeOf({ scenario, cluster, topics, workload, activities }: Plan): string {
+  const { acks, idempotent, producers, consumers } = workload;
+  const binding = (activities ?? []).filter((one) => !isFree(one));
+  const clients = [acks, idempotent, producers, consumers, binding];
+  return JSON.stringify([scenario, cluster, topics, ...clients]);
+}

@@ -1,0 +1,24 @@
+/** What comes after a failure has nothing to do with it, and would cost each plan that is tried. */
+import type { Plan } from '../../../kafka-suite/config/plan.ts';
+import { activitiesOf, limpOf } from '../../../kafka-suite/search/shrink/lists.ts';
+import type { Failing, Pass } from './attempts.ts';
+
+/** Behind the failure, for plans under which it comes a little later. */
+const spareMs = 1_000;
+
+export const cutAtFailure: Pass = async (failing, attempts) => {
+  const { plan, brokeAtMs } = failing;
+  if (plan.phases === undefined || brokeAtMs + spareMs >= plan.phases.chaosMs) return failing;
+  const cut = until(failing, Math.max(0, brokeAtMs + spareMs));
+  const noCalm = { ...cut, phases: { ...cut.phases!, calmMs: 0 } };
+  return (await attempts.first([noCalm, cut])) ?? failing;
+};
+
+function until({ plan }: Failing, chaosMs: number): Plan {
+  const faults = plan.faults
+    .filter(({ atMs }) => atMs < chaosMs)
+    .map((fault) => ({ ...fault, durationMs: Math.min(fault.durationMs, chaosMs - fault.atMs) }));
+  const activities = activitiesOf.read(plan).filter(({ atMs }) => atMs < chaosMs);
+  const cut = { ...plan, faults, phases: { ...plan.phases!, chaosMs } };
+  return limpOf.write(activitiesOf.write(cut, activities), []);
+}

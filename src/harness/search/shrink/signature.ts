@@ -1,0 +1,84 @@
+/**
+ * What a failure is recognised by, equal for equal causes across seeds: the property, and the shape
+ * of its proof. Numbers and the names of machines and partitions differ from seed to seed; what
+ * kind of thing proves it, and what was said in words, does not.
+ */
+import type { Evidence } from '../../../kafka-suite/checks/evidence.ts';
+import type { PropertyName } from '../../../kafka-suite/checks/registry.ts';
+import { causeOf } from '../../../kafka-suite/history/steps.ts';
+import type { TrialResult, ViolationReport } from '../../run/result.ts';
+
+export interface Signature {
+  readonly property: string;
+  readonly shape: string;
+}
+
+/**
+ * The violation that a result fails by or, beyond the promise, the one it is about; null where
+ * there is none. `mayBreak`: what its clients are known to break comes last.
+ */
+export function failureOf(
+  { violations, expected }: Pick<TrialResult, 'violations' | 'expected'>,
+  mayBreak: readonly PropertyName[] = [],
+): ViolationReport | null {
+  const isKnown = ({ property }: ViolationReport): boolean => mayBreak.includes(property);
+  const unexpected = violations.find((one) => one.property !== expected && !isKnown(one));
+  return unexpected ?? violations.find((one) => !isKnown(one)) ?? violations[0] ?? null;
+}
+
+export function signatureOf({
+  property,
+  about,
+  evidence,
+}: Pick<ViolationReport, 'property' | 'about' | 'evidence'>): Signature {
+  if (evidence[0]!.is === 'service') {
+    const { file, text } = causeOf(evidence)?.site ?? {};
+    // The text of the line, unlike its number, survives edits elsewhere in the file.
+    const line = file === undefined ? '' : `${atLine}${file.split(/[\\/]/).at(-1)}: ${text}`;
+    return { property, shape: `${about.service}: ${about.cause}${line}` };
+  }
+  // What a thrown error says tells causes apart; other words follow the moment of the failure.
+  const isThrown = evidence[0]!.is === 'exception';
+  const said = Object.values(about).filter(
+    (fact) => isThrown && typeof fact === 'string' && isSaid(fact),
+  );
+  const shape = [formOf(evidence[0]!), ...said.map((fact) => withoutNumbers(String(fact)))];
+  return { property, shape: shape.join('; ') };
+}
+
+/** Whether a trial broke just that. */
+export function breaks(
+  { violations }: Pick<TrialResult, 'violations'>,
+  wanted: Signature,
+): boolean {
+  return violations.some((violation) => {
+    if (violation.property !== wanted.property) return false;
+    return withoutLine(signatureOf(violation)) === withoutLine(wanted);
+  });
+}
+
+const atLine = ' @ ';
+
+/** Only a run with call sites knows the line, and shrinking runs without them. */
+const withoutLine = ({ shape }: Signature): string => shape.split(atLine)[0]!;
+
+/** Whether it is a text of several words: names and numbers have none. */
+const isSaid = (fact: string): boolean => fact.includes(' ');
+
+const withoutNumbers = (text: string): string => text.replace(/\d+/g, '#');
+
+/** What the first proof is; what else is told with it may be missing. */
+function formOf(evidence: Evidence): string {
+  switch (evidence.is) {
+    case 'send':
+      return `send ${evidence.outcome}`;
+    case 'operation':
+      return `${evidence.kind} ${evidence.outcome}`;
+    case 'exception':
+      return evidence.name;
+    case 'member':
+      return `member ${evidence.does}`;
+    default:
+      return evidence.is;
+  }
+}

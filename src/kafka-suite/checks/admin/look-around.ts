@@ -1,0 +1,56 @@
+/** An operator looks whether brokers tell of the cluster as it is. */
+import { atRisk } from '../../../base/mark.ts';
+import { microsToMs, secondsToMicros } from '../../../base/time.ts';
+import { brokersOf } from '../../run/clients.ts';
+import type { Experiment } from '../../run/experiment.ts';
+import type { Proof } from '../contract.ts';
+import { toldEvidence } from '../evidence.ts';
+import { groupConverges } from '../groups/properties.ts';
+import { tellsWhatIs } from './properties.ts';
+import { operatorsLook, settleWithinUs } from './questions/operator.ts';
+import type { Difference, Question } from './questions/question.ts';
+
+/** Beyond what each question may take. */
+const spareUs = secondsToMicros(60);
+
+/** On a machine of this name. */
+export async function lookAround(
+  experiment: Experiment,
+  name: string,
+  questions: readonly Question[],
+): Promise<void> {
+  const { cluster, history, judge, view, world } = experiment;
+  const { copies, groups, logs } = judge;
+  let done: string | null | undefined;
+  atRisk(tellsWhatIs);
+  const program = operatorsLook({
+    questions,
+    brokers: brokersOf(experiment),
+    truth: { cluster, copies, groups, history, logs, view, nowUs: () => world.now },
+    onWrong: (difference) => report(experiment, difference),
+    onDone: (problem) => {
+      done = problem;
+    },
+  });
+  world.addMachine(name).start(program);
+  const limitUs = world.now + questions.length * settleWithinUs + spareUs;
+  await experiment.runWhile(() => done === undefined, limitUs);
+  if (done !== null)
+    experiment.reportNotConverged(
+      `brokers did not respond to the final audit: ${done ?? 'no response'}`,
+    );
+}
+
+function report({ judge, world }: Experiment, difference: Difference): void {
+  const { broker, what, told, is, restless: group } = difference;
+  const [saying, being] = [told || 'nothing', is || 'not there'];
+  const evidence: Proof = [toldEvidence({ atUs: world.now, broker }, { what, told: saying })];
+  const found = { atUs: world.now, partition: null, evidence };
+  if (group === undefined) {
+    judge.report(tellsWhatIs, { ...found, about: { broker, what, told: saying, is: being } });
+    return;
+  }
+  const withinMs = microsToMs(settleWithinUs);
+  const about = { group, obstacle: `it keeps rebalancing (${told})`, withinMs };
+  judge.report(groupConverges, { ...found, group, about });
+}

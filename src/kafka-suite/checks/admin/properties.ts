@@ -1,0 +1,66 @@
+/** Properties of administration and of what clients look up. */
+import { fromLoss, property } from '../../../harness/check/property.ts';
+
+export const adminDurable = property({
+  name: 'admin-durable',
+  headline: 'An administrative change is lost',
+  sentence: 'at the end of the trial, a broker did not report an acknowledged admin change',
+  risk: 'a broker is queried at the end, after an acknowledged admin change',
+  pledge: 'always',
+  say: (c: { broker: number; what: string; told: string; owed: string }) =>
+    `broker ${c.broker} reports ${c.what} as ${c.told}, but the acknowledged state is ${c.owed}`,
+});
+
+export const metadataMadeUp = property({
+  name: 'metadata-made-up',
+  headline: 'A broker reports metadata that nobody created',
+  sentence: 'a broker reported a topic, partitions or a setting that no client requested',
+  risk: 'a broker is queried after an admin change was requested',
+  pledge: 'always',
+  say: (c: { broker: number; what: string; told: string }) =>
+    `broker ${c.broker} reported ${c.what} as ${c.told}, which no client requested`,
+});
+
+export const tellsWhatIs = property({
+  name: 'tells-what-is',
+  headline: 'A broker reports the wrong cluster state',
+  sentence:
+    "on an idle cluster, a broker's admin responses kept differing from the real state " +
+    '(brokers, quorum, partitions, logs, groups, producers, transactions)',
+  risk: 'the final audit queries an idle cluster',
+  pledge: 'always',
+  say: (c: { broker: number; what: string; told: string; is: string }) =>
+    `broker ${c.broker} reports ${c.what} as ${c.told}, but the real state is ${c.is}`,
+});
+
+export const deletedReturns = property({
+  name: 'deleted-returns',
+  headline: 'A deleted record reappears',
+  sentence: 'a record acknowledged in a deleted topic appeared in a new topic of the same name',
+  risk: 'a topic with acknowledged records is deleted, recreated and read',
+  pledge: 'always',
+  say: (c: { value: number; acknowledged: string; found: string; offset: number }) =>
+    `value ${c.value} was acknowledged in ${c.acknowledged} and read at offset ${c.offset} of ` +
+    `${c.found}, a later topic of that name`,
+});
+
+export const timeLookUp = property({
+  name: 'time-look-up',
+  headline: 'A timestamp lookup returns the wrong offset',
+  sentence: 'a timestamp lookup returned a record that is too old, or skipped an earlier match',
+  risk: 'a timestamp lookup succeeds in a partition with acknowledged records',
+  pledge: 'acknowledged-stays',
+  follows: fromLoss,
+  say: (c: {
+    partition: string;
+    asked: number;
+    offset: number;
+    timestamp: number;
+    missed: number;
+    missedTimestamp: number;
+  }) =>
+    `for the first record of ${c.partition} at or after timestamp ${c.asked}, the leader ` +
+    'returned ' +
+    (c.offset < 0 ? 'none' : `offset ${c.offset} with timestamp ${c.timestamp}`) +
+    (c.missed < 0 ? '' : `, although offset ${c.missed} has timestamp ${c.missedTimestamp}`),
+});

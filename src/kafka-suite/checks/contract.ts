@@ -1,0 +1,101 @@
+/**
+ * How a trial is judged. An invariant sees each observation as it happens and must be cheap; a
+ * checker sees the whole history at the end and must be linear in it. Neither ever looks into a
+ * broker.
+ */
+import type { Micros, NodeId, Offset } from '../../base/ids.ts';
+import type { About, OwnProperty, Property } from '../../harness/check/property.ts';
+import type { Guarantees } from '../config/guarantees.ts';
+import type { History } from '../history/history.ts';
+import type { DeposedLeaders } from '../model/deposed.ts';
+import type { GroupLogs } from '../model/groups/group-logs.ts';
+import type { Handlers, Seen } from '../model/seen.ts';
+import type { VersionOrder } from '../model/version-order.ts';
+import type { Evidence } from './evidence.ts';
+import type { PropertyName } from './registry.ts';
+import type { DemandHandlers, ReceiptHandlers, StatementHandlers } from './requests.ts';
+
+/** A violation of a property, with its details and evidence. */
+export interface Violation {
+  readonly property: PropertyName;
+  readonly about: About;
+  /** Virtual time at which it was seen. */
+  readonly atUs: Micros;
+  /** Used to group consequences with their cause; null for the whole cluster. */
+  readonly partition: string | null;
+  readonly evidence: readonly Evidence[];
+  /** Properties that were violated in the same partition as a consequence. */
+  readonly brokeWith: readonly PropertyName[];
+}
+
+/** At least one piece of evidence. */
+export type Proof = readonly [Evidence, ...Evidence[]];
+
+/** One violation, as a checker reports it. */
+export interface Finding<Case extends About> {
+  readonly about: Case;
+  readonly atUs: Micros;
+  readonly partition: string | null;
+  /** The producer of the record, whose settings determine its guarantees. */
+  readonly producer?: number;
+  /** The consumer group, whose settings determine its guarantees. */
+  readonly group?: string;
+  readonly evidence: Proof;
+}
+
+export type Report = <Case extends About>(property: Property<Case>, finding: Finding<Case>) => void;
+
+/** Checks cluster events, requests and responses as they happen. Define at least one handler. */
+export interface Invariant {
+  /** Handlers by API name, called when a node sends a response. */
+  readonly onResponse?: StatementHandlers;
+  /** Handlers by API name, called when a machine sends a request. */
+  readonly onRequest?: DemandHandlers;
+  /** Handlers by API name, called when a node starts to process a request. */
+  readonly onReceive?: ReceiptHandlers;
+  /** Alias of `onResponse`. */
+  readonly statements?: StatementHandlers;
+  /** Alias of `onRequest`. */
+  readonly demands?: DemandHandlers;
+  /** Alias of `onReceive`. */
+  readonly receipts?: ReceiptHandlers;
+  /** Handlers by kind of cluster event. */
+  readonly on?: Handlers;
+  /** Called for every kind of event that `on` does not handle. */
+  observe?(seen: Seen): void;
+  /** Called when a node restarts with an empty disk. */
+  diskReplaced?(node: NodeId): void;
+}
+
+/** What a checker gets when a trial ends. */
+export interface Case {
+  readonly history: History;
+  readonly order: VersionOrder;
+  readonly guarantees: Guarantees;
+  /** The offset below which a partition's records were deleted. */
+  readonly deletedBelow: (partition: string) => Offset;
+  /** Topics in which records were deleted. */
+  readonly shortened: ReadonlySet<string>;
+  /** Whether compaction removed a record. */
+  readonly isCompacted: (partition: string, offset: Offset) => boolean;
+  /** The number of leader epochs that committed records to a partition. */
+  readonly epochsOf: (partition: string) => number;
+  /** Whether a partition belongs to a deleted topic. */
+  readonly isDeleted: (partition: string) => boolean;
+  readonly groups: GroupLogs;
+  readonly deposed: DeposedLeaders;
+  /** Whether a fault affected a machine during that time. */
+  readonly wasStruck: (machine: string, fromUs: Micros, toUs: Micros) => boolean;
+  readonly endUs: Micros;
+}
+
+export type Checker = (given: Case, report: Report) => void;
+
+/** A scenario's custom `checks`. */
+export interface OwnJudging {
+  /** The properties that its checkers and invariants report. */
+  readonly properties: readonly OwnProperty[];
+  readonly checkers: readonly Checker[];
+  /** Each function is called once per trial. */
+  readonly invariants: readonly ((report: Report) => Invariant)[];
+}

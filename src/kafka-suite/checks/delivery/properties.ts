@@ -1,0 +1,185 @@
+/** Properties of what clients were told and saw. */
+import { fromLoss, property } from '../../../harness/check/property.ts';
+
+export const inconsistentOffsets = property({
+  name: 'inconsistent-offsets',
+  headline: 'An acknowledgement has the wrong offset',
+  sentence: 'a send was acknowledged with an offset that holds a different value',
+  risk: 'an acknowledged value is read from a partition that had several leaders',
+  pledge: 'acknowledged-stays',
+  follows: [...fromLoss, 'duplicate'],
+  say: (c: { value: number; partition: string; offset: number; standing: number }) =>
+    `value ${c.value} was acknowledged at offset ${c.offset} of ${c.partition}, but that ` +
+    `offset holds value ${c.standing}`,
+});
+
+export const duplicate = property({
+  name: 'duplicate',
+  headline: 'A record is duplicated',
+  sentence: 'one value was stored at two offsets',
+  risk: 'a producer retries a batch that the leader may already have',
+  riskMark: 'batch-sent-again',
+  pledge: 'idempotence',
+  follows: fromLoss,
+  say: (c: { value: number; first: string; firstOffset: number; second: string; offset: number }) =>
+    `value ${c.value} is at offset ${c.firstOffset} of ${c.first} and at offset ` +
+    `${c.offset} of ${c.second}`,
+});
+
+type Unread = { value: number; partition: string; offset: number; acks: string; highest: number };
+
+const unread = (c: Unread): string =>
+  `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) for value ` +
+  `${c.value}, which was never read`;
+
+export const lostWrite = property({
+  name: 'lost-write',
+  headline: 'An acknowledged write is lost',
+  sentence: 'an acknowledged value was never read, although later offsets were',
+  risk: 'a fault affects a replica of a partition with acknowledged records',
+  pledge: 'acknowledged-stays',
+  follows: ['acked-not-lost'],
+  say: unread,
+});
+
+export const unseen = property({
+  name: 'unseen',
+  headline: 'An acknowledged write is never read',
+  sentence: 'an acknowledged value was still unread at the end, after all faults had healed',
+  risk: 'a fault affects a replica of a partition with acknowledged records',
+  pledge: 'acknowledged-stays',
+  follows: fromLoss,
+  say: unread,
+});
+
+export const failedRead = property({
+  name: 'failed-read',
+  headline: 'A failed write is read',
+  sentence: 'a consumer read a value whose send had definitely failed, or that was never sent',
+  risk: 'a send definitely fails',
+  pledge: 'always',
+  say: (c: { value: number; partition: string; offset: number; sent: boolean }) =>
+    `value ${c.value} was read at offset ${c.offset} of ${c.partition}, although ` +
+    `${c.sent ? 'its send failed' : 'it was never sent'}`,
+});
+
+export const pollSkip = property({
+  name: 'poll-skip',
+  headline: 'A consumer skips a record',
+  sentence: 'consecutive polls of one consumer skipped a record that exists',
+  risk: 'a consumer keeps reading a partition after a leader change',
+  pledge: 'committed-stays',
+  follows: [...fromLoss, 'aborted-read', 'precommitted-read'],
+  say: (c: {
+    consumer: number;
+    partition: string;
+    before: number;
+    next: number;
+    skipped: number;
+  }) =>
+    `consumer ${c.consumer} read offset ${c.before} of ${c.partition}, then offset ` +
+    `${c.next}, and skipped offset ${c.skipped}`,
+});
+
+export const nonmonotonicPoll = property({
+  name: 'nonmonotonic-poll',
+  headline: "A consumer's position moves backward",
+  sentence: 'consecutive polls of one consumer returned decreasing offsets',
+  risk: 'a consumer keeps reading a partition after a leader change',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { consumer: number; partition: string; before: number; next: number }) =>
+    `consumer ${c.consumer} read offset ${c.before} of ${c.partition}, then offset ${c.next}`,
+});
+
+export const nonmonotonicSend = property({
+  name: 'nonmonotonic-send',
+  headline: "A producer's offsets move backward",
+  sentence: "one producer's sends to a partition were acknowledged at decreasing offsets",
+  risk: 'a producer has two sends to one partition in flight',
+  pledge: 'idempotence',
+  follows: [...fromLoss, 'record-order'],
+  say: (c: {
+    producer: number;
+    partition: string;
+    first: number;
+    second: number;
+    firstOffset: number;
+    secondOffset: number;
+  }) =>
+    `p${c.producer} sent value ${c.first}, then value ${c.second} to ${c.partition}; they were ` +
+    `acknowledged at offsets ${c.firstOffset} and ${c.secondOffset}`,
+});
+
+export const recordOrder = property({
+  name: 'record-order',
+  headline: 'Records are out of order',
+  sentence: 'records with the same producer and key were not stored in the order they were sent',
+  risk: 'a producer has two sends with the same key in flight',
+  pledge: 'idempotence',
+  follows: fromLoss,
+  say: (c: {
+    producer: number;
+    partition: string;
+    first: number;
+    second: number;
+    key: string | null;
+    offset: number;
+  }) =>
+    `p${c.producer} sent value ${c.first} before value ${c.second} with key ${c.key}, but ` +
+    `${c.partition} has it later, at offset ${c.offset}`,
+});
+
+export const consistentRead = property({
+  name: 'consistent-read',
+  headline: 'A record changed after it was read',
+  sentence: 'two reads of the same offset returned different records',
+  risk: 'an offset is read a second time',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; offset: number; first: number; later: number }) =>
+    `offset ${c.offset} of ${c.partition} held value ${c.first}, later value ${c.later}`,
+});
+
+export const readAsSent = property({
+  name: 'read-as-sent',
+  headline: 'A record differs from what was sent',
+  sentence: 'a record was read with a different key, value or headers than it was sent with',
+  risk: 'a record is read',
+  pledge: 'always',
+  say: (c: { value: number; partition: string; offset: number; part: string }) =>
+    `value ${c.value} was read at offset ${c.offset} of ${c.partition}, and its ${c.part} ` +
+    'differs from what was sent',
+});
+
+export const sendsComplete = property({
+  name: 'sends-complete',
+  headline: 'A send never completes',
+  sentence: 'after healing, a send did not complete within its delivery timeout',
+  risk: 'a send is not acknowledged within a second',
+  pledge: 'always',
+  say: (c: { producer: number; value: number }) =>
+    `value ${c.value} was sent by p${c.producer} and the send never completed`,
+});
+
+export const servesWhenCalm = property({
+  name: 'serves-when-calm',
+  headline: 'Sends fail on a healthy cluster',
+  sentence: 'a valid send or transaction failed while the cluster was healthy',
+  risk: 'records are sent after the cluster has healed',
+  pledge: 'always',
+  say: (c: { by: string; value: number; topic: string; cause: string }) =>
+    `value ${c.value}, sent by ${c.by} to ${c.topic} on a healthy cluster, failed: ${c.cause}`,
+});
+
+export const promptWhenCalm = property({
+  name: 'prompt-when-calm',
+  headline: 'Sends are slow on a healthy cluster',
+  sentence:
+    'on a healthy cluster, half of the acks=all sends took longer than linger and ' +
+    'replication require, which points to a wait for a timeout',
+  risk: 'records are sent on a healthy cluster whose followers use long fetch waits',
+  pledge: 'always',
+  say: (c: { count: number; tookMs: number; withinMs: number }) =>
+    `half of ${c.count} sends took ${c.tookMs} ms or more; the limit is ${c.withinMs} ms`,
+});

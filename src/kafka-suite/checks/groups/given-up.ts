@@ -1,0 +1,89 @@
+/**
+ * `gives-up-committed`: a member that commits by itself (`enable.auto.commit`) and gives up a
+ * partition in good order has committed all that its application was handed of it, so that the next
+ * owner repeats nothing. Where its last commit went wrong, or nobody knows what came of it, it is
+ * excused.
+ */
+import type { Offset } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import type { Commit, OwnershipChange, Stay } from '../../history/groups.ts';
+import type { Case, Checker } from '../contract.ts';
+import { memberEvidence } from '../evidence.ts';
+import { givesUpCommitted } from './properties.ts';
+import { isOfOther } from './unclear.ts';
+
+/** What one member did with one partition since it was told that it owns it. */
+interface Work {
+  /** Behind what it was handed; −1: nothing. */
+  behind: Offset;
+  commit: { readonly by: Commit; readonly offset: Offset } | null;
+}
+
+export const checkGivenUp: Checker = (given, report) => {
+  const { ownership, stays } = given.history.groups;
+  if (!stays.some(({ commitsItself }) => commitsItself)) return;
+  const works = new Works(given);
+  for (const change of ownership) {
+    const stay = stays[change.stay]!;
+    if (!stay.commitsItself) continue;
+    for (const partition of change.partitions) {
+      const { behind, commit } = works.take(change, partition);
+      if (change.does !== 'revoked' || behind < 0 || isOfOther(given, partition)) continue;
+      // Who is out of range has no position to commit, and leaves nothing that could be repeated.
+      if (behind < given.deletedBelow(partition)) continue;
+      atRisk(givesUpCommitted);
+      const isSure = commit?.by.outcome === 'ok' && commit.by.completedUs <= change.atUs;
+      if (commit !== null && (!isSure || commit.offset >= behind)) continue;
+      const { by, group } = stay;
+      const { atUs } = change;
+      report(givesUpCommitted, {
+        about: { group, partition, by, committed: commit?.offset ?? -1, behind },
+        atUs,
+        partition,
+        evidence: [memberEvidence(stay, 'read', { atUs, partition, offset: behind - 1 })],
+      });
+    }
+  }
+};
+
+/** Goes through polls and commits once, in time. */
+class Works {
+  readonly #given: Case;
+  readonly #works = new Map<string, Work>();
+  #polls = 0;
+  #commits = 0;
+
+  constructor(given: Case) {
+    this.#given = given;
+  }
+
+  /** All until that change; what comes after it counts anew. */
+  take({ atUs, stay }: OwnershipChange, partition: string): Work {
+    const { groups, polls } = this.#given.history;
+    for (; (polls[this.#polls]?.atUs ?? Infinity) <= atUs; this.#polls++) {
+      const poll = polls[this.#polls]!;
+      if (poll.stay !== null && poll.offsets.length > 0)
+        this.#of(poll.stay, poll.partition).behind = poll.offsets.at(-1)! + 1;
+    }
+    for (; (groups.commits[this.#commits]?.invokedUs ?? Infinity) <= atUs; this.#commits++) {
+      const by = groups.commits[this.#commits]!;
+      for (const each of by.offsets)
+        this.#of(by.stay, each.partition).commit = { by, offset: each.offset };
+    }
+    const work = this.#of(stay, partition);
+    this.#works.delete(keyOf(stay, partition));
+    return work;
+  }
+
+  #of(stay: Stay['id'], partition: string): Work {
+    const key = keyOf(stay, partition);
+    let work = this.#works.get(key);
+    if (work === undefined) {
+      work = { behind: -1, commit: null };
+      this.#works.set(key, work);
+    }
+    return work;
+  }
+}
+
+const keyOf = (stay: Stay['id'], partition: string): string => `${stay}/${partition}`;

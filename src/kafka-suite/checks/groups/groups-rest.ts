@@ -1,0 +1,52 @@
+/** Waits for groups to come to rest, once the cluster is whole again. */
+import { atRisk } from '../../../base/mark.ts';
+import { microsToMs, secondsToMicros } from '../../../base/time.ts';
+import { groupsOf } from '../../config/group.ts';
+import { Beliefs } from '../../model/groups/beliefs.ts';
+import { topicOf } from '../../model/incarnations.ts';
+import type { Experiment } from '../../run/experiment.ts';
+import { type GroupObstacle, obstacleToRest, restWithinUs } from './converging.ts';
+import { groupConverges } from './properties.ts';
+
+/** How often it is looked. */
+const stepUs = secondsToMicros(0.5);
+
+export async function groupsRest(experiment: Experiment): Promise<void> {
+  const { history, incarnations, judge, view, world } = experiment;
+  if (history.groups.stays.length === 0) return;
+  const beliefs = new Beliefs(history.groups);
+  const partitionsOf = (topic: string): string[] =>
+    [...view.partitions.values()].flatMap(({ partition, topicId }) => {
+      const name = incarnations.nameOfPartition(partition, topicId);
+      return topicOf(partition) === topic && !incarnations.isDeleted(name) ? [name] : [];
+    });
+  const obstacleNow = (): GroupObstacle | null => {
+    beliefs.advance();
+    return obstacleToRest(history.groups, { beliefs, logs: judge.groups, partitionsOf });
+  };
+  let left = obstacleNow();
+  if (left !== null) atRisk(groupConverges);
+  const ages = groupsOf(experiment.plan.workload).map((group) => group.metadataMaxAgeMs);
+  const sessions = (experiment.plan.activities ?? []).map((one) =>
+    one.kind === 'alter-group' ? Number(one.configs['consumer.session.timeout.ms'] ?? 0) : 0,
+  );
+  const withinUs = restWithinUs(
+    history.groups,
+    judge.groups,
+    Math.max(0, ...ages),
+    Math.max(0, ...sessions),
+  );
+  const deadlineUs = world.now + withinUs;
+  while (left !== null && world.now < deadlineUs) {
+    await experiment.runUntil(Math.min(deadlineUs, world.now + stepUs));
+    left = obstacleNow();
+  }
+  if (left === null) return;
+  judge.report(groupConverges, {
+    about: { ...left, withinMs: microsToMs(withinUs) },
+    atUs: world.now,
+    partition: null,
+    group: left.group,
+    evidence: judge.standing(null),
+  });
+}

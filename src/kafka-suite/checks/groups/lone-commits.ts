@@ -1,0 +1,63 @@
+/**
+ * `committed-offset-durable`, of who commits without being a member: what was acknowledged is
+ * replicated, and what was aborted replaces nothing. An offset of a transaction may give way to one
+ * that was committed while that was open.
+ */
+import type { Offset } from '../../../base/ids.ts';
+import type { Operation } from '../../history/operations.ts';
+import type { Case, Checker, Report } from '../contract.ts';
+import { operationEvidence } from '../evidence.ts';
+import { committedOffsetDurable } from './properties.ts';
+import { isOfOther } from './unclear.ts';
+
+type LoneCommit = {
+  readonly group: string;
+  readonly topic: string;
+  readonly partitions: number;
+  readonly offset: Offset;
+  /** Null without a transaction. */
+  readonly ends: 'commit' | 'abort' | 'never' | null;
+};
+
+const commitOf = ({ about }: Operation): LoneCommit => about as LoneCommit;
+
+/** By its producer, or by its coordinator when its time is up. */
+const isAborted = ({ ends }: LoneCommit): boolean => ends === 'abort' || ends === 'never';
+
+export const checkLoneCommits: Checker = (given, report) => {
+  const all = given.history.operations.all.filter(({ kind }) => kind === 'commit-alone');
+  const wanted = new Set(all.map(commitOf).flatMap((one) => (isAborted(one) ? [] : one.offset)));
+  for (const operation of all) {
+    const commit = commitOf(operation);
+    const { offset, partitions, topic } = commit;
+    const isTelling = isAborted(commit) ? !wanted.has(offset) : operation.outcome === 'ok';
+    if (!isTelling) continue;
+    for (let index = 0; index < partitions; index++)
+      checkOne(given, operation, `${topic}-${index}`, report);
+  }
+};
+
+function checkOne(given: Case, operation: Operation, partition: string, report: Report): void {
+  if (isOfOther(given, partition)) return;
+  const { ends, group, offset } = commitOf(operation);
+  const { completedUs, invokedUs } = operation;
+  const log = given.groups.find(group);
+  const since = log?.between(partition, invokedUs, ends === null ? completedUs : given.endUs) ?? [];
+  const own = since.find((told) => told.offset === offset);
+  const say = (atUs: number, about: { owed: Offset; told: Offset; how: string }): void =>
+    report(committedOffsetDurable, {
+      about: { group, partition, ...about },
+      atUs,
+      partition,
+      evidence: [operationEvidence(operation)],
+    });
+  if (isAborted(commitOf(operation))) {
+    if (own === undefined) return;
+    const owed = log?.inForce(partition, own.atUs - 1) ?? -1;
+    say(own.atUs, { owed, told: offset, how: 'an aborted transaction sets' });
+    return;
+  }
+  const mayGiveWay = ends === 'commit' && since.some((told) => told.offset >= 0);
+  if (own === undefined && !mayGiveWay)
+    say(completedUs, { owed: offset, told: -1, how: 'its coordinators replicated' });
+}

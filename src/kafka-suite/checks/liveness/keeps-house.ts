@@ -1,0 +1,38 @@
+/** Waits until the cluster has done what it does of its own accord, as long as that may take. */
+import type { NodeId } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import { microsToMs, msToMicros, secondsToMicros } from '../../../base/time.ts';
+import { wallEpochMs } from '../../../sim/clock.ts';
+import type { Experiment } from '../../run/experiment.ts';
+import { type Chore, choresLeft, stillLeft } from './chores.ts';
+import { choresDone } from './properties.ts';
+
+const stepUs = secondsToMicros(1);
+/** For a disk that is slow, and an election. */
+const spareMs = 10_000;
+
+export async function keepsHouse(experiment: Experiment): Promise<void> {
+  const { judge, nodes, view, world } = experiment;
+  const { copies, logs } = judge;
+  const settings = new Map(nodes.live(world).map(({ config }) => [config.nodeId, config.settings]));
+  const settingsOf = (node: NodeId) => settings.get(node);
+  const restedUs = world.now;
+  const left = (): Chore[] => {
+    const nowMs = wallEpochMs + microsToMs(world.now);
+    return choresLeft({ copies, logs, settingsOf, view, nowMs });
+  };
+  let chores = left();
+  if (chores.length === 0) return;
+  atRisk(choresDone);
+  const overdue = ({ withinMs }: Chore): boolean =>
+    world.now - restedUs > msToMicros(withinMs + spareMs);
+  while (chores.length > 0 && !chores.some(overdue)) {
+    await experiment.runUntil(world.now + stepUs);
+    chores = stillLeft(chores, left());
+  }
+  for (const { node, partition, what } of chores.filter(overdue)) {
+    const about = { node, partition, what, ms: microsToMs(world.now - restedUs) };
+    const evidence = judge.standing(partition);
+    judge.report(choresDone, { about, atUs: world.now, partition, evidence });
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * `quiet-at-rest`: who waits for something new asks as often as it is to wait, and who was refused
+ * waits before it asks again. A process that does neither does its work all the same, and costs
+ * everybody their time.
+ */
+import { atRisk } from '../../../base/mark.ts';
+import { msToMicros } from '../../../base/time.ts';
+import type { Experiment } from '../../run/experiment.ts';
+import { quietAtRest } from './properties.ts';
+
+const quietMs = 3_000;
+/** A consumer waits so long for records, and so does a node for metadata. */
+const usualWaitMs = 500;
+
+/** Who was cut off until now reads on first; a storm goes on for ever. */
+const mostTries = 3;
+
+export async function staysQuiet(experiment: Experiment): Promise<void> {
+  const { history, judge, world } = experiment;
+  atRisk(quietAtRest);
+  let loud: readonly Asked[] = [];
+  for (let tries = 0; tries === 0 || (loud.length > 0 && tries < mostTries); tries++) {
+    const polled = history.polls.length;
+    const endCount = experiment.countRequests();
+    await experiment.runUntil(world.now + msToMicros(quietMs));
+    // Who is still handed records does not wait for new ones.
+    const behind = new Set(history.polls.slice(polled).map(({ consumer }) => `c${consumer} Fetch`));
+    loud = loudest(experiment, endCount()).filter(
+      (one) => !behind.has(`${one.machine} ${one.api}`),
+    );
+  }
+  for (const { api, count, machine, most, peer } of loud) {
+    const about = { machine, peer, api, count, most, ms: quietMs };
+    const evidence = { is: 'request', atUs: world.now, machine, api, says: { count } } as const;
+    judge.report(quietAtRest, { about, atUs: world.now, partition: null, evidence: [evidence] });
+  }
+}
+
+function loudest(
+  { cluster, judge, nodes: all, plan, world }: Experiment,
+  requests: ReadonlyMap<string, number>,
+): Asked[] {
+  const waits = all
+    .live(world)
+    .flatMap(({ config: { settings } }) => [
+      settings.replicaFetchWaitMaxMs,
+      settings.brokerHeartbeatIntervalMs,
+      settings.controllerQuorumFetchTimeoutMs / 2,
+    ]);
+  const { clients, nodes } = cluster.roster;
+  // Who reads a topic that is gone goes on asking for it, for each partition by itself; and what
+  // others' clients do is theirs to answer for.
+  const isOwn = plan.workload.client === undefined && judge.groups.deletedTopics.size === 0;
+  const own = isOwn ? clients.filter((name) => /^[pc]\d/.test(name)) : [];
+  const { maxWaitMs = usualWaitMs } = plan.workload.fetch ?? {};
+  return [
+    ...tooMany(requests, nodes, mostWithin(quietMs, Math.min(usualWaitMs, ...waits))),
+    ...tooMany(requests, own, mostWithin(quietMs, Math.min(usualWaitMs, maxWaitMs))),
+  ];
+}
+
+/** Four times as many as there should be, and a few for what happens once: a storm has hundreds. */
+export const mostWithin = (ms: number, intervalMs: number): number =>
+  Math.ceil((4 * ms) / intervalMs) + 10;
+
+interface Asked {
+  readonly machine: string;
+  readonly api: string;
+  readonly peer: string;
+  readonly count: number;
+  readonly most: number;
+}
+
+/** `requests`: how many there were, by `b1 Fetch b2:9092`. */
+export function tooMany(
+  requests: ReadonlyMap<string, number>,
+  machines: readonly string[],
+  most: number,
+): Asked[] {
+  return [...requests].flatMap(([which, count]) => {
+    const [machine, api, peer] = which.split(' ') as [string, string, string];
+    return count > most && machines.includes(machine) ? [{ machine, api, peer, count, most }] : [];
+  });
+}

@@ -1,0 +1,156 @@
+/**
+ * Verifies that a service runs: it does not keep exiting without a cause, and it does something.
+ * It does not verify what the service does.
+ *
+ * Excuse `exit-during-fault`: an exit with an error is explained by a fault on a broker or a
+ * service if the process had started by 15 s after that fault's end, and exits within 90 s of it.
+ */
+import type { Micros } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import { secondsToMicros } from '../../../base/time.ts';
+import type { Disturbance, ServiceContext } from '../../services/context.ts';
+import type { ServiceProcess } from '../../services/observe/processes.ts';
+import { RecordTrail } from '../../services/story/record-trail.ts';
+import { labelOf, Story } from '../../services/story/story.ts';
+import { serviceRuns } from './properties.ts';
+
+/** Leaders are elected, and coordinators load, within this time after a fault. */
+const recoveryUs = secondsToMicros(15);
+/** Clients notice a dead connection by timeouts of 30 to 60 s, and then retry for a while. */
+const noticedWithinUs = secondsToMicros(90);
+/** Fewer exits can be a race at start-up, such as with another service. They get a warning. */
+const exitsThatFail = 3;
+
+export function explainingFault(
+  context: ServiceContext,
+  { startedUs, end }: ServiceProcess,
+): Disturbance | undefined {
+  const exitUs = end?.atUs ?? context.now();
+  const fromUs = Math.max(startedUs - recoveryUs, exitUs - noticedWithinUs);
+  return context.disturbances(fromUs, exitUs).at(-1);
+}
+
+const hasStarted = (one: ServiceProcess): boolean => one.workedUs >= 0 || one.isConsumer;
+
+export class RunsCheck {
+  readonly #context: ServiceContext;
+  readonly #unexplained: ServiceProcess[] = [];
+  readonly #reported = new Set<string>();
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** Returns true if this exit fails the trial. */
+  exited(exited: ServiceProcess): boolean {
+    const { warnings } = this.#context.findings;
+    const { service, machine, error, crash, sigtermUs } = exited;
+    atRisk(serviceRuns);
+    if (sigtermUs !== null && crash !== null)
+      warnings.add('error-at-shutdown', service, `${machine} threw after SIGTERM: ${error}`);
+    if (!exited.hasFailed) return false;
+    const fault = explainingFault(this.#context, exited);
+    if (fault !== undefined) {
+      const cause = `${fault.kind} of ${fault.machines.join(', ')}`;
+      warnings.add('exit-during-fault', service, `${machine} exited after ${cause}: ${error}`);
+      return false;
+    }
+    this.#unexplained.push(exited);
+    // A bad record moves from one instance to the next, so exits after a delivery count together.
+    const alike = this.#unexplained.filter(
+      (one) => one.machine === machine || (one.service === service && one.deliveredUs >= 0),
+    );
+    return alike.length >= exitsThatFail && this.#report(alike);
+  }
+
+  /** Whether the service was found to keep exiting, which explains its other failures. */
+  hasFailed(service: string): boolean {
+    const isRelaxed = this.#context.findings.isRelaxed(serviceRuns, service);
+    return this.#reported.has(service) && !isRelaxed;
+  }
+
+  /** `machines` maps each service to its instances. */
+  conclude(machines: ReadonlyMap<string, readonly string[]>): void {
+    const { findings, observer } = this.#context;
+    for (const [service, names] of machines) {
+      const all = names.flatMap((name) => observer.processes.on(name));
+      const idle = names.find((name) => !observer.processes.on(name).some(hasStarted));
+      const failed = this.#unexplained.filter((one) => one.machine === idle);
+      if (failed.length > 0) this.#report(failed);
+      const mayIdle = this.#context.machines[service]!.mayIdle;
+      if (mayIdle || findings.isRelaxed(serviceRuns, service)) continue;
+      const remedy = `If that is expected, set machines.${service}.mayIdle`;
+      if (idle !== undefined) {
+        const why = `${this.#hint(observer.processes.on(idle).at(-1))}${lastWords(all, idle)}`;
+        findings.inconclusive.push(`${idle} never did anything${why}. ${remedy}`);
+      } else if (all.every(({ workedUs, deliveredUs }) => workedUs < 0 && deliveredUs < 0)) {
+        const topics = all.flatMap(({ groups }) =>
+          [...groups.values()].flatMap((m) => [...m.topics]),
+        );
+        const from = topics.length === 0 ? '' : ` from ${[...new Set(topics)].join(', ')}`;
+        findings.inconclusive.push(`${service} was never delivered a record${from}. ${remedy}`);
+      }
+    }
+    for (const { service, machine, error } of this.#unexplained) {
+      if (this.#reported.has(service)) continue;
+      findings.warnings.add(
+        'unexplained-exit',
+        service,
+        `${machine} exited with no fault: ${error}`,
+      );
+    }
+  }
+
+  #report(exits: readonly ServiceProcess[]): boolean {
+    const last = exits.at(-1)!;
+    const { service, machine, error, crash } = last;
+    if (this.#reported.has(service)) return false;
+    this.#reported.add(service);
+    const story = new Story(this.#context);
+    story.add({ machine, atUs: last.startedUs }, { did: 'start' });
+    const sinceUs = this.#tellRecord(story, last) ?? 0;
+    const thrown = crash === null ? story.thrown(last, sinceUs, last.end!.atUs) : undefined;
+    story.blame(thrown, story.end(last));
+    story.output(last, sinceUs);
+    const when = exits.some(hasStarted) ? 'crash-loop' : 'start-up';
+    const cause = `${when} ${crash?.name ?? error}`;
+    const about = { service, cause, machine, exits: exits.length, error, hint: this.#hint(last) };
+    const subject = exits.every((one) => one.machine === machine) ? machine : service;
+    return this.#context.findings.violation(serviceRuns, { ...about, machine: subject }, story);
+  }
+
+  /** Tells the oldest delivered record that is not committed. Returns the time of its delivery. */
+  #tellRecord(story: Story, failed: ServiceProcess): Micros | undefined {
+    const { committedOffset, observer } = this.#context;
+    const pending = [...failed.positions.keys()].flatMap((partition) => {
+      const committed = [...failed.groups.keys()].map((group) => committedOffset(group, partition));
+      const from = Math.max(...committed, failed.positionOf(partition)!.offset);
+      const record = observer.topics.read(partition).records.find(({ offset }) => offset >= from);
+      if (record === undefined) return [];
+      const trail = new RecordTrail(this.#context, failed.service, partition, record.offset);
+      const delivery = trail.deliveries.findLast((one) => trail.processOf(one) === failed);
+      return delivery === undefined ? [] : [{ record, trail, delivery }];
+    });
+    const [oldest] = pending.sort((a, b) => a.record.write.atUs - b.record.write.atUs);
+    if (oldest === undefined) return undefined;
+    const { record, trail, delivery } = oldest;
+    story.produce(record.write, labelOf(record.content), record.offset, 'committed');
+    trail.tellDelivery(story, delivery);
+    return delivery.atUs;
+  }
+
+  /** The two usual mistakes of a first scenario. */
+  #hint(last: ServiceProcess | undefined): string {
+    if (last === undefined) return '';
+    const topics = [...(this.#context.observer.unknownTopics.get(last.service) ?? [])];
+    if (topics.length > 0) return ` (it asked for ${topics.join(', ')}: add that to topics)`;
+    if (last.refused.size === 0) return '';
+    const addresses = [...last.refused].slice(0, 3).join(', ');
+    return ` (nothing listens at ${addresses}; the brokers are in the environment variable BROKERS)`;
+  }
+}
+
+function lastWords(all: readonly ServiceProcess[], machine: string): string {
+  const line = all.flatMap((one) => (one.machine === machine ? one.output : [])).at(-1);
+  return line === undefined ? '' : `. Its last output: ${line.text}`;
+}

@@ -1,0 +1,62 @@
+/**
+ * Verifies that a service ends the transactions that it begins. It does not verify what a
+ * transaction contains.
+ *
+ * Excuse `transaction-interrupted`: the process was killed, stopped or made to exit by a fault, or
+ * the transaction timed out while a fault was in effect.
+ */
+import { atRisk } from '../../../base/mark.ts';
+import { microsToMs, secondsToMicros } from '../../../base/time.ts';
+import type { ServiceContext } from '../../services/context.ts';
+import type { ObservedTransaction } from '../../services/observe/transactions.ts';
+import { isSameProcess } from '../../services/story/record-trail.ts';
+import { labelOf, Story } from '../../services/story/story.ts';
+import { serviceEndsTransactions } from './properties.ts';
+import { explainingFault } from './runs.ts';
+
+/** A coordinator or leader may be unavailable for this long after a fault. */
+const recoveryUs = secondsToMicros(15);
+
+/**
+ * Takes a transaction that timed out, whose process has ended, or that stayed open for all of the
+ * time to catch up. Returns true if it fails the trial.
+ */
+export function checkUnended(context: ServiceContext, transaction: ObservedTransaction): boolean {
+  const { begin, end, timeoutMs } = transaction;
+  const owner = context.observer.processes.of(begin);
+  if (owner === undefined) return false;
+  atRisk(serviceEndsTransactions);
+  const { service, machine } = owner;
+  const { transactionalId } = begin;
+  const endUs = end?.atUs ?? context.now();
+  const hasEnded = owner.end !== null && owner.end.atUs <= endUs;
+  const wasEnded = owner.end?.code === null || owner.sigtermUs !== null;
+  const isExcused = hasEnded
+    ? wasEnded || (owner.hasFailed && explainingFault(context, owner) !== undefined)
+    : end !== null && context.disturbances(begin.atUs - recoveryUs, endUs).length > 0;
+  if (isExcused) {
+    const message =
+      `${machine} was interrupted in transaction ${transactionalId}, which blocks read_committed ` +
+      `consumers for up to transaction.timeout.ms (${timeoutMs})`;
+    context.findings.warnings.add('transaction-interrupted', service, message);
+    return false;
+  }
+  const story = new Story(context);
+  const begun = story.add(begin, { did: 'begin', transactionalId });
+  const write = context.history.observed
+    .of('produce')
+    .find(
+      (one) =>
+        one.transactionalId === transactionalId &&
+        isSameProcess(one, begin) &&
+        one.respondedUs >= begin.atUs,
+    );
+  const wrote = write && story.produce(write, labelOf(write.records[0]), write.offset, 'open');
+  story.blame(story.thrown(owner, begin.atUs, begin.atUs + recoveryUs), begun, wrote);
+  if (hasEnded) story.end(owner);
+  if (end !== null) story.add({ machine, atUs: endUs }, { did: 'timeout', transactionalId });
+  const cause = hasEnded ? 'exited' : end === null ? 'open' : 'timeout';
+  const openMs = Math.round(microsToMs(endUs - begin.atUs));
+  const about = { service, cause, machine, transactionalId, openMs };
+  return context.findings.violation(serviceEndsTransactions, about, story);
+}

@@ -1,0 +1,158 @@
+/** Properties of what a replica keeps: on its disk, in its log's state, across restarts. */
+import { property } from '../../../harness/check/property.ts';
+
+type At = { partition: string; node: number; offset: number };
+
+export const flushedSurvives = property({
+  name: 'flushed-survives',
+  headline: 'A restart loses synced records',
+  sentence:
+    'a replica lost synced records in a restart, or lost appended records in a restart ' +
+    'without power loss',
+  risk: 'a replica with records restarts',
+  pledge: 'always',
+  say: (c: At & { owed: number; end: number; power: boolean }) =>
+    `${c.partition} on node ${c.node} lacks offset ${c.offset} after a restart and ends at ` +
+    `${c.end}, although offsets below ${c.owed} were ` +
+    (c.power ? 'synced before' : 'appended before, and only the process crashed'),
+});
+
+export const flushedIsDurable = property({
+  name: 'flushed-is-durable',
+  headline: 'A flush leaves records unsynced',
+  sentence: 'a replica counted records as synced that a power loss could still have destroyed',
+  risk: 'a non-empty log is flushed or compacted',
+  say: (c: At & { flushed: number; file: string; what: string }) =>
+    `node ${c.node} counts ${c.partition} as synced below ${c.flushed}, but the ${c.what} ` +
+    `of ${c.file} is unsynced from offset ${c.offset}`,
+});
+
+export const flushesAsSet = property({
+  name: 'flushes-as-set',
+  headline: 'A leader flushes less often than configured',
+  sentence: 'a leader committed at least flush.messages records without syncing them',
+  risk: 'a high watermark advances while flush.messages is set',
+  pledge: 'committed-stays',
+  follows: ['synced-when-acknowledged'],
+  say: (c: { partition: string; node: number; unsynced: number; flushMessages: number }) =>
+    `leader ${c.node} of ${c.partition} has committed ${c.unsynced} records that it has not ` +
+    `synced, with flush.messages=${c.flushMessages}`,
+});
+
+export const recoveredAsWritten = property({
+  name: 'recovered-as-written',
+  headline: 'A log on disk differs from what was written',
+  sentence:
+    "a replica's files differed from what was appended (checked after a start, after a " +
+    'truncation and at the end)',
+  risk: 'a non-empty log is opened',
+  pledge: 'always',
+  say: (c: At & { problem: string }) =>
+    `the files of ${c.partition} on node ${c.node} differ from what was written at offset ` +
+    `${c.offset}: ${c.problem}`,
+});
+
+export const epochsAsWritten = property({
+  name: 'epochs-as-written',
+  headline: 'A log has the wrong leader epochs',
+  sentence: "after a start or a truncation, a log's leader epoch cache did not match its batches",
+  risk: 'a non-empty log is opened or truncated',
+  pledge: 'always',
+  follows: ['recovered-as-written'],
+  say: (c: {
+    partition: string;
+    node: number;
+    known: readonly string[];
+    written: readonly string[];
+  }) =>
+    `${c.partition} on node ${c.node} has epochs [${c.known.join(', ')}] in its cache and ` +
+    `[${c.written.join(', ')}] in its batches`,
+});
+
+export const producersAsWritten = property({
+  name: 'producers-as-written',
+  headline: 'A log has the wrong producer state',
+  sentence: "after a start or a truncation, a log's producer state did not match its batches",
+  risk: 'a non-empty log is opened or truncated',
+  pledge: 'always',
+  follows: ['recovered-as-written'],
+  say: (c: { partition: string; node: number; producer: number; known: string; written: string }) =>
+    `${c.partition} on node ${c.node} has ${c.known} for producer ${c.producer}, but its ` +
+    `batches have ${c.written}`,
+});
+
+export const transactionsAsWritten = property({
+  name: 'transactions-as-written',
+  headline: 'A log has the wrong transaction state',
+  sentence:
+    "after a start or a truncation, a log's open and aborted transactions did not match " +
+    'its batches',
+  risk: 'a log with transactions is opened or truncated',
+  follows: ['recovered-as-written'],
+  say: (c: At & { known: string; written: string }) =>
+    `${c.partition} on node ${c.node} treats offset ${c.offset} as ${c.known}, but ` +
+    `according to its batches it is ${c.written}`,
+});
+
+export const readAsWritten = property({
+  name: 'read-as-written',
+  headline: 'A read returns the wrong records',
+  sentence: 'a log read returned a batch other than the one at the requested offset',
+  risk: 'a log is read',
+  pledge: 'always',
+  follows: ['recovered-as-written', 'flushed-survives'],
+  say: (c: At & { standing: number; found: number }) =>
+    `node ${c.node} read ${c.partition} from offset ${c.offset} and got the batch at ` +
+    `${c.found}; the correct batch starts at ${c.standing}`,
+});
+
+export const highWatermarkRestarts = property({
+  name: 'high-watermark-restarts',
+  headline: 'A high watermark restarts too low',
+  sentence:
+    'after a restart, a high watermark was below its last durable checkpoint, outside its ' +
+    'log, or changed despite a clean shutdown',
+  risk: 'a replica with a high watermark checkpoint restarts',
+  pledge: 'always',
+  follows: ['flushed-survives'],
+  say: (c: {
+    partition: string;
+    node: number;
+    highWatermark: number;
+    least: number;
+    most: number;
+  }) =>
+    `the high watermark of ${c.partition} on node ${c.node} restarted at ${c.highWatermark}, not ` +
+    (c.least === c.most ? `at ${c.least}` : `from ${c.least} to ${c.most}`),
+});
+
+export const checkpointsInTime = property({
+  name: 'checkpoints-in-time',
+  headline: 'A broker has stopped writing its checkpoints',
+  sentence:
+    "at the end, a replica's high watermark had not been checkpointed for several intervals",
+  risk: 'a replica that has checkpointed its high watermark is up at the end',
+  pledge: 'always',
+  say: (c: { partition: string; node: number; ms: number; intervalMs: number }) =>
+    `node ${c.node} last checkpointed the high watermark of ${c.partition} ${c.ms} ms ago; ` +
+    `the interval is ${c.intervalMs} ms`,
+});
+
+export const syncedWhenAcknowledged = property({
+  name: 'synced-when-acknowledged',
+  headline: 'A write is acknowledged before it is synced',
+  sentence:
+    'the high watermark advanced past records that a counted replica had not synced, ' +
+    'although every append must be synced (flush.messages=1, or a majority of the quorum)',
+  risk: 'a high watermark advances in a log that syncs every append',
+  pledge: 'synced-first',
+  say: (c: {
+    partition: string;
+    node: number;
+    highWatermark: number;
+    lacking: readonly number[];
+    synced: readonly number[];
+  }) =>
+    `leader ${c.node} of ${c.partition} advanced the high watermark to ${c.highWatermark}, ` +
+    `but node ${c.lacking.join(', ')} had synced only up to ${c.synced.join(', ')}`,
+});

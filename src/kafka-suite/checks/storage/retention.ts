@@ -1,0 +1,98 @@
+import type { Offset, WallMs } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import type { TopicSettings } from '../../../kafka/config.ts';
+import { type Guarantees, topicGuarantees } from '../../config/guarantees.ts';
+import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
+import type { SeenOf } from '../../model/seen.ts';
+import type { OffsetRange, StoredBatch } from '../../model/stored/storage.ts';
+import type { Invariant, Report } from '../contract.ts';
+import { seenEvidence } from '../evidence.ts';
+import { retentionSafe } from '../replication/properties.ts';
+
+type Moved = SeenOf<'log-start-moved'>;
+
+interface Owed {
+  readonly guarantees: Guarantees;
+  /** How much of `orders-0` clients have asked to be deleted so far. */
+  readonly deletableBelow: (partition: string) => Offset;
+}
+
+/**
+ * `retention-safe`: what a replica deletes is committed, and somebody has asked for that, or it is
+ * too old or too much for the topic. The first replica that deletes a record answers for it: the
+ * others may follow their leader.
+ */
+export function retentionInvariant(logs: ClusterLogs, owed: Owed, report: Report): Invariant {
+  const goneBelow = new WeakMap<PartitionLogs, Offset>();
+  /** Answers what no replica had deleted before. */
+  const begins = (known: PartitionLogs, start: Offset): OffsetRange => {
+    const from = goneBelow.get(known) ?? 0;
+    goneBelow.set(known, Math.max(from, start));
+    return { from, to: start };
+  };
+  return {
+    on: {
+      'log-opened': ({ observation: { partition, start, topicId } }) => {
+        begins(logs.partition(partition, topicId), start);
+      },
+      'log-start-moved': (seen) => {
+        const { node, start, topicId } = seen.observation;
+        const known = logs.partition(seen.observation.partition, topicId);
+        // What is committed of a topic that goes is followed no longer.
+        if (known.isDeleted) return;
+        if (start > 0) atRisk(retentionSafe);
+        const though = reasonToStay(logs, known, begins(known, start), seen, owed);
+        if (though === null) return;
+        const { partition } = known;
+        report(retentionSafe, {
+          about: { partition, node, start, though },
+          atUs: seen.atUs,
+          partition,
+          evidence: [seenEvidence(seen)],
+        });
+      },
+    },
+  };
+}
+
+/** In words; null where all of it may go. The files are still there. */
+function reasonToStay(
+  { storage }: ClusterLogs,
+  known: PartitionLogs,
+  { from, to }: OffsetRange,
+  { observation: { node, nowMs } }: Moved,
+  { deletableBelow, guarantees }: Owed,
+): string | null {
+  const { committed, partition, plainName } = known;
+  if (to > committed.end) return `only offsets below ${committed.end} are committed`;
+  const asked = deletableBelow(plainName);
+  if (to <= asked) return null;
+  if (topicGuarantees(guarantees, partition)?.keepsAll === true)
+    return 'its topic has unlimited retention';
+  const replica = known.replica(node);
+  replica.noteDamage(storage.pastOf(node));
+  if (to <= from || replica.settings === null || replica.isDamaged) return null;
+  const batches = storage.logOf(node, plainName)?.batches ?? [];
+  return notDue(batches, { from: Math.max(from, asked), to }, replica.settings, nowMs);
+}
+
+/** Of the last batch in the range that is neither too old nor has enough behind it. */
+function notDue(
+  batches: readonly StoredBatch[],
+  { from, to }: OffsetRange,
+  { cleanupPolicy, retentionBytes, retentionMs }: TopicSettings,
+  nowMs: WallMs,
+): string | null {
+  const deletes = cleanupPolicy.includes('delete');
+  let bytesBehind = 0;
+  for (const { isEmpty, lastOffset, maxTimestamp, size } of batches.toReversed()) {
+    const isExcess = retentionBytes >= 0 && bytesBehind >= retentionBytes;
+    if (lastOffset < from || (deletes && isExcess)) return null;
+    const ageMs = nowMs - maxTimestamp;
+    const isOld = retentionMs >= 0 && ageMs > retentionMs;
+    if (lastOffset < to && !isEmpty && !(deletes && isOld))
+      return `offset ${lastOffset} is ${ageMs} ms old and is followed by ${bytesBehind} bytes`;
+    bytesBehind += size;
+  }
+  return null;
+}

@@ -1,0 +1,181 @@
+/** What nodes say of transactions that are open or ending, against what their logs have. */
+import type { Offset } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
+import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
+import { topicOf } from '../../model/incarnations.ts';
+import type { SeenOf } from '../../model/seen.ts';
+import type { Invariant, Report } from '../contract.ts';
+import { type Evidence, seenEvidence } from '../evidence.ts';
+import { answersWhatIsKept, completeWhenMarked, stableOffsets } from '../old/coordinators.ts';
+import { type Statement, statementEvidence } from '../requests.ts';
+
+export const transactionStatements = (report: Report): Invariant[] => [
+  markers(report),
+  stagedOffsets(report),
+];
+
+interface Marked {
+  /** By producer and epoch, the lowest offset at which a replica has had such a marker. */
+  readonly markers: Map<string, Offset>;
+  highWatermark: Offset;
+}
+
+/**
+ * Nobody writes a marker again that was acknowledged (`answers-what-is-kept`), or whose transaction
+ * is complete (`complete-when-marked`).
+ */
+function markers(report: Report): Invariant {
+  const partitions = new Map<string, Marked>();
+  const prepared = new Map<string, SeenOf<'transaction'>>();
+  const deleted = new Set<string>();
+  const isMarked = (partition: string, producer: string): boolean => {
+    const marked = partitions.get(partition);
+    return (marked?.markers.get(producer) ?? Infinity) < (marked?.highWatermark ?? 0);
+  };
+  return {
+    on: {
+      'marker-appended'({ observation: { offset, partition, producerEpoch, producerId } }) {
+        const marked = partitions.get(partition) ?? { markers: new Map(), highWatermark: 0 };
+        partitions.set(partition, marked);
+        const producer = `${producerId}/${producerEpoch}`;
+        marked.markers.set(producer, Math.min(offset, marked.markers.get(producer) ?? offset));
+      },
+      'high-watermark'({ observation: { highWatermark, partition } }) {
+        const marked = partitions.get(partition);
+        if (marked !== undefined)
+          marked.highWatermark = Math.max(highWatermark, marked.highWatermark);
+      },
+      'topic-committed'({ observation }) {
+        if (observation.deleted) deleted.add(observation.topic);
+      },
+      transaction(seen) {
+        const { status, transactionalId } = seen.observation;
+        const before = prepared.get(transactionalId);
+        if (status.startsWith('Prepare')) prepared.set(transactionalId, seen);
+        else prepared.delete(transactionalId);
+        if (before === undefined || !status.startsWith('Complete')) return;
+        checkComplete(
+          before,
+          seen,
+          (one, producer) => deleted.has(topicOf(one)) || isMarked(one, producer),
+          report,
+        );
+      },
+    },
+    statements: {
+      WriteTxnMarkers(said) {
+        for (const { partition, producer } of acknowledged(said)) {
+          atRisk(answersWhatIsKept);
+          if (isMarked(partition, producer)) continue;
+          const what = `the marker of producer ${producer} in ${partition}`;
+          report(answersWhatIsKept, {
+            about: { node: said.node, api: 'WriteTxnMarkers', what },
+            atUs: said.atUs,
+            partition,
+            evidence: [statementEvidence('WriteTxnMarkers', said, { partition, producer })],
+          });
+        }
+      },
+    },
+  };
+}
+
+function checkComplete(
+  prepared: SeenOf<'transaction'>,
+  seen: SeenOf<'transaction'>,
+  isSettled: (partition: string, producer: string) => boolean,
+  report: Report,
+): void {
+  const { coordinator, leaderEpoch, partitions, producerEpoch, producerId, transactionalId } =
+    prepared.observation;
+  // What one tells that was deposed may be of the transaction before.
+  if (seen.observation.leaderEpoch < leaderEpoch) return;
+  const producer = `${producerId}/${producerEpoch}`;
+  for (const partition of partitions) {
+    atRisk(completeWhenMarked);
+    if (isSettled(partition, producer)) continue;
+    report(completeWhenMarked, {
+      about: { transactionalId, partition, producer },
+      atUs: seen.atUs,
+      partition: coordinator,
+      evidence: [seenEvidence(prepared), seenEvidence(seen)],
+    });
+  }
+}
+
+function* acknowledged({ answer, request }: Statement<typeof writeTxnMarkersApi>) {
+  for (const [index, { producerId, topics }] of answer.markers.entries()) {
+    const producer = `${producerId}/${request.markers[index]?.producerEpoch}`;
+    for (const { name, partitions } of topics) {
+      for (const { errorCode: code, partitionIndex } of partitions) {
+        if (code === errorCode.none) yield { partition: `${name}-${partitionIndex}`, producer };
+      }
+    }
+  }
+}
+
+interface Staged {
+  readonly seen: SeenOf<'offset-staged'>;
+  /** What its coordinator has told as stable since. */
+  told: { readonly offset: Offset; readonly by: Evidence } | null;
+}
+
+/**
+ * `stable-offsets` (KIP-447). An answer is held against a coordinator when the staged offset takes
+ * effect: until then it may have been aborted or deleted.
+ */
+function stagedOffsets(report: Report): Invariant {
+  /** The newest, by node, partition and group. */
+  const all = new Map<string, Staged>();
+  return {
+    on: {
+      'offset-staged'(seen) {
+        const { group, node, partition } = seen.observation;
+        all.set(`${node} ${partition} ${group}`, { seen, told: null });
+      },
+      'offset-committed'(seen) {
+        const { group, leaderEpoch, node, offset, partition, stagedAt } = seen.observation;
+        if (stagedAt === undefined) return;
+        const key = `${node} ${partition} ${group}`;
+        const staged = all.get(key);
+        if (staged?.seen.observation.at !== stagedAt) return;
+        all.delete(key);
+        if (staged.told === null || staged.seen.observation.leaderEpoch !== leaderEpoch) return;
+        report(stableOffsets, {
+          about: { group, partition, told: staged.told.offset, offset },
+          atUs: seen.atUs,
+          partition: null,
+          evidence: [staged.told.by, seenEvidence(staged.seen), seenEvidence(seen)],
+        });
+      },
+    },
+    statements: {
+      OffsetFetch(said) {
+        if (!said.request.requireStable || all.size === 0) return;
+        for (const { code, ...says } of offsetsIn(said)) {
+          const staged = all.get(`${said.node} ${says.partition} ${says.group}`);
+          if (staged === undefined) continue;
+          atRisk(stableOffsets);
+          if (code !== errorCode.none) continue;
+          staged.told ??= { offset: says.offset, by: statementEvidence('OffsetFetch', said, says) };
+        }
+      },
+    },
+  };
+}
+
+/** Before version 8 an answer is of one group, and does not name it. */
+function* offsetsIn({ answer, request }: Statement<typeof offsetFetchApi>) {
+  for (const { groupId: group, topics = [] } of [
+    ...(answer.groups ?? []),
+    { ...answer, groupId: request.groupId },
+  ]) {
+    for (const { name, partitions } of topics) {
+      for (const { committedOffset: offset, errorCode: code, partitionIndex } of partitions) {
+        yield { group, partition: `${name}-${partitionIndex}`, offset, code };
+      }
+    }
+  }
+}

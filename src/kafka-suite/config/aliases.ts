@@ -1,0 +1,50 @@
+/** Maps the names that a scenario may use to the ones that a checked scenario stores. */
+import * as z from 'zod';
+import { smallSegments } from '../../kafka/metadata/topic-configs.ts';
+import type { OwnJudging } from '../checks/contract.ts';
+import { propertyId } from '../checks/names.ts';
+
+/** `'random'` or `'none'`. `'drawn'` is an alias of `'random'`, and the value that is stored. */
+export const randomOrNone = z
+  .enum(['random', 'none', 'drawn'])
+  .transform((value) => (value === 'none' ? value : ('drawn' as const)));
+
+/**
+ * Kafka 4 rejects a `segment.bytes` below 1 MiB, and has an internal setting for tests that need
+ * one. A scenario may use either name, down to the 14 bytes that Kafka 3 allowed.
+ */
+export function withSmallSegments(configs: Record<string, string>): Record<string, string> {
+  const { 'segment.bytes': bytes = '', ...others } = configs;
+  const isSmall = /^\d+$/.test(bytes) && Number(bytes) >= 14 && Number(bytes) < 1_048_576;
+  return isSmall ? { [smallSegments]: bytes, ...others } : configs;
+}
+
+interface Aliased {
+  readonly checks?: OwnJudging | undefined;
+  readonly judge: OwnJudging;
+  readonly breaks?: string | undefined;
+  readonly mayBreak: readonly string[];
+}
+
+/**
+ * Merges `checks` into `judge` and replaces property names by their ids. A custom property that
+ * has the same name as a built-in one's display name keeps that name.
+ */
+export function resolveAliases<Given extends Aliased>({ checks, ...given }: Given): Given {
+  const merged = <T>(pick: (from: OwnJudging) => readonly T[]): readonly T[] =>
+    checks === undefined ? pick(given.judge) : [...new Set([given.judge, checks].flatMap(pick))];
+  const judge = {
+    ...given.judge,
+    properties: merged((from) => from.properties),
+    checkers: merged((from) => from.checkers),
+    invariants: merged((from) => from.invariants),
+  };
+  const idOf = (name: string): string =>
+    judge.properties.some((own) => own.name === name) ? name : propertyId(name);
+  return {
+    ...given,
+    judge,
+    ...(given.breaks === undefined ? {} : { breaks: idOf(given.breaks) }),
+    mayBreak: given.mayBreak.map(idOf),
+  } as unknown as Given;
+}

@@ -1,0 +1,136 @@
+/** The machines of a trial and the configuration of each node, as a scenario wants them. */
+import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
+import type { Cast } from '../../harness/faults/targets/target.ts';
+import type { Address } from '../../host/network.ts';
+import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
+import type { LatencyModel } from '../../sim/latency.ts';
+import { administratorName } from '../activities/registry.ts';
+import type { Roster } from '../model/roster.ts';
+import { ownMachinesOf } from '../services/own-machines.ts';
+import { type GroupMember, membersOf } from './group.ts';
+import type { Scenario } from './scenario.ts';
+import { nodeSettings } from './settings.ts';
+import { producerWorkload } from './workload.ts';
+
+const brokerPort = 9092;
+const controllerPort = 9093;
+const clusterId: Uuid = 'b3JkZWFsLXRyaWFsLTAwMQ';
+/** Ids of controllers that are no brokers, as Kafka's documentation numbers them. */
+const firstControllerId = 3000;
+const mostCombinedVoters = 3;
+
+/** Who may be struck in a trial of the scenario. */
+export function castOf(scenario: Scenario): Cast {
+  const partitions = scenario.topics.flatMap(({ name, partitions }) =>
+    Array.from({ length: partitions }, (_, index) => `${name}-${index}`),
+  );
+  return { roster: planCluster(scenario).roster, partitions };
+}
+
+export interface ClusterPlan {
+  readonly nodes: readonly { readonly machine: string; readonly config: NodeConfig }[];
+  readonly voters: readonly NodeId[];
+  nodeOf(machine: string): NodeId;
+  readonly roster: Roster;
+  /** Where clients find brokers. */
+  readonly bootstrap: readonly Address[];
+}
+
+export function planCluster(scenario: Scenario): ClusterPlan {
+  const { brokers: brokerCount, controllers, logDirectories, racks, settings } = scenario.cluster;
+  const combined = controllers === 'combined';
+  const brokers = numbered('b', brokerCount);
+  const separate = combined ? [] : numbered('k', controllers);
+  const controllerIds = combined
+    ? brokers.slice(0, mostCombinedVoters).map((_, i) => i + 1)
+    : separate.map((_, i) => firstControllerId + i + 1);
+  const machineOf = (node: NodeId): string =>
+    node > firstControllerId ? separate[node - firstControllerId - 1]! : brokers[node - 1]!;
+
+  const voters = controllerIds.map((nodeId) => ({
+    nodeId,
+    host: machineOf(nodeId),
+    port: controllerPort,
+  }));
+  const configOf = (nodeId: NodeId): NodeConfig => ({
+    nodeId,
+    roles: { broker: nodeId < firstControllerId, controller: controllerIds.includes(nodeId) },
+    clusterId,
+    rack:
+      nodeId < firstControllerId && racks.length > 0 ? racks[(nodeId - 1) % racks.length]! : null,
+    advertisedHost: machineOf(nodeId),
+    brokerPort,
+    controllerPort,
+    voters,
+    dataDirectory: '',
+    moreLogDirectories: moreLogDirectories(logDirectories),
+    settings: nodeSettings(settings),
+  });
+  const { workload } = scenario;
+  const members = membersOf(workload);
+  const own = ownMachinesOf(scenario);
+  const ids = [...new Set([...brokers.map((_, i) => i + 1), ...controllerIds])];
+  return {
+    nodes: ids.map((nodeId) => ({ machine: machineOf(nodeId), config: configOf(nodeId) })),
+    voters: controllerIds,
+    nodeOf: (machine) => ids.find((id) => machineOf(id) === machine) ?? noNode,
+    roster: {
+      brokers,
+      nodes: [...brokers, ...separate],
+      voters: controllerIds.map(machineOf),
+      racks: racksOf(brokers, racks),
+      groups: machinesOfGroups(members),
+      own,
+      transactional: [
+        ...numbered('p', workload.producers).filter(
+          (_, i) => producerWorkload(workload, i + 1).transactions,
+        ),
+        ...members.flatMap(({ group, machine }) =>
+          group.commits === 'with-results' ? [machine] : [],
+        ),
+      ],
+      clients: [
+        ...numbered('p', workload.producers),
+        ...numbered('c', workload.consumers),
+        ...members.map(({ machine }) => machine),
+        ...[...own.values()].flat(),
+        ...(hasActivities(scenario) ? [administratorName] : []),
+      ],
+      machineOf,
+    },
+    bootstrap: brokers.map((host) => ({ host, port: brokerPort })),
+  };
+}
+
+/** Of every link. */
+export function latencyOf({
+  latencyUs,
+  jitterUs,
+  tailPerMille,
+}: Scenario['network']): LatencyModel {
+  return { baseUs: latencyUs, jitterUs, tailUs: latencyUs * 10, tailPerMille };
+}
+
+const hasActivities = ({ activities }: Scenario): boolean => activities.script.length > 0;
+
+/** Racks are dealt to brokers in turn. */
+function racksOf(
+  brokers: readonly string[],
+  racks: readonly string[],
+): ReadonlyMap<string, readonly string[]> {
+  const dealt = (rack: number): string[] => brokers.filter((_, i) => i % racks.length === rack);
+  return new Map(racks.map((name, rack) => [name, dealt(rack)]));
+}
+
+function machinesOfGroups(members: readonly GroupMember[]): ReadonlyMap<string, readonly string[]> {
+  const machines = new Map<string, string[]>();
+  for (const { group, machine } of members) {
+    machines.set(group.name, [...(machines.get(group.name) ?? []), machine]);
+  }
+  return machines;
+}
+
+/** `b1`, `b2`, … */
+function numbered(prefix: string, count: number): string[] {
+  return Array.from({ length: count }, (_, i) => `${prefix}${i + 1}`);
+}

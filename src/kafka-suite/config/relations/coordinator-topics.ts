@@ -1,0 +1,31 @@
+/** The topics in which coordinators keep what a workload needs, as the brokers make them. */
+import { offsetsTopic, transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
+import { groupsOf } from '../group.ts';
+import type { Scenario } from '../scenario.ts';
+import { nodeSettings } from '../settings.ts';
+import { hasTransactions, type Workload } from '../workload.ts';
+
+export function coordinatorTopics(
+  { settings: overrides }: Scenario['cluster'],
+  workload: Workload,
+): Scenario['topics'] {
+  const settings = nodeSettings(overrides);
+  const topics: Scenario['topics'] = [];
+  if (groupsOf(workload).length > 0) {
+    topics.push({
+      name: offsetsTopic,
+      partitions: settings.offsetsTopicNumPartitions,
+      replicationFactor: settings.offsetsTopicReplicationFactor,
+      configs: {},
+    });
+  }
+  if (hasTransactions(workload)) {
+    topics.push({
+      name: transactionsTopic,
+      partitions: settings.transactionStateLogNumPartitions,
+      replicationFactor: settings.transactionStateLogReplicationFactor,
+      configs: { 'min.insync.replicas': String(settings.transactionStateLogMinIsr) },
+    });
+  }
+  return topics;
+}

@@ -1,0 +1,270 @@
+/**
+ * A scenario: which cluster, which workload, which faults, and what is promised. A scenario file is
+ * a TypeScript module with `export default scenario({ … })`; everything is checked here, defaults
+ * filled in. Every number has bounds: whatever is taken here ends with a verdict. What must go
+ * together stands in `relations.ts`.
+ */
+import * as z from 'zod';
+import { isProperty, type OwnProperty } from '../../harness/check/property.ts';
+import { type AnyFaultKind, isFaultKind } from '../../harness/faults/kind.ts';
+import { issueInWords } from '../../harness/scenario/issue.ts';
+import { activityKindNames, activitySchema } from '../activities/registry.ts';
+import type { Checker, OwnJudging } from '../checks/contract.ts';
+import type { PropertyName } from '../checks/registry.ts';
+import { type FaultKindName, faultSchema } from '../faults/registry.ts';
+import { flowSchema } from '../services/flow/flow.ts';
+import { loadSchema } from '../services/load/load.ts';
+import { machinesSchema } from '../services/own-machines.ts';
+import { randomOrNone, resolveAliases, withSmallSegments } from './aliases.ts';
+import { promiseSchema } from './promises.ts';
+import { relationProblems } from './relations/relations.ts';
+import { withServiceDefaults } from './service-fields.ts';
+import { settingsSchema } from './settings.ts';
+import { sometimesSchema } from './sometimes.ts';
+import { type Workload, workloadSchema } from './workload.ts';
+
+export { type Workload, workloadSchema };
+
+/** Virtual time costs wall time: no part of a trial lasts longer than chaos, and that a day. */
+const dayMs = 86_400_000;
+/** What one phase beside chaos takes. */
+const hourMs = 3_600_000;
+/** As a fault's own times are bounded. */
+const halfDayMs = 43_200_000;
+/** From a loopback device to a way by several satellites. */
+const leastLatencyUs = 10;
+const mostLatencyUs = 10_000_000;
+
+export const clusterSchema = z.strictObject({
+  /** The number of brokers, named `b1`, `b2`, …. */
+  brokers: z.int().min(1).max(9).default(3),
+  /**
+   * With `combined`, the first three brokers are also controllers. A number creates that many
+   * dedicated controllers `k1`, `k2`, ….
+   */
+  controllers: z.union([z.literal('combined'), z.int().min(1).max(7)]).default('combined'),
+  /** Log directories per broker. Each acts as a separate disk (JBOD). */
+  logDirectories: z.int().min(1).max(8).default(1),
+  /** Rack names, assigned to the brokers in turn. */
+  racks: z.array(z.string().min(1).max(100)).max(9).default([]),
+  /** Broker and controller settings. */
+  settings: settingsSchema.prefault({}),
+});
+
+export const topicSchema = z.strictObject({
+  /** The topic's name. */
+  name: z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/),
+  /** The number of partitions. */
+  partitions: z.int().min(1).max(64).default(6),
+  /** At most `cluster.brokers`. */
+  replicationFactor: z.int().min(1).max(9).default(3),
+  /** Kafka topic settings, such as `{ 'min.insync.replicas': '2' }`. */
+  configs: z.record(z.string(), z.string()).overwrite(withSmallSegments).default({}),
+});
+
+export const phasesSchema = z.strictObject({
+  /** Time under load before the first fault. */
+  warmUpMs: z.int().min(0).max(hourMs).default(5_000),
+  /** Time during which faults are injected. */
+  chaosMs: z.int().min(0).max(dayMs).default(60_000),
+  /** The cluster must be healthy this long after the faults end. */
+  healWithinMs: z.int().min(1000).max(hourMs).default(60_000),
+  /** If true, producers send nothing while the cluster heals. */
+  healsIdle: z.boolean().default(false),
+  /** Time under load after the cluster is healthy again. */
+  calmMs: z.int().min(0).max(hourMs).default(5_000),
+});
+
+export const networkSchema = z.strictObject({
+  /** Base one-way latency in microseconds. */
+  latencyUs: z.int().min(leastLatencyUs).max(mostLatencyUs).default(300),
+  /** Random extra latency in microseconds. */
+  jitterUs: z.int().min(0).max(mostLatencyUs).default(200),
+  /** Messages per thousand that get a much longer delay. */
+  tailPerMille: z.int().min(0).max(1000).default(5),
+});
+
+/** Of ours or of the scenario's own; the latter only the scenario as a whole knows. */
+const kindNameSchema = z.string().min(1).max(100) as unknown as z.ZodType<
+  FaultKindName,
+  FaultKindName | (string & {})
+>;
+
+const faultsSchema = z.strictObject({
+  /** Custom fault kinds, from `faultKind()`. */
+  kinds: z
+    .array(z.custom<AnyFaultKind>(isFaultKind, 'expected the result of faultKind({ … })'))
+    .max(100)
+    .default([]),
+  /** Faults that are injected in every trial. */
+  script: z.array(faultSchema).max(1_000).default([]),
+  /** Faults that each seed generates, with its own mix of the listed kinds. */
+  random: z
+    .strictObject({
+      /** Mean time between faults. */
+      everyMs: z.int().min(100).max(dayMs),
+      /** The fault kinds to choose from. */
+      kinds: z.array(kindNameSchema).min(1).max(100),
+      /** Allowed targets. Default: all kinds of target. */
+      targets: z.array(z.string().min(1).max(300)).min(1).max(100).optional(),
+      /** The shortest and the longest duration. */
+      durationMs: z
+        .tuple([z.int().min(0).max(halfDayMs), z.int().min(1).max(halfDayMs)])
+        .default([1_000, 12_000]),
+    })
+    .optional(),
+  /**
+   * The service mix: faults aimed at the `machines` and at the leaders of the topics, about one
+   * every `everyMs`. It is the default of a scenario with `load` and no `faults`.
+   */
+  service: z.strictObject({ everyMs: z.int().min(500).max(dayMs).default(6_000) }).optional(),
+  /** Whether seeds add delay points to `faults.random`. Default: `random`. */
+  points: randomOrNone.default('drawn'),
+});
+
+const activitiesSchema = z.strictObject({
+  /** Activities that run in every trial. */
+  script: z.array(activitySchema).max(1_000).default([]),
+  /** Activities that each seed generates, with its own mix of the listed kinds. */
+  random: z
+    .strictObject({
+      /** Mean time between activities. */
+      everyMs: z.int().min(100).max(dayMs),
+      /** The activity kinds to choose from. */
+      kinds: z.array(z.enum(activityKindNames)).min(1).max(100),
+    })
+    .optional(),
+});
+
+/** Of ours or of the scenario's own; the latter only the scenario as a whole knows. */
+const propertyNameSchema = z.string().min(1).max(100) as unknown as z.ZodType<
+  PropertyName,
+  PropertyName | (string & {})
+>;
+
+const aFunction = <F>() =>
+  z.custom<F>((given) => typeof given === 'function', 'expected a function');
+
+/** The same shapes as those by which every trial is judged. */
+const judgeSchema = z.strictObject({
+  /** The properties that your checks report, from `property()`. */
+  properties: z
+    .array(z.custom<OwnProperty>(isProperty, 'expected the result of property({ … })'))
+    .default([]),
+  /** Functions that examine the history when a trial ends. */
+  checkers: z.array(aFunction<Checker>()).default([]),
+  /** Functions that create an invariant for each trial. */
+  invariants: z.array(aFunction<OwnJudging['invariants'][number]>()).default([]),
+});
+
+export const scenarioSchema = z.strictObject({
+  /** Must equal the file name without its extension. It names the results directory. */
+  name: z
+    .string()
+    .max(100)
+    .regex(/^[a-z0-9-]+$/, 'lower case letters, digits and hyphens'),
+  /** What happens and what must hold. `ordeal list` shows the first sentence. */
+  description: z.string().min(10),
+  /** Brokers, controllers and their settings. */
+  cluster: clusterSchema.prefault({}),
+  /** Topics that are created at the start. Default: `orders`. */
+  topics: z
+    .array(topicSchema)
+    .min(1)
+    .max(20)
+    .default([topicSchema.parse({ name: 'orders' })]),
+  /** The built-in producers and consumers. */
+  workload: workloadSchema.prefault({}),
+  /** Your services and other processes, by name. */
+  machines: machinesSchema.default({}),
+  /** Your own records, written at a steady rate. It turns the built-in workload off by default. */
+  load: z.array(loadSchema).max(20).default([]),
+  /** What the services must do with their inputs: a list of `flow({ … })`. */
+  expect: z.array(flowSchema).max(20).default([]),
+  /** The durations of a trial's phases. */
+  phases: phasesSchema.prefault({}),
+  /** Scripted and generated faults. */
+  faults: faultsSchema.prefault({}),
+  /** Client operations in addition to the steady load. */
+  activities: activitiesSchema.prefault({}),
+  /** The latency of all links. */
+  network: networkSchema.prefault({}),
+  /**
+   * With `random`, half of the seeds keep as many machines down after healing as the configuration
+   * tolerates, and sends must still succeed. It needs latency plus jitter of at most 5 ms. Default:
+   * `none`.
+   */
+  limp: randomOrNone.default('none'),
+  /**
+   * Each seed generates its own cluster, topics, workload, phases and network, and the scenario's
+   * values for them are ignored.
+   */
+  swarm: z.boolean().default(false),
+  /**
+   * Situations that some trial of a sweep should reach: names passed to `sometimes()`, or triggers
+   * with a `name`.
+   */
+  sometimes: sometimesSchema.default([]),
+  /** Custom properties, checkers and invariants. They run in addition to the built-in ones. */
+  checks: judgeSchema.optional(),
+  /** Alias of `checks`. */
+  judge: judgeSchema.prefault({}),
+  /** For a regression test: every trial runs this plan, in the format of `plan.json`. */
+  plan: z.record(z.string(), z.unknown()).optional(),
+  /** Latency and availability bounds in virtual time. */
+  promises: z.array(promiseSchema).max(100).default([]),
+  /** A property that must be violated. The trial passes only if it is. */
+  breaks: propertyNameSchema.optional(),
+  /** Properties whose violations are reported but fail no trial. */
+  mayBreak: z.array(propertyNameSchema).default([]),
+});
+
+/** A scenario that was checked, with its defaults. */
+export type Scenario = z.output<typeof scenarioSchema>;
+/** What a scenario file gives. `docs/reference/scenario.md` has the fields. */
+export type ScenarioInput = z.input<typeof scenarioSchema>;
+
+/** An invalid scenario or plan. The message names each invalid field. */
+export class InvalidInputError extends Error {
+  override readonly name = 'InvalidInputError';
+}
+
+/**
+ * Validates a scenario and fills in its defaults. Throws InvalidInputError naming each invalid
+ * field.
+ */
+export function scenario(input: ScenarioInput): Scenario {
+  const parsed = scenarioSchema.safeParse(withServiceDefaults(input));
+  if (parsed.success) parsed.data = resolveAliases(parsed.data);
+  const problems = parsed.success
+    ? relationProblems(parsed.data)
+    : explain(parsed.error, input).split('; ');
+  if (problems.length > 0) {
+    throw new InvalidInputError(`scenario ${nameOf(input)}: ${problems.join('; ')}`);
+  }
+  return parsed.data!;
+}
+
+function nameOf(input: unknown): string {
+  const name = (input as { name?: unknown } | null)?.name;
+  return typeof name === 'string' ? `"${name}"` : '(without a name)';
+}
+
+/** `faults.script.0.atMs: expected int, not "soon"`, one part a field. */
+export function explain(error: Pick<z.ZodError, 'issues'>, input: unknown): string {
+  return error.issues
+    .map((issue) => {
+      const given = issue.path.reduce<unknown>(
+        (value, key) => (value as never)?.[key as never],
+        input,
+      );
+      const told = given === undefined || typeof given === 'object' ? '' : `, not ${shown(given)}`;
+      return `${issueInWords(issue)}${told}`;
+    })
+    .join('; ');
+}
+
+function shown(value: unknown): string {
+  const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
+  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+}

@@ -1,0 +1,100 @@
+/** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
+
+import { endpointsOf } from '../services/flow/endpoint.ts';
+import { allEndsOf, endsOf } from '../services/flow/ends.ts';
+import { recordsOfFile } from '../services/load/file.ts';
+import { loadMachine } from '../services/load/load.ts';
+import { ownMachinesOf } from '../services/own-machines.ts';
+import type { Scenario, ScenarioInput } from './scenario.ts';
+
+/** Their contents are kept in memory. */
+const mostLoadRecords = 500_000;
+
+export const hasServices = ({ machines, load, expect }: Scenario): boolean =>
+  Object.keys(machines).length + load.length + expect.length > 0;
+
+/**
+ * With `load` or `expect`, the built-in workload is off unless the scenario configures it. With
+ * `load` and no `faults`, the service mix is on.
+ */
+export function withServiceDefaults(input: ScenarioInput): ScenarioInput {
+  if (typeof input !== 'object' || input === null) return input;
+  const has = (list: unknown): boolean => Array.isArray(list) && list.length > 0;
+  if (!has(input.load) && !has(input.expect)) return input;
+  const isAskedFor = Object.keys(input.workload ?? {}).some((field) => field !== 'isolation');
+  return {
+    ...input,
+    ...(isAskedFor ? {} : { workload: { producers: 0, consumers: 0, ...input.workload } }),
+    ...(input.faults === undefined && has(input.load) ? { faults: { service: {} } } : {}),
+  };
+}
+
+export function serviceProblems(scenario: Scenario): string[] {
+  const problems = [...loadProblems(scenario), ...flowProblems(scenario)];
+  if (scenario.swarm && scenario.load.length + scenario.expect.length > 0)
+    problems.push('swarm: it replaces the topics that load and expect name: remove it');
+  return problems;
+}
+
+function topicProblem({ topics }: Scenario, field: string, topic: string): string[] {
+  const names = topics.map(({ name }) => name);
+  if (names.includes(topic)) return [];
+  return [`${field}: "${topic}" is not one of the topics (${names.join(', ')}): add it there`];
+}
+
+function loadProblems(scenario: Scenario): string[] {
+  const { load, machines, phases } = scenario;
+  const seconds = (phases.chaosMs + phases.healWithinMs + phases.calmMs) / 1000;
+  let records = 0;
+  const problems = load.flatMap(({ topic, record, file, count, perSecond }, index) => {
+    const field = `load.${index}`;
+    const own = topicProblem(scenario, `${field}.topic`, topic);
+    if ((record === undefined) === (file === undefined))
+      own.push(`${field}: give either record or file`);
+    let lines = Number.POSITIVE_INFINITY;
+    try {
+      if (file !== undefined) lines = recordsOfFile(file).length;
+    } catch (error) {
+      own.push(`${field}.file: ${(error as Error).message}`);
+    }
+    records += Math.min(Math.ceil(perSecond * seconds), count ?? lines, lines);
+    return own;
+  });
+  if (records > mostLoadRecords) {
+    const remedy = 'lower perSecond, set count, or shorten phases.chaosMs';
+    problems.push(`load: up to ${records} records are more than ${mostLoadRecords}: ${remedy}`);
+  }
+  if (load.length > 0 && loadMachine in machines)
+    problems.push(
+      `machines.${loadMachine}: the machine that writes the load has that name: rename it`,
+    );
+  return problems;
+}
+
+function flowProblems(scenario: Scenario): string[] {
+  const machines = [...ownMachinesOf(scenario).values()].flat();
+  const problems = scenario.expect.flatMap((flow, index) => {
+    const field = `expect.${index}`;
+    const topics = allEndsOf(flow).filter(({ kind }) => kind === 'topic');
+    const own = topics.flatMap(({ name }) => topicProblem(scenario, field, name));
+    const { from, to, deadLetter } = endsOf(flow);
+    const both = [...to.flat(), ...deadLetter].find((end) =>
+      from.some(({ kind, name }) => kind === end.kind && name === end.name),
+    );
+    if (both !== undefined)
+      own.push(
+        `${field}: "${both.name}" is both input and output, so every input would match itself`,
+      );
+    if (machines.length === 0) own.push(`${field}: no service can write its outputs: add machines`);
+    return own;
+  });
+  for (const host of endpointsOf(scenario.expect).keys()) {
+    const isTaken =
+      /^([abckmp]\d+|admin|load|final|inspector|operator|auditor|localhost|[\d.]+|\[.*)$/;
+    if (!isTaken.test(host) && !machines.includes(host)) continue;
+    const remedy =
+      'use a host name of its own, such as http://bank, and pass it to the service in env';
+    problems.push(`expect: the recording endpoint cannot run on "${host}": ${remedy}`);
+  }
+  return problems;
+}

@@ -1,0 +1,45 @@
+import * as z from 'zod';
+import { drawOne } from '../../../base/draw.ts';
+import { withoutApi } from '../../../harness/faults/controls/unsupported.ts';
+import { apiName, askedEverywhere, wordsByApi } from '../../../harness/faults/fields.ts';
+import { faultKind } from '../../../harness/faults/kind.ts';
+import { whyNotLate } from '../../config/guarantees.ts';
+import { type Arrival, catchRequestsOf, takeUp } from '../requests.ts';
+
+export const lateRequest = faultKind({
+  name: 'late-request',
+  description:
+    'holds the next `requests` requests of `api` until the fault ends: those that a node receives, or those that a client sends. With `hangsUp` the connection closes at once, so a retry overtakes the original',
+  story: 'requests to or from % are held for up to ~',
+  harm: 'nothing',
+  onRequests: 'holds',
+  fields: {
+    api: apiName.default('Produce'),
+    requests: z.int().min(1).max(1_000).default(1),
+    hangsUp: z.boolean().default(false),
+  },
+  beyond: ({ api }, guarantees) => whyNotLate(guarantees, api),
+  generate: (random) => ({
+    api: drawOne(askedEverywhere, random),
+    requests: drawOne([1, 1, 2, 5], random),
+    hangsUp: random.int(2) === 0,
+  }),
+  unsupported: withoutApi,
+  inject({ fault: { api, requests, hangsUp }, machine, context }) {
+    const held: Arrival[] = [];
+    const release = catchRequestsOf(machine.name, context, (arrival) => {
+      if (arrival.request.api.name !== api || held.length === requests) return false;
+      held.push(arrival);
+      if (hangsUp) arrival.request.disconnect();
+      return true;
+    });
+    return {
+      end() {
+        release();
+        for (const arrival of held) takeUp(arrival, hangsUp);
+      },
+      effect: () => ({ [api]: held.length }),
+    };
+  },
+  messages: wordsByApi((api) => `held % ${api} requests`),
+});

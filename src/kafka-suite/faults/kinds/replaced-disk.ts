@@ -1,0 +1,13 @@
+import { powerWords, replaceDisk } from '../../../harness/faults/controls/cut-power.ts';
+import { faultKind } from '../../../harness/faults/kind.ts';
+
+export const replacedDisk = faultKind({
+  name: 'replaced-disk',
+  description:
+    'like `wipe`, but also allowed on a quorum voter, which returns as an observer and never votes again (KIP-853)',
+  story: '% comes|come back with a new, empty disk',
+  harm: 'replaces-disk',
+  fields: {},
+  inject: ({ machine, context }) => replaceDisk(machine, context),
+  messages: powerWords,
+});

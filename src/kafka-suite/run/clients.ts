@@ -1,0 +1,162 @@
+/** The clients of the cluster, each with its share of the plan's activities. */
+import type { Micros } from '../../base/ids.ts';
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { administratorName } from '../activities/registry.ts';
+import { membersOf, resultTopics } from '../config/group.ts';
+import type { Scenario } from '../config/scenario.ts';
+import { isolationOf, mostBackWithIds, producerWorkload } from '../config/workload.ts';
+import { operatorProgram } from '../workload/administrator.ts';
+import { consumerProgram } from '../workload/consumer.ts';
+import { groupMemberProgram } from '../workload/group-member.ts';
+import type { ActivityShare } from '../workload/performer.ts';
+import { producerProgram } from '../workload/producer.ts';
+import type { Experiment } from './experiment.ts';
+import { ForeignClients } from './foreign-clients.ts';
+
+/** An application ends what it is about, and a close comes back in its time. */
+const closeWithinUs = secondsToMicros(90);
+
+/** What clients are told by the trial, not by the cluster. */
+export interface Orders {
+  /** No producer begins another send. */
+  producersFinished: boolean;
+  /** None does for now. */
+  producersIdle: boolean;
+  /** No administrative activity is begun any more. */
+  administrationFinished: boolean;
+}
+
+export async function startClients(experiment: Experiment, orders: Orders): Promise<void> {
+  const { cluster, scenario, plan, history, world, directory, arena } = experiment;
+  const { bootstrap } = cluster;
+  const now = () => world.now;
+  const { versionsBack } = plan.workload;
+  const common = { bootstrap, history, now, rules: experiment.clientRules, versionsBack };
+  const share = sharesOf(experiment);
+  const foreign = await ForeignClients.of(experiment);
+  const finished = () => orders.producersFinished;
+  const idle = () => orders.producersIdle;
+  const beganUs = chaosBegins(experiment);
+  for (let index = 1; index <= plan.workload.producers; index++) {
+    const name = `p${index}`;
+    const workload = producerWorkload(plan.workload, index);
+    const topics = () => directory.writable;
+    const role = {
+      ...common,
+      index,
+      workload,
+      topics,
+      finished,
+      idle,
+      beganUs,
+      active: share(name),
+    };
+    const program = foreign?.producer(role) ?? producerProgram(role);
+    const onExit = foreign === null ? undefined : experiment.onForeignExit(name);
+    arena.supervisor.run(world.addMachine(name), program, onExit);
+  }
+  for (let index = 1; index <= plan.workload.consumers; index++) {
+    const name = `c${index}`;
+    const own = share(name);
+    const active = own === null ? null : { ...own, directory };
+    const { topics } = scenario;
+    const isolation = isolationOf(plan.workload);
+    const { fetch } = plan.workload;
+    const rack = rackOf(scenario, index);
+    const program = consumerProgram({ ...common, index, rack, isolation, fetch, topics, active });
+    arena.supervisor.run(world.addMachine(name), program);
+  }
+  startMembers(experiment, share, foreign);
+  const administration = share(administratorName);
+  if (administration !== null) startOperator(experiment, administration, orders);
+}
+
+/** Consumers are dealt to racks in turn, as brokers are; null where there are none. */
+const rackOf = ({ cluster: { racks } }: Scenario, consumer: number): string | null =>
+  racks[(consumer - 1) % racks.length] ?? null;
+
+/** Members of groups are numbered behind the consumers that read everything. */
+function startMembers(
+  experiment: Experiment,
+  share: (name: string) => ActivityShare | null,
+  foreign: ForeignClients | null,
+): void {
+  const { cluster, plan, scenario, history, world, arena, clientRules } = experiment;
+  const { bootstrap } = cluster;
+  const results = resultTopics(plan.workload);
+  for (const [index, member] of membersOf(plan.workload).entries()) {
+    const consumer = plan.workload.consumers + index + 1;
+    const program =
+      foreign?.member(member, consumer) ??
+      groupMemberProgram({
+        member,
+        consumer,
+        producer: plan.workload.producers + index + 1,
+        rack: rackOf(scenario, consumer),
+        isolation: isolationOf(plan.workload),
+        topics: scenario.topics.map(({ name }) => name).filter((name) => !results.has(name)),
+        bootstrap,
+        rules: clientRules,
+        versionsBack: Math.min(plan.workload.versionsBack, mostBackWithIds),
+        history,
+        now: () => world.now,
+        active: share(member.machine),
+      });
+    const machine = world.addMachine(member.machine);
+    const producer = plan.workload.producers + index + 1;
+    machine.onEnd = () => {
+      history.groups.abandon(member.machine, world.now);
+      if (member.group.results === undefined) return;
+      history.abandonPending(producer, world.now);
+      history.transactions.abandon(member.machine, world.now);
+    };
+    const onExit = foreign === null ? undefined : experiment.onForeignExit(member.machine);
+    arena.supervisor.run(machine, program, onExit);
+  }
+}
+
+/** Members leave their groups, and do not come back. */
+export async function closeMembers(experiment: Experiment): Promise<void> {
+  const { plan, world, arena } = experiment;
+  const machines = membersOf(plan.workload).map((member) => world.machine(member.machine));
+  for (const machine of machines) {
+    arena.supervisor.hold(machine);
+    machine.stop();
+  }
+  const areUp = (): boolean => machines.some(({ state }) => state === 'running');
+  if (areUp()) await experiment.runWhile(areUp, world.now + closeWithinUs);
+}
+
+function startOperator(experiment: Experiment, share: ActivityShare, orders: Orders): void {
+  const { cluster, history, world, directory, arena, plan } = experiment;
+  const program = operatorProgram({
+    versionsBack: plan.workload.versionsBack,
+    ...share,
+    name: administratorName,
+    bootstrap: cluster.bootstrap,
+    brokers: brokersOf(experiment),
+    history,
+    directory,
+    now: () => world.now,
+    finished: () => orders.administrationFinished,
+  });
+  arena.supervisor.run(world.addMachine(administratorName), program);
+}
+
+/** What each client, by its machine's name, does of the plan; null where that has none. */
+function sharesOf(experiment: Experiment): (name: string) => ActivityShare | null {
+  const activities = [...(experiment.plan.activities ?? [])].sort((a, b) => a.atMs - b.atMs);
+  const beganUs = chaosBegins(experiment);
+  return (name) =>
+    activities.length === 0
+      ? null
+      : { beganUs, activities: activities.filter(({ by }) => by === name) };
+}
+
+/** Asked while the clients start. */
+const chaosBegins = ({ scenario, world }: Experiment): Micros =>
+  Math.max(world.now, msToMicros(scenario.phases.warmUpMs));
+
+export function brokersOf({ cluster }: Experiment) {
+  return cluster.bootstrap.map((address) => ({ id: cluster.nodeOf(address.host), address }));
+}

@@ -1,0 +1,66 @@
+/** Connects the observer and the checks of services to the parts of one trial. */
+import type { Micros } from '../../base/ids.ts';
+import { msToMicros } from '../../base/time.ts';
+import { hasServices } from '../config/service-fields.ts';
+import { type Disturbance, Findings } from '../services/context.ts';
+import { loadMachine } from '../services/load/load.ts';
+import { Observer } from '../services/observe/observer.ts';
+import { ownMachinesOf } from '../services/own-machines.ts';
+import { Services } from '../services/services.ts';
+import type { Experiment } from './experiment.ts';
+
+export function observerOf(experiment: Experiment): Observer {
+  const { world, history, judge, view, cluster, scenario, guarantees } = experiment;
+  const { numPartitions, autoCreateTopicsEnable } = cluster.nodes[0]!.config.settings;
+  const own = [...ownMachinesOf(scenario).values()].flat();
+  return new Observer({
+    ...{ world, history, view, guarantees, numPartitions, autoCreateTopicsEnable },
+    logs: judge.logs,
+    nodes: new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId])),
+    workload: cluster.roster.clients.filter((name) => !own.includes(name)),
+    own: scenario.load.length > 0 ? [...own, loadMachine] : own,
+    keepsRecords: hasServices(scenario),
+  });
+}
+
+/** Null for a scenario without `machines`, `load` or `expect`. */
+export function servicesOf(experiment: Experiment, sourceRoot: string | null): Services | null {
+  const { scenario, history, observer, judge, world } = experiment;
+  if (!hasServices(scenario)) return null;
+  const { machines, load, expect: flows, mayBreak } = scenario;
+  const context = {
+    ...{ machines, history, observer, sourceRoot },
+    guarantees: experiment.guarantees,
+    findings: new Findings(judge.report, machines, mayBreak),
+    reports: [],
+    now: () => world.now,
+    disturbances: (fromUs: Micros, toUs: Micros) =>
+      disturbancesOf(experiment).filter((one) => one.fromUs <= toUs && one.toUs >= fromUs),
+    committedOffset: (group: string, partition: string) =>
+      judge.groups.find(group)?.offsets.get(partition)?.observation.offset ?? -1,
+  };
+  return new Services(context, { instances: ownMachinesOf(scenario), load, flows });
+}
+
+/** Only what has had an effect by now. A fault on a built-in client disturbs no service. */
+function disturbancesOf(experiment: Experiment): Disturbance[] {
+  const { faults, plan, cluster, history, healingUs, calmUs, world } = experiment;
+  const { nodes, own } = cluster.roster;
+  const relevant = new Set([...nodes, ...[...own.values()].flat()]);
+  const all = faults.reports().flatMap(({ id, kind, at, struck, tookEffect }): Disturbance[] => {
+    const machines = struck.map(({ machine }) => machine).filter((name) => relevant.has(name));
+    if (!tookEffect || machines.length === 0) return [];
+    const fromUs = msToMicros(at);
+    const toUs = Math.min(fromUs + msToMicros(plan.faults[id]!.durationMs), healingUs);
+    return [{ kind, machines, fromUs, toUs }];
+  });
+  for (const { kind, by, change, invokedUs, completedUs } of history.operations.all) {
+    const toUs = completedUs < 0 ? world.now : completedUs;
+    if (change !== null) all.push({ kind, machines: [by], fromUs: invokedUs, toUs });
+  }
+  if (plan.limp !== undefined && healingUs <= world.now) {
+    const toUs = Math.min(calmUs, world.now);
+    all.push({ kind: 'limp', machines: plan.limp, fromUs: healingUs, toUs });
+  }
+  return all.sort((a, b) => a.fromUs - b.fromUs);
+}

@@ -1,0 +1,16 @@
+import { microsToMs } from '../../../base/time.ts';
+import type { TrialOutcome } from '../../../harness/run/conclude.ts';
+import type { ScriptedRecord } from '../../config/workload.ts';
+
+/** What the producers of a trial sent, as a script that has them send it again. */
+export function sentIn({ history, chaosUs }: Pick<TrialOutcome, 'history' | 'chaosUs'>) {
+  return history.sends.map(
+    ({ producer, topic, key, invokedUs }): ScriptedRecord => ({
+      by: `p${producer}`,
+      atMs: microsToMs(invokedUs - chaosUs),
+      topic,
+      // `p1-7`: the producer's key number 7.
+      key: key === null ? null : Number(key.slice(key.indexOf('-') + 1)),
+    }),
+  );
+}

@@ -1,0 +1,40 @@
+import { checkTrial } from '../../../harness/run/trial.ts';
+import { type Plan, storedPlanOf } from '../../config/plan.ts';
+import { InvalidInputError, type Scenario } from '../../config/scenario.ts';
+import { hasServices } from '../../config/service-fields.ts';
+import { survivesAll } from '../../config/survives.ts';
+
+/**
+ * Whether a changed plan can be run and, where its configuration must survive every fault, does:
+ * else what it breaks proves nothing.
+ */
+export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean {
+  if (!keepsGround(scenario, plan)) return false;
+  try {
+    // What no file could hold is no plan.
+    storedPlanOf(plan, 'of a shrink');
+    checkTrial(scenario, plan.seed, { plan });
+    return !survives || survivesAll(scenario, plan);
+  } catch (error) {
+    if (error instanceof InvalidInputError) return false;
+    throw error;
+  }
+}
+
+/**
+ * What is a user's own relies on what his scenario says: his programs name topics and partitions,
+ * his checkers know what records are read, and that all was calm for a while when they look.
+ */
+function keepsGround(scenario: Scenario, plan: Plan): boolean {
+  const { judge, phases, topics, workload } = scenario;
+  const hasMachines = hasServices(scenario);
+  const isOwn = hasMachines || judge.checkers.length > 0;
+  if (isOwn && plan.phases !== undefined && plan.phases.calmMs < phases.calmMs) return false;
+  if (!hasMachines) return true;
+  if (plan.workload.isolation !== workload.isolation) return false;
+  const left = new Map(plan.topics?.map(({ name, partitions }) => [name, partitions]));
+  return (
+    plan.topics === undefined ||
+    topics.every(({ name, partitions }) => (left.get(name) ?? 0) >= partitions)
+  );
+}

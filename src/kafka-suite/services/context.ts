@@ -1,0 +1,86 @@
+/** What the checks of services are given, and how they report. */
+import type { Micros, Offset } from '../../base/ids.ts';
+import type { About, Property } from '../../harness/check/property.ts';
+import type { Report } from '../checks/contract.ts';
+import type { Guarantees } from '../config/guarantees.ts';
+import type { History } from '../history/history.ts';
+import type { EventOrigin } from '../history/observed.ts';
+import type { Facts } from '../history/operations.ts';
+import type { Observer } from './observe/observer.ts';
+import type { OwnMachines } from './own-machines.ts';
+import type { Story } from './story/story.ts';
+import { Warnings } from './warnings.ts';
+
+/** A fault that took effect on a broker or a service. */
+export interface Disturbance {
+  readonly kind: string;
+  readonly machines: readonly string[];
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+}
+
+/** A call of `report()` from `ordeal/process`. */
+export interface ReportedFact extends EventOrigin {
+  readonly kind: string;
+  readonly facts: Facts;
+}
+
+export interface ServiceContext {
+  readonly machines: OwnMachines;
+  readonly history: History;
+  readonly observer: Observer;
+  readonly guarantees: Guarantees;
+  readonly findings: Findings;
+  readonly reports: ReportedFact[];
+  /** Source paths in stories are relative to it, if they are below it. */
+  readonly sourceRoot: string | null;
+  now(): Micros;
+  /** The faults so far that were in effect at some time in this span. */
+  disturbances(fromUs: Micros, toUs: Micros): Disturbance[];
+  /** The offset that a group has committed, as its coordinator stores it; -1 if there is none. */
+  committedOffset(group: string, partition: string): Offset;
+}
+
+export class Findings {
+  readonly warnings = new Warnings();
+  /** Why the trial checked too little to pass. */
+  readonly inconclusive: string[] = [];
+  readonly #report: Report;
+  readonly #machines: OwnMachines;
+  readonly #mayBreak: readonly string[];
+
+  constructor(report: Report, machines: OwnMachines, mayBreak: readonly string[]) {
+    this.#report = report;
+    this.#machines = machines;
+    this.#mayBreak = mayBreak;
+  }
+
+  isRelaxed({ name }: { readonly name: string }, service: string): boolean {
+    return this.#mayBreak.includes(name) || this.#isRelaxedFor(name, service);
+  }
+
+  /**
+   * Reports a violation, or a warning if the service's own `mayBreak` lists the property. Returns
+   * whether it fails the trial; only then may a check leave out its consequences.
+   */
+  violation<Case extends About & { service: string }>(
+    property: Property<Case>,
+    about: Case,
+    story: Story,
+    partition: string | null = null,
+  ): boolean {
+    const { name } = property;
+    if (this.#isRelaxedFor(name, about.service)) {
+      const message = `${name}: ${property.say(about)}`;
+      this.warnings.add('relaxed-for-machine', about.service, message, 1, name);
+      return false;
+    }
+    this.#report(property, { about, atUs: story.decidedUs, partition, evidence: story.proof() });
+    return !this.#mayBreak.includes(name);
+  }
+
+  #isRelaxedFor(name: string, service: string): boolean {
+    const listed: readonly string[] = this.#machines[service]?.mayBreak ?? [];
+    return listed.includes(name);
+  }
+}

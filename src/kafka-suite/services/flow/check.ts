@@ -1,0 +1,224 @@
+/**
+ * Verifies one flow: each input has the outputs that `delivery` requires, in the declared order,
+ * and no output lacks an input. Only committed records count. It does not verify what an output
+ * says beyond its id.
+ *
+ * Excuse `input-after-cutoff`: an input that was written after the services were last given time to
+ * catch up. Only a producer that never stops writes such inputs.
+ */
+import { atRisk } from '../../../base/mark.ts';
+import type { Targets } from '../../checks/services/progress.ts';
+import {
+  flowAtLeastOnce,
+  flowAtMostOnce,
+  flowOrder,
+  flowOutputHasInput,
+} from '../../checks/services/properties.ts';
+import type { ServiceContext } from '../context.ts';
+import { duplicateStory, orderStory, unexpectedStory } from '../story/flow-stories.ts';
+import { typicalLoss } from '../story/lost-story.ts';
+import { type End, type Ends, endsOf, nameOfEnds } from './ends.ts';
+import type { Flow } from './flow.ts';
+import { CallbackError, type Item, Items, indexOfId } from './items.ts';
+import { type ById, byId, missingIds, orderingOf, repeatedIds } from './match.ts';
+
+/** What a flow's stories need to know. */
+export interface FlowCase {
+  readonly context: ServiceContext;
+  readonly logs: Targets;
+  readonly ends: Ends;
+  readonly destination: readonly End[];
+  readonly inputs: ById;
+  readonly outputs: ById;
+}
+
+export class FlowCheck {
+  readonly #context: ServiceContext;
+  readonly #flow: Flow;
+  readonly #ends: Ends;
+  readonly #items: Items;
+  /** The inputs that must have their outputs by the end. */
+  #required: readonly Item[] = [];
+  #problem: string | null = null;
+
+  constructor(context: ServiceContext, flow: Flow) {
+    this.#context = context;
+    this.#flow = flow;
+    this.#ends = endsOf(flow);
+    this.#items = new Items(context);
+  }
+
+  /** Requires outputs for the inputs that exist now. Returns how many those are. */
+  requireInputs(logs: Targets): number {
+    this.#unlessBroken(() => {
+      const inputs = this.#at(this.#ends.from, logs);
+      this.#required = inputs.filter((one) => this.#items.passes(this.#flow, one));
+    });
+    return this.#required.length;
+  }
+
+  /** Whether a required input still lacks an output. */
+  isWaiting(logs: Targets): boolean {
+    if (this.#flow.delivery === 'at-most-once') return false;
+    const { to, deadLetter } = this.#ends;
+    let isWaiting = false;
+    this.#unlessBroken(() => {
+      const [required, dead] = [byId(this.#required), byId(this.#at(deadLetter, logs))];
+      const missing = (ends: readonly End[]): string[] =>
+        missingIds(this.#flow, required, byId(this.#at(ends, logs)), dead);
+      isWaiting = to.some((ends) => missing(ends).length > 0);
+    });
+    return isWaiting;
+  }
+
+  /**
+   * `isBlocked`: another violation already explains why this service has no output for a record.
+   */
+  conclude(logs: Targets, isBlocked: (service: string, cause: string) => boolean): void {
+    this.#unlessBroken(() => this.#conclude(logs, isBlocked));
+    if (this.#problem !== null)
+      this.#context.findings.inconclusive.push(`flow ${this.#ends.name}: ${this.#problem}`);
+  }
+
+  #conclude(logs: Targets, isBlocked: (service: string, cause: string) => boolean): void {
+    const ends = this.#ends;
+    const { warnings } = this.#context.findings;
+    const all = this.#at(ends.from, logs);
+    const inputs = byId(all.filter((one) => this.#items.passes(this.#flow, one)));
+    const dead = this.#at(ends.deadLetter, logs);
+    const of = (destination: readonly End[], items: readonly Item[]): FlowCase => {
+      return { context: this.#context, logs, ends, destination, inputs, outputs: byId(items) };
+    };
+    for (const destination of ends.to) {
+      const outputs = this.#at(destination, logs);
+      const given = of(destination, outputs);
+      this.#checkMissing(given, byId(dead), isBlocked);
+      // With one destination, an output and a dead letter are two outcomes of one input.
+      this.#checkRepeated(ends.to.length === 1 ? of(destination, [...outputs, ...dead]) : given);
+      this.#checkOrder(given);
+      this.#checkUnexpected(given, byId(all));
+      if (inputs.size > 0 && outputs.length === 0)
+        this.#problem ??= `${nameOfEnds(destination)} received no output, so nothing was checked`;
+    }
+    if (dead.length > 0) {
+      this.#checkUnexpected(of(ends.deadLetter, dead), byId(all), true);
+      const message = `${dead[0]!.ids.join(', ')} went to ${nameOfEnds(ends.deadLetter)}`;
+      warnings.add('dead-lettered', ends.name, message, dead.length);
+    }
+    if (inputs.size > 0) return;
+    const why = all.length === 0 ? 'had no input' : 'had no input that passes `filter` and `id`';
+    this.#problem = `${nameOfEnds(ends.from)} ${why}, so nothing was checked`;
+  }
+
+  #checkMissing(given: FlowCase, dead: ById, isBlocked: (s: string, c: string) => boolean): void {
+    const { findings } = this.#context;
+    const { name } = this.#ends;
+    const { inputs, outputs } = given;
+    const to = nameOfEnds(given.destination);
+    const missing = missingIds(this.#flow, byId(this.#required), outputs, dead);
+    const late = missingIds(this.#flow, inputs, outputs, dead).length - missing.length;
+    if (late > 0) {
+      const message = `inputs written while the services were stopping did not reach ${to}`;
+      findings.warnings.add('input-after-cutoff', name, message, late);
+    }
+    if (this.#flow.delivery !== 'at-most-once' && this.#required.length > 0)
+      atRisk(flowAtLeastOnce);
+    if (missing.length === 0) return;
+    if (this.#flow.delivery === 'at-most-once') {
+      const message = `${missing[0]} never reached ${to}`;
+      findings.warnings.add('lost-at-most-once', name, message, missing.length);
+      return;
+    }
+    const typical = typicalLoss(given, missing, isBlocked);
+    if (typical === undefined) return;
+    const { story, service, cause, id } = typical;
+    const about = { service, cause, flow: name, id, to, count: missing.length };
+    findings.violation(flowAtLeastOnce, about, story);
+  }
+
+  #checkRepeated(given: FlowCase): void {
+    const { findings } = this.#context;
+    const { name } = this.#ends;
+    const isAllowed = (this.#flow.delivery ?? 'at-least-once') === 'at-least-once';
+    if (!isAllowed && given.outputs.size > 0) atRisk(flowAtMostOnce);
+    const repeated = repeatedIds(this.#flow, given.inputs, given.outputs);
+    const [id] = repeated;
+    if (id === undefined) return;
+    const outputs = given.outputs.get(id)!;
+    const to = nameOfEnds([...new Set(outputs.map(({ end }) => end))]).replaceAll(' or ', ' and ');
+    if (isAllowed) {
+      const message = `${id} reached ${to} ${outputs.length} times`;
+      findings.warnings.add('duplicate-at-least-once', name, message, repeated.length);
+      return;
+    }
+    const { story, service, cause } = duplicateStory(given, id);
+    const about = { service, cause, flow: name, id, to, count: repeated.length };
+    findings.violation(flowAtMostOnce, { ...about, outputs: outputs.length }, story);
+  }
+
+  #checkOrder(given: FlowCase): void {
+    const { findings } = this.#context;
+    const { name } = this.#ends;
+    const to = nameOfEnds(given.destination);
+    const { inversions, compared, scattered } = orderingOf(this.#flow, given.inputs, given.outputs);
+    const { order = 'none' } = this.#flow;
+    if (compared > 0) atRisk(flowOrder);
+    else if (order !== 'none' && given.outputs.size > 1)
+      this.#problem ??= `order is ${order}, but no two inputs share a ${order.slice(4)}`;
+    if (scattered.length > 0) {
+      const message = `the outputs of ${scattered[0]} are in several partitions of ${to}, so a consumer can read them in any order`;
+      findings.warnings.add('key-in-several-partitions', name, message, scattered.length);
+    }
+    if (inversions.length === 0) return;
+    const { story, service, cause, inversion } = orderStory(given, inversions);
+    const { earlier, later, lane } = inversion;
+    const about = { service, cause, flow: name, id: earlier.id, to, count: inversions.length };
+    findings.violation(flowOrder, { ...about, overtaker: later.id, lane }, story);
+  }
+
+  #checkUnexpected(given: FlowCase, unfiltered: ById, mayBeFiltered = false): void {
+    if (given.outputs.size > 0) atRisk(flowOutputHasInput);
+    const known = mayBeFiltered ? unfiltered : given.inputs;
+    const candidates = [...given.outputs.keys()].filter((id) => !known.has(id));
+    const writes = candidates.length === 0 ? [] : this.#context.history.observed.of('produce');
+    const uncommitted = writes.filter(
+      (one) => given.logs(one.partition).fateOf(one) !== 'committed',
+    );
+    const writeOf = (id: string) =>
+      uncommitted.find((write) =>
+        this.#ends.from.some(
+          (end) => end.name === write.topic && indexOfId(write, end.id, id) >= 0,
+        ),
+      );
+    // An input that the cluster lost after it was read did exist. That loss is reported as such.
+    const unexpected = candidates.filter((id) => {
+      const write = unfiltered.has(id) ? undefined : writeOf(id);
+      return write === undefined || given.logs(write.partition).fateOf(write) !== 'lost';
+    });
+    const [id] = unexpected;
+    if (id === undefined) return;
+    const { story, service, cause } = unexpectedStory(
+      given,
+      id,
+      unfiltered.get(id)?.[0],
+      writeOf(id),
+    );
+    const to = nameOfEnds(given.destination);
+    const about = { service, cause, flow: this.#ends.name, id, to, count: unexpected.length };
+    this.#context.findings.violation(flowOutputHasInput, about, story);
+  }
+
+  #at(ends: readonly End[], logs: Targets): Item[] {
+    return ends.flatMap((end) => this.#items.at(end, logs));
+  }
+
+  #unlessBroken(act: () => void): void {
+    if (this.#problem !== null) return;
+    try {
+      act();
+    } catch (error) {
+      if (!(error instanceof CallbackError)) throw error;
+      this.#problem = error.message;
+    }
+  }
+}

@@ -1,0 +1,135 @@
+/** Reads the inputs and outputs of a flow, and calls the user's callbacks once for each. */
+
+import type { Targets } from '../../checks/services/progress.ts';
+import type { EventOrigin, ProduceEvent, RecordContent } from '../../history/observed.ts';
+import { topicOf } from '../../model/incarnations.ts';
+import type { ServiceContext } from '../context.ts';
+import type { LoggedRecord } from '../observe/topic-logs.ts';
+import { labelOf } from '../story/story.ts';
+import { type End, isCallOf, nameOfEnds } from './ends.ts';
+import type { Flow, FlowRecord, IdOf } from './flow.ts';
+
+/** One input or output. */
+export interface Item {
+  readonly ids: readonly string[];
+  readonly record: FlowRecord;
+  readonly origin: EventOrigin;
+  /** Null for a fact or an HTTP request. */
+  readonly logged: LoggedRecord | null;
+  /** Items of one sequence have an order: a partition, or the facts or requests of one end. */
+  readonly sequence: string;
+  readonly end: End;
+}
+
+/** A callback of a flow threw, or returned no id. The message names the record. */
+export class CallbackError extends Error {}
+
+export class Items {
+  readonly #context: ServiceContext;
+  readonly #known = new Map<End, Map<object, Item>>();
+  readonly #filtered = new Map<Item, boolean>();
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** Committed items, in the order of each sequence. Throws CallbackError. */
+  at(end: End, logs: Targets): Item[] {
+    const { history, observer, reports } = this.#context;
+    const known = this.#known.get(end) ?? new Map<object, Item>();
+    this.#known.set(end, known);
+    const itemOf = (source: object, make: () => Omit<Item, 'ids' | 'end'>): Item => {
+      let item = known.get(source);
+      if (item === undefined) {
+        const made = make();
+        item = { ...made, end, ids: idsOf(end.id, made.record) };
+        known.set(source, item);
+      }
+      return item;
+    };
+    if (end.kind === 'topic') {
+      const records = observer.topics.partitionsOf(end.name).flatMap((one) => logs(one).records);
+      return records.map((logged) =>
+        itemOf(logged, () => {
+          const { content, offset, write: origin } = logged;
+          const record = flowRecordOf(origin, content, offset);
+          return { record, origin, logged, sequence: origin.partition };
+        }),
+      );
+    }
+    const calls = end.kind === 'http' ? history.observed.of('http') : [];
+    const events = [
+      ...reports.filter(({ kind }) => end.kind === 'report' && kind === end.name),
+      ...calls.filter((call) => call.status < 300 && isCallOf(end, call)),
+    ];
+    return events.map((origin, offset) =>
+      itemOf(origin, () => {
+        const value = 'facts' in origin ? JSON.stringify(origin.facts) : origin.body;
+        const valueBytes = new TextEncoder().encode(value);
+        const own =
+          'facts' in origin
+            ? { topic: origin.kind, headers: {}, facts: origin.facts, key: keyOf(origin.facts.key) }
+            : { topic: origin.url, headers: origin.headers, key: null };
+        const { machine } = origin;
+        const record = { ...own, partition: 0, offset, value, valueBytes, keyBytes: null, machine };
+        return { record, origin, logged: null, sequence: nameOfEnds([end]) };
+      }),
+    );
+  }
+
+  /** Throws CallbackError. */
+  passes({ filter }: Flow, input: Item): boolean {
+    if (filter === undefined) return true;
+    const passes = this.#filtered.get(input) ?? Boolean(called('filter', filter, input.record));
+    this.#filtered.set(input, passes);
+    return passes;
+  }
+}
+
+const keyOf = (key: unknown): string | null =>
+  key === undefined || key === null ? null : String(key);
+
+function flowRecordOf(write: ProduceEvent, content: RecordContent, offset: number): FlowRecord {
+  const { partition: name, machine } = write;
+  const partition = Number.parseInt(name.slice(topicOf(name).length + 1), 10);
+  return { ...content, value: content.value!, topic: write.topic, partition, offset, machine };
+}
+
+/** The index of the record with this id in a batch that may never have been stored; else -1. */
+export function indexOfId(write: ProduceEvent, idOf: IdOf, id: string): number {
+  return write.records.findIndex((content, nth) => {
+    try {
+      const offset = write.offset < 0 ? -1 : write.offset + nth;
+      return idsOf(idOf, flowRecordOf(write, content, offset)).includes(id);
+    } catch {
+      // Only stories look at such batches, which may belong to other topics.
+      return false;
+    }
+  });
+}
+
+function idsOf(idOf: IdOf, record: FlowRecord): string[] {
+  const returned: unknown = called('id', idOf, record);
+  if (returned === null) return [];
+  const ids: readonly unknown[] = Array.isArray(returned) ? returned : [returned];
+  const wrong = ids.findIndex((id) => typeof id !== 'string' && !Number.isFinite(id));
+  if (wrong < 0) return ids.map(String);
+  throw new CallbackError(
+    `id returned ${String(ids[wrong])} for ${describe(record)}: return a string or a number, or ` +
+      'null for a record that is not part of the flow',
+  );
+}
+
+function called<T>(name: string, callback: (record: FlowRecord) => T, record: FlowRecord): T {
+  try {
+    return callback(record);
+  } catch (error) {
+    throw new CallbackError(`${name} threw ${String(error)} for ${describe(record)}`);
+  }
+}
+
+function describe(record: FlowRecord): string {
+  const { topic, partition, offset, key, machine } = record;
+  const place = `${topic}-${partition} offset ${offset}, written by ${machine}`;
+  return `${place} (key ${JSON.stringify(key)}, value ${labelOf(record)})`;
+}

@@ -1,0 +1,85 @@
+/** The `load` of a scenario: the user's own records, written at a steady rate. */
+import * as z from 'zod';
+import type { RecordHeader } from '../../../kafka/client/produce/producer-types.ts';
+import { aFunction } from '../flow/flow.ts';
+import type { FileAddress } from '../own-machines.ts';
+
+type Bytes = string | Uint8Array | null;
+
+export interface LoadRecord {
+  readonly key?: Bytes | number | undefined;
+  /** Text and bytes are sent as they are, null as a tombstone, and anything else as JSON. */
+  readonly value: unknown;
+  readonly headers?: Readonly<Record<string, Bytes>> | undefined;
+  /** The default is Kafka's partitioner: murmur2 of the key. */
+  readonly partition?: number | undefined;
+}
+
+/** `Math.random` and `Date.now` would make a trial irreproducible. These are seeded. */
+export interface LoadContext {
+  /** A number in [0, 1). */
+  random(): number;
+  /** The virtual wall clock, in milliseconds since 1970. */
+  readonly nowMs: number;
+}
+
+/** `n` counts from 0. */
+export type MakeRecord = (n: number, context: LoadContext) => LoadRecord;
+
+export const loadSchema = z.strictObject({
+  /** One of the scenario's `topics`. */
+  topic: z.string().min(1).max(249),
+  /** The mean rate. The seed varies the time between two records. */
+  perSecond: z.number().min(0.001).max(10_000).default(10),
+  /** Makes record number `n`. Give this or `file`. */
+  record: aFunction<MakeRecord>().optional(),
+  /** A JSON Lines file. Each line is `{ key, value, headers, partition }`, or else is the value. */
+  file: z
+    .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
+    .optional(),
+  /** The most records to write. By default, `record` goes on to the end and `file` is sent once. */
+  count: z.int().min(1).max(2_000_000).optional(),
+});
+
+export type Load = z.output<typeof loadSchema>;
+
+/** The machine that writes the load. Faults do not target it. */
+export const loadMachine = 'load';
+
+export interface EncodedRecord {
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: readonly RecordHeader[];
+  readonly partition?: number;
+}
+
+const fields = ['key', 'value', 'headers', 'partition'];
+
+export const isLoadRecord = (given: unknown): given is LoadRecord =>
+  typeof given === 'object' &&
+  given !== null &&
+  (given as LoadRecord).value !== undefined &&
+  Object.keys(given).every((name) => fields.includes(name));
+
+/** Throws an Error that says what is wrong with the record. */
+export function encodeRecord(given: unknown): EncodedRecord {
+  if (!isLoadRecord(given)) {
+    const what = given instanceof Promise ? 'a promise' : JSON.stringify(given)?.slice(0, 100);
+    throw new Error(`expected { value } with an optional key, headers and partition, not ${what}`);
+  }
+  const { key = null, value, headers = {}, partition } = given;
+  if (partition !== undefined && !(Number.isInteger(partition) && partition >= 0))
+    throw new Error(`partition must be a whole number from 0, not ${String(partition)}`);
+  return {
+    key: bytesOf(key),
+    value: bytesOf(value),
+    headers: Object.entries(headers).map(([name, one]) => ({ key: name, value: bytesOf(one) })),
+    ...(partition === undefined ? {} : { partition }),
+  };
+}
+
+function bytesOf(given: unknown): Uint8Array | null {
+  if (given === null || given === undefined) return null;
+  if (given instanceof Uint8Array) return Uint8Array.from(given);
+  return new TextEncoder().encode(typeof given === 'string' ? given : JSON.stringify(given));
+}

@@ -1,0 +1,103 @@
+/**
+ * Machines of the scenario's own: what runs on them, and what they are called. Faults strike them
+ * as they strike any other, by their names and as `a billing` or `every billing`.
+ */
+import * as z from 'zod';
+import type { Host, RunningProgram } from '../../host/host.ts';
+import { machineProperties } from '../checks/services/properties.ts';
+import type { ProcessTrial } from './process-trial.ts';
+
+/** A program written against the host interface, called once per process. */
+export type OwnProgram = (host: Host, trial: ProcessTrial) => RunningProgram;
+
+/**
+ * A URL by a name of ours: its own would have to be imported from Node's types by whoever uses us.
+ */
+export interface FileAddress extends URL {
+  href: string;
+}
+
+const mostInstances = 16;
+const mostMachines = 32;
+const hourMs = 3_600_000;
+
+/** One of `entry` and `program` says what runs. */
+const machineSchema = z.strictObject({
+  /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
+  entry: z
+    .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
+    .optional(),
+  /** The working directory. The default is the nearest folder above `entry` with a package.json. */
+  cwd: z
+    .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
+    .optional(),
+  /** The arguments in `process.argv`. */
+  args: z.array(z.string()).max(100).default([]),
+  /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
+  env: z.record(z.string(), z.string()).default({}),
+  /** A function on the simulated host, instead of `entry`. */
+  program: z
+    .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
+    .optional(),
+  /** The number of instances: `billing`, or `billing1`, `billing2`, … */
+  count: z.int().min(1).max(mostInstances).default(1),
+  /**
+   * Whether to restart after exit code 0. Default: `always`, but in a scenario with `load` or
+   * `expect` only a consumer is restarted then.
+   */
+  restart: z.enum(['always', 'on-failure']).optional(),
+  /** The time that its consumers get to reach the end of their partitions once the load ends. */
+  catchUpWithinMs: z.int().min(1_000).max(hourMs).default(90_000),
+  /** The grace period between SIGTERM and SIGKILL. */
+  stopWithinMs: z.int().min(100).max(hourMs).default(30_000),
+  /** If true, a trial in which it does nothing is not inconclusive. */
+  mayIdle: z.boolean().default(false),
+  /** Properties that this service may violate. Each violation becomes a warning. */
+  mayBreak: z.array(z.enum(machineProperties.map(({ name }) => name))).default([]),
+});
+
+const machineName = z
+  .string()
+  .regex(/^[a-z][a-z0-9-]{0,40}$/, 'lower case letters, digits and hyphens, a letter first');
+
+export const machinesSchema = z.record(machineName, machineSchema);
+
+export type OwnMachines = z.output<typeof machinesSchema>;
+export type OwnMachine = OwnMachines[string];
+
+export interface HasMachines {
+  readonly machines: OwnMachines;
+}
+
+/** The machines of each name, in the order in which they were written. */
+export function ownMachinesOf({ machines }: HasMachines): ReadonlyMap<string, readonly string[]> {
+  return new Map(
+    Object.entries(machines).map(([name, { count }]) => [
+      name,
+      count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}${index + 1}`),
+    ]),
+  );
+}
+
+/** Names of the trial's own machines and of roles. */
+const taken = /^([abckmp]\d+|admin|auditor|controller|final|inspector)$/;
+
+export const isReservedName = (machine: string): boolean => taken.test(machine);
+
+export function machineProblems(given: HasMachines): string[] {
+  const all = [...ownMachinesOf(given)].flatMap(([name, machines]) =>
+    machines.map((machine) => ({ name, machine })),
+  );
+  const problems = all.flatMap(({ name, machine }, index) => {
+    if (taken.test(machine))
+      return [`machines.${name}: "${machine}" is a machine of every trial: give another name`];
+    const before = all.findIndex((other) => other.machine === machine);
+    return before === index ? [] : [`machines.${name}: "${machine}" is there twice`];
+  });
+  for (const [name, { entry, program }] of Object.entries(given.machines))
+    if ((entry === undefined) === (program === undefined))
+      problems.push(`machines.${name}: give either entry or program`);
+  if (all.length > mostMachines)
+    problems.push(`machines: ${all.length} in all are more than ${mostMachines}`);
+  return problems;
+}

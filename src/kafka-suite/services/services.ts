@@ -1,0 +1,213 @@
+/**
+ * The checks of the user's services in one trial, and the order in which they run. The runner
+ * advances time and calls these methods. A failure that explains another hides it: a service that
+ * is stuck is not also blamed for its missing outputs.
+ */
+import type { Micros } from '../../base/ids.ts';
+import { atRisk } from '../../base/mark.ts';
+import { secondsToMicros } from '../../base/time.ts';
+import { checkCommits } from '../checks/services/commits.ts';
+import { checkLag } from '../checks/services/lag.ts';
+import { behindOf, type Targets } from '../checks/services/progress.ts';
+import {
+  serviceEndsTransactions,
+  serviceRuns,
+  serviceStops,
+} from '../checks/services/properties.ts';
+import { nameOfReader, type Reader, readersOf } from '../checks/services/readers.ts';
+import { RunsCheck } from '../checks/services/runs.ts';
+import { reportNotStopped } from '../checks/services/stops.ts';
+import { checkUnended } from '../checks/services/transactions.ts';
+import { checkWrites } from '../checks/services/writes.ts';
+import type { ServiceContext } from './context.ts';
+import { FlowCheck } from './flow/check.ts';
+import type { Flow } from './flow/flow.ts';
+import { type Load, loadMachine } from './load/load.ts';
+import { LoadState } from './load/program.ts';
+import type { ServiceProcess } from './observe/processes.ts';
+import type { PartitionLog } from './observe/topic-logs.ts';
+import type { ObservedTransaction } from './observe/transactions.ts';
+import type { Warning } from './warnings.ts';
+
+export interface Declared {
+  /** The instances of each service. */
+  readonly instances: ReadonlyMap<string, readonly string[]>;
+  readonly load: readonly Load[];
+  readonly flows: readonly Flow[];
+}
+
+/** A reader whose next record is older than this is lagging. */
+const lagsByUs = secondsToMicros(3);
+/** The next process of a service usually fences the transaction of the last within this time. */
+const fencedWithinUs = secondsToMicros(10);
+
+const exitsAgainWithinUs = secondsToMicros(30);
+
+export class Services {
+  readonly context: ServiceContext;
+  readonly flows: readonly FlowCheck[];
+  readonly load = new LoadState();
+  /** Machines that exited with 0 and are not started again. */
+  readonly completed = new Set<string>();
+  /** Services with a reported failure to make progress. */
+  readonly stuck = new Set<string>();
+  /** A service keeps exiting: the trial has its verdict and can end. */
+  isHopeless = false;
+  readonly #declared: Declared;
+  readonly #runs: RunsCheck;
+  readonly #judged = new Set<ObservedTransaction>();
+  #hasLeftTransactionOpen = false;
+
+  constructor(context: ServiceContext, declared: Declared) {
+    this.context = context;
+    this.#declared = declared;
+    this.#runs = new RunsCheck(context);
+    this.flows = declared.flows.map((flow) => new FlowCheck(context, flow));
+  }
+
+  get readers(): Reader[] {
+    return readersOf(this.context, this.completed);
+  }
+
+  /**
+   * The logs as they are now. A partition that nobody has read yet is read when it is asked for.
+   */
+  snapshot(): Targets {
+    const { topics } = this.context.observer;
+    const logs = new Map<string, PartitionLog>();
+    const at = (partition: string): PartitionLog =>
+      logs.get(partition) ?? logs.set(partition, topics.read(partition)).get(partition)!;
+    for (const { partitions } of this.readers) partitions.forEach(at);
+    return at;
+  }
+
+  /** Whether services fetch every partition of the load's topics, and no group is rebalancing. */
+  get areListening(): boolean {
+    const { processes, topics } = this.context.observer;
+    const running = processes.all.filter(({ end }) => end === null);
+    const partitions = this.#declared.load.flatMap(({ topic }) => topics.partitionsOf(topic));
+    const isFetched = (one: string): boolean => running.some(({ positions }) => positions.has(one));
+    return partitions.every(isFetched) && !running.some(({ isJoining }) => isJoining);
+  }
+
+  get isLagging(): boolean {
+    const logs = this.snapshot();
+    const beforeUs = this.context.now() - lagsByUs;
+    return this.readers.some((reader) =>
+      behindOf(this.context, reader, logs).some(({ record }) => record.write.atUs < beforeUs),
+    );
+  }
+
+  /** Whether a service has exited repeatedly and recently. Only time without faults tells why. */
+  get keepsExiting(): boolean {
+    const { observer, now } = this.context;
+    const failed = observer.processes.all.filter(({ hasFailed }) => hasFailed);
+    return failed.some(
+      ({ service, end }) =>
+        now() - end!.atUs < exitsAgainWithinUs &&
+        !this.context.findings.isRelaxed(serviceRuns, service) &&
+        failed.filter((one) => one.service === service).length > 1,
+    );
+  }
+
+  exited(exited: ServiceProcess): void {
+    if (exited.sigtermUs !== null) atRisk(serviceStops);
+    if (this.#runs.exited(exited)) this.isHopeless = true;
+  }
+
+  /** `isFinal`: it is the SIGTERM at the end of the trial. */
+  notStopped(hung: ServiceProcess, isFinal: boolean): void {
+    atRisk(serviceStops);
+    if (!this.stuck.has(hung.service)) reportNotStopped(this.context, hung, isFinal);
+  }
+
+  /**
+   * Open transactions of services whose process has ended. Each is returned once, to be aborted.
+   */
+  takeOrphans(): ObservedTransaction[] {
+    const { observer, now } = this.context;
+    const orphans = observer.transactions.open.filter((one) => {
+      const end = observer.processes.of(one.begin)?.end ?? null;
+      return end !== null && now() - end.atUs >= fencedWithinUs && !this.#judged.has(one);
+    });
+    for (const orphan of orphans) this.unended(orphan);
+    return orphans;
+  }
+
+  unended(transaction: ObservedTransaction): void {
+    if (this.#judged.has(transaction)) return;
+    this.#judged.add(transaction);
+    if (checkUnended(this.context, transaction)) this.#hasLeftTransactionOpen = true;
+  }
+
+  /** Call it when the services have had their time to catch up, before they are stopped. */
+  checkPace(loadEndUs: Micros): void {
+    const { context } = this;
+    const logs = this.snapshot();
+    for (const reader of this.readers) {
+      if (this.stuck.has(reader.service)) continue;
+      checkLag(context, reader, logs, loadEndUs);
+      this.#noteUncommitted(reader, logs);
+    }
+    for (const transaction of context.observer.transactions.all) {
+      if (context.observer.processes.of(transaction.begin)) atRisk(serviceEndsTransactions);
+      if (transaction.end?.step === 'timeout') this.unended(transaction);
+    }
+  }
+
+  /** Call it when the services have stopped. `isHealthy`: every log is fully replicated. */
+  conclude(isHealthy: boolean): void {
+    const { context } = this;
+    const { findings } = context;
+    const { instances } = this.#declared;
+    if (this.load.problem !== null) findings.inconclusive.push(this.load.problem);
+    if (!isHealthy) {
+      findings.inconclusive.push('the cluster did not recover, so the services were not checked');
+      return;
+    }
+    const logs = this.snapshot();
+    this.#runs.conclude(instances);
+    const isBlocked = (service: string, cause: string): boolean =>
+      this.#runs.hasFailed(service) ||
+      (['unread', 'unprocessed'].includes(cause) && this.stuck.has(service)) ||
+      (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
+    checkCommits(context);
+    for (const flow of this.flows) flow.conclude(logs, isBlocked);
+    const services = new Map(
+      [...instances].flatMap(([name, all]) => all.map((one) => [one, name])),
+    );
+    if (this.#declared.load.length > 0) services.set(loadMachine, loadMachine);
+    checkWrites(context, logs, (machine) => services.get(machine));
+    for (const [index, unsent] of this.load.unsent) {
+      const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
+      if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);
+    }
+  }
+
+  /** Call it once, at the end: also a trial that ends early has warnings. */
+  warnings(): Warning[] {
+    const { findings, observer } = this.context;
+    for (const [service, topics] of observer.unknownTopics) {
+      for (const topic of topics) {
+        if (observer.topics.partitionsOf(topic).length > 0) continue;
+        const message = `${service} asked for topic ${topic}, which does not exist: add it to topics`;
+        findings.warnings.add('unknown-topic', service, message, 1, topic);
+      }
+    }
+    return findings.warnings.all;
+  }
+
+  /** A client that fetches ahead has "read" records that its handler may never have finished. */
+  #noteUncommitted(reader: Reader, logs: Targets): void {
+    const { group, partitions, service } = reader;
+    if (group === null || !reader.processes.some(({ end }) => end === null)) return;
+    for (const partition of partitions) {
+      const committed = this.context.committedOffset(group, partition);
+      const left = logs(partition).records.filter(({ offset }) => offset >= committed);
+      const ageUs = this.context.now() - (left[0]?.write.atUs ?? Number.POSITIVE_INFINITY);
+      if (committed < 0 || ageUs < secondsToMicros(30)) continue;
+      const message = `${nameOfReader(reader)} has committed only offset ${committed} of ${partition}, and its later records are older than 30 s`;
+      this.context.findings.warnings.add('uncommitted-offsets', service, message, left.length);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+/** The steps of a service's story in words. */
+import { currentName } from '../../kafka-suite/faults/aliases.ts';
+import type { SourceSite } from '../../kafka-suite/history/observed.ts';
+import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+
+type Of<Did extends ServiceStep['did']> = ServiceStep & { readonly did: Did };
+
+/** `src/billing.ts:31`. */
+export const siteInWords = ({ file, line }: SourceSite): string => `${file}:${line}`;
+
+/** One sentence, with the source location if the step has one. */
+export function stepInWords(step: ServiceStep): string {
+  const text = withoutSite(step);
+  if (step.site === undefined) return text;
+  const site = siteInWords(step.site);
+  if (step.did === 'no-output') return `${text}; other records are sent there at ${site}`;
+  return step.did === 'sigterm' ? `${text}, handled at ${site}` : `${text} (${site})`;
+}
+
+const seconds = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${Math.round(ms / 100) / 10} s`);
+
+function withoutSite(step: ServiceStep): string {
+  const { machine } = step;
+  switch (step.did) {
+    case 'produce':
+      return produceInWords(step);
+    case 'emit':
+      return `${machine} sends ${step.record} to ${step.to}`;
+    case 'receive': {
+      const again = step.times > 1 ? ` again (delivery ${step.times})` : '';
+      return `${machine} receives offset ${step.offset} of ${step.partition}${again}`;
+    }
+    case 'commit':
+      return `${machine} commits offset ${step.offset} of ${step.partition} for group ${step.group}`;
+    case 'resume':
+      return `${machine} resumes ${step.partition} at offset ${step.offset}, after the record`;
+    case 'leave':
+      return `${machine} leaves group ${step.group}`;
+    case 'evicted': {
+      const timeout =
+        step.sessionTimeoutMs > 0 ? ` (session timeout ${seconds(step.sessionTimeoutMs)})` : '';
+      return `${machine} learns that it was evicted from group ${step.group}${timeout}`;
+    }
+    case 'begin':
+      return `${machine} begins transaction ${step.transactionalId}`;
+    case 'timeout':
+      return `transaction ${step.transactionalId} of ${machine} times out and is aborted`;
+    case 'start':
+      return `${machine} starts`;
+    case 'sigterm':
+      return `${machine} receives SIGTERM`;
+    case 'last-call':
+      return `${machine} runs its own code for the last time`;
+    case 'exit':
+      return `${machine} exits with code ${step.code}${step.error === null ? '' : `: ${step.error}`}`;
+    case 'killed':
+      if (step.fault === null) return `${machine} is killed at the end of its grace period`;
+      return step.fault === 'crash'
+        ? `${machine} crashes (injected fault)`
+        : `${machine} is killed by an injected ${step.fault}`;
+    case 'fault':
+      return `injected fault: ${currentName(step.kind)} of ${machine} for ${seconds(step.durationMs)}`;
+    case 'throw':
+      return `${machine} throws ${step.error}${step.times > 1 ? `, ${step.times} times in all` : ''}`;
+    case 'await':
+      if (step.ms === null) return `${machine} begins an await that it never finishes`;
+      return `${machine} waits for ${seconds(step.ms)}`;
+    case 'keep-alive':
+      return `${machine} is kept alive by its ${step.handle}`;
+    case 'print':
+      return `last output of ${machine}:\n${step.lines.join('\n')}`;
+    case 'no-output':
+      return `${step.to} never gets ${step.record}`;
+  }
+}
+
+function produceInWords(step: Of<'produce'>): string {
+  const { machine, record, partition, offset, acks, fate, error, isAcknowledged } = step;
+  if (fate === 'not-stored')
+    return `${machine} sends ${record} to ${partition}, which ${error === null ? 'never stores it' : `rejects it with ${error}`}`;
+  const wrote = `${machine} writes ${record} to ${partition} at offset ${offset}`;
+  if (fate === 'open') return `${wrote}, in a transaction that stays open`;
+  if (fate === 'aborted') return `${wrote}, in a transaction that is aborted`;
+  if (fate === 'lost') {
+    const how = isAcknowledged
+      ? `is acknowledged with acks=${acks}`
+      : `is not acknowledged (acks=${acks})`;
+    return `${wrote}; it ${how}, but the log does not keep it`;
+  }
+  // The load retries until it is acknowledged, which is no part of a service's story.
+  if (isAcknowledged || acks === 0 || machine === 'load') return wrote;
+  return `${wrote}, but ${error === null ? 'gets no response' : `the response is ${error}`}`;
+}

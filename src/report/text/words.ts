@@ -1,0 +1,169 @@
+/**
+ * Results in words, for whoever shows them: the only place where evidence, faults and violations
+ * become prose. Times are told as `t=12.408 s` since the trial began.
+ */
+import { microsToMs } from '../../base/time.ts';
+import type { FaultReport } from '../../harness/faults/executor.ts';
+import { effectInWords } from '../../harness/faults/kind.ts';
+import type { ViolationReport } from '../../harness/run/result.ts';
+import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
+import { propertyOf } from '../../kafka-suite/checks/registry.ts';
+import { currentName } from '../../kafka-suite/faults/aliases.ts';
+import { kindOf } from '../../kafka-suite/faults/registry.ts';
+import { factsInWords } from './observation-words.ts';
+import { answerInWords, seenInWords } from './seen-words.ts';
+import { stepInWords } from './service-words.ts';
+
+export { propertyLabel } from '../../kafka-suite/checks/names.ts';
+
+/** `words` are those of a scenario's own property. */
+type Named = Pick<ViolationReport, 'property' | 'words'>;
+
+/** The case in one sentence. */
+export function violationInWords({
+  property,
+  about,
+  words,
+}: Pick<ViolationReport, 'property' | 'about' | 'words'>): string {
+  return words?.said ?? propertyOf(property).say(about);
+}
+
+/** What the property means that it is broken. */
+export function propertyInWords({ property, words }: Named): string {
+  return words?.sentence ?? propertyOf(property).sentence;
+}
+
+/** `An acknowledged write is lost`. */
+export function headlineOf(violation: Named): string {
+  const sentence = propertyInWords(violation);
+  const headline = violation.words === undefined ? propertyOf(violation.property).headline : null;
+  return headline ?? `${sentence[0]!.toUpperCase()}${sentence.slice(1)}`;
+}
+
+/** `t=7.000 s  isolate leader of orders-0 (b1): held 16 segments`. */
+export function faultInWords(fault: FaultReport): string {
+  return `${currentName(fault.kind)} ${targetInWords(fault)}: ${faultEffectInWords(fault)}`;
+}
+
+/** `b1 is cut off`: what one sees when a fault strikes. */
+export function strikeInWords(kind: FaultReport['kind'], machines: readonly string[]): string {
+  const number = machines.length > 1 ? '$2' : '$1';
+  const seen = kindOf({ kind }).seen ?? `${kind} is injected on % for ~`;
+  return seen.replaceAll(/(\w+)\|(\w+)/g, number).replace('%', listInWords(machines));
+}
+
+/** `b1, b2 and b3`. */
+export function listInWords(names: readonly string[]): string {
+  return names.length < 2
+    ? (names[0] ?? '')
+    : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+}
+
+/** The target as planned, and the machines it was resolved to where that says more. */
+export function targetInWords({ target, struck }: FaultReport): string {
+  const machines = struck.map(({ machine }) => machine).join(', ');
+  return machines === '' || machines === target
+    ? currentName(target)
+    : `${currentName(target)} (${machines})`;
+}
+
+/** `no effect: …` if the fault affected nothing or was skipped. */
+export function faultEffectInWords(fault: FaultReport): string {
+  const kind = fault.words === undefined ? kindOf(fault) : { words: fault.words };
+  const effects = fault.struck
+    .map(({ machine, effect }) => ({ machine, text: effectInWords(kind, effect) }))
+    .filter(({ text }) => text !== '')
+    .map(({ machine, text }) => (fault.struck.length > 1 ? `${machine}: ${text}` : text));
+  if (effects.length > 0) return effects.join('; ');
+  return `no effect: ${fault.withheld ?? 'nothing was affected'}`;
+}
+
+/** When it happened, virtual microseconds; null for what has no time. */
+export function timeOf(evidence: Evidence): number | null {
+  return 'atUs' in evidence ? evidence.atUs : null;
+}
+
+/** One line about a piece of evidence, its time first where it has one. */
+export function evidenceLine(evidence: Evidence): string {
+  const atUs = timeOf(evidence);
+  const words = evidenceInWords(evidence);
+  return atUs === null ? words : `${inSeconds(atUs)}  ${words}`;
+}
+
+export function evidenceInWords(evidence: Evidence): string {
+  switch (evidence.is) {
+    case 'send':
+      return sendInWords(evidence);
+    case 'read': {
+      const { consumer, partition, offset, value, resultOf } = evidence;
+      const what = resultOf === undefined ? `value ${value}` : `a result of ${resultOf}`;
+      return `consumer ${consumer} read ${what} at ${partition} offset ${offset}`;
+    }
+    case 'batch': {
+      const { node, batch, isAsAppended } = evidence;
+      const has = isAsAppended === true ? 'had appended' : 'has';
+      const whose = node === null ? 'the cluster had committed' : `node ${node} ${has}`;
+      if (batch === null) return `${whose} nothing there`;
+      const { baseOffset, lastOffset, leaderEpoch, crc } = batch;
+      const offsets =
+        baseOffset === lastOffset
+          ? `offset ${baseOffset}`
+          : `offsets ${baseOffset} to ${lastOffset}`;
+      return `${whose} ${offsets} of epoch ${leaderEpoch}, crc ${crc.toString(16)}`;
+    }
+    case 'observation':
+      return seenInWords(
+        evidence.observation as unknown as Readonly<Record<string, unknown>>,
+        `node ${evidence.observation.node} (boot ${evidence.boot})`,
+      );
+    case 'exception':
+      return `${evidence.machine} threw ${evidence.name}: ${evidence.message}`;
+    case 'operation': {
+      const { kind, by, outcome, about } = evidence;
+      return `${by}: ${kind}, ${factsInWords(about)}: ${outcome}`;
+    }
+    case 'answer':
+      return answerInWords(evidence.api, evidence.says, `node ${evidence.node}`);
+    case 'request':
+      return `${evidence.machine} sent ${evidence.api}: ${factsInWords(evidence.says)}`;
+    case 'report': {
+      const { by, kind, facts } = evidence;
+      return `${by}: ${[kind, factsInWords(facts)].filter((told) => told !== '').join(', ')}`;
+    }
+    case 'told':
+      return `broker ${evidence.broker} reported ${evidence.what}: ${evidence.told}`;
+    case 'member': {
+      const { group, by, does, partition, offset } = evidence;
+      const what = partition === '' ? 'its consumer' : partition;
+      const place = offset < 0 ? what : `offset ${offset} of ${what}`;
+      return `${by} of group ${group} ${does} ${place}`;
+    }
+    case 'record': {
+      const { partition, offset, key, value } = evidence;
+      const content = `${key === null ? '' : `${key}: `}${value ?? 'no value'}`;
+      return `${partition} offset ${offset} contains ${cutAt(content, mostOfARecord)}`;
+    }
+    case 'service':
+      return stepInWords(evidence);
+    case 'text':
+      return evidence.text;
+    case 'highest-read':
+      return `the highest offset read from ${evidence.partition} is ${evidence.offset}`;
+  }
+}
+
+function sendInWords(send: Extract<Evidence, { is: 'send' }>): string {
+  const sent = `p${send.producer} sent value ${send.value}`;
+  if (send.outcome !== 'ok')
+    return `${sent}: ${send.outcome}${send.error === null ? '' : ` (${send.error})`}`;
+  const where = send.offset < 0 ? '' : ` as ${send.partition} offset ${send.offset}`;
+  return `${sent}, acknowledged at ${inSeconds(send.completedUs)}${where}`;
+}
+
+/** A record may be long, a line of evidence may not. */
+const mostOfARecord = 200;
+
+const cutAt = (text: string, length: number): string =>
+  text.length > length ? `${text.slice(0, length)}…` : text;
+
+const inSeconds = (us: number): string => `t=${(microsToMs(us) / 1000).toFixed(3)} s`;

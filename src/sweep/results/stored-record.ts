@@ -1,0 +1,77 @@
+/**
+ * Converts a stored run of any format to a RunRecord. Format 1 has the effects of faults and the
+ * evidence of violations only as text, which the record then carries unchanged.
+ */
+import * as z from 'zod';
+import type { FaultReport } from '../../harness/faults/executor.ts';
+import { type RunRecord, strikesOf, type ViolationReport } from '../../harness/run/result.ts';
+import { propertyOf } from '../../kafka-suite/checks/registry.ts';
+
+const firstFault = z.object({
+  kind: z.string(),
+  at: z.number(),
+  target: z.string(),
+  effect: z.string(),
+});
+
+const firstViolation = z.object({
+  property: z.string(),
+  message: z.string(),
+  at: z.number(),
+  evidence: z.array(z.string()),
+});
+
+const fault = z.looseObject({ kind: z.string(), struck: z.array(z.unknown()) });
+const violation = z.looseObject({ property: z.string(), about: z.looseObject({}) });
+
+const runSchema = z.looseObject({
+  scenario: z.string(),
+  seed: z.string(),
+  verdict: z.enum(['pass', 'fail', 'inconclusive']),
+  reason: z.string().nullable().default(null),
+  digest: z.string(),
+  virtualMs: z.number(),
+  wallMs: z.number(),
+  operations: z.looseObject({ acknowledged: z.number() }),
+  points: z.record(z.string(), z.number()).default({}),
+  faults: z.array(z.union([fault, firstFault])),
+  violations: z.array(z.union([violation, firstViolation])),
+});
+
+/** Throws a ZodError for anything that is not a run. */
+export function storedRecordOf(json: unknown): RunRecord {
+  const run = runSchema.parse(json);
+  const faults = run.faults.map((one, id) =>
+    'struck' in one ? (one as unknown as FaultReport) : faultOf(one, id),
+  );
+  const violations = run.violations.map((one) => ('about' in one ? one : violationOf(one)));
+  return { strikes: strikesOf(faults), ...run, faults, violations } as unknown as RunRecord;
+}
+
+/** The target of format 1 is `b1` or `controller (b1)`. */
+function faultOf(stored: z.output<typeof firstFault>, id: number): FaultReport {
+  const [, target = stored.target, machine = target] = /^(.*) \((.*)\)$/.exec(stored.target) ?? [];
+  const tookEffect = !stored.effect.startsWith('none: ');
+  return {
+    id,
+    kind: stored.kind as FaultReport['kind'],
+    at: stored.at,
+    target,
+    struck: [{ machine, effect: { described: Number(tookEffect) } }],
+    withheld: tookEffect ? null : stored.effect.slice('none: '.length),
+    tookEffect,
+    words: { described: stored.effect },
+  };
+}
+
+function violationOf(stored: z.output<typeof firstViolation>): ViolationReport {
+  const property = stored.property as ViolationReport['property'];
+  return {
+    property,
+    about: {},
+    at: stored.at,
+    evidence: stored.evidence.map((text) => ({ is: 'text', text })),
+    brokeWith: [],
+    words: { sentence: propertyOf(property)?.sentence ?? property, said: stored.message },
+  };
+}

@@ -1,2 +1,0 @@
-/** Reports show faults and targets by their current names, whichever spelling a result has. */
-export { currentName } from './faults/aliases.ts';

@@ -1,0 +1,26 @@
+import { expect, it } from 'vitest';
+import { LinkFaults } from '../../../src/harness/faults/controls/links.ts';
+import { majorityRing } from '../../../src/harness/faults/kinds/majority-ring.ts';
+import type { Arena } from '../../../src/kafka-suite/faults/arena.ts';
+import { World } from '../../../src/sim/world.ts';
+
+/** For each node those with whom it can exchange questions and answers, itself too. */
+function reachedIn(count: number): string[] {
+  const world = new World({ seed: 'ring' });
+  const nodes = Array.from({ length: count }, (_, i) => `b${i + 1}`);
+  for (const node of nodes) world.addMachine(node);
+  const arena = { world, roster: { nodes }, links: new LinkFaults() } as unknown as Arena;
+  const fault = majorityRing.schema.parse({ kind: 'majority-ring', target: 'b2', durationMs: 1 });
+  majorityRing.strike({ fault, machine: world.machine('b2'), machines: ['b2'], arena });
+  const isOpen = (a: string, b: string): boolean => !world.network.link(a, b).blocked;
+  return nodes.map((a) => nodes.filter((b) => a === b || (isOpen(a, b) && isOpen(b, a))).join());
+}
+
+it('in a majority ring each node asks and answers a majority, no two nodes the same one', () => {
+  for (const count of [3, 4, 5, 6, 7, 8, 9]) {
+    const reached = reachedIn(count);
+    const fewest = Math.min(...reached.map((names) => names.split(',').length));
+    expect(fewest).toBeGreaterThan(count / 2);
+    expect(new Set(reached).size).toBe(count);
+  }
+});
