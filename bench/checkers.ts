@@ -1,10 +1,10 @@
 import reference from '../scenarios/reference.ts';
 import { zeroUuid } from '../src/base/ids.ts';
-import { Judge } from '../src/harness/check/judge.ts';
 import type { Observation } from '../src/kafka/observation.ts';
 import { guaranteesOf } from '../src/kafka-suite/config/guarantees-of.ts';
 import { History } from '../src/kafka-suite/history/history.ts';
 import type { Transaction } from '../src/kafka-suite/history/transactions.ts';
+import { Judge } from '../test/kafka-suite/checks/judge.ts';
 import type { BenchRow } from './row.ts';
 
 /**

@@ -1,7 +1,7 @@
 import reference from '../scenarios/reference.ts';
-import { runTrial } from '../src/harness/run/trial.ts';
 import { type GroupProtocol, groupSchema, protocols } from '../src/kafka-suite/config/group.ts';
 import type { Scenario } from '../src/kafka-suite/config/scenario.ts';
+import { runTrial } from '../src/kafka-suite/run/trial.ts';
 import type { BenchRow } from './row.ts';
 
 /**

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import reference from '../scenarios/reference.ts';
-import { runTrial } from '../src/harness/run/trial.ts';
 import { traceVersion } from '../src/harness/trace/record.ts';
+import { runTrial } from '../src/kafka-suite/run/trial.ts';
 import { openTraceFile } from '../src/sweep/results/trace-file.ts';
 import type { BenchRow } from './row.ts';
 

@@ -1,5 +1,4 @@
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
-import { drawnKindNames } from '../src/kafka-suite/faults/registry.ts';
+import { randomFaultKindNames, scenario } from 'ordeal';
 
 export default scenario({
   name: 'chaos',
@@ -18,5 +17,5 @@ export default scenario({
   phases: { chaosMs: 60_000 },
   limp: 'drawn',
   workload: { requestTimeoutMs: 10_000 },
-  faults: { random: { everyMs: 5_000, kinds: [...drawnKindNames] } },
+  faults: { random: { everyMs: 5_000, kinds: [...randomFaultKindNames] } },
 });

@@ -1,4 +1,4 @@
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { scenario } from 'ordeal';
 
 export default scenario({
   name: 'external-effect-repeats',

@@ -1,4 +1,4 @@
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { scenario } from 'ordeal';
 
 const producers = 16;
 const roundMs = 20_000;

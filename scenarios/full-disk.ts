@@ -1,4 +1,4 @@
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { scenario } from 'ordeal';
 import diskFullAndBack from './disk-full-and-back.ts';
 
 export default scenario({

@@ -1,6 +1,4 @@
-import { groupActivityNames } from '../src/kafka-suite/activities/registry.ts';
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
-import { drawnKindNames } from '../src/kafka-suite/faults/registry.ts';
+import { groupActivityNames, randomFaultKindNames, scenario } from 'ordeal';
 
 export default scenario({
   name: 'group-chaos',
@@ -65,5 +63,5 @@ export default scenario({
       kinds: [...groupActivityNames],
     },
   },
-  faults: { random: { everyMs: 4_000, kinds: [...drawnKindNames] } },
+  faults: { random: { everyMs: 4_000, kinds: [...randomFaultKindNames] } },
 });

@@ -1,4 +1,4 @@
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { scenario } from 'ordeal';
 
 /** Every 700 ms another one of eight members leaves, and comes back at once or a while later. */
 const comings = Array.from({ length: 40 }, (_, i) => ({

@@ -1,5 +1,4 @@
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
-import { faultKindNames } from '../src/kafka-suite/faults/registry.ts';
+import { faultKindNames, scenario } from 'ordeal';
 
 export default scenario({
   name: 'reference',

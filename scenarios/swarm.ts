@@ -1,6 +1,4 @@
-import { activityKindNames } from '../src/kafka-suite/activities/registry.ts';
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
-import { drawnKindNames } from '../src/kafka-suite/faults/registry.ts';
+import { activityKindNames, randomFaultKindNames, scenario } from 'ordeal';
 
 export default scenario({
   name: 'swarm',
@@ -12,5 +10,7 @@ export default scenario({
   swarm: true,
   limp: 'drawn',
   activities: { random: { everyMs: 2_000, kinds: [...activityKindNames] } },
-  faults: { random: { everyMs: 3_000, kinds: [...drawnKindNames], durationMs: [500, 8_000] } },
+  faults: {
+    random: { everyMs: 3_000, kinds: [...randomFaultKindNames], durationMs: [500, 8_000] },
+  },
 });

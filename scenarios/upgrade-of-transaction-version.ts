@@ -1,4 +1,4 @@
-import { scenario } from '../src/kafka-suite/config/scenario.ts';
+import { scenario } from 'ordeal';
 
 const setVersion = { kind: 'set-transaction-version', by: 'a1' } as const;
 

@@ -1,6 +1,5 @@
 /** Types and evidence helpers for custom checkers and invariants. */
 
-export { type Property, property } from './harness/check/property.ts';
 export type {
   Case,
   Checker,
@@ -21,6 +20,7 @@ export {
   seenEvidence,
   sendEvidence,
 } from './kafka-suite/checks/evidence.ts';
+export { type Property, property } from './kafka-suite/checks/property.ts';
 export type { History, OwnRecord, Poll, Send } from './kafka-suite/history/history.ts';
 export type {
   AdminEvent,

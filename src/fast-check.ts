@@ -3,11 +3,12 @@
  */
 import * as fastCheck from 'fast-check';
 import { Arbitrary, type Random, Value } from 'fast-check';
-import { smaller } from './harness/search/shrink/smaller.ts';
 import type { Plan } from './kafka-suite/config/plan.ts';
-import { type Scenario, type ScenarioInput, scenario } from './kafka-suite/config/scenario.ts';
+import type { Scenario, ScenarioInput } from './kafka-suite/config/scenario.ts';
 import { survivesAll } from './kafka-suite/config/survives.ts';
+import { scenario } from './kafka-suite/config/validate.ts';
 import { drawPlan } from './kafka-suite/generate/draw.ts';
+import { smaller } from './kafka-suite/search/shrink/smaller.ts';
 import { fits } from './kafka-suite/search/shrink/sound.ts';
 import { SimRandom } from './sim/random.ts';
 

@@ -1,18 +1,28 @@
 /** Defines scenarios and runs them from code. */
 export { sometimes } from './base/mark.ts';
-export { type Property, property } from './harness/check/property.ts';
-export { type FaultKind, faultKind } from './harness/faults/kind.ts';
-export type { TrialResult, Verdict, ViolationReport } from './harness/run/result.ts';
-export type { TrialOutcome } from './harness/run/trial.ts';
+export type {
+  SystemDefinition,
+  SystemEvent,
+  SystemInstance,
+  SystemTrial,
+} from './harness/custom/definition.ts';
+export type { SystemScenario, SystemScenarioInput } from './harness/custom/schemas.ts';
+export { system } from './harness/custom/system.ts';
+export type { Verdict } from './harness/run/result.ts';
+export { InvalidInputError } from './harness/scenario/input-error.ts';
+export { activityKindNames, groupActivityNames } from './kafka-suite/activities/registry.ts';
+export { type Property, property } from './kafka-suite/checks/property.ts';
 export type { Plan } from './kafka-suite/config/plan.ts';
-export {
-  InvalidInputError,
-  type Scenario,
-  type ScenarioInput,
-  scenario,
-} from './kafka-suite/config/scenario.ts';
+export type { Scenario, ScenarioInput } from './kafka-suite/config/scenario.ts';
 export type { FaultContext } from './kafka-suite/faults/arena.ts';
+export { type FaultKind, faultKind } from './kafka-suite/faults/custom-kind.ts';
 export type { Fault, FaultKindName } from './kafka-suite/faults/registry.ts';
+export {
+  drawnKindNames as randomFaultKindNames,
+  faultKindNames,
+} from './kafka-suite/faults/registry.ts';
+export type { TrialResult, ViolationReport } from './kafka-suite/run/result.ts';
+export type { TrialOutcome } from './kafka-suite/run/trial.ts';
 export {
   type Flow,
   type FlowDestination,
@@ -25,5 +35,18 @@ export type { LoadContext, LoadRecord } from './kafka-suite/services/load/load.t
 export type { OwnProgram } from './kafka-suite/services/own-machines.ts';
 export type { OpenOperation, ProcessTrial } from './kafka-suite/services/process-trial.ts';
 export type { Warning } from './kafka-suite/services/warnings.ts';
-export { explain, type HuntOptions, hunt, type TrialInput, trial } from './sweep/library.ts';
+export {
+  type Explained,
+  type ExplainOptions,
+  explain,
+  type HuntOptions,
+  hunt,
+  type RunOptions,
+  run,
+  type ShrinkOptions,
+  shrink,
+  type TrialInput,
+  trial,
+} from './sweep/library.ts';
 export { readPlan } from './sweep/results/read-plan.ts';
+export { type AnyOutcome, scenario } from './sweep/systems.ts';

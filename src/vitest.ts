@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { shellWord } from './base/shell-word.ts';
-import type { TrialOutcome } from './harness/run/trial.ts';
-import { type Scenario, type ScenarioInput, scenario } from './kafka-suite/config/scenario.ts';
-import { explainWith, trial } from './sweep/library.ts';
+import { describeFailure } from './report/terminal.ts';
+import { trial } from './sweep/library.ts';
 import { planText } from './sweep/results/plan-file.ts';
+import type { AnyOutcome, AnyScenarioInput } from './sweep/systems.ts';
+import { anyScenario } from './sweep/systems.ts';
 
 export interface TrialsOptions {
   /** A count (seeds 1 to n) or a list of seeds. Default: 10. */
@@ -21,10 +22,10 @@ export interface TrialsOptions {
  * and attaches the plan. A test timeout or an interrupt aborts the trial.
  */
 export function trials(
-  given: Scenario | ScenarioInput,
+  given: AnyScenarioInput,
   { seeds = 10, timeoutMs = 120_000 }: TrialsOptions = {},
 ): void {
-  const checked = scenario(given);
+  const checked = anyScenario(given);
   const wanted = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : seeds;
   describe(checked.name, () => {
     for (const seed of wanted) {
@@ -36,13 +37,13 @@ export function trials(
   });
 }
 
-async function failure(outcome: TrialOutcome, context: TestContext): Promise<Error> {
+async function failure(outcome: AnyOutcome, context: TestContext): Promise<Error> {
   const { file } = context.task;
   const { scenario: name, seed } = outcome.result;
   const plan = await attached(outcome, context);
   const path = shellWord(relative(process.cwd(), file.filepath).replaceAll(sep, '/'));
   const again = `npx vitest run ${path} -t "${namePattern(name, seed)}"`;
-  const error = new Error(`${explainWith(outcome, again)}  plan saved to ${plan}`);
+  const error = new Error(`${describeFailure(outcome.result, again)}  plan saved to ${plan}`);
   error.name = outcome.result.verdict === 'fail' ? 'TrialFailed' : 'TrialInconclusive';
   // Where a trial was judged is no news.
   error.stack = `${error.name}: ${error.message}`;
@@ -59,10 +60,7 @@ function namePattern(name: string, seed: string): string {
 }
 
 /** Where vitest keeps the plan beside its results. */
-async function attached(
-  { plan, result }: TrialOutcome,
-  { annotate }: TestContext,
-): Promise<string> {
+async function attached({ plan, result }: AnyOutcome, { annotate }: TestContext): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-plan-'));
   const path = join(folder, `${plan.scenario}-${encodeURIComponent(plan.seed)}.json`);
   writeFileSync(path, planText(plan, result.digest));

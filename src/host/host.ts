@@ -19,6 +19,8 @@ export interface Host {
   readonly network: Network;
   readonly disk: Disk;
   readonly points: Points;
+  /** Lets a simulation observe what programs send each other. The programs define its type. */
+  readonly tap?: object | undefined;
   /** Writes a log line. In a simulation it goes to the trace. */
   log(level: LogLevel, message: string): void;
   /**

@@ -44,6 +44,7 @@ export class StateOfCluster {
     return {
       brokers,
       nodes: brokers,
+      servers: brokers,
       voters: brokers.slice(0, mostVoters),
       clients: [],
       own: new Map(),

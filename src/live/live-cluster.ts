@@ -14,7 +14,7 @@ import {
 import { realHost } from '../real/host.ts';
 import { StateOfCluster } from './cluster-state.ts';
 import { type Condition, missing } from './condition.ts';
-import type { Arena } from './faults/arena.ts';
+import type { FaultContext } from './faults/arena.ts';
 import { Keeper } from './keeper.ts';
 import { brokerPort, host, type Layout, machineOf, nodeIds } from './layout.ts';
 import type { LiveMachine, MachineEvents } from './machines/machine.ts';
@@ -176,7 +176,7 @@ export class LiveCluster {
     return this.#machines.findIndex(({ name }) => name === machine) + 1;
   }
 
-  #arena(): Arena {
+  #arena(): FaultContext {
     return {
       keeper: this.#keeper,
       names: this.#machines.map(({ name }) => name),

@@ -4,10 +4,12 @@
  */
 import * as z from 'zod';
 import type { ActiveFault } from '../harness/faults/kind.ts';
-import { subjectOf, triggerNeverFired, Watch } from '../harness/faults/trigger.ts';
+import { triggerNeverFired } from '../harness/faults/trigger.ts';
 import type { Observation } from '../kafka/observation.ts';
+import { currentName } from '../kafka-suite/faults/aliases.ts';
+import { subjectOf, Watch } from '../kafka-suite/faults/trigger.ts';
 import type { StateOfCluster } from './cluster-state.ts';
-import type { Arena } from './faults/arena.ts';
+import type { FaultContext } from './faults/arena.ts';
 import type { Struck } from './faults/kind.ts';
 import { type LiveFault, liveKindOf } from './faults/registry.ts';
 import { struckBy } from './faults/targets.ts';
@@ -51,13 +53,13 @@ const nobody: Struck = { machines: [], client: null };
 const mostKept = 1_000;
 
 export class Strikes {
-  readonly #arena: Arena;
+  readonly #arena: FaultContext;
   readonly #state: StateOfCluster;
   readonly #strikes = new Map<number, Strike>();
   #lastId = 0;
   #lastStruck: readonly string[] = [];
 
-  constructor(arena: Arena, state: StateOfCluster) {
+  constructor(arena: FaultContext, state: StateOfCluster) {
     this.#arena = arena;
     this.#state = state;
   }
@@ -184,7 +186,9 @@ export class Strikes {
     if (phase === 'waiting') {
       strike.phase = 'withheld';
       strike.why =
-        strike.watch === null ? 'it was ended before it started' : triggerNeverFired(fault.when!);
+        strike.watch === null
+          ? 'it was ended before it started'
+          : triggerNeverFired(fault.when!, currentName(fault.when!.seen));
       strike.watch = null;
       return;
     }

@@ -1,5 +1,5 @@
 /** A sweep as test cases, for the formats that know only those: JUnit and CTRF. */
-import type { RunRecord } from '../harness/run/result.ts';
+import type { RunRecord } from '../kafka-suite/run/result.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
 import { withoutSecrets } from './printable.ts';
 import { type Reproduce, runKey, type SweepEnd } from './reporter.ts';

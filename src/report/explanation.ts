@@ -1,6 +1,5 @@
 /** What a failure needs, in sentences. */
 import { microsToMs } from '../base/time.ts';
-import type { FaultReport } from '../harness/faults/executor.ts';
 import type {
   Edge,
   Explanation,
@@ -9,6 +8,7 @@ import type {
   Part,
   SettingNeed,
 } from '../harness/search/explain/explanation.ts';
+import type { FaultReport } from '../kafka-suite/run/result.ts';
 import { atSecond } from './format.ts';
 import { currentName } from './text/fault-words.ts';
 import { spaced } from './text/observation-words.ts';

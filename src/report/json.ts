@@ -1,4 +1,4 @@
-import type { RunRecord } from '../harness/run/result.ts';
+import type { RunRecord } from '../kafka-suite/run/result.ts';
 import { outcomeOf, problemsOf } from './outcome.ts';
 import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
 import {

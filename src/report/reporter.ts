@@ -3,8 +3,8 @@
  * nowhere: what it returns goes to the stream or file that its front door chose.
  */
 
-import type { RunRecord } from '../harness/run/result.ts';
 import type { CoverageSum } from '../harness/search/coverage/tally.ts';
+import type { RunRecord } from '../kafka-suite/run/result.ts';
 
 export interface SweepStart {
   readonly version: string;

@@ -1,7 +1,7 @@
 /** The user's services in terminal output: a violation's story, their traffic, and warnings. */
 import { microsToMs } from '../base/time.ts';
-import type { TrialResult, ViolationReport } from '../harness/run/result.ts';
 import type { ServiceStep } from '../kafka-suite/history/steps.ts';
+import type { TrialResult, ViolationReport } from '../kafka-suite/run/result.ts';
 import type { Warning } from '../kafka-suite/services/warnings.ts';
 import { atSecond, grouped, table } from './format.ts';
 import { printable } from './printable.ts';

@@ -1,6 +1,11 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 import { microsToMs } from '../base/time.ts';
-import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../harness/run/result.ts';
+import type {
+  RunRecord,
+  Strikes,
+  TrialResult,
+  ViolationReport,
+} from '../kafka-suite/run/result.ts';
 import { coverageTables } from './coverage.ts';
 import { atSecond, counted, duration, grouped, inShort, table } from './format.ts';
 import { mutedIn, problemsOf } from './outcome.ts';

@@ -23,6 +23,7 @@ export interface HostParts {
   readonly network: SimNetwork;
   readonly random: SimRandom;
   readonly points: WorldPoints;
+  readonly tap: Host['tap'];
   readonly onExit: (code: number, reason: string) => void;
 }
 
@@ -35,6 +36,7 @@ export class SimHost implements Host {
   readonly network: Network;
   readonly disk: Disk;
   readonly points: SimPoints;
+  readonly tap: Host['tap'];
   readonly #owner: SimProcess;
   readonly #onExit: (code: number, reason: string) => void;
 
@@ -47,6 +49,7 @@ export class SimHost implements Host {
     this.network = new SimProcessNetwork(parts.network, parts.node, owner);
     this.disk = new SimProcessDisk(parts.disk, owner);
     this.points = new SimPoints(parts.points, owner);
+    this.tap = parts.tap;
     this.#owner = owner;
     this.#onExit = parts.onExit;
   }

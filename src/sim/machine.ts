@@ -45,6 +45,7 @@ export interface Surroundings {
   readonly seed: string;
   readonly random: SimRandom;
   readonly points: WorldPoints;
+  readonly tap: object | undefined;
   /** A number for the next incarnation in this world. */
   readonly nextProcessId: () => number;
 }
@@ -109,7 +110,7 @@ export class Machine {
   /** Powers on if necessary and starts a new process in a separate event. */
   start(program: Program): void {
     assert(this.#owner === null, `machine ${this.name} has no process when one is started`);
-    const { kernel, network, seed, points, nextProcessId } = this.#world;
+    const { kernel, network, seed, points, tap, nextProcessId } = this.#world;
     this.#fold('start');
     this.#program = program;
     const owner = new SimProcess(nextProcessId(), this.name, kernel, this.effects);
@@ -127,6 +128,7 @@ export class Machine {
       node: this.#node,
       network,
       points,
+      tap,
       random: new SimRandom(seed, `process/${this.name}/${incarnation}/`),
       onExit: (code, reason) => this.#exit(code, reason),
     });

@@ -32,6 +32,8 @@ export class World {
   readonly random: SimRandom;
   readonly network: SimNetwork;
   readonly points: WorldPoints;
+  /** The `tap` of the hosts of machines that are added from now on. */
+  tap: object | undefined;
   readonly #kernel: Kernel;
   readonly #machines = new Map<string, Machine>();
   #processes = 0;
@@ -87,9 +89,17 @@ export class World {
 
   addMachine(name: string, options: MachineOptions = {}): Machine {
     assert(!this.#machines.has(name), `machine names are unique: ${name}`);
-    const { random, network, points, seed } = this;
+    const { random, network, points, seed, tap } = this;
     const nextProcessId = (): number => ++this.#processes;
-    const surroundings = { kernel: this.#kernel, network, seed, random, points, nextProcessId };
+    const surroundings = {
+      kernel: this.#kernel,
+      network,
+      seed,
+      random,
+      points,
+      tap,
+      nextProcessId,
+    };
     const machine = new Machine(surroundings, name, options);
     this.#machines.set(name, machine);
     return machine;

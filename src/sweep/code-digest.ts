@@ -9,10 +9,11 @@ import { createHash, type Hash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve as resolvePath, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Scenario } from '../kafka-suite/config/scenario.ts';
 import { isFile, readText, realPath } from '../node-runtime/loader/package-files.ts';
 import { packageAround, resolve } from '../node-runtime/loader/resolve.ts';
 import { packageRoot, stockFolder } from './self.ts';
+import type { AnyScenario } from './systems.ts';
+import { isKafka } from './systems.ts';
 
 const specifiers = /\b(?:from|import|require)\s*(?:\(\s*)?['"`]([^'"`\s]{1,300})['"`]/g;
 const fileNames = /['"`]([\w./-]{0,300}\.[a-z]\w{0,9})['"`]/gi;
@@ -24,14 +25,15 @@ const mostDataBytes = 64 * 1_048_576;
 const digests = new Map<string, string>();
 
 /** Covers the scenario's values, its file, its services, their imports and package versions. */
-export function scenarioDigest(file: string, scenario: Scenario): string {
+export function scenarioDigest(file: string, scenario: AnyScenario): string {
   const known = digests.get(file);
   if (known !== undefined) return known;
   const walk = new Walk();
   for (const value of Object.values(scenario)) walk.hash.update(portable(value));
   if (dirname(file) !== stockFolder) walk.file(file);
-  const entries = Object.values(scenario.machines).map(({ entry }) => entry);
-  const data = scenario.load.map((load) => load.file);
+  const { machines = {}, load = [] } = isKafka(scenario) ? scenario : {};
+  const entries = Object.values(machines).map(({ entry }) => entry);
+  const data = load.map((one) => one.file);
   for (const given of [...entries, ...data]) {
     const text = String(given ?? '');
     if (text !== '') walk.file(text.startsWith('file:') ? fileURLToPath(text) : resolvePath(text));
@@ -45,7 +47,7 @@ export function scenarioDigest(file: string, scenario: Scenario): string {
 function portable(value: unknown): string {
   try {
     const text = JSON.stringify(value, (key, one) =>
-      ['entry', 'cwd', 'file'].includes(key) ? undefined : one,
+      ['entry', 'cwd', 'file', 'system'].includes(key) ? undefined : one,
     );
     return String(text).replaceAll(process.cwd(), '.');
   } catch {

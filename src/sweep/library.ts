@@ -1,21 +1,41 @@
 /**
- * Trials run from code, in this process and one at a time: for tests, and for tools of one's own.
- * The command runs them in processes of their own instead, so that it can end what never ends.
+ * The library: trials, sweeps, hunts, shrinks and explanations in this process, one trial at a time.
+ * The commands run the same code on worker processes, which they can kill.
  */
 
-import { runLocated, type TrialOptions, type TrialOutcome } from '../harness/run/trial.ts';
-import { Coverage } from '../harness/search/coverage/coverage.ts';
-import { Hunt, roundSize } from '../harness/search/hunt/hunt.ts';
-import { type Plan, storedPlanOf } from '../kafka-suite/config/plan.ts';
-import { type Scenario, type ScenarioInput, scenario } from '../kafka-suite/config/scenario.ts';
+import type { SystemScenarioInput } from '../harness/custom/schemas.ts';
+import type { TrialOptions } from '../harness/run/options.ts';
+import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import type { BasePlan } from '../harness/scenario/plan.ts';
+import { readPlanJson } from '../harness/scenario/plan.ts';
+import type { Explanation } from '../harness/search/explain/explanation.ts';
+import type { Plan } from '../kafka-suite/config/plan.ts';
+import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts';
+import type { TrialResult } from '../kafka-suite/run/result.ts';
+import type { TrialOutcome } from '../kafka-suite/run/trial.ts';
+import { failureOf } from '../kafka-suite/search/shrink/signature.ts';
 import { describeFailure } from '../report/terminal.ts';
-import { installGuard } from '../sim/guard.ts';
+import { timeOf } from '../report/text/words.ts';
+import { UsageError } from './exit.ts';
+import { explainFailure, hitsNodes } from './explain/explain-failure.ts';
+import { probe } from './explain/probe.ts';
+import type { Found } from './hunt/search.ts';
+import { runSearch } from './hunt/search.ts';
+import { attempt, examine } from './shrink/attempt.ts';
+import { shrinkFailure } from './shrink/shrink-failure.ts';
+import type { AnyOutcome, AnyScenarioInput } from './systems.ts';
+import { anyScenario, schemaOfPlan } from './systems.ts';
+import { runJob, searchJob } from './workers/job.ts';
+import { runSweep } from './workers/sweep.ts';
+import type { Load } from './workers/timed-trial.ts';
+import { timedTrial } from './workers/timed-trial.ts';
+import type { Crew } from './workers/workers.ts';
 
 export interface TrialInput {
   /** Determines all random choices. Default: 1. */
   readonly seed?: string | number;
   /** A saved or edited plan to use instead of generating one from the seed. */
-  readonly plan?: Plan;
+  readonly plan?: Plan | BasePlan;
   /** Aborts the trial, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
@@ -24,10 +44,13 @@ export interface TrialInput {
  * Runs one trial. The same scenario, seed and plan always give the same result. Throws
  * InvalidInputError for an invalid scenario or plan.
  */
+export function trial(given: SystemScenarioInput, input?: TrialInput): Promise<AnyOutcome>;
+export function trial(given: Scenario | ScenarioInput, input?: TrialInput): Promise<TrialOutcome>;
+export function trial(given: AnyScenarioInput, input?: TrialInput): Promise<AnyOutcome>;
 export async function trial(
-  given: Scenario | ScenarioInput,
+  given: AnyScenarioInput,
   { seed = 1, plan, signal }: TrialInput = {},
-): Promise<TrialOutcome> {
+): Promise<AnyOutcome> {
   signal?.throwIfAborted();
   let end = (): void => {};
   const watch: TrialOptions['watch'] = (_, stop) => {
@@ -36,9 +59,8 @@ export async function trial(
   const abort = (): void => end();
   signal?.addEventListener('abort', abort);
   try {
-    const checked = plan ? storedPlanOf(plan, 'option').plan : null;
-    const options = { plan: checked, coverage: null, watch };
-    return await guarded(scenario(given), String(seed), options);
+    const options = { plan: checkedPlan(plan), watch };
+    return (await timedTrial(anyScenario(given), String(seed), options, true)).outcome;
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
@@ -54,48 +76,139 @@ export interface HuntOptions {
 }
 
 /** Runs a coverage-guided search. Returns the first failing trial with its plan, or null. */
-export async function hunt(
+export function hunt(given: SystemScenarioInput, options: HuntOptions): Promise<AnyOutcome | null>;
+export function hunt(
   given: Scenario | ScenarioInput,
+  options: HuntOptions,
+): Promise<TrialOutcome | null>;
+export async function hunt(
+  given: AnyScenarioInput,
   { trials, seed = 1 }: HuntOptions,
-): Promise<TrialOutcome | null> {
-  const checked = scenario(given);
-  const search = new Hunt([checked.name], seed);
-  for (let done = 0; done < trials; done += roundSize) {
-    const round = [];
-    for (const candidate of search.round().slice(0, trials - done)) {
-      const coverage = new Coverage();
-      const options = { plan: candidate.plan, coverage };
-      const outcome = await guarded(checked, candidate.seed, options);
-      const { plan, result } = outcome;
-      if (result.verdict === 'fail') return outcome;
-      round.push({ candidate, plan, features: coverage.features, events: result.events });
-    }
-    search.learn(round);
-  }
-  return null;
+): Promise<AnyOutcome | null> {
+  const { workers, name, interrupted } = inProcess(given);
+  const failed: Found[] = [];
+  await runSearch({
+    ...{ workers, seed, interrupted, hunts: true, stopsAtFailure: true, corpus: [] },
+    scenarios: [{ name, file: name }],
+    budget: { trials, wallMs: Infinity },
+    onRound: (round) => failed.push(...round.filter(({ failure }) => failure !== null)) > 0,
+    onTrouble(_, error) {
+      throw error;
+    },
+  });
+  const [first] = failed;
+  // A search stops a trial at its first violation.
+  return first === undefined ? null : trial(given, { seed: first.record.seed, plan: first.plan });
 }
 
-/** Formats a trial's violations, their evidence in time order, and how to rerun the trial. */
-export function explain(outcome: TrialOutcome): string {
-  const { result, plan } = outcome;
-  const again = `trial(scenario, { seed: '${result.seed}', plan }), plan: ${JSON.stringify(plan)}`;
-  return explainWith(outcome, again);
+export interface RunOptions {
+  /** A count (seeds 1 to n) or a list of seeds. */
+  readonly seeds: number | readonly (number | string)[];
 }
 
-/** The same with another way to run it again. */
-export const explainWith = ({ result }: TrialOutcome, again: string): string =>
-  describeFailure(result, again);
-
-async function guarded(
-  given: Scenario,
-  seed: string,
-  options: Pick<TrialOptions, 'plan' | 'coverage' | 'watch'>,
-): Promise<TrialOutcome> {
-  const sourceRoot = process.cwd();
-  const lift = installGuard();
-  try {
-    return await runLocated(given, seed, { ...options, sourceRoot });
-  } finally {
-    lift();
-  }
+/** Runs one trial for each seed, and returns their results in that order. */
+export async function run(given: AnyScenarioInput, { seeds }: RunOptions): Promise<TrialResult[]> {
+  const { workers, name, interrupted } = inProcess(given);
+  const all = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : seeds;
+  if (all.length === 0) throw new InvalidInputError('seeds: give at least one seed');
+  const job = { scenario: name, name, outputDirectory: '', digestsFile: null, counts: false };
+  const results: TrialResult[] = [];
+  await runSweep({
+    ...{ workers, interrupted, repeaters: null, stopped: () => false },
+    jobs: all.map((seed) => ({ ...job, seed: String(seed), keeps: 'none' })),
+    onResult: ({ record }) => results.push(record),
+  });
+  return results;
 }
+
+export interface ShrinkOptions extends Pick<TrialInput, 'seed' | 'plan'> {
+  /** Maximum number of smaller plans to try. Default: 1,000. */
+  readonly runs?: number;
+}
+
+/**
+ * Reduces a failing trial to a small plan that violates the same property in the same way. Returns
+ * that plan's outcome, or null if the trial violates nothing.
+ */
+export async function shrink(
+  given: AnyScenarioInput,
+  { plan, seed = plan?.seed ?? 1, runs = 1_000 }: ShrinkOptions = {},
+): Promise<AnyOutcome | null> {
+  const { workers, name, interrupted } = inProcess(given);
+  const subject = { scenario: name, seed: String(seed), plan: checkedPlan(plan), bug: null };
+  const shrunk = await shrinkFailure(workers, subject, { runs, wallMs: Infinity, interrupted });
+  return shrunk === null ? null : trial(given, { seed, plan: shrunk.plan });
+}
+
+export interface ExplainOptions extends ShrinkOptions {
+  /** Alternative futures to try from each moment of the failure. Default: 0. */
+  readonly futures?: number;
+}
+
+export interface Explained extends Explanation {
+  /** The shrunk trial that the explanation is about. */
+  readonly outcome: AnyOutcome;
+}
+
+/**
+ * With an outcome, formats its violations, their evidence, and how to rerun the trial. With a
+ * scenario and options, shrinks a failure and finds the faults and settings that it depends on; the
+ * result is null if the trial violates nothing.
+ */
+export function explain(
+  given: AnyScenarioInput,
+  options: ExplainOptions,
+): Promise<Explained | null>;
+export function explain(outcome: AnyOutcome): string;
+export function explain(
+  given: AnyOutcome | AnyScenarioInput,
+  options: ExplainOptions = {},
+): string | Promise<Explained | null> {
+  if (!('result' in given)) return explainScenario(given, options);
+  const { result, plan } = given;
+  return describeFailure(
+    result,
+    `trial(scenario, { seed: '${result.seed}', plan }), plan: ${JSON.stringify(plan)}`,
+  );
+}
+
+async function explainScenario(
+  given: AnyScenarioInput,
+  options: ExplainOptions,
+): Promise<Explained | null> {
+  const outcome = await shrink(given, options);
+  if (outcome === null) return null;
+  const { workers, name } = inProcess(given);
+  const { plan, result } = outcome;
+  const { property, evidence } = failureOf(result, anyScenario(given).mayBreak)!;
+  const times = [outcome.chaosUs, ...evidence.flatMap((one) => timeOf(one) ?? [])];
+  const momentsUs = [...new Set(times)].filter((atUs) => atUs >= 0).sort((a, b) => a - b);
+  const subject = { scenario: name, seed: result.seed, plan, bug: null, property };
+  const asked = {
+    momentsUs,
+    futures: options.futures ?? 0,
+    hitsNodes: hitsNodes(result),
+    onStep() {},
+  };
+  return { ...(await explainFailure(workers, subject, asked)), outcome };
+}
+
+/** One worker that is this process, and has the scenario in memory. */
+function inProcess(given: AnyScenarioInput): {
+  workers: Crew;
+  name: string;
+  interrupted: AbortSignal;
+} {
+  const scenario = anyScenario(given);
+  const { name } = scenario;
+  const load: Load = async () => ({ asked: name, file: name, scenario });
+  const tasks = { run: runJob, search: searchJob, examine, attempt, probe };
+  const ask = (_: number, task: keyof typeof tasks, input: never): Promise<unknown> =>
+    tasks[task](input, undefined, load).catch((error: unknown) => {
+      throw error instanceof UsageError ? new InvalidInputError(error.message) : error;
+    });
+  return { workers: { count: 1, ask } as Crew, name, interrupted: new AbortController().signal };
+}
+
+const checkedPlan = (plan: BasePlan | undefined): BasePlan | null =>
+  plan ? readPlanJson(schemaOfPlan, plan, 'option').plan : null;

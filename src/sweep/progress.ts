@@ -1,4 +1,4 @@
-import type { RunRecord } from '../harness/run/result.ts';
+import type { RunRecord } from '../kafka-suite/run/result.ts';
 import { counted, duration } from '../report/format.ts';
 
 /** All of it is said between trials, or from the process that runs none. */

@@ -2,17 +2,19 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { InvalidInputError, type Scenario, scenario } from '../kafka-suite/config/scenario.ts';
+import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import { installGuard } from '../sim/guard.ts';
 import { UsageError } from './exit.ts';
 import { latest } from './results/output.ts';
 import { stockExtension, stockFolder, stockModule, userModules } from './self.ts';
+import type { AnyScenario, AnyScenarioInput } from './systems.ts';
+import { anyScenario } from './systems.ts';
 
 export interface LoadedScenario {
   /** The name or path that the user gave. */
   readonly asked: string;
   readonly file: string;
-  readonly scenario: Scenario;
+  readonly scenario: AnyScenario;
 }
 
 export function stockScenarioNames(): string[] {
@@ -102,14 +104,14 @@ export function nameToGive(file: string): string {
 }
 
 /** The first sentence of its description. */
-export function summaryOf({ description }: Scenario): string {
+export function summaryOf({ description }: AnyScenario): string {
   const text = description.trim().replace(/\s+/g, ' ');
   return /^.*?\.(?=\s|$)/.exec(text)?.[0] ?? text;
 }
 
-function check(file: string, loaded: unknown): Scenario {
+function check(file: string, loaded: unknown): AnyScenario {
   try {
-    const checked = scenario(loaded as Parameters<typeof scenario>[0]);
+    const checked = anyScenario(loaded as AnyScenarioInput);
     if (checked.name === latest) {
       throw new UsageError(
         `${file}: name: "${latest}" is reserved for the directory of the latest results`,

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import swarm from '../../scenarios/swarm.ts';
-import { checkTrial } from '../../src/harness/run/trial.ts';
 import { readCorpus, stockCorpus, writeCorpus } from '../../src/sweep/hunt/corpus.ts';
+import { checkTrial } from '../../src/sweep/systems.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-corpus-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { scenario } from '../../src/kafka-suite/config/scenario.ts';
-import { timedTrial } from '../../src/sweep/workers/job.ts';
+import { scenario } from '../../src/kafka-suite/config/validate.ts';
+import { timedTrial } from '../../src/sweep/workers/timed-trial.ts';
 import { compare } from '../../src/sweep/workers/verify.ts';
 
 const calm = {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { checkTrial } from '../../src/harness/run/trial.ts';
+import { InvalidInputError } from '../../src/harness/scenario/input-error.ts';
 import { scenario } from '../../src/index.ts';
-import { InvalidInputError } from '../../src/kafka-suite/config/scenario.ts';
 import { checkImports } from '../../src/node-runtime/loader/check-imports.ts';
+import { checkTrial } from '../../src/sweep/systems.ts';
 import { writePackage } from './stage.ts';
 
 const others = {

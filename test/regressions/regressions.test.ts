@@ -13,11 +13,11 @@ import jbodFailure from '../../scenarios/jbod-failure.ts';
 import partitionLeader from '../../scenarios/partition-leader.ts';
 import swarm from '../../scenarios/swarm.ts';
 import transactionalChaos from '../../scenarios/transactional-chaos.ts';
-import { runTrial } from '../../src/harness/run/trial.ts';
-import { Coverage } from '../../src/harness/search/coverage/coverage.ts';
 import type { Observation } from '../../src/kafka/observation.ts';
 import { parsePlan } from '../../src/kafka-suite/config/plan.ts';
 import type { Scenario } from '../../src/kafka-suite/config/scenario.ts';
+import { runTrial } from '../../src/kafka-suite/run/trial.ts';
+import { Coverage } from '../../src/kafka-suite/search/coverage/coverage.ts';
 import { alone, farNetwork, fullDisk, heavy, unevenNetwork } from './scenarios.ts';
 
 interface Regression {

@@ -1,5 +1,5 @@
 import diskFullAndBack from '../../scenarios/disk-full-and-back.ts';
-import { scenario } from '../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../src/kafka-suite/config/validate.ts';
 import { faultKindNames } from '../../src/kafka-suite/faults/registry.ts';
 
 /** Faults of all kinds every second or two, small segments, short timeouts: finds bugs fast. */

@@ -1,8 +1,8 @@
 /** Stories of groups: who had a record in hand, and what became of it. */
 import { describe, expect, it } from 'vitest';
-import type { ViolationReport } from '../../src/harness/run/result.ts';
 import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import type { Evidence } from '../../src/kafka-suite/checks/evidence.ts';
+import type { ViolationReport } from '../../src/kafka-suite/run/result.ts';
 import { storyOf } from '../../src/report/story/story.ts';
 import { momentInWords } from '../../src/report/story/words.ts';
 

@@ -1,6 +1,6 @@
 /** Records as trials give them, one of each verdict, for all reporters. */
 
-import type { RunRecord } from '../../src/harness/run/result.ts';
+import type { RunRecord } from '../../src/kafka-suite/run/result.ts';
 import type { DistinctFailure, SweepEnd, SweepStart } from '../../src/report/reporter.ts';
 
 /** What a reporter must not take for its own markup. */

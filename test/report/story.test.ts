@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ViolationReport } from '../../src/harness/run/result.ts';
 import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import type { Evidence } from '../../src/kafka-suite/checks/evidence.ts';
+import type { ViolationReport } from '../../src/kafka-suite/run/result.ts';
 import { partsAt } from '../../src/report/cluster/replica.ts';
 import { ClusterState } from '../../src/report/cluster/state.ts';
 import { clusterInWords } from '../../src/report/cluster/words.ts';

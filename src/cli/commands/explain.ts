@@ -5,8 +5,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
-import type { ViolationReport } from '../../harness/run/result.ts';
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
+import type { ViolationReport } from '../../kafka-suite/run/result.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
 import { resultVersion } from '../../report/json.ts';
@@ -16,7 +16,7 @@ import { momentInWords } from '../../report/story/words.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import { headlineOf, violationInWords } from '../../report/text/words.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
-import { explainFailure } from '../../sweep/explain/explain-failure.ts';
+import { explainFailure, hitsNodes } from '../../sweep/explain/explain-failure.ts';
 import { ExplainProgress } from '../../sweep/explain/progress.ts';
 import { type Reduced, shrinkWithin } from '../../sweep/explain/shrink-within.ts';
 import { TimedWorkers } from '../../sweep/explain/timed-workers.ts';
@@ -32,7 +32,7 @@ import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { keptTrial } from '../../sweep/results/result-folder.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
 import { describe } from '../../sweep/workers/describe.ts';
-import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
+import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { type Crew, Workers } from '../../sweep/workers/workers.ts';
 import { workersOf } from './hunt.ts';
 
@@ -191,7 +191,7 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
     {
       momentsUs: [...new Set(story.moments.map(({ atUs }) => atUs))],
       futures,
-      hitsNodes: record.faults.some(({ struck }) => struck.some(({ machine }) => isNode(machine))),
+      hitsNodes: hitsNodes(record),
       onStep: (step) => progress.step(step),
     },
   );
@@ -211,9 +211,6 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   const page = unwritten === null ? `report: ${join(folder, pageName)}` : `no report: ${unwritten}`;
   process.stdout.write(`${runs}; ${page}\n`);
 }
-
-/** A user's machine cannot have the name of a broker or controller. */
-const isNode = (machine: string): boolean => /^[bk]\d+$/.test(machine);
 
 function storyInWords(violation: ViolationReport, { moments, turn }: Story): string {
   const lines = moments.map((moment, at) => {

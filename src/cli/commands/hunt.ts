@@ -1,10 +1,10 @@
 /** `ordeal hunt`: searches for plans that fail, and keeps one of each distinct failure. */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { Tally } from '../../harness/search/coverage/tally.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Hunt } from '../../harness/search/hunt/hunt.ts';
 import { mostHuntSeed } from '../../harness/search/hunt/hunt.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
+import { tallyFor } from '../../kafka-suite/search/coverage/sorts.ts';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
 import { describeFailure, failureTable } from '../../report/terminal.ts';
@@ -29,7 +29,7 @@ import { type Alike, Failures } from '../../sweep/triage/failures.ts';
 import { type Settling, settle } from '../../sweep/triage/settle.ts';
 import { readStore, storeFolder } from '../../sweep/triage/store.ts';
 import { describe } from '../../sweep/workers/describe.ts';
-import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
+import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 
 export interface HuntFlags {
@@ -52,11 +52,11 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   const interrupt = interruption();
   interrupt.signal.addEventListener('abort', () => workers.kill());
   const quarry = new Quarry(flags.outputDir);
-  const tally = flags.coverage === true ? new Tally() : null;
   try {
     const asked = names.length > 0 ? names : usualSearch;
     const scenarios: DescribedScenario[] = [];
     for (const name of asked) scenarios.push(await describe(workers, name));
+    const tally = flags.coverage === true ? tallyFor(scenarios) : null;
     const byName = new Map(scenarios.map((one) => [one.name, one]));
     quarry.known = new Map(scenarios.map(({ name, asked }) => [name, asked]));
     const { trials: most, wallMs } = budget;
@@ -181,7 +181,7 @@ class Quarry {
     return this.#failures.all;
   }
 
-  get corpus(): readonly Plan[] {
+  get corpus(): readonly BasePlan[] {
     return this.#hunt?.corpus(mostInCorpus) ?? [];
   }
 

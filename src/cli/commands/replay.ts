@@ -1,8 +1,8 @@
 /** `ordeal replay`: one seed again, with its plan if one is given, and with the full trace. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { RunRecord } from '../../harness/run/result.ts';
 import type { TraceRecord } from '../../harness/trace/record.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { atSecond } from '../../report/format.ts';
 import { serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
@@ -31,9 +31,9 @@ import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
 import { describe } from '../../sweep/workers/describe.ts';
+import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import type { JobResult } from '../../sweep/workers/job.ts';
 import { unfinished } from '../../sweep/workers/sweep.ts';
-import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
 import type { Repetition } from '../../sweep/workers/verify.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 import { runUnderDebugger } from '../debug-session.ts';

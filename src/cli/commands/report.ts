@@ -1,7 +1,7 @@
 /** `ordeal report`: pages that tell why, of one trial's results or of a whole sweep's. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunRecord } from '../../harness/run/result.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { htmlReporter } from '../../report/html/sweep-page.ts';
 import { printable } from '../../report/printable.ts';
 import type { Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';

@@ -19,8 +19,8 @@ import { changeIn } from '../../sweep/run/watch.ts';
 import { scenarioFile, scenariosOfProject } from '../../sweep/scenarios.ts';
 import { isCheckout } from '../../sweep/self.ts';
 import { describe } from '../../sweep/workers/describe.ts';
+import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import type { JobResult } from '../../sweep/workers/job.ts';
-import type { DescribedScenario } from '../../sweep/workers/tasks.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 
 /** Runs and returns the exit code. Throws a UsageError. */

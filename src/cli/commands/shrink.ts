@@ -1,6 +1,7 @@
 /** `ordeal shrink`: the smallest plan that still breaks the same property in the same way. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
 import { counted, duration, grouped } from '../../report/format.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
@@ -17,6 +18,7 @@ import { parseCount, seedsOf } from '../../sweep/seeds.ts';
 import { shrinkingLine } from '../../sweep/shrink/progress.ts';
 import { regressionFile } from '../../sweep/shrink/regression-file.ts';
 import { type Shrunk, shrinkFailure } from '../../sweep/shrink/shrink-failure.ts';
+import { isKafkaPlan } from '../../sweep/systems.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 import { workersOf } from './hunt.ts';
@@ -104,10 +106,10 @@ function keeping(file: string): string {
 
 function sum({ before, plan, runs, wallMs, cut }: Shrunk): string {
   const faults = `${plan.faults.length} of ${counted(before.plan.faults.length, 'fault')}`;
-  const { script } = plan.workload;
-  const records = script === undefined ? 'all' : grouped(script.length);
-  const left =
-    plan.workload.producers === 0 ? '' : ` and ${records} of ${counted(before.records, 'record')}`;
+  const scripted = scriptedRecordsOf(plan);
+  const records = scripted === null ? 'all' : grouped(scripted);
+  const hasProducers = isKafkaPlan(plan) && plan.workload.producers > 0;
+  const left = hasProducers ? ` and ${records} of ${counted(before.records, 'record')}` : '';
   const early = cut ? '; a higher --runs or --budget may find a smaller plan' : '';
   return `shrunk to ${faults}${left}, in ${counted(runs, 'run')} and ${duration(wallMs)}${early}\n`;
 }

@@ -1,23 +1,17 @@
 /**
- * One cause breaks many properties: when records vanish, logs stop matching, high watermarks fall,
- * readers see other values at known offsets. A violation that follows from another of the same
- * partition is told with its cause and not beside it. What has no cause among the others stands for
- * itself.
+ * One cause often violates many properties. A violation that follows from another in the same scope
+ * is reported with its cause instead of separately.
  */
-
-import type { Violation } from '../../kafka-suite/checks/contract.ts';
-import { propertyOf } from '../../kafka-suite/checks/registry.ts';
-import type { OwnProperty } from './property.ts';
+import type { BaseViolation } from './check.ts';
 
 export function foldConsequences(
-  violations: readonly Violation[],
-  own: readonly OwnProperty[] = [],
-): Violation[] {
-  const causeOf = (violation: Violation): Violation | undefined => {
-    const causes = propertyOf(violation.property, own).follows ?? [];
-    for (const cause of causes) {
+  violations: readonly BaseViolation[],
+  causes: ReadonlyMap<string, readonly string[]>,
+): BaseViolation[] {
+  const causeOf = (violation: BaseViolation): BaseViolation | undefined => {
+    for (const cause of causes.get(violation.property) ?? []) {
       const found = violations.find(
-        (other) => other.property === cause && other.partition === violation.partition,
+        (other) => other.property === cause && other.scope === violation.scope,
       );
       if (found !== undefined) return found;
     }
@@ -32,9 +26,9 @@ export function foldConsequences(
 }
 
 function rootOf(
-  violation: Violation,
-  causeOf: (violation: Violation) => Violation | undefined,
-): Violation {
+  violation: BaseViolation,
+  causeOf: (violation: BaseViolation) => BaseViolation | undefined,
+): BaseViolation {
   const cause = causeOf(violation);
   return cause === undefined ? violation : rootOf(cause, causeOf);
 }

@@ -3,8 +3,9 @@
  * it needs of the budget. A fault strikes at a time or, with `when`, after something was seen.
  */
 import * as z from 'zod';
-import { apiByKey } from '../../kafka/protocol/apis.ts';
-import { whenSchema } from './trigger.ts';
+import { triggerSchemas } from './trigger.ts';
+
+const { whenSchema } = triggerSchemas(z.string().min(1).max(100), 'the name of an event');
 
 /** Half a day to begin in and half a day to last: chaos is over within a day of virtual time. */
 const time = z.int().min(0).max(43_200_000);
@@ -16,7 +17,7 @@ export const needsField = z
   })
   .default('nothing');
 
-export const commonFields = {
+export const baseFields = {
   /** Milliseconds since the chaos phase began. With `when`, the time at which the trigger is armed. */
   atMs: time.default(0),
   /** Injects the fault after an event instead of at a fixed time. */
@@ -34,22 +35,5 @@ export const commonFields = {
   needs: needsField,
 };
 
-export type CommonFields = typeof commonFields;
-
-/** As Kafka calls it: `Produce`, `OffsetCommit`. */
-export const apiName = z.enum([...apiByKey.values()].map(({ name }) => name));
-
-/** Words for effects that are counted by the name of an API. */
-export const wordsByApi = (words: (api: string) => string): Record<string, string> =>
-  Object.fromEntries(apiName.options.map((api) => [api, words(api)]));
-
-/** What is asked in every cluster, and changes something there. */
-export const askedEverywhere = [
-  'Produce',
-  'Fetch',
-  'AlterPartition',
-  'BrokerHeartbeat',
-  'BrokerRegistration',
-  'Vote',
-  'BeginQuorumEpoch',
-];
+/** A fault of any kind. The kind defines its other fields. */
+export type BaseFault = z.output<z.ZodObject<typeof baseFields>> & { readonly kind: string };

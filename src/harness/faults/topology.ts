@@ -1,20 +1,29 @@
-import type { Roster } from '../../kafka-suite/model/roster.ts';
+/** The machines of a trial, by what they do. */
+export interface Topology {
+  /** The machines of the system. Network partitions divide these. */
+  readonly nodes: readonly string[];
+  /** The nodes that clients connect to. */
+  readonly servers: readonly string[];
+  readonly clients: readonly string[];
+  /** The instances of each of the user's services. They are among the clients. */
+  readonly own: ReadonlyMap<string, readonly string[]>;
+}
 
 /** What a fault kind needs to know about a machine to decide whether it applies. */
 export interface MachineProfile {
   readonly name: string;
   /**
-   * `controller`: a dedicated one. `client`: a built-in client. `service`: one of the scenario's
-   * `machines`.
+   * `internal`: a node that serves no clients, such as a dedicated controller. `client`: a built-in
+   * client. `service`: one of the scenario's `machines`.
    */
-  readonly role: 'broker' | 'controller' | 'client' | 'service';
+  readonly role: 'server' | 'internal' | 'client' | 'service';
   /** All machines that run the same service, starting with this one. Otherwise only this one. */
   readonly instances: readonly string[];
 }
 
-export function profileOf(name: string, { brokers, nodes, own }: Roster): MachineProfile {
+export function profileOf(name: string, { servers, nodes, own }: Topology): MachineProfile {
   if (nodes.includes(name))
-    return { name, role: brokers.includes(name) ? 'broker' : 'controller', instances: [name] };
+    return { name, role: servers.includes(name) ? 'server' : 'internal', instances: [name] };
   const all = [...own.values()].find((machines) => machines.includes(name));
   if (all === undefined) return { name, role: 'client', instances: [name] };
   const at = all.indexOf(name);
@@ -22,4 +31,4 @@ export function profileOf(name: string, { brokers, nodes, own }: Roster): Machin
 }
 
 export const isNode = ({ role }: MachineProfile): boolean =>
-  role === 'broker' || role === 'controller';
+  role === 'server' || role === 'internal';

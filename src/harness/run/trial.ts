@@ -1,73 +1,168 @@
 /**
- * One trial: warm-up, chaos, healing, calm, final reading, verdict. Everything in it is decided by
- * scenario, seed and plan; the result and its digest are the same each time and on each runtime.
+ * The parts of one trial: its world, system, faults and checks. Constructing it validates the
+ * scenario and the plan, and runs nothing. Virtual time advances only through its methods.
  */
 
-import type { Scenario } from '../../kafka-suite/config/scenario.ts';
-import { EndsEarly, Experiment, type TrialOptions } from '../../kafka-suite/run/experiment.ts';
-import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
-import { conclude, type TrialOutcome } from './conclude.ts';
-import { Inconclusive, runPhases } from './phases.ts';
+import type { Micros } from '../../base/ids.ts';
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { EscapeError } from '../../sim/guard.ts';
+import { SimRandom } from '../../sim/random.ts';
+import type { DigestRecording } from '../../sim/trace.ts';
+import { World } from '../../sim/world.ts';
+import { Channel } from '../check/channel.ts';
+import { Judge } from '../check/judge.ts';
+import { converges, unhandledException } from '../check/properties.ts';
+import type { BaseFaultReport } from '../faults/executor.ts';
+import { FaultExecutor } from '../faults/executor.ts';
+import type { BasePlan } from '../scenario/plan.ts';
+import { planOfScenario } from '../scenario/regression.ts';
+import type { BaseScenario } from '../scenario/scenario.ts';
+import { latencyOf } from '../scenario/scenario.ts';
+import type { Running, System, TrialContext } from '../system.ts';
+import type { TrialOptions } from './options.ts';
 
-export type { TrialOptions, TrialOutcome };
+/** The trial ends here, and is judged by what is known: code threw, or enough was seen. */
+export class EndsEarly extends Error {}
 
-/**
- * Throws InvalidInputError for a plan that does not fit, and what the trial's own code threw: a bug
- * in us. What a node or a client threw breaks a property.
- */
-export async function runTrial(
-  scenario: Scenario,
-  seed: string,
-  options: TrialOptions = {},
-): Promise<TrialOutcome> {
-  const experiment = new Experiment(scenario, seed, options);
-  const endListening = experiment.listen();
-  try {
-    return conclude(experiment, await whyNotCarriedOut(experiment));
-  } finally {
-    endListening();
+/** How often a trial checks whether the system is healthy. */
+export const healthStepUs = secondsToMicros(0.5);
+
+export class Trial implements TrialContext {
+  readonly system: System;
+  readonly scenario: BaseScenario;
+  readonly seed: string;
+  readonly options: TrialOptions;
+  readonly world: World;
+  readonly digests: DigestRecording | null;
+  readonly #events = new Channel<Record<string, never>>();
+  readonly judge = new Judge(this.#events);
+  readonly report = this.judge.report;
+  readonly running: Running;
+  readonly faults: FaultExecutor;
+  readonly #times = { chaosUs: -1, healingUs: Infinity, calmUs: Infinity };
+  #plan: BasePlan;
+  #future: TrialOptions['future'];
+
+  constructor(system: System, scenario: BaseScenario, seed: string, options: TrialOptions = {}) {
+    system.validate(scenario);
+    const fixed = planOfScenario(scenario, system.planSchema);
+    // A regression keeps the randomness of the scenario in which its plan was found.
+    const worldSeed = `${fixed?.scenario ?? scenario.name}/${seed}`;
+    this.#plan =
+      options.plan ??
+      (fixed && { ...fixed, scenario: scenario.name, seed }) ??
+      system.generatePlan(scenario, seed, new SimRandom(worldSeed, 'plan/'));
+    this.system = system;
+    this.scenario = system.configure(scenario, this.#plan);
+    this.seed = seed;
+    this.options = options;
+    this.#future = options.future;
+    const { chance } = this.#plan;
+    this.world = new World({
+      seed: chance === undefined ? worldSeed : `${worldSeed}/${chance}`,
+      tieBreak: 'random',
+      splitWrites: true,
+      trace: options.trace ?? null,
+      network: { latency: latencyOf(this.scenario.network) },
+    });
+    this.digests = options.recordDigests === true ? this.world.recordDigests() : null;
+    this.running = system.create(this, options);
+    this.faults = new FaultExecutor(this.running.faults);
+    const trigger = (event: never): void => this.faults.observe(event);
+    this.#events.subscribe((kind) => (this.running.faults.canTrigger(kind) ? trigger : undefined));
+    for (const check of this.running.checks) this.judge.add(check);
+    options.watch?.(
+      () => this.world.now,
+      (reason) => this.world.end(reason),
+    );
   }
-}
 
-/**
- * Like `runTrial`, but a violation of a service names the lines of its code. They come from a second
- * run with instrumented code, so a trial that passes costs nothing extra.
- */
-export async function runLocated(
-  scenario: Scenario,
-  seed: string,
-  options: TrialOptions,
-): Promise<TrialOutcome> {
-  const outcome = await runTrial(scenario, seed, options);
-  const { result } = outcome;
-  const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
-  const isOfService = result.violations.some(({ evidence }) => evidence[0]?.is === 'service');
-  if (!hasCode || !isOfService) return outcome;
-  const again = { ...options, trace: null, coverage: null, recordDigests: false, callSites: true };
-  const { violations } = (await runTrial(scenario, seed, again).finally(stopTrackingSites)).result;
-  // A callback that keeps state, or a service that sends its stacks, can make it another run.
-  const factsOf = (all: typeof violations): string =>
-    JSON.stringify(all.map(({ property, at, about }) => [property, at, about.cause]));
-  if (factsOf(violations) !== factsOf(result.violations)) return outcome;
-  return { ...outcome, result: { ...result, violations } };
-}
+  get plan(): BasePlan {
+    return this.#plan;
+  }
 
-/**
- * Throws InvalidInputError for what only cluster and plan together tell, such as a target that
- * nobody can be. Runs nothing.
- */
-export function checkTrial(scenario: Scenario, seed: string, options: TrialOptions = {}): void {
-  new Experiment(scenario, seed, options);
-}
+  get times(): TrialContext['times'] {
+    return this.#times;
+  }
 
-/** Runs it; answers null where it could be carried out. */
-async function whyNotCarriedOut(experiment: Experiment): Promise<string | null> {
-  try {
-    await runPhases(experiment);
-    return null;
-  } catch (error) {
-    if (error instanceof Inconclusive) return error.message;
-    if (error instanceof EndsEarly) return null;
-    throw error;
+  /** Records manual faults in the plan. */
+  amend(plan: BasePlan): void {
+    this.#plan = plan;
+  }
+
+  markTime(name: keyof TrialContext['times']): void {
+    this.#times[name] = this.world.now;
+  }
+
+  channel<Events>(): Channel<Events> {
+    return this.#events as Channel<Events>;
+  }
+
+  faultReports(): BaseFaultReport[] {
+    return this.faults.reports();
+  }
+
+  /** Whether the trial has shown what it was run for. */
+  get isEnough(): boolean {
+    const { until = null } = this.options;
+    if (this.running.isHopeless?.() === true) return true;
+    if (until === null) return false;
+    return until === 'anything'
+      ? this.judge.hasFoundCause(this.scenario.mayBreak, this.world.now)
+      : this.judge.hasFound(until);
+  }
+
+  get #mayEndEarly(): boolean {
+    return (this.options.until ?? null) !== null || this.running.isHopeless !== undefined;
+  }
+
+  async runUntil(time: Micros): Promise<void> {
+    const future = this.#future ?? null;
+    if (future !== null && future.fromUs <= time) {
+      this.#future = null;
+      await this.runUntil(Math.max(future.fromUs, this.world.now));
+      this.world.random.reseed(future.seed);
+      this.faults.endAll();
+    }
+    if (!this.#mayEndEarly) await this.world.runUntil(time);
+    else await this.world.runWhile(() => !this.isEnough, time);
+    this.#endEarly();
+  }
+
+  async runWhile(condition: () => boolean, limit: Micros): Promise<void> {
+    const isWanted = this.#mayEndEarly ? () => condition() && !this.isEnough : condition;
+    await this.world.runWhile(isWanted, limit);
+    this.#endEarly();
+  }
+
+  async awaitHealth(since: string, onStep: () => void = () => {}): Promise<void> {
+    const { world, running } = this;
+    const { healWithinMs } = this.scenario.phases;
+    const deadline = world.now + msToMicros(healWithinMs);
+    while (running.whyUnhealthy() !== null && world.now < deadline) {
+      await this.runUntil(Math.min(deadline, world.now + healthStepUs));
+      onStep();
+    }
+    const left = running.whyUnhealthy();
+    if (left === null) return;
+    const about = { obstacle: `${healWithinMs} ms after ${since} ${left}` };
+    this.report(converges, { about, atUs: world.now, evidence: running.state() });
+  }
+
+  #endEarly(): void {
+    const { failure, failedOn, now: atUs } = this.world;
+    if (failure === null) {
+      if (this.isEnough) throw new EndsEarly();
+      return;
+    }
+    if (failedOn === null || this.#events.hasFailed || failure instanceof EscapeError) {
+      failure.message += ` (scenario ${this.scenario.name}, seed ${this.seed}, t=${atUs} us, event ${this.world.events})`;
+      throw failure;
+    }
+    const { name, message } = failure;
+    const about = { machine: failedOn, message: `${name}: ${message}` };
+    const thrown = { is: 'exception', atUs, machine: failedOn, name, message } as const;
+    this.report(unhandledException, { about, atUs, evidence: [thrown] });
+    throw new EndsEarly();
   }
 }

@@ -1,21 +1,16 @@
-/**
- * Scenarios that bring a plan: a failure that was found once, kept for good. Each of its trials
- * runs that plan, and under the plan's own seed everything happens as it did then.
- */
+/** A regression scenario has a fixed plan. With the plan's seed, it repeats the original failure. */
+import type * as z from 'zod';
+import { InvalidInputError } from './input-error.ts';
+import type { BasePlan } from './plan.ts';
+import { readPlanJson } from './plan.ts';
+import type { BaseScenario } from './scenario.ts';
 
-import { type Plan, storedPlanOf } from '../../kafka-suite/config/plan.ts';
-import { InvalidInputError, type Scenario } from '../../kafka-suite/config/scenario.ts';
-
-/** Null where the seed decides. Throws InvalidInputError for a plan that is none. */
-export function planOfScenario({ name, plan }: Scenario): Plan | null {
+/** Null if the seed generates the plan. Throws InvalidInputError for an invalid one. */
+export function planOfScenario({ name, plan }: BaseScenario, schema: z.ZodObject): BasePlan | null {
   if (plan === undefined) return null;
   try {
-    return storedPlanOf(plan, 'of the scenario').plan;
+    return readPlanJson(() => schema, plan, 'of the scenario').plan;
   } catch (error) {
     throw new InvalidInputError(`scenario "${name}": ${(error as Error).message}`);
   }
 }
-
-/** Whose chance a trial has: that of the scenario in which the plan was found, where it has one. */
-export const chanceOf = (scenario: Scenario, seed: string): string =>
-  `${planOfScenario(scenario)?.scenario ?? scenario.name}/${seed}`;

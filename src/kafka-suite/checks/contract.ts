@@ -4,7 +4,7 @@
  * broker.
  */
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
-import type { About, OwnProperty, Property } from '../../harness/check/property.ts';
+import type { About } from '../../harness/check/property.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { History } from '../history/history.ts';
 import type { DeposedLeaders } from '../model/deposed.ts';
@@ -12,6 +12,7 @@ import type { GroupLogs } from '../model/groups/group-logs.ts';
 import type { Handlers, Seen } from '../model/seen.ts';
 import type { VersionOrder } from '../model/version-order.ts';
 import type { Evidence } from './evidence.ts';
+import type { OwnProperty, Property } from './property.ts';
 import type { PropertyName } from './registry.ts';
 import type { DemandHandlers, ReceiptHandlers, StatementHandlers } from './requests.ts';
 

@@ -1,10 +1,9 @@
 /** The machines of a trial and the configuration of each node, as a scenario wants them. */
 import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
-import type { Cast } from '../../harness/faults/targets/target.ts';
 import type { Address } from '../../host/network.ts';
 import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
-import type { LatencyModel } from '../../sim/latency.ts';
 import { administratorName } from '../activities/registry.ts';
+import type { Cast } from '../faults/targets/target.ts';
 import type { Roster } from '../model/roster.ts';
 import { ownMachinesOf } from '../services/own-machines.ts';
 import { type GroupMember, membersOf } from './group.ts';
@@ -76,6 +75,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
     nodeOf: (machine) => ids.find((id) => machineOf(id) === machine) ?? noNode,
     roster: {
       brokers,
+      servers: brokers,
       nodes: [...brokers, ...separate],
       voters: controllerIds.map(machineOf),
       racks: racksOf(brokers, racks),
@@ -100,15 +100,6 @@ export function planCluster(scenario: Scenario): ClusterPlan {
     },
     bootstrap: brokers.map((host) => ({ host, port: brokerPort })),
   };
-}
-
-/** Of every link. */
-export function latencyOf({
-  latencyUs,
-  jitterUs,
-  tailPerMille,
-}: Scenario['network']): LatencyModel {
-  return { baseUs: latencyUs, jitterUs, tailUs: latencyUs * 10, tailPerMille };
 }
 
 const hasActivities = ({ activities }: Scenario): boolean => activities.script.length > 0;

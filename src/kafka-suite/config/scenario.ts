@@ -5,35 +5,31 @@
  * together stands in `relations.ts`.
  */
 import * as z from 'zod';
-import { isProperty, type OwnProperty } from '../../harness/check/property.ts';
-import { type AnyFaultKind, isFaultKind } from '../../harness/faults/kind.ts';
-import { issueInWords } from '../../harness/scenario/issue.ts';
+import { isProperty } from '../../harness/check/property.ts';
+import { isFaultKind } from '../../harness/faults/kind.ts';
+import {
+  dayMs,
+  namingFields,
+  networkSchema,
+  phasesSchema,
+  randomFaultsSchema,
+} from '../../harness/scenario/scenario.ts';
 import { activityKindNames, activitySchema } from '../activities/registry.ts';
 import type { Checker, OwnJudging } from '../checks/contract.ts';
+import type { OwnProperty } from '../checks/property.ts';
 import type { PropertyName } from '../checks/registry.ts';
+import type { AnyFaultKind } from '../faults/kind.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
 import { flowSchema } from '../services/flow/flow.ts';
 import { loadSchema } from '../services/load/load.ts';
 import { machinesSchema } from '../services/own-machines.ts';
-import { randomOrNone, resolveAliases, withSmallSegments } from './aliases.ts';
+import { randomOrNone, withSmallSegments } from './aliases.ts';
 import { promiseSchema } from './promises.ts';
-import { relationProblems } from './relations/relations.ts';
-import { withServiceDefaults } from './service-fields.ts';
 import { settingsSchema } from './settings.ts';
 import { sometimesSchema } from './sometimes.ts';
 import { type Workload, workloadSchema } from './workload.ts';
 
 export { type Workload, workloadSchema };
-
-/** Virtual time costs wall time: no part of a trial lasts longer than chaos, and that a day. */
-const dayMs = 86_400_000;
-/** What one phase beside chaos takes. */
-const hourMs = 3_600_000;
-/** As a fault's own times are bounded. */
-const halfDayMs = 43_200_000;
-/** From a loopback device to a way by several satellites. */
-const leastLatencyUs = 10;
-const mostLatencyUs = 10_000_000;
 
 export const clusterSchema = z.strictObject({
   /** The number of brokers, named `b1`, `b2`, …. */
@@ -62,28 +58,6 @@ export const topicSchema = z.strictObject({
   configs: z.record(z.string(), z.string()).overwrite(withSmallSegments).default({}),
 });
 
-export const phasesSchema = z.strictObject({
-  /** Time under load before the first fault. */
-  warmUpMs: z.int().min(0).max(hourMs).default(5_000),
-  /** Time during which faults are injected. */
-  chaosMs: z.int().min(0).max(dayMs).default(60_000),
-  /** The cluster must be healthy this long after the faults end. */
-  healWithinMs: z.int().min(1000).max(hourMs).default(60_000),
-  /** If true, producers send nothing while the cluster heals. */
-  healsIdle: z.boolean().default(false),
-  /** Time under load after the cluster is healthy again. */
-  calmMs: z.int().min(0).max(hourMs).default(5_000),
-});
-
-export const networkSchema = z.strictObject({
-  /** Base one-way latency in microseconds. */
-  latencyUs: z.int().min(leastLatencyUs).max(mostLatencyUs).default(300),
-  /** Random extra latency in microseconds. */
-  jitterUs: z.int().min(0).max(mostLatencyUs).default(200),
-  /** Messages per thousand that get a much longer delay. */
-  tailPerMille: z.int().min(0).max(1000).default(5),
-});
-
 /** Of ours or of the scenario's own; the latter only the scenario as a whole knows. */
 const kindNameSchema = z.string().min(1).max(100) as unknown as z.ZodType<
   FaultKindName,
@@ -99,20 +73,7 @@ const faultsSchema = z.strictObject({
   /** Faults that are injected in every trial. */
   script: z.array(faultSchema).max(1_000).default([]),
   /** Faults that each seed generates, with its own mix of the listed kinds. */
-  random: z
-    .strictObject({
-      /** Mean time between faults. */
-      everyMs: z.int().min(100).max(dayMs),
-      /** The fault kinds to choose from. */
-      kinds: z.array(kindNameSchema).min(1).max(100),
-      /** Allowed targets. Default: all kinds of target. */
-      targets: z.array(z.string().min(1).max(300)).min(1).max(100).optional(),
-      /** The shortest and the longest duration. */
-      durationMs: z
-        .tuple([z.int().min(0).max(halfDayMs), z.int().min(1).max(halfDayMs)])
-        .default([1_000, 12_000]),
-    })
-    .optional(),
+  random: randomFaultsSchema(kindNameSchema).optional(),
   /**
    * The service mix: faults aimed at the `machines` and at the leaders of the topics, about one
    * every `everyMs`. It is the default of a scenario with `load` and no `faults`.
@@ -158,13 +119,7 @@ const judgeSchema = z.strictObject({
 });
 
 export const scenarioSchema = z.strictObject({
-  /** Must equal the file name without its extension. It names the results directory. */
-  name: z
-    .string()
-    .max(100)
-    .regex(/^[a-z0-9-]+$/, 'lower case letters, digits and hyphens'),
-  /** What happens and what must hold. `ordeal list` shows the first sentence. */
-  description: z.string().min(10),
+  ...namingFields,
   /** Brokers, controllers and their settings. */
   cluster: clusterSchema.prefault({}),
   /** Topics that are created at the start. Default: `orders`. */
@@ -223,48 +178,3 @@ export const scenarioSchema = z.strictObject({
 export type Scenario = z.output<typeof scenarioSchema>;
 /** What a scenario file gives. `docs/reference/scenario.md` has the fields. */
 export type ScenarioInput = z.input<typeof scenarioSchema>;
-
-/** An invalid scenario or plan. The message names each invalid field. */
-export class InvalidInputError extends Error {
-  override readonly name = 'InvalidInputError';
-}
-
-/**
- * Validates a scenario and fills in its defaults. Throws InvalidInputError naming each invalid
- * field.
- */
-export function scenario(input: ScenarioInput): Scenario {
-  const parsed = scenarioSchema.safeParse(withServiceDefaults(input));
-  if (parsed.success) parsed.data = resolveAliases(parsed.data);
-  const problems = parsed.success
-    ? relationProblems(parsed.data)
-    : explain(parsed.error, input).split('; ');
-  if (problems.length > 0) {
-    throw new InvalidInputError(`scenario ${nameOf(input)}: ${problems.join('; ')}`);
-  }
-  return parsed.data!;
-}
-
-function nameOf(input: unknown): string {
-  const name = (input as { name?: unknown } | null)?.name;
-  return typeof name === 'string' ? `"${name}"` : '(without a name)';
-}
-
-/** `faults.script.0.atMs: expected int, not "soon"`, one part a field. */
-export function explain(error: Pick<z.ZodError, 'issues'>, input: unknown): string {
-  return error.issues
-    .map((issue) => {
-      const given = issue.path.reduce<unknown>(
-        (value, key) => (value as never)?.[key as never],
-        input,
-      );
-      const told = given === undefined || typeof given === 'object' ? '' : `, not ${shown(given)}`;
-      return `${issueInWords(issue)}${told}`;
-    })
-    .join('; ');
-}
-
-function shown(value: unknown): string {
-  const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
-}

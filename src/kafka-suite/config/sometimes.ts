@@ -3,7 +3,7 @@
  * `sometimes(name)`, or one that stands for a sight of the cluster, as triggers have them.
  */
 import * as z from 'zod';
-import { eventFields, triggerSchema, withStoredEvent } from '../../harness/faults/trigger.ts';
+import { eventFields, triggerSchema, withStoredEvent } from '../faults/trigger.ts';
 
 const nameSchema = z.string().min(1).max(200);
 

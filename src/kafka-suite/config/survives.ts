@@ -1,8 +1,8 @@
 /** Whether a configuration survives a fault of a plan: what may be drawn, and what may be left. */
-import type { AnyFaultKind } from '../../harness/faults/kind.ts';
-import type { Cast } from '../../harness/faults/targets/target.ts';
+import type { AnyFaultKind } from '../faults/kind.ts';
 import { kindOf } from '../faults/registry.ts';
 import { candidatesOf, meansMany } from '../faults/targets/registry.ts';
+import type { Cast } from '../faults/targets/target.ts';
 import { castOf } from './cluster.ts';
 import { beyondPromise, type Guarantees } from './guarantees.ts';
 import { guaranteesOf } from './guarantees-of.ts';

@@ -6,28 +6,21 @@
  */
 import type { NodeId } from '../../base/ids.ts';
 import { destroysData, type Harm } from '../../harness/faults/harm.ts';
-import type { AnyFaultKind } from '../../harness/faults/kind.ts';
+import type { FaultBudget, Skip } from '../../harness/faults/rules.ts';
 import { sparesVoter } from '../config/guarantees.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import type { Roster } from '../model/roster.ts';
 import type { Wholeness } from '../model/wholeness.ts';
-import type { Arena } from './arena.ts';
+import type { FaultContext } from './arena.ts';
+import type { AnyFaultKind } from './kind.ts';
 import { type Fault, kindOf } from './registry.ts';
-
-/** Why a fault is skipped. */
-export interface Skip {
-  /** Part of the digest, so its wording is fixed. */
-  readonly label: string;
-  /** What the user reads. */
-  readonly reason: string;
-}
 
 const overBudget = (label: string, reason: string = label): Skip => ({
   label: `beyond the budget while ${label}`,
   reason: `it would exceed the fault budget: ${reason}`,
 });
 
-export class Budget {
+export class Budget implements FaultBudget {
   readonly #wholeness: Wholeness;
   readonly #view: ClusterView;
   readonly #roster: Roster;
@@ -43,7 +36,7 @@ export class Budget {
 
   /** `kinds`: those that the scenario brings. */
   constructor(
-    { wholeness, view, roster }: Pick<Arena, 'wholeness' | 'view' | 'roster'>,
+    { wholeness, view, roster }: Pick<FaultContext, 'wholeness' | 'view' | 'roster'>,
     kinds: readonly AnyFaultKind[] = [],
   ) {
     this.#wholeness = wholeness;

@@ -1,39 +1,15 @@
 /**
  * All kinds of fault, and faults as data: the schema of a fault in a plan comes from the kinds. A
- * new kind is a file in `kinds/` and two lines here; a scenario brings kinds of its own, which have
+ * new kind is a file in `kinds/` and a line here; a scenario brings kinds of its own, which have
  * the same shape and are handed to whoever asks for one by its name.
  */
 import * as z from 'zod';
-import { commonFields } from '../../harness/faults/fields.ts';
-import type { AnyFaultKind } from '../../harness/faults/kind.ts';
-import { bridge } from '../../harness/faults/kinds/bridge.ts';
-import { clockDrift } from '../../harness/faults/kinds/clock-drift.ts';
-import { clockJump } from '../../harness/faults/kinds/clock-jump.ts';
-import { clog } from '../../harness/faults/kinds/clog.ts';
-import { crash } from '../../harness/faults/kinds/crash.ts';
-import { failedSync } from '../../harness/faults/kinds/failed-sync.ts';
-import { flappingLink } from '../../harness/faults/kinds/flapping-link.ts';
-import { fullDisk } from '../../harness/faults/kinds/full-disk.ts';
-import { ignoredSync } from '../../harness/faults/kinds/ignored-sync.ts';
-import { isolate } from '../../harness/faults/kinds/isolate.ts';
-import { cutLink, linkPartition } from '../../harness/faults/kinds/link-partition.ts';
-import { majorityRing } from '../../harness/faults/kinds/majority-ring.ts';
-import { oneWayPartition } from '../../harness/faults/kinds/one-way-partition.ts';
-import { pause } from '../../harness/faults/kinds/pause.ts';
-import { powerLoss } from '../../harness/faults/kinds/power-loss.ts';
-import { readError } from '../../harness/faults/kinds/read-error.ts';
-import { restart } from '../../harness/faults/kinds/restart.ts';
-import { rollingRestart } from '../../harness/faults/kinds/rolling-restart.ts';
-import { slowConnection } from '../../harness/faults/kinds/slow-connection.ts';
-import { slowDisk } from '../../harness/faults/kinds/slow-disk.ts';
-import { slowNetwork } from '../../harness/faults/kinds/slow-network.ts';
-import { slowStart } from '../../harness/faults/kinds/slow-start.ts';
-import { split } from '../../harness/faults/kinds/split.ts';
-import { stalledDisk } from '../../harness/faults/kinds/stalled-disk.ts';
-import { swizzle } from '../../harness/faults/kinds/swizzle.ts';
-import { wipe } from '../../harness/faults/kinds/wipe.ts';
-import { issueInWords } from '../../harness/scenario/issue.ts';
+import * as general from '../../harness/faults/general-kinds.ts';
+import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { storedName } from './aliases.ts';
+import { commonFields } from './fields.ts';
+import type { AnyFaultKind } from './kind.ts';
+import { onKafka } from './kind.ts';
 import { bitRot } from './kinds/bit-rot.ts';
 import { failedDirectory } from './kinds/failed-directory.ts';
 import { lateRequest } from './kinds/late-request.ts';
@@ -44,83 +20,53 @@ import { replacedDisk } from './kinds/replaced-disk.ts';
 import { stragglers } from './kinds/stragglers.ts';
 import { unreadableSector } from './kinds/unreadable-sector.ts';
 
+/** The order is part of what a seed generates. */
 const kinds = [
-  crash,
-  powerLoss,
-  pause,
-  restart,
-  wipe,
-  isolate,
-  linkPartition,
-  oneWayPartition,
-  split,
-  bridge,
-  majorityRing,
-  clog,
-  swizzle,
-  slowNetwork,
-  fullDisk,
-  slowDisk,
-  stalledDisk,
-  failedSync,
-  readError,
-  clockJump,
-  clockDrift,
+  onKafka(general.crash),
+  onKafka(general.powerLoss),
+  onKafka(general.pause),
+  onKafka(general.restart),
+  onKafka(general.wipe),
+  onKafka(general.isolate),
+  onKafka(general.linkPartition),
+  onKafka(general.oneWayPartition),
+  onKafka(general.split),
+  onKafka(general.bridge),
+  onKafka(general.majorityRing),
+  onKafka(general.clog),
+  onKafka(general.swizzle),
+  onKafka(general.slowNetwork),
+  onKafka(general.fullDisk),
+  onKafka(general.slowDisk),
+  onKafka(general.stalledDisk),
+  onKafka(general.failedSync),
+  onKafka(general.readError),
+  onKafka(general.clockJump),
+  onKafka(general.clockDrift),
   lostResponse,
   lateRequest,
   stragglers,
-  slowConnection,
-  flappingLink,
-  rollingRestart,
+  onKafka(general.slowConnection),
+  onKafka(general.flappingLink),
+  onKafka(general.rollingRestart),
   reconfigure,
   replacedDisk,
-  slowStart,
+  onKafka(general.slowStart),
   bitRot,
   misdirectedWrite,
   unreadableSector,
   failedDirectory,
-  ignoredSync,
+  onKafka(general.ignoredSync),
 ] as const;
 
-const stockSchema = z.discriminatedUnion('kind', [
-  crash.schema,
-  powerLoss.schema,
-  pause.schema,
-  restart.schema,
-  wipe.schema,
-  isolate.schema,
-  linkPartition.schema,
-  cutLink.schema,
-  oneWayPartition.schema,
-  split.schema,
-  bridge.schema,
-  majorityRing.schema,
-  clog.schema,
-  swizzle.schema,
-  slowNetwork.schema,
-  fullDisk.schema,
-  slowDisk.schema,
-  stalledDisk.schema,
-  failedSync.schema,
-  readError.schema,
-  clockJump.schema,
-  clockDrift.schema,
-  lostResponse.schema,
-  lostAnswer.schema,
-  lateRequest.schema,
-  stragglers.schema,
-  slowConnection.schema,
-  flappingLink.schema,
-  rollingRestart.schema,
-  reconfigure.schema,
-  replacedDisk.schema,
-  slowStart.schema,
-  bitRot.schema,
-  misdirectedWrite.schema,
-  unreadableSector.schema,
-  failedDirectory.schema,
-  ignoredSync.schema,
-]);
+const withAliases = [...kinds, onKafka(general.cutLink), lostAnswer] as const;
+
+type Schema = (typeof withAliases)[number]['schema'];
+
+const stockSchema = z.discriminatedUnion(
+  'kind',
+  withAliases.map(({ schema }) => schema) as [Schema, ...Schema[]],
+);
 
 /** A fault in a plan. The fault reference lists the kinds and their parameters. */
 export type Fault = z.output<typeof stockSchema>;
@@ -137,9 +83,7 @@ export const drawnKindNames: readonly FaultKindName[] = faultKindNames.filter(
   (_, at) => kinds[at]!.notDrawn === undefined,
 );
 
-const byName = new Map<string, AnyFaultKind>(
-  [...kinds, cutLink, lostAnswer].map((kind) => [kind.name, kind]),
-);
+const byName = new Map<string, AnyFaultKind>(withAliases.map((kind) => [kind.name, kind]));
 
 /** Current and former names. */
 export const acceptedKindNames: readonly string[] = [...byName.keys()];

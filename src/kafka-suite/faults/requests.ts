@@ -1,6 +1,6 @@
 import type { Host } from '../../host/host.ts';
 import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
-import { showAnswered } from '../../kafka/rpc/tap.ts';
+import { showAnswered, tapOf } from '../../kafka/rpc/tap.ts';
 import type { Roster } from '../model/roster.ts';
 
 /** A request that a node has read and not taken up yet. */
@@ -61,7 +61,11 @@ export function catchRequestsOf(
 export function unanswered({ host, request }: Arrival, end: () => void = () => {}): Request {
   const { api, version, correlationId, body, session } = request;
   const respond = (answer: unknown): void => {
-    showAnswered({ machine: host.machine, peer: session.peer, isClosed: true }, request, answer);
+    showAnswered(
+      { machine: host.machine, peer: session.peer, tap: tapOf(host), isClosed: true },
+      request,
+      answer,
+    );
     end();
   };
   const ends = { respond, respondNothing: end, disconnect: end };

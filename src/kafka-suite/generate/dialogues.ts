@@ -4,11 +4,11 @@
  * others strike at the steps that follow from that.
  */
 import { drawOne } from '../../base/draw.ts';
-import type { AnyFaultKind } from '../../harness/faults/kind.ts';
-import type { Trigger } from '../../harness/faults/trigger.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type GroupProtocol, groupsOf, type HasGroups } from '../config/group.ts';
+import type { AnyFaultKind } from '../faults/kind.ts';
 import { type SightName, sightOf } from '../faults/sights.ts';
+import type { Trigger } from '../faults/trigger.ts';
 import type { Roster } from '../model/roster.ts';
 
 export interface Dialogue {

@@ -8,21 +8,22 @@
  */
 import { drawOne } from '../../base/draw.ts';
 import { destroysData } from '../../harness/faults/harm.ts';
-import type { AnyFaultKind } from '../../harness/faults/kind.ts';
-import { unsupportedPair } from '../../harness/faults/placement.ts';
-import type { Cast } from '../../harness/faults/targets/target.ts';
-import type { Trigger } from '../../harness/faults/trigger.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { RandomSource, RandomStream } from '../../host/random.ts';
 import { castOf } from '../config/cluster.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import { consequencesOf, guaranteesOf } from '../config/guarantees-of.ts';
 import type { Plan } from '../config/plan.ts';
-import { InvalidInputError, type Scenario } from '../config/scenario.ts';
+import type { Scenario } from '../config/scenario.ts';
 import { beyondBudget, concernsNodes } from '../config/survives.ts';
 import { findsDamage, mostScrubIntervalMs } from '../faults/damage.ts';
+import type { AnyFaultKind } from '../faults/kind.ts';
+import { unsupportedPair } from '../faults/placement.ts';
 import { type Fault, type FaultKindName, kindOf } from '../faults/registry.ts';
 import { sightOf, sightsOf } from '../faults/sights.ts';
 import { candidatesOf, meansMany, targetKinds } from '../faults/targets/registry.ts';
+import type { Cast } from '../faults/targets/target.ts';
+import type { Trigger } from '../faults/trigger.ts';
 import { drawActivities } from './activities.ts';
 import { withCleanup } from './cleanup.ts';
 import {

@@ -3,9 +3,9 @@
  * topic spares, no more voters than leave a majority. Half of the seeds have none.
  */
 import { drawOne } from '../../base/draw.ts';
-import type { Cast } from '../../harness/faults/targets/target.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type Guarantees, sparesVoter } from '../config/guarantees.ts';
+import type { Cast } from '../faults/targets/target.ts';
 
 const mostDown = 3;
 

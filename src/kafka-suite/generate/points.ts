@@ -4,10 +4,8 @@
  */
 import * as z from 'zod';
 import { drawOne } from '../../base/draw.ts';
-import { msToMicros } from '../../base/time.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type KafkaPoint, kafkaPoints } from '../../kafka/points.ts';
-import type { PointSetting } from '../../sim/points.ts';
 import { groupsOf } from '../config/group.ts';
 import { hasTransactions, type Workload } from '../config/workload.ts';
 
@@ -101,16 +99,6 @@ export function redrawPoints(
   if (points === undefined) return undefined;
   const machines = points.flatMap(({ machine }) => machine ?? []);
   return drawActive(machines, workload, random);
-}
-
-/** As the world takes them. */
-export function pointSettings(points: readonly PlannedPoint[]): PointSetting[] {
-  return points.map(({ longestMs, machine, ...point }) => ({
-    ...point,
-    ...(machine === undefined ? {} : { machine }),
-    minUs: 0,
-    maxUs: msToMicros(longestMs),
-  }));
 }
 
 /** Points on machines that the cluster does not have. */

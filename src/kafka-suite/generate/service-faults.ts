@@ -4,10 +4,10 @@
  * brokers fail one at a time, and in ways that destroy no data.
  */
 import { drawOne } from '../../base/draw.ts';
-import type { Cast } from '../../harness/faults/targets/target.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { type Fault, type FaultInput, faultSchema } from '../faults/registry.ts';
+import type { Cast } from '../faults/targets/target.ts';
 
 interface Choices {
   readonly random: RandomStream;

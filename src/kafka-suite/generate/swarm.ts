@@ -4,18 +4,12 @@
  * short and few. What a draw promises follows from the table of guarantees, as for any other.
  */
 import { drawOne } from '../../base/draw.ts';
+import { latencyOf, networkSchema, phasesSchema } from '../../harness/scenario/scenario.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { defaultBatchBytes } from '../../kafka/client/produce/producer-types.ts';
 import { meanLatencyUs } from '../../sim/latency.ts';
-import { latencyOf } from '../config/cluster.ts';
 import type { Configuration } from '../config/plan.ts';
-import {
-  clusterSchema,
-  networkSchema,
-  phasesSchema,
-  topicSchema,
-  workloadSchema,
-} from '../config/scenario.ts';
+import { clusterSchema, topicSchema, workloadSchema } from '../config/scenario.ts';
 
 /** Whether a quorum with short time-outs still agrees, and records do not queue for seconds. */
 export function isFastNetwork({ latencyUs, jitterUs }: Configuration['network']): boolean {

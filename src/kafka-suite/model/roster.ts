@@ -1,20 +1,16 @@
 import type { NodeId } from '../../base/ids.ts';
+import type { Topology } from '../../harness/faults/topology.ts';
 
 /** Names of the machines of a trial, and which node runs on which. */
-export interface Roster {
+export interface Roster extends Topology {
   readonly brokers: readonly string[];
-  /** Brokers and controllers, each once. */
-  readonly nodes: readonly string[];
   /** Those whose votes make the quorum; a broker may be one. */
   readonly voters: readonly string[];
-  readonly clients: readonly string[];
   /** The brokers of each rack, by its name. */
   readonly racks: ReadonlyMap<string, readonly string[]>;
   /** The machines of each consumer group's members, by its name. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** Clients that write transactions, under ids called as they are. */
   readonly transactional: readonly string[];
-  /** Machines of the scenario's own, by what they run; they are among the clients. */
-  readonly own: ReadonlyMap<string, readonly string[]>;
   machineOf(node: NodeId): string;
 }

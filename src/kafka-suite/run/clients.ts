@@ -2,6 +2,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { administratorName } from '../activities/registry.ts';
+import { onForeignExit } from '../checks/services/exits.ts';
 import { membersOf, resultTopics } from '../config/group.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { isolationOf, mostBackWithIds, producerWorkload } from '../config/workload.ts';
@@ -52,7 +53,7 @@ export async function startClients(experiment: Experiment, orders: Orders): Prom
       active: share(name),
     };
     const program = foreign?.producer(role) ?? producerProgram(role);
-    const onExit = foreign === null ? undefined : experiment.onForeignExit(name);
+    const onExit = foreign === null ? undefined : onForeignExit(experiment, name);
     arena.supervisor.run(world.addMachine(name), program, onExit);
   }
   for (let index = 1; index <= plan.workload.consumers; index++) {
@@ -110,7 +111,7 @@ function startMembers(
       history.abandonPending(producer, world.now);
       history.transactions.abandon(member.machine, world.now);
     };
-    const onExit = foreign === null ? undefined : experiment.onForeignExit(member.machine);
+    const onExit = foreign === null ? undefined : onForeignExit(experiment, member.machine);
     arena.supervisor.run(machine, program, onExit);
   }
 }

@@ -4,10 +4,11 @@
  */
 
 import { microsToMs } from '../../base/time.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Program } from '../../host/host.ts';
 import { resolve } from '../../node-runtime/loader/resolve.ts';
 import type { GroupMember } from '../config/group.ts';
-import { InvalidInputError, type Scenario } from '../config/scenario.ts';
+import type { Scenario } from '../config/scenario.ts';
 import { foreignClients, type Workload } from '../config/workload.ts';
 import type { ProducerRole } from '../workload/producer.ts';
 import { MemberRecorder, sendRecorder } from '../workload/workload-module.ts';

@@ -7,15 +7,15 @@ import { loadMachine } from '../services/load/load.ts';
 import { Observer } from '../services/observe/observer.ts';
 import { ownMachinesOf } from '../services/own-machines.ts';
 import { Services } from '../services/services.ts';
-import type { Experiment } from './experiment.ts';
+import type { Setting } from './experiment.ts';
 
-export function observerOf(experiment: Experiment): Observer {
-  const { world, history, judge, view, cluster, scenario, guarantees } = experiment;
+export function observerOf(experiment: Setting): Observer {
+  const { world, history, model, view, cluster, scenario, guarantees } = experiment;
   const { numPartitions, autoCreateTopicsEnable } = cluster.nodes[0]!.config.settings;
   const own = [...ownMachinesOf(scenario).values()].flat();
   return new Observer({
     ...{ world, history, view, guarantees, numPartitions, autoCreateTopicsEnable },
-    logs: judge.logs,
+    logs: model.logs,
     nodes: new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId])),
     workload: cluster.roster.clients.filter((name) => !own.includes(name)),
     own: scenario.load.length > 0 ? [...own, loadMachine] : own,
@@ -24,36 +24,43 @@ export function observerOf(experiment: Experiment): Observer {
 }
 
 /** Null for a scenario without `machines`, `load` or `expect`. */
-export function servicesOf(experiment: Experiment, sourceRoot: string | null): Services | null {
-  const { scenario, history, observer, judge, world } = experiment;
+export function servicesOf(
+  experiment: Setting,
+  observer: Observer,
+  sourceRoot: string | null,
+): Services | null {
+  const { scenario, history, model, report, world } = experiment;
   if (!hasServices(scenario)) return null;
   const { machines, load, expect: flows, mayBreak } = scenario;
   const context = {
     ...{ machines, history, observer, sourceRoot },
     guarantees: experiment.guarantees,
-    findings: new Findings(judge.report, machines, mayBreak),
+    findings: new Findings(report, machines, mayBreak),
     reports: [],
     now: () => world.now,
     disturbances: (fromUs: Micros, toUs: Micros) =>
       disturbancesOf(experiment).filter((one) => one.fromUs <= toUs && one.toUs >= fromUs),
     committedOffset: (group: string, partition: string) =>
-      judge.groups.find(group)?.offsets.get(partition)?.observation.offset ?? -1,
+      model.groups.find(group)?.offsets.get(partition)?.observation.offset ?? -1,
   };
   return new Services(context, { instances: ownMachinesOf(scenario), load, flows });
 }
 
 /** Only what has had an effect by now. A fault on a built-in client disturbs no service. */
-function disturbancesOf(experiment: Experiment): Disturbance[] {
-  const { faults, plan, cluster, history, healingUs, calmUs, world } = experiment;
+function disturbancesOf(experiment: Setting): Disturbance[] {
+  const { plan, cluster, history, times, world } = experiment;
+  const { healingUs, calmUs } = times;
   const { nodes, own } = cluster.roster;
   const relevant = new Set([...nodes, ...[...own.values()].flat()]);
-  const all = faults.reports().flatMap(({ id, kind, at, struck, tookEffect }): Disturbance[] => {
-    const machines = struck.map(({ machine }) => machine).filter((name) => relevant.has(name));
-    if (!tookEffect || machines.length === 0) return [];
-    const fromUs = msToMicros(at);
-    const toUs = Math.min(fromUs + msToMicros(plan.faults[id]!.durationMs), healingUs);
-    return [{ kind, machines, fromUs, toUs }];
-  });
+  const all = experiment
+    .faultReports()
+    .flatMap(({ id, kind, at, struck, tookEffect }): Disturbance[] => {
+      const machines = struck.map(({ machine }) => machine).filter((name) => relevant.has(name));
+      if (!tookEffect || machines.length === 0) return [];
+      const fromUs = msToMicros(at);
+      const toUs = Math.min(fromUs + msToMicros(plan.faults[id]!.durationMs), healingUs);
+      return [{ kind, machines, fromUs, toUs }];
+    });
   for (const { kind, by, change, invokedUs, completedUs } of history.operations.all) {
     const toUs = completedUs < 0 ? world.now : completedUs;
     if (change !== null) all.push({ kind, machines: [by], fromUs: invokedUs, toUs });

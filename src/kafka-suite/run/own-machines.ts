@@ -4,10 +4,12 @@
  */
 import { sometimes } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Program } from '../../host/host.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import type { Machine } from '../../sim/machine.ts';
-import { InvalidInputError, type Scenario } from '../config/scenario.ts';
+import { onForeignExit } from '../checks/services/exits.ts';
+import type { Scenario } from '../config/scenario.ts';
 import type { ProcessEvent } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
 import { probeOf } from '../services/observe/code-log.ts';
@@ -46,8 +48,8 @@ export async function startOwnMachines(
 
 /** A process that hangs is a violation only if `isHealthy`. */
 export async function stopOwnMachines(experiment: Experiment, isHealthy: boolean): Promise<void> {
-  const { scenario, world, arena } = experiment;
-  experiment.finalStop = isHealthy ? 'checked' : 'unchecked';
+  const { scenario, world, arena, services } = experiment;
+  if (services !== null) services.finalStop = isHealthy ? 'checked' : 'unchecked';
   for (const [service, names] of ownMachinesOf(scenario)) {
     const machines = names.map((name) => world.machine(name));
     for (const machine of machines) {
@@ -94,7 +96,7 @@ class Instance {
       if (this.#current?.end === null) this.#ends(null, 'killed');
     };
     const program = this.#watched(await this.#program(instance));
-    const onExit = experiment.onForeignExit(machine.name);
+    const onExit = onForeignExit(experiment, machine.name);
     arena.supervisor.run(machine, program, (code, reason) => {
       onExit(code, reason);
       const exited = experiment.observer.processes.on(machine.name).findLast(({ end }) => end)!;
@@ -151,7 +153,7 @@ class Instance {
     this.#record('sigterm');
     world.schedule(msToMicros(stopWithinMs), `end of grace period of ${machine.name}`, () => {
       if (stopping.end !== null) return;
-      const { finalStop } = experiment;
+      const { finalStop } = services;
       if (finalStop !== 'unchecked') services.notStopped(stopping, finalStop === 'checked');
       const reason = `killed: it had not ended ${stopWithinMs / 1000} s after SIGTERM`;
       world.note('process ended', `${machine.name} ${reason}`);

@@ -1,21 +1,16 @@
 /** Settings that Kafka offers against a loss or a repetition: what a failure may have needed. */
+
+import type { SettingChange } from '../../harness/search/rules.ts';
 import type { Plan } from '../config/plan.ts';
 import { hasTransactions } from '../config/workload.ts';
-
-export interface SettingChange {
-  readonly setting: string;
-  readonly from: string;
-  readonly to: string;
-  readonly plan: Plan;
-}
 
 /**
  * Leaves out what cannot be a cause: settings of built-in clients that do not run, and a topic's
  * durability if only a user's machines run and fail. Those change timing, and hide failures by luck.
  */
-export function saferSettings(plan: Plan, hitsNodes: boolean): SettingChange[] {
+export function saferSettings(plan: Plan, hitsNodes: boolean): SettingChange<Plan>[] {
   const { workload, topics = [] } = plan;
-  const changes: SettingChange[] = [];
+  const changes: SettingChange<Plan>[] = [];
   const ofWorkload = (setting: string, from: string, to: string, change: object): void => {
     const each = workload.each?.map((one) => ({ ...one, ...pick(one, change) }));
     const changed = { ...workload, ...change, ...(each && { each }) };

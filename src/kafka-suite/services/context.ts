@@ -1,7 +1,8 @@
 /** What the checks of services are given, and how they report. */
 import type { Micros, Offset } from '../../base/ids.ts';
-import type { About, Property } from '../../harness/check/property.ts';
+import type { About } from '../../harness/check/property.ts';
 import type { Report } from '../checks/contract.ts';
+import type { Property } from '../checks/property.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { History } from '../history/history.ts';
 import type { EventOrigin } from '../history/observed.ts';

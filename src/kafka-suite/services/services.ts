@@ -44,6 +44,8 @@ const fencedWithinUs = secondsToMicros(10);
 const exitsAgainWithinUs = secondsToMicros(30);
 
 export class Services {
+  /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
+  finalStop: 'checked' | 'unchecked' | null = null;
   readonly context: ServiceContext;
   readonly flows: readonly FlowCheck[];
   readonly load = new LoadState();

@@ -36,7 +36,7 @@ export function startListener(
   const handle = (request: Request): void => {
     const api = byKey.get(request.api.key);
     assert(api !== undefined, 'a server passes on only what is served');
-    showTakenUp(host.machine, request);
+    showTakenUp(host, request);
     api.handle(request);
   };
   return startServer(

@@ -17,7 +17,7 @@ import { decodeResponse, encodeRequest } from '../protocol/message.ts';
 import type { Api, RequestInput } from '../protocol/schema.ts';
 import type { Channel, ChannelOptions, OnResponse, RpcFailure } from './contract.ts';
 import { FrameSplitter } from './framing.ts';
-import { showSent, showTimedOut, tell } from './tap.ts';
+import { type RpcTap, showSent, showTimedOut, tapOf, tell } from './tap.ts';
 
 /** Far beyond fetch.max.bytes; what claims to be longer is no answer. */
 const maxResponseBytes = 256 * 1024 * 1024;
@@ -56,6 +56,10 @@ class ConnectionChannel implements Channel {
     this.address = address;
     this.peer = `${address.host}:${address.port}`;
     this.#options = options;
+  }
+
+  get tap(): RpcTap | undefined {
+    return tapOf(this.#host);
   }
 
   get machine(): string {

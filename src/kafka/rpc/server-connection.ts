@@ -29,7 +29,7 @@ import type { ServerOptions } from './contract.ts';
 import { FrameSplitter } from './framing.ts';
 import { ServerRequest } from './server-request.ts';
 import { ConnectionSession } from './session.ts';
-import { tell } from './tap.ts';
+import { type RpcTap, tapOf, tell } from './tap.ts';
 
 interface Frame {
   readonly bytes: Uint8Array;
@@ -122,6 +122,10 @@ export class ServerConnection implements ConnectionHandler, Reader {
       `holds ${this.#heldBytes} bytes of a request and does not end it, while others wait`,
     );
     this.close();
+  }
+
+  get tap(): RpcTap | undefined {
+    return tapOf(this.#host);
   }
 
   get machine(): string {

@@ -11,12 +11,11 @@ import type { Api } from '../protocol/schema.ts';
 import type { Request } from './contract.ts';
 import { errorAnswer } from './error-answers.ts';
 import type { Session } from './session.ts';
+import type { End } from './tap.ts';
 import { showAnswered, tell } from './tap.ts';
 
 /** Where a request came from and its answer goes. */
-export interface Origin {
-  readonly machine: string;
-  readonly peer: string;
+export interface Origin extends End {
   readonly session: Session;
   readonly isClosed: boolean;
   /** Called once per request: its frame, or null where there is no answer. */

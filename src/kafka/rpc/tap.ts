@@ -3,6 +3,8 @@
  * connection. Nobody listens outside a traced or counted trial; then a request costs a comparison.
  * Listening changes nothing.
  */
+
+import type { Host } from '../../host/host.ts';
 import { errorCode, errorName } from '../protocol/errors.ts';
 import type { Request, RpcFailure } from './contract.ts';
 
@@ -27,18 +29,6 @@ export interface RpcEvent {
   readonly failure: RpcFailure | null;
 }
 
-export type OnRpc = (event: RpcEvent) => void;
-
-let listener: OnRpc | null = null;
-
-/** Has everything told from now on; returns what ends it. */
-export function listenToRpc(onRpc: OnRpc): () => void {
-  listener = onRpc;
-  return () => {
-    if (listener === onRpc) listener = null;
-  };
-}
-
 /** One end of an exchange, as both sides know it. */
 interface Exchange {
   readonly api: { readonly name: string };
@@ -46,9 +36,10 @@ interface Exchange {
   readonly correlationId: number;
 }
 
-interface End {
+export interface End {
   readonly machine: string;
   readonly peer: string;
+  readonly tap: RpcTap | undefined;
 }
 
 /** `answer`: its body, searched for error codes only where somebody listens. */
@@ -59,11 +50,12 @@ export function tell(
   answer: unknown = null,
   failure: RpcFailure | null = null,
 ): void {
-  if (listener === null) return;
-  const { machine, peer } = end;
+  const { machine, peer, tap } = end;
+  if (tap === undefined || tap.listeners.size === 0) return;
   const { api, version, correlationId } = exchange;
   const errors = errorsIn(answer);
-  listener({ step, machine, peer, api: api.name, version, correlationId, errors, failure });
+  for (const listener of tap.listeners)
+    listener({ step, machine, peer, api: api.name, version, correlationId, errors, failure });
 }
 
 /** All error codes of an answer, wherever its API has them, by name. */
@@ -93,7 +85,7 @@ function collect(value: unknown, found: Set<number>): void {
 }
 
 /** What is said over a connection, whole: a request as it is sent, or answered. */
-export interface Said extends End {
+export interface Said extends Omit<End, 'tap'> {
   readonly request: unknown;
   /** Null of a request that is sent, or taken up. */
   readonly answer: unknown;
@@ -103,52 +95,47 @@ export interface Said extends End {
   readonly correlationId?: number;
 }
 
-type Readers = ReadonlyMap<string, (said: Said) => void>;
+type Readers = Map<string, (said: Said) => void>;
 
-let onSent: Readers | null = null;
-let onTakenUp: Readers | null = null;
-let onAnswered: Readers | null = null;
-let onTimedOut: Readers | null = null;
-
-/**
- * Shows requests and answers of these APIs, by name, as they are written, when a server takes a
- * request up, and when one that was sent is given up for its time-out; returns what ends it.
- */
-export function readAll(
-  readers: Record<'sent' | 'takenUp' | 'answered' | 'timedOut', Readers>,
-): () => void {
-  onSent = readers.sent;
-  onTakenUp = readers.takenUp;
-  onAnswered = readers.answered;
-  onTimedOut = readers.timedOut;
-  return () => {
-    onSent = null;
-    onTakenUp = null;
-    onAnswered = null;
-    onTimedOut = null;
-  };
+/** The `tap` of the hosts of a trial. */
+export class RpcTap {
+  /** Each gets every step of every exchange. */
+  readonly listeners = new Set<(event: RpcEvent) => void>();
+  /** Readers of whole requests and responses, by API name. */
+  readonly sent: Readers = new Map();
+  readonly takenUp: Readers = new Map();
+  readonly answered: Readers = new Map();
+  readonly timedOut: Readers = new Map();
 }
 
+export const tapOf = (host: Host): RpcTap | undefined => host.tap as RpcTap | undefined;
+
 export function showSent(end: End, api: { readonly name: string }, request: unknown): void {
-  onSent?.get(api.name)?.({ machine: end.machine, peer: end.peer, request, answer: null });
+  end.tap?.sent.get(api.name)?.({ machine: end.machine, peer: end.peer, request, answer: null });
 }
 
 /** Its handler gets it now, however long a fault held it. Its answer is shown with this body. */
-export function showTakenUp(machine: string, request: Request): void {
+export function showTakenUp(host: Host, request: Request): void {
   const { api, body, correlationId, session } = request;
   const { peer } = session;
-  onTakenUp?.get(api.name)?.({ machine, peer, request: body, answer: null, correlationId });
+  tapOf(host)?.takenUp.get(api.name)?.({
+    machine: host.machine,
+    peer,
+    request: body,
+    answer: null,
+    correlationId,
+  });
 }
 
 /** The request itself is not kept. */
-export function showTimedOut({ machine, peer }: End, api: { readonly name: string }): void {
-  onTimedOut?.get(api.name)?.({ machine, peer, request: null, answer: null });
+export function showTimedOut({ machine, peer, tap }: End, api: { readonly name: string }): void {
+  tap?.timedOut.get(api.name)?.({ machine, peer, request: null, answer: null });
 }
 
 export function showAnswered(
-  { machine, peer, isClosed }: End & { readonly isClosed: boolean },
+  { machine, peer, tap, isClosed }: End & { readonly isClosed: boolean },
   { api, body, correlationId }: Pick<Request, 'api' | 'body' | 'correlationId'>,
   answer: unknown,
 ): void {
-  onAnswered?.get(api.name)?.({ machine, peer, request: body, answer, isClosed, correlationId });
+  tap?.answered.get(api.name)?.({ machine, peer, request: body, answer, isClosed, correlationId });
 }

@@ -4,8 +4,8 @@
  * these.
  */
 import * as z from 'zod';
-import { issueInWords } from '../../harness/scenario/issue.ts';
-import { planVersion } from '../../kafka-suite/config/plan.ts';
+import { issueInWords } from '../../harness/scenario/input-error.ts';
+import { planVersion } from '../../harness/scenario/plan.ts';
 import { conditionSchema } from '../condition.ts';
 import { liveFaultSchema, simulationOnly } from '../faults/registry.ts';
 import type { LiveCluster } from '../live-cluster.ts';

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import { issueInWords } from '../../harness/scenario/issue.ts';
+import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { RefusalError } from '../../kafka/refusal.ts';
 import { replaceFileSync } from '../../real/replace-file.ts';
 import { formatFileName, parseDataFormat } from './format.ts';

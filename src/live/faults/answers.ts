@@ -1,11 +1,11 @@
 /** Faults of single responses, which show how a client handles an unknown or failed outcome. */
 import * as z from 'zod';
-import { apiName } from '../../harness/faults/fields.ts';
 import type { ActiveFault } from '../../harness/faults/kind.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
+import { apiName } from '../../kafka-suite/faults/fields.ts';
 import * as simulated from '../../kafka-suite/faults/kinds/lost-response.ts';
 import type { Peers } from '../node/orders.ts';
-import { type Arena, together } from './arena.ts';
+import { type FaultContext, together } from './arena.ts';
 import { ordered } from './connections.ts';
 import { asInTrial, liveKind, type Struck } from './kind.ts';
 
@@ -27,7 +27,7 @@ function lose(
   fault: { readonly api?: string | undefined; readonly to: string },
   times: number,
   struck: Struck,
-  arena: Arena,
+  arena: FaultContext,
 ): ActiveFault {
   const { api = null, to } = fault;
   if (struck.client !== null || to === 'clients') {
@@ -66,7 +66,7 @@ function reject(
   { api, error: name }: { readonly api: string; readonly error: string },
   times: number,
   struck: Struck,
-  arena: Arena,
+  arena: FaultContext,
 ): ActiveFault {
   const error = codes.get(name)!;
   return ordered(struck, arena, (whose) => ({ does: 'refuse', whose, times, api, error }));

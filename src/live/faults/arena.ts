@@ -5,7 +5,7 @@ import type { LiveMachine } from '../machines/machine.ts';
 import type { Order } from '../node/orders.ts';
 
 /** A live cluster, as faults may act on it. */
-export interface Arena {
+export interface FaultContext {
   readonly keeper: Keeper;
   /** All brokers, by name. */
   readonly names: readonly string[];

@@ -4,7 +4,7 @@ import { clog as clogInTrial } from '../../harness/faults/kinds/clog.ts';
 import { isolate as isolateInTrial } from '../../harness/faults/kinds/isolate.ts';
 import { oneWayPartition as oneWayInTrial } from '../../harness/faults/kinds/one-way-partition.ts';
 import type { Order, Peers } from '../node/orders.ts';
-import { type Arena, together } from './arena.ts';
+import { type FaultContext, together } from './arena.ts';
 import { asInTrial, liveKind, type Struck } from './kind.ts';
 
 type Whom = 'brokers' | 'nodes' | 'clients' | 'everybody';
@@ -55,7 +55,7 @@ export const cut = liveKind({
 /** An order at each machine struck about all its clients; about one client, at every broker. */
 export function ordered(
   { machines, client }: Struck,
-  arena: Arena,
+  arena: FaultContext,
   order: (whose: Peers) => Order,
 ) {
   const whose: Peers = { nodes: [], clients: client === null ? 'all' : [client] };
@@ -70,7 +70,7 @@ function hold(
   { machines, client }: Struck,
   from: Whom,
   ways: { readonly in: boolean; readonly out: boolean },
-  arena: Arena,
+  arena: FaultContext,
 ) {
   const held = (at: string, whose: Peers, requests: boolean, answers: boolean) =>
     arena.order(at, { does: 'hold', whose, requests, answers });

@@ -5,11 +5,11 @@
  */
 import * as z from 'zod';
 import { needsField } from '../../harness/faults/fields.ts';
-import type { ActiveFault, FaultKind } from '../../harness/faults/kind.ts';
-import { whenSchema } from '../../harness/faults/trigger.ts';
+import type { ActiveFault, Kind } from '../../harness/faults/kind.ts';
 import { sightOf } from '../../kafka-suite/faults/sights.ts';
+import { whenSchema } from '../../kafka-suite/faults/trigger.ts';
 import { isTold } from '../machines/machine.ts';
-import type { Arena } from './arena.ts';
+import type { FaultContext } from './arena.ts';
 
 const time = z.int().min(0).max(43_200_000);
 
@@ -49,7 +49,7 @@ interface LiveKindInput<Name extends string, F extends z.ZodRawShape> {
   strike(
     fault: z.output<SchemaOf<Name, F>>,
     struck: Struck,
-    arena: Arena,
+    arena: FaultContext,
   ): ActiveFault | Promise<ActiveFault>;
 }
 
@@ -68,7 +68,7 @@ export function liveKind<const Name extends string, F extends z.ZodRawShape>(
 
 /** A kind of a trial, as it is done to real processes and connections. */
 export function asInTrial<const Name extends string, F extends z.ZodRawShape>(
-  { name, does, fields }: FaultKind<Name, F>,
+  { name, does, fields }: Pick<Kind<Name, F>, 'name' | 'does' | 'fields'>,
   how: Omit<LiveKindInput<Name, F>, 'name' | 'does' | 'fields'>,
 ): LiveKind<Name, F> {
   return liveKind({ name, does, fields, ...how });

@@ -2,7 +2,7 @@
 import { crash as crashInTrial } from '../../harness/faults/kinds/crash.ts';
 import { pause as pauseInTrial } from '../../harness/faults/kinds/pause.ts';
 import { restart as restartInTrial } from '../../harness/faults/kinds/restart.ts';
-import { type Arena, together } from './arena.ts';
+import { type FaultContext, together } from './arena.ts';
 import { asInTrial, type Struck } from './kind.ts';
 
 export const crash = asInTrial(crashInTrial, {
@@ -29,7 +29,12 @@ export const pause = asInTrial(pauseInTrial, {
 });
 
 /** The machines are not started again before the end. */
-function downed({ machines }: Struck, arena: Arena, count: string, act: (machine: string) => void) {
+function downed(
+  { machines }: Struck,
+  arena: FaultContext,
+  count: string,
+  act: (machine: string) => void,
+) {
   return together(
     machines.map((name) => {
       const machine = arena.machine(name);

@@ -6,7 +6,7 @@ import * as z from 'zod';
 import type { ActiveFault } from '../../harness/faults/kind.ts';
 import { acceptedKindNames } from '../../kafka-suite/faults/registry.ts';
 import { errorAnswer, errorResponse, lostAnswer, lostResponse } from './answers.ts';
-import type { Arena } from './arena.ts';
+import type { FaultContext } from './arena.ts';
 import { clog, cut, disconnect, isolate, lag, oneWayPartition } from './connections.ts';
 import { fullDisk } from './full-disk.ts';
 import type { Struck } from './kind.ts';
@@ -55,7 +55,7 @@ export interface AnyLiveKind {
   readonly name: string;
   readonly does: string;
   readonly onClients?: boolean;
-  strike(fault: LiveFault, struck: Struck, arena: Arena): ActiveFault | Promise<ActiveFault>;
+  strike(fault: LiveFault, struck: Struck, arena: FaultContext): ActiveFault | Promise<ActiveFault>;
 }
 
 export const liveKinds = kinds as unknown as readonly AnyLiveKind[];

@@ -2,13 +2,13 @@
  * Whom a fault on a live cluster means: as in a plan, or a client by the id that it gives itself.
  */
 
-import type { Stage } from '../../harness/faults/targets/target.ts';
 import { transactionCoordinatorOf } from '../../kafka-suite/faults/targets/group-roles.ts';
 import {
   resolveTarget,
   targetKinds,
   targetProblem,
 } from '../../kafka-suite/faults/targets/registry.ts';
+import type { Stage } from '../../kafka-suite/faults/targets/target.ts';
 import type { Struck } from './kind.ts';
 
 const client = /^client (.+)$/;

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { issueInWords } from '../../harness/scenario/issue.ts';
+import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { lockDirectory } from '../../real/lock.ts';
 import { type OperationName, perform } from '../control/operations.ts';
 import type { ControlDoor } from '../control/server.ts';

@@ -3,9 +3,9 @@
  * it came about, the proof, and how to see it again. Below it the script shows the whole trial.
  */
 import { microsToMs } from '../../base/time.ts';
-import type { RunRecord, ViolationReport } from '../../harness/run/result.ts';
 import type { Explanation } from '../../harness/search/explain/explanation.ts';
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
+import type { RunRecord, ViolationReport } from '../../kafka-suite/run/result.ts';
 import { explanationInWords } from '../explanation.ts';
 import { counted } from '../format.ts';
 import { stepsOf } from '../services.ts';
@@ -77,7 +77,7 @@ export function focusOf({
 } {
   const [first] = record.violations;
   const { atUs, place } = moments[turn ?? 0] ?? { atUs: (first?.at ?? 0) * 1000, place: -1 };
-  const partition = String(first?.about.partition ?? '').replace(/#\d+$/, '');
+  const partition = (first?.subject?.partition ?? '').replace(/#\d+$/, '');
   return { partition, atUs, place };
 }
 

@@ -3,8 +3,8 @@
  * and marks its trials reached. It is made of results alone.
  */
 
-import type { RunRecord } from '../../harness/run/result.ts';
 import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { withLabels } from '../coverage.ts';
 import { counted, duration, grouped } from '../format.ts';
 import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';

@@ -3,8 +3,9 @@
  * and its clients is followed through the trace; of all that the weightiest moments are told, and
  * before them the faults that struck the machines concerned.
  */
-import type { ViolationReport } from '../../harness/run/result.ts';
+
 import type { TraceRecord } from '../../harness/trace/record.ts';
+import type { ViolationReport } from '../../kafka-suite/run/result.ts';
 import { ClusterState } from '../cluster/state.ts';
 import { stepsOf } from '../services.ts';
 import { violationInWords } from '../text/words.ts';

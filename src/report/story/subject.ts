@@ -1,7 +1,7 @@
-/** What a violation is about, read from its evidence: records at places, a group, machines. */
+/** What a story follows: the violation's subject, and the records and clients of its evidence. */
 
-import type { ViolationReport } from '../../harness/run/result.ts';
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
+import type { ViolationReport } from '../../kafka-suite/run/result.ts';
 
 /** A record that stands, or stood, at a place. */
 export interface RecordSubject {
@@ -45,7 +45,7 @@ const mostRecords = 3;
 /** Its story is that of the quorum. */
 const metadataPartition = '__cluster_metadata-0';
 
-export function subjectOf({ about, evidence, at }: ViolationReport): Subject {
+export function subjectOf({ subject = {}, evidence, at }: ViolationReport): Subject {
   const ofKind = <Is extends Evidence['is']>(is: Is): Of<Is>[] =>
     evidence.filter((one): one is Of<Is> => one.is === is);
   const sends = ofKind('send');
@@ -54,14 +54,12 @@ export function subjectOf({ about, evidence, at }: ViolationReport): Subject {
     ...ofKind('read').flatMap((read) => readAgain(read, sends)),
   ];
   const results = ofKind('read').flatMap(resultRead);
-  const { group } = about;
   const [seen] = ofKind('observation').map(({ observation }) => observation);
   const named =
-    about.partition ?? records[0]?.partition ?? (seen as { partition?: string })?.partition;
+    subject.partition ?? records[0]?.partition ?? (seen as { partition?: string })?.partition;
   const partition = named === metadataPartition ? null : plainName(named);
   if (records.length === 0 && partition !== null) {
-    const committed = typeof about.highWatermark === 'number' ? about.highWatermark - 1 : -1;
-    const offset = [about.offset, about.to].find((one) => typeof one === 'number') ?? committed;
+    const { offset = -1 } = subject;
     const read = ofKind('read').find((one) => one.partition === partition && one.offset === offset);
     records.push(placed({ value: read?.value ?? null, partition: named, offset }));
   }
@@ -76,7 +74,7 @@ export function subjectOf({ about, evidence, at }: ViolationReport): Subject {
   return {
     records: uniquePlaces([...records, ...results]).slice(0, mostRecords),
     partition,
-    group: typeof group === 'string' ? group : (ofKind('member')[0]?.group ?? null),
+    group: subject.group ?? ofKind('member')[0]?.group ?? null,
     waits: [...sends.map(waitOf), ...members],
     takenUs: Math.min(...taken.map(({ atUs }) => atUs)),
     atUs: at * 1000,

@@ -3,13 +3,12 @@
  * become prose. Times are told as `t=12.408 s` since the trial began.
  */
 import { microsToMs } from '../../base/time.ts';
-import type { FaultReport } from '../../harness/faults/executor.ts';
 import { effectInWords } from '../../harness/faults/kind.ts';
-import type { ViolationReport } from '../../harness/run/result.ts';
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import { propertyOf } from '../../kafka-suite/checks/registry.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { kindOf } from '../../kafka-suite/faults/registry.ts';
+import type { FaultReport, ViolationReport } from '../../kafka-suite/run/result.ts';
 import { factsInWords } from './observation-words.ts';
 import { answerInWords, seenInWords } from './seen-words.ts';
 import { stepInWords } from './service-words.ts';

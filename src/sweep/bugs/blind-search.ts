@@ -3,16 +3,18 @@
  * exhibit can guide it; each of its trials runs again under those exhibits that would have decided
  * something otherwise in it, until one fails.
  */
-import type { Plan } from '../../kafka-suite/config/plan.ts';
+
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { type Found, runSearch } from '../hunt/search.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { Workers } from '../workers/workers.ts';
+import { share } from '../workers/workers.ts';
 import { type Fate, isKnown } from './findings.ts';
 
 export interface BlindSearch {
   readonly workers: Workers;
   readonly scenarios: readonly DescribedScenario[];
-  readonly corpus: readonly Plan[];
+  readonly corpus: readonly BasePlan[];
   readonly seed: number;
   /** At most so many. */
   readonly trials: number;
@@ -23,7 +25,7 @@ export interface BlindSearch {
 export interface Finder {
   /** How far each exhibit has come, by its id; told after each round. */
   onFates(fates: ReadonlyMap<string, Fate>): void;
-  onFound(id: string, fate: Fate, plan: Plan): void;
+  onFound(id: string, fate: Fate, plan: BasePlan): void;
   /** It fails by the right rules, and counts for no exhibit. */
   onAlarm(trial: Found): void;
 }
@@ -46,7 +48,7 @@ export async function searchFor(
     budget: { trials, wallMs: Infinity },
     async onRound(round) {
       for (const trial of round) if (trial.record.verdict === 'fail') finder.onAlarm(trial);
-      await workers.share([...open], async (id, worker) => {
+      await share(workers, [...open], async (id, worker) => {
         for (const trial of round) {
           const fate = await fateAfter(trial, id, fates.get(id)!, { ...search, worker });
           fates.set(id, fate);

@@ -3,11 +3,12 @@
  * page, so that whoever reads it has it again within a second.
  */
 import { join } from 'node:path';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { ShrunkFailure } from './findings.ts';
 
@@ -17,7 +18,7 @@ export interface Broken {
   readonly scenario: DescribedScenario;
   readonly seed: string;
   /** Null for the seed's own. */
-  readonly plan: Plan | null;
+  readonly plan: BasePlan | null;
   /** The exhibit whose rules it ran under; null: the right ones. */
   readonly bug: string | null;
 }
@@ -50,7 +51,7 @@ export class Shrinker {
     const problem = writeAside(this.#folder, { [name]: text });
     if (problem !== null) throw new Error(`could not save its plan: ${problem}`);
     const { before, runs, wallMs, signature } = shrunk;
-    const { faults, workload } = shrunk.plan;
+    const { faults, workload } = shrunk.plan as Plan;
     return {
       id,
       property: signature.property,

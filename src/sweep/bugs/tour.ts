@@ -5,9 +5,10 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
 import { exhibits } from '../../kafka-suite/bugs/registry.ts';
-import { type Plan, parsePlan } from '../../kafka-suite/config/plan.ts';
+import { parsePlan } from '../../kafka-suite/config/plan.ts';
 import { counted } from '../../report/format.ts';
 import { propertyLabel } from '../../report/text/words.ts';
 import { writeAside } from '../files/write-aside.ts';
@@ -16,8 +17,9 @@ import { usualSearch } from '../hunt/search.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { stockScenarioNames } from '../scenarios.ts';
 import { describe } from '../workers/describe.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { Workers } from '../workers/workers.ts';
+import { share } from '../workers/workers.ts';
 import { type BlindSearch, type Finder, searchFor } from './blind-search.ts';
 import { type Findings, keepFindings, type ShrunkFailure, unsearched } from './findings.ts';
 import { type MutationScore, missed, museumPage } from './page.ts';
@@ -103,7 +105,7 @@ export class Tour {
   }
 
   /** Returns its path. */
-  #keepPlan(name: string, plan: Plan): string {
+  #keepPlan(name: string, plan: BasePlan): string {
     const { folder } = this.#place;
     const problem = writeAside(folder, { [`${name}.json`]: `${JSON.stringify(plan)}\n` });
     if (problem !== null) throw new Error(`could not save the plan: ${problem}`);
@@ -112,7 +114,7 @@ export class Tour {
 
   /** What was found of them, each by one worker: several at one failure try much in vain. */
   shrink(chosen: readonly Exhibit[]): Promise<void> {
-    return this.#search.workers.share(chosen, (exhibit, worker) => this.#shrink(exhibit, worker));
+    return share(this.#search.workers, chosen, (exhibit, worker) => this.#shrink(exhibit, worker));
   }
 
   #shrinker(worker: number): Shrinker {
@@ -135,7 +137,7 @@ export class Tour {
   async shrinkByDesign(): Promise<void> {
     const { workers } = this.#search;
     const names = stockScenarioNames().filter((name) => !(name in this.#findings.shrunk));
-    await workers.share(names, async (name, worker) => {
+    await share(workers, names, async (name, worker) => {
       const scenario = await workers.ask(worker, 'describe', name);
       if (scenario.breaks !== null)
         await this.#keep(name, this.#shrinker(worker).shrinkByDesign(scenario));

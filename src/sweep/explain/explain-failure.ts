@@ -7,6 +7,8 @@ import {
   settingsOf,
   type Try,
 } from '../../harness/search/explain/needs.ts';
+import type { TrialResult } from '../../kafka-suite/run/result.ts';
+import { searchRulesOf } from '../systems.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { Probe } from './probe.ts';
 
@@ -34,7 +36,7 @@ export async function explainFailure(
   onStep('varying faults and settings');
   const [faults, settings] = await Promise.all([
     needsOf(subject.plan, run, cutShort),
-    settingsOf(subject.plan, run, cutShort, hitsNodes),
+    settingsOf(searchRulesOf(subject.plan).saferSettings(subject.plan, hitsNodes), run, cutShort),
   ]);
   const from = (atUs: number): Promise<Futures | null> =>
     inTime(futuresFrom(queue, subject, atUs, futures), 'futures', cutShort);
@@ -105,3 +107,7 @@ class Queue {
     }
   }
 }
+
+/** Whether a fault affected a broker or controller. A user's machine cannot have such a name. */
+export const hitsNodes = ({ faults }: TrialResult): boolean =>
+  faults.some(({ struck }) => struck.some(({ machine }) => /^[bk]\d+$/.test(machine)));

@@ -1,6 +1,6 @@
-import type { RunRecord } from '../../harness/run/result.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Examined, Subject } from '../shrink/attempt.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { Crew } from '../workers/workers.ts';
@@ -8,7 +8,7 @@ import type { Crew } from '../workers/workers.ts';
 const mostRuns = 1_000;
 
 export interface Reduced {
-  readonly plan: Plan;
+  readonly plan: BasePlan;
   /** False if time ran out, so that a smaller plan may exist. */
   readonly isSmallest: boolean;
 }
@@ -27,7 +27,7 @@ export async function shrinkWithin(
 ): Promise<Reduced | null> {
   const isLate = (): boolean => performance.now() >= untilMs;
   let isFirst = true;
-  let best: Plan | null = null;
+  let best: BasePlan | null = null;
   const ask: Crew['ask'] = (index, task, input) => {
     // A shrink ends by running its result three more times. The replay that follows checks it too.
     if (task === 'examine' && !isFirst) best = (input as Subject).plan;

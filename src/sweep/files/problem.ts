@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { issueInWords } from '../../harness/scenario/issue.ts';
+import { issueInWords } from '../../harness/scenario/input-error.ts';
 
 /**
  * What went wrong in a sentence: with the code of the file system, such as ENOSPC, or the fields

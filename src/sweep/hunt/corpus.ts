@@ -2,12 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import { type Plan, parsePlan } from '../../kafka-suite/config/plan.ts';
-import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import { readPlanText } from '../../harness/scenario/plan.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { stockFolder } from '../self.ts';
+import { schemaOfPlan } from '../systems.ts';
 
 /** Made by long hunts over the stock scenarios with nothing wrong. */
 export const stockCorpus = join(stockFolder, 'corpus');
@@ -20,7 +22,7 @@ const mostMiB = 64;
 const fileOf = (scenario: string): string => `${scenario}.jsonl`;
 
 /** The plans kept for these scenarios, those of each in turn. Throws a UsageError. */
-export function readCorpus(folder: string, scenarios: readonly string[]): Plan[] {
+export function readCorpus(folder: string, scenarios: readonly string[]): BasePlan[] {
   const byScenario = scenarios.map((scenario) =>
     readPlans(join(folder, fileOf(scenario)), scenario),
   );
@@ -30,7 +32,7 @@ export function readCorpus(folder: string, scenarios: readonly string[]): Plan[]
   ).flat();
 }
 
-function readPlans(path: string, scenario: string): Plan[] {
+function readPlans(path: string, scenario: string): BasePlan[] {
   if (!existsSync(path)) return [];
   try {
     const lines = readLimited(path, mostMiB).split('\n');
@@ -41,7 +43,7 @@ function readPlans(path: string, scenario: string): Plan[] {
         return [];
       }
       const source = `${path}, line ${index + 1}`;
-      const plan = parsePlan(line, source);
+      const { plan } = readPlanText(schemaOfPlan, line, source);
       if (plan.scenario === scenario) return [plan];
       throw new InvalidInputError(
         `plan ${source}: scenario: "${plan.scenario}" is a different scenario`,
@@ -55,7 +57,7 @@ function readPlans(path: string, scenario: string): Plan[] {
 }
 
 /** Returns why they could not be kept; null when they are. */
-export function writeCorpus(folder: string, plans: readonly Plan[]): string | null {
+export function writeCorpus(folder: string, plans: readonly BasePlan[]): string | null {
   const lines = new Map<string, string>();
   for (const plan of plans) {
     const name = fileOf(plan.scenario);

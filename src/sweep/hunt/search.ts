@@ -3,12 +3,15 @@
  * spent. By hunting, each round learns from the one before; by plain drawing, each trial is another
  * seed. For a seed and a number of trials it is the same with any number of workers.
  */
+
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { type Candidate, Hunt, roundSize } from '../../harness/search/hunt/hunt.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { UsageError } from '../exit.ts';
+import { searchRulesOf } from '../systems.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { SearchJob, SearchResult } from '../workers/job.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
-import type { Workers } from '../workers/workers.ts';
+import type { Crew } from '../workers/workers.ts';
+import { share } from '../workers/workers.ts';
 
 /** `10m`, `90s` or `500t`: a time, looked at between rounds, or a number of trials. */
 export interface Budget {
@@ -34,15 +37,17 @@ export interface Found extends SearchResult {
 }
 
 export interface Search {
-  readonly workers: Workers;
-  readonly scenarios: readonly DescribedScenario[];
+  readonly workers: Crew;
+  readonly scenarios: readonly Pick<DescribedScenario, 'name' | 'file'>[];
   readonly seed: number;
   readonly budget: Budget;
   /** Whether rounds learn from each other; then the plans to begin with. */
   readonly hunts: boolean;
-  readonly corpus: readonly Plan[];
+  readonly corpus: readonly BasePlan[];
   /** Exhibits of which each trial tells whether they would have decided otherwise. */
   readonly beside?: ReadonlySet<string>;
+  /** If true, the rest of a round is skipped after a failure. */
+  readonly stopsAtFailure?: boolean;
   readonly interrupted: AbortSignal;
   /** Told of the trials of each round, in order of their numbers; true ends the search. */
   onRound(round: readonly Found[], search: Hunt): boolean | Promise<boolean>;
@@ -54,6 +59,7 @@ export interface Search {
 export async function runSearch(search: Search): Promise<number> {
   const { budget, hunts, interrupted, scenarios, seed } = search;
   const hunt = new Hunt(
+    searchRulesOf,
     scenarios.map(({ name }) => name),
     seed,
     search.corpus,
@@ -84,8 +90,9 @@ async function runRound(search: Search, round: readonly Candidate[]): Promise<Fo
   const beside = [...(search.beside ?? [])];
   const files = new Map(search.scenarios.map(({ name, file }) => [name, file]));
   const results = new Map<number, Found>();
-  await workers.share(round, async (candidate, worker) => {
+  await share(workers, round, async (candidate, worker) => {
     if (interrupted.aborted) return;
+    if (search.stopsAtFailure && [...results.values()].some(({ failure }) => failure)) return;
     const { number, scenario: name, seed, plan } = candidate;
     const job: SearchJob = { scenario: files.get(name)!, name, seed, plan, bug: null, beside };
     try {

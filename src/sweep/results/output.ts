@@ -6,10 +6,10 @@
 import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { RunRecord } from '../../harness/run/result.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
-import type { History } from '../../kafka-suite/history/history.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import { History } from '../../kafka-suite/history/history.ts';
 import { eventAsJson } from '../../kafka-suite/history/observed.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
 import { UsageError } from '../exit.ts';
 import { plainName } from '../files/plain-name.ts';
@@ -41,19 +41,19 @@ export const resultName = 'result.json';
 export interface KeptRun {
   readonly file: string;
   readonly record: RunRecord;
-  readonly plan: Plan;
+  readonly plan: BasePlan;
   /** The trial ended at its first violation, so a replay has another digest. */
   readonly stoppedEarly?: boolean;
 }
 
-/** Plan and result, as files of a folder. */
+/** BasePlan and result, as files of a folder. */
 export const filesOf = ({ file, record, plan, stoppedEarly }: KeptRun): Record<string, string> => ({
   [planName]: planText(plan, stoppedEarly ? '' : record.digest),
   [resultName]: resultText(file, record),
 });
 
 /** Returns why the files could not be kept; null when they are. */
-export function saveRun(folder: string, run: KeptRun, history: History): string | null {
+export function saveRun(folder: string, run: KeptRun, history?: History): string | null {
   return writeAside(folder, {
     ...filesOf(run),
     'history.jsonl.gz': gzipSync(historyLines(history), { level: 1 }),
@@ -65,7 +65,7 @@ export function saveDigests(file: string, digests: DigestRecording): void {
 }
 
 /** One JSON value a line: a header, all sends, then all polls, then the final reads. */
-function historyLines(history: History): string {
+function historyLines(history: History = new History()): string {
   const lines = [
     JSON.stringify({ type: 'history', version: historyVersion }),
     ...history.sends.map((send) => JSON.stringify({ type: 'send', ...send })),

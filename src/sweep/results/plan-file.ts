@@ -1,12 +1,14 @@
 /** The plan files that commands write and take. */
-import { type Plan, planVersion, type StoredPlan } from '../../kafka-suite/config/plan.ts';
-import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
+
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import { planVersion, type StoredPlan } from '../../harness/scenario/plan.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { readStoredPlan } from './read-plan.ts';
 
 /** The content of a plan file. `digest` is that of a complete run of the plan, if there was one. */
-export function planText(plan: Plan, digest = ''): string {
+export function planText(plan: BasePlan, digest = ''): string {
   const recorded = { ordealVersion: packageVersion(), ...(digest === '' ? {} : { digest }) };
   return `${JSON.stringify({ version: planVersion, ...recorded, ...plan }, null, 2)}\n`;
 }
@@ -27,5 +29,5 @@ export function loadStoredPlan(path: string, scenario: string, seed: string): St
   }
 }
 
-export const loadPlan = (path: string, scenario: string, seed: string): Plan =>
+export const loadPlan = (path: string, scenario: string, seed: string): BasePlan =>
   loadStoredPlan(path, scenario, seed).plan;

@@ -1,9 +1,12 @@
 /** Reads plan files, for the command and the library. */
 import { fileURLToPath } from 'node:url';
-import { type Plan, parseStoredPlan, type StoredPlan } from '../../kafka-suite/config/plan.ts';
-import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { StoredPlan } from '../../harness/scenario/plan.ts';
+import { readPlanText } from '../../harness/scenario/plan.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import type { FileAddress } from '../../kafka-suite/services/own-machines.ts';
 import { mebibyte, readTextFile } from '../files/text-file.ts';
+import { schemaOfPlan } from '../systems.ts';
 
 /** A plan with the most faults, activities and scripted records is smaller. */
 const mostPlanBytes = 32 * mebibyte;
@@ -16,7 +19,7 @@ export function readStoredPlan(path: string): StoredPlan {
   } catch (error) {
     throw new InvalidInputError((error as Error).message);
   }
-  return parseStoredPlan(text, path);
+  return readPlanText(schemaOfPlan, text, path);
 }
 
 /**
@@ -24,5 +27,5 @@ export function readStoredPlan(path: string): StoredPlan {
  * InvalidInputError, which names the line and the cause.
  */
 export function readPlan(file: string | FileAddress): Plan {
-  return readStoredPlan(typeof file === 'string' ? file : fileURLToPath(file.href)).plan;
+  return readStoredPlan(typeof file === 'string' ? file : fileURLToPath(file.href)).plan as Plan;
 }

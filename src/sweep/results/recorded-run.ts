@@ -5,8 +5,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { NewerFormatError } from '../../base/format-version.ts';
-import type { RunRecord } from '../../harness/run/result.ts';
-import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { printable } from '../../report/printable.ts';
 import {
   evidenceLine,

@@ -4,7 +4,7 @@
  */
 import { appendFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { RunRecord } from '../../harness/run/result.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { blobReporter, type Files } from '../../report/blob.ts';
 import { ctrfReporter } from '../../report/ctrf.ts';
 import { dotReporter } from '../../report/dot.ts';

@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import type { RunRecord } from '../../harness/run/result.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { resultVersion, withTexts } from '../../report/json.ts';
 import { givenProblems } from '../../report/outcome.ts';
 import { printable } from '../../report/printable.ts';

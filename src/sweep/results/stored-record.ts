@@ -3,9 +3,9 @@
  * evidence of violations only as text, which the record then carries unchanged.
  */
 import * as z from 'zod';
-import type { FaultReport } from '../../harness/faults/executor.ts';
-import { type RunRecord, strikesOf, type ViolationReport } from '../../harness/run/result.ts';
 import { propertyOf } from '../../kafka-suite/checks/registry.ts';
+import type { FaultReport } from '../../kafka-suite/run/result.ts';
+import { type RunRecord, strikesOf, type ViolationReport } from '../../kafka-suite/run/result.ts';
 
 const firstFault = z.object({
   kind: z.string(),

@@ -2,6 +2,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { ZodType } from 'zod';
 import { readFormatVersion } from '../../base/format-version.ts';
+import { explain } from '../../harness/scenario/input-error.ts';
 import {
   factOf,
   recordOf,
@@ -12,7 +13,6 @@ import {
   traceVersion,
 } from '../../harness/trace/record.ts';
 import { isTabSeparated, TabSeparatedTrace } from '../../harness/trace/tab-separated.ts';
-import { explain } from '../../kafka-suite/config/scenario.ts';
 import { printable } from '../../report/printable.ts';
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 import { UsageError } from '../exit.ts';

@@ -1,8 +1,9 @@
 /** A sweep from its first trial to its end: reports, triage, exit code. */
 
 import { join } from 'node:path';
-import type { RunRecord } from '../../harness/run/result.ts';
-import { Tally } from '../../harness/search/coverage/tally.ts';
+import type { Tally } from '../../harness/search/coverage/tally.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { tallyFor } from '../../kafka-suite/search/coverage/sorts.ts';
 import { outcomeOf } from '../../report/outcome.ts';
 import type {
   Difference,
@@ -25,9 +26,9 @@ import { Failures } from '../triage/failures.ts';
 import { replayKnown } from '../triage/replay-known.ts';
 import { settle } from '../triage/settle.ts';
 import { readStore, storeFolder } from '../triage/store.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { JobResult } from '../workers/job.ts';
 import { runSweep } from '../workers/sweep.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
 import type { Workers } from '../workers/workers.ts';
 import { shortener } from './brief.ts';
 import { identityOf } from './identity.ts';
@@ -57,7 +58,10 @@ export async function conduct(prepared: Prepared): Promise<number> {
   const scenarios = new Map(extents.map(({ scenario }) => [scenario.name, scenario]));
   const made = about();
   const { commit } = made;
-  const sum = new Sum(settings, unfinished.results);
+  const sum = new Sum(
+    settings.counts ? tallyFor(extents.map(({ scenario }) => scenario)) : null,
+    unfinished.results,
+  );
   const reproduce = reproducer(scenarios, settings, sum);
   const assets = await assetsFor(settings.reporters);
   const reports = new Reports(settings.reporters, directory, reproduce, assets);
@@ -107,8 +111,8 @@ class Sum {
   readonly #kept = new Set<string>();
   failed = 0;
 
-  constructor({ counts }: Settings, results: readonly JobResult[]) {
-    this.tally = counts ? new Tally() : null;
+  constructor(tally: Tally | null, results: readonly JobResult[]) {
+    this.tally = tally;
     for (const result of results) this.add(result);
   }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { SweepIdentity } from '../../report/reporter.ts';
 import { compareSeeds } from '../seeds.ts';
 import { isCheckout, packageRoot, stockFolder } from '../self.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { Settings } from './settings.ts';
 
 export function identityOf(

@@ -1,8 +1,8 @@
 /** The trials of a sweep, in the order in which they are given out. */
 import { join } from 'node:path';
 import { isOfShard } from '../seeds.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { Job } from '../workers/job.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
 import type { Settings } from './settings.ts';
 
 /** A scenario and the seeds it runs on; null: 1, 2, 3 and so on without an end. */

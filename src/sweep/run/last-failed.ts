@@ -13,7 +13,7 @@ import { readLimited } from '../files/read-limited.ts';
 import { latest, resultName, runFolder } from '../results/output.ts';
 import { stockScenarioNames } from '../scenarios.ts';
 import { isOfShard, type Shard } from '../seeds.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { Extent } from './jobs.ts';
 import { nameSchema, seedSchema } from './record-schema.ts';
 

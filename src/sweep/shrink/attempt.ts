@@ -1,26 +1,27 @@
 /** The worker's side of a shrink: one plan, tried. */
 
 import { microsToMs } from '../../base/time.ts';
-import type { RunRecord } from '../../harness/run/result.ts';
-import { runLocated, runTrial, type TrialOutcome } from '../../harness/run/trial.ts';
-import { Coverage } from '../../harness/search/coverage/coverage.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Timing } from '../../harness/search/shrink/attempts.ts';
-import {
-  breaks,
-  failureOf,
-  type Signature,
-  signatureOf,
-} from '../../harness/search/shrink/signature.ts';
-import { type PropertyName, propertyOf } from '../../kafka-suite/checks/registry.ts';
-import { configured, type Plan } from '../../kafka-suite/config/plan.ts';
+import type { OwnProperty } from '../../kafka-suite/checks/property.ts';
+import type { PropertyName } from '../../kafka-suite/checks/registry.ts';
+import { propertyOf } from '../../kafka-suite/checks/registry.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
+import { configured } from '../../kafka-suite/config/plan.ts';
 import type { Scenario } from '../../kafka-suite/config/scenario.ts';
 import { survivesAll } from '../../kafka-suite/config/survives.ts';
-import type { ScriptedRecord } from '../../kafka-suite/config/workload.ts';
-import type { SortName } from '../../kafka-suite/search/coverage/sorts.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { TrialOutcome } from '../../kafka-suite/run/trial.ts';
 import { sentIn } from '../../kafka-suite/search/shrink/sent.ts';
+import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { breaks, failureOf, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
 import { fits } from '../../kafka-suite/search/shrink/sound.ts';
+import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
 import { loadScenario } from '../scenarios.ts';
-import { rulesOf, timedTrial, type Watch } from '../workers/job.ts';
+import type { AnyOutcome, AnyScenario } from '../systems.ts';
+import { isKafka, systemOf } from '../systems.ts';
+import type { Load, Watch } from '../workers/timed-trial.ts';
+import { rulesOf, timedTrial } from '../workers/timed-trial.ts';
 
 /** A trial as it is to be shrunk. */
 export interface Subject {
@@ -28,7 +29,7 @@ export interface Subject {
   readonly scenario: string;
   readonly seed: string;
   /** Null for the seed's own. */
-  readonly plan: Plan | null;
+  readonly plan: BasePlan | null;
   /** An exhibit's rules in place of the right ones; null: none. */
   readonly bug: string | null;
   /** It ends as soon as this property is seen to break; at its end where it is not given. */
@@ -38,7 +39,7 @@ export interface Subject {
 }
 
 export interface Attempt extends Subject {
-  readonly plan: Plan;
+  readonly plan: BasePlan;
   /** What it is to break. */
   readonly signature: Signature;
   /** The configuration must survive every fault: else what it breaks proves nothing. */
@@ -48,8 +49,8 @@ export interface Attempt extends Subject {
 export interface Attempted {
   readonly timing: Timing;
   readonly record: RunRecord;
-  readonly plan: Plan;
-  readonly sent: readonly ScriptedRecord[];
+  readonly plan: BasePlan;
+  readonly sent: readonly unknown[];
   /** Whether its configuration survives every fault of the plan. */
   readonly survives: boolean;
 }
@@ -64,45 +65,52 @@ export interface Examined extends Attempted {
 }
 
 /** Runs it to its end. Throws InvalidInputError for a plan that does not fit. */
-export async function examine(subject: Subject, watch?: Watch): Promise<Examined> {
-  const { scenario } = await loadScenario(subject.scenario);
+export async function examine(
+  subject: Subject,
+  watch?: Watch,
+  load: Load = loadScenario,
+): Promise<Examined> {
+  const { scenario } = await load(subject.scenario);
   const { seed, plan, bug, until = null } = subject;
-  const coverage = new Coverage();
-  const options = { plan, watch, coverage, until: until as PropertyName | null, ...rulesOf(bug) };
-  const run = subject.locates === true ? runLocated : runTrial;
-  const { record, outcome } = await timedTrial(scenario, seed, options, run);
+  const coverage = systemOf(scenario).createCoverage();
+  const options = { plan, watch, coverage, until, ...rulesOf(bug) };
+  const { record, outcome } = await timedTrial(scenario, seed, options, subject.locates);
   const failure = failureOf(record, scenario.mayBreak);
-  const { cluster, topics, phases, network } = configured(scenario, outcome.plan);
-  const reached = (wanted: SortName): string[] =>
+  const reached = (wanted: string): string[] =>
     coverage.reached.flatMap(([sort, name, times]) => (sort === wanted && times > 0 ? [name] : []));
   return {
     record,
     timing: timingOf(outcome, failure?.property),
     signature: failure === null ? null : signatureOf(failure),
-    // A regression file has only the plan, and an old or edited one may omit these.
-    plan: { ...outcome.plan, cluster, topics, phases, network },
     atRisk: reached('risk'),
     marks: reached('mark'),
-    sent: sentIn(outcome),
-    survives: survivesAll(scenario, outcome.plan),
+    ...(isKafka(scenario)
+      ? startOfShrink(scenario, outcome as TrialOutcome)
+      : { plan: outcome.plan, sent: [], survives: false }),
   };
 }
 
 /** What came of the plan where it breaks the same in the same way; null where it does not. */
-export async function attempt(given: Attempt, watch?: Watch): Promise<Attempted | null> {
+export async function attempt(
+  given: Attempt,
+  watch?: Watch,
+  load: Load = loadScenario,
+): Promise<Attempted | null> {
   const { plan, seed, bug, signature, survives } = given;
-  const { scenario } = await loadScenario(given.scenario);
+  const { scenario } = await load(given.scenario);
   const until = endingWith(signature, scenario);
-  if (!fits(scenario, plan, survives)) return null;
+  // The passes of other systems keep a plan valid.
+  if (isKafka(scenario) && !fits(scenario, plan as Plan, survives)) return null;
   const options = { plan, watch, until, ...rulesOf(bug) };
   const { record, outcome } = await timedTrial(scenario, seed, options);
   if (!breaks(record, signature)) return null;
   // They are asked for once: then the plan has them.
-  const sent = plan.workload.script === undefined ? sentIn(outcome) : [];
+  const sent =
+    isKafka(scenario) && scriptedRecordsOf(plan) === null ? sentIn(outcome as TrialOutcome) : [];
   return { record, plan, sent, survives, timing: timingOf(outcome, signature.property) };
 }
 
-function timingOf({ chaosUs, result }: TrialOutcome, property: string | undefined): Timing {
+function timingOf({ chaosUs, result }: AnyOutcome, property: string | undefined): Timing {
   const at = result.violations.find((one) => one.property === property)?.at ?? result.virtualMs;
   // It may have ended before chaos began.
   const chaosAtMs = chaosUs < 0 ? result.virtualMs : microsToMs(chaosUs);
@@ -110,8 +118,19 @@ function timingOf({ chaosUs, result }: TrialOutcome, property: string | undefine
 }
 
 /** What may be a mere consequence of something that is found later does not end a trial. */
-function endingWith({ property }: Signature, { judge }: Scenario) {
-  return (propertyOf(property as PropertyName, judge.properties).follows ?? []).length === 0
-    ? (property as PropertyName)
+function endingWith({ property }: Signature, scenario: AnyScenario): string | null {
+  const custom = systemOf(scenario).customProperties(scenario) as readonly OwnProperty[];
+  return (propertyOf(property as PropertyName, custom).follows ?? []).length === 0
+    ? property
     : null;
+}
+
+function startOfShrink(
+  scenario: Scenario,
+  outcome: TrialOutcome,
+): Pick<Attempted, 'plan' | 'sent' | 'survives'> {
+  const { cluster, topics, phases, network } = configured(scenario, outcome.plan);
+  // A regression file has only the plan, and an old or edited one may omit these.
+  const plan: Plan = { ...outcome.plan, cluster, topics, phases, network };
+  return { plan, sent: sentIn(outcome), survives: survivesAll(scenario, outcome.plan) };
 }

@@ -1,7 +1,7 @@
 /** Plans tried over the workers of a shrink, each once, within a number of runs and a time. */
 
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Attempts, Failing } from '../../harness/search/shrink/attempts.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { Attempt, Attempted } from './attempt.ts';
 
@@ -49,7 +49,7 @@ export class WorkerAttempts implements Attempts {
   }
 
   /** All workers try what is next; which plan is taken does not depend on how many they are. */
-  async first(candidates: readonly Plan[]): Promise<Failing | null> {
+  async first(candidates: readonly BasePlan[]): Promise<Failing | null> {
     const texts = this.#affordable(candidates.map((plan) => JSON.stringify(plan)));
     let next = 0;
     let found = texts.length;
@@ -79,7 +79,7 @@ export class WorkerAttempts implements Attempts {
   }
 
   /** A plan whose trial throws or is lost breaks something else, if anything. */
-  async #try(worker: number, plan: Plan): Promise<Attempted | null> {
+  async #try(worker: number, plan: BasePlan): Promise<Attempted | null> {
     try {
       return await this.#workers.ask(worker, 'attempt', { ...this.#about, plan });
     } catch {

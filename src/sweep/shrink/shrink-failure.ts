@@ -1,10 +1,11 @@
 /** Shrinks one failure: its trial, then smaller ones, then the smallest twice, to be sure of it. */
 
-import type { RunRecord } from '../../harness/run/result.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Failing } from '../../harness/search/shrink/attempts.ts';
 import { shrink } from '../../harness/search/shrink/shrink.ts';
-import { breaks, type Signature } from '../../harness/search/shrink/signature.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { breaks, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { searchRulesOf } from '../systems.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { Examined, Subject } from './attempt.ts';
 import { type Limits, WorkerAttempts } from './attempts.ts';
@@ -12,8 +13,8 @@ import { type Limits, WorkerAttempts } from './attempts.ts';
 export interface Shrunk {
   readonly signature: Signature;
   /** As it failed at first. */
-  readonly before: { readonly plan: Plan; readonly records: number };
-  readonly plan: Plan;
+  readonly before: { readonly plan: BasePlan; readonly records: number };
+  readonly plan: BasePlan;
   /** Of the smallest plan, run to its end. */
   readonly record: RunRecord;
   /** Whether that put the property at risk, by its mark. */
@@ -27,7 +28,7 @@ export interface Shrunk {
 }
 
 /** Is told what is looked at, after each run. */
-export type OnShrink = (about: string, runs: number, best: Plan) => void;
+export type OnShrink = (about: string, runs: number, best: BasePlan) => void;
 
 /**
  * Null where the trial breaks nothing. Throws a UsageError for a plan that does not fit, and the
@@ -51,9 +52,14 @@ export async function shrinkFailure(
     (runs) => onRun(now.about, runs, now.best),
   );
   const failing: Failing = { plan: first.plan, result: first.record, sent, ...first.timing };
-  const smallest = await shrink(failing, attempts, (about, { plan }) => {
-    now = { about, best: plan };
-  });
+  const smallest = await shrink(
+    searchRulesOf(first.plan).shrinkPasses,
+    failing,
+    attempts,
+    (about, { plan }) => {
+      now = { about, best: plan };
+    },
+  );
   limits.interrupted.throwIfAborted();
   const last = { ...subject, plan: smallest.plan };
   const { record, atRisk } = await proven(workers, last, signature);

@@ -1,8 +1,8 @@
 /** The failures of a sweep, by what they are recognised by. */
 
-import type { RunRecord } from '../../harness/run/result.ts';
-import type { Signature } from '../../harness/search/shrink/signature.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { compareSeeds } from '../seeds.ts';
 import type { JobResult } from '../workers/job.ts';
 
@@ -19,7 +19,7 @@ export interface Alike {
   readonly seeds: readonly FailedSeed[];
   /** Of the lowest seed. */
   readonly record: RunRecord;
-  readonly plan: Plan;
+  readonly plan: BasePlan;
 }
 
 export class Failures {

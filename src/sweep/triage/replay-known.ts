@@ -1,8 +1,8 @@
 /** Runs the plans of known failures again, before anything else. */
 
 import { join } from 'node:path';
-import { breaks } from '../../harness/search/shrink/signature.ts';
 import { parsePlan } from '../../kafka-suite/config/plan.ts';
+import { breaks } from '../../kafka-suite/search/shrink/signature.ts';
 import type { Replayed } from '../../report/reporter.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';

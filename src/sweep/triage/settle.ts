@@ -4,17 +4,17 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { RunRecord } from '../../harness/run/result.ts';
-import type { Signature } from '../../harness/search/shrink/signature.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
-import { storyOf } from '../../kafka-suite/search/shrink/story.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { scriptedRecordsOf, storyOf } from '../../kafka-suite/search/shrink/story.ts';
 import { combined } from '../../report/merge.ts';
 import { type DistinctFailure, runKey } from '../../report/reporter.ts';
 import { propertyLabel } from '../../report/text/words.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
-import type { DescribedScenario } from '../workers/tasks.ts';
+import type { DescribedScenario } from '../workers/described.ts';
 import type { Workers } from '../workers/workers.ts';
 import { type Alike, keyOf } from './failures.ts';
 import { addNote, addPlan, type Known, type Seen } from './store.ts';
@@ -116,7 +116,7 @@ async function settleOne(
     story,
     plan: name,
     faults: plan.faults.length,
-    records: plan.workload.script?.length ?? null,
+    records: scriptedRecordsOf(plan),
     effective: last.faults.filter(({ tookEffect }) => tookEffect).length,
     atRisk,
     marks: [...marks],
@@ -133,7 +133,7 @@ function keep({ folder, onTrouble }: Settling, id: string, seen: Seen): void {
 }
 
 interface Smallest {
-  readonly plan: Plan;
+  readonly plan: BasePlan;
   readonly record: RunRecord;
   readonly isShrunk: boolean;
   readonly atRisk: boolean;

@@ -8,7 +8,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';
@@ -122,7 +122,7 @@ export function filesOfFailure(folder: string, id: string): Readonly<Record<stri
 export function addPlan(
   folder: string,
   id: string,
-  plan: Plan,
+  plan: BasePlan,
 ): { readonly name: string; readonly problem: string | null } {
   const content = planText(plan);
   const name = `plan-${createHash('sha256').update(content).digest('hex').slice(0, 12)}.json`;

@@ -1,10 +1,11 @@
 /** The worker's side of `replay --debug`. */
-import { runTrial } from '../../harness/run/trial.ts';
-import { InvalidInputError } from '../../kafka-suite/config/scenario.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { UsageError } from '../exit.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import { loadScenario } from '../scenarios.ts';
-import { guarded, type ReplayJob, rulesOf } from './job.ts';
+import { runAnyTrial } from '../systems.ts';
+import type { ReplayJob } from './job.ts';
+import { guarded, rulesOf } from './timed-trial.ts';
 
 export type DebugJob = Pick<ReplayJob, 'scenario' | 'seed' | 'plan' | 'bug'>;
 
@@ -17,7 +18,7 @@ export async function debugTrial({ scenario: file, seed, plan, bug }: DebugJob):
   const given = plan === null ? null : loadPlan(plan, scenario.name, seed);
   const options = { plan: given, ...rulesOf(bug) };
   try {
-    await guarded(() => runTrial(scenario, seed, options));
+    await guarded(() => runAnyTrial(scenario, seed, options));
   } catch (error) {
     throw error instanceof InvalidInputError ? new UsageError(error.message) : error;
   }

@@ -1,5 +1,5 @@
 import { UsageError } from '../exit.ts';
-import type { DescribedScenario } from './tasks.ts';
+import type { DescribedScenario } from './described.ts';
 import { WorkerLost, WorkerStalled } from './worker-process.ts';
 import type { Workers } from './workers.ts';
 

@@ -3,13 +3,14 @@
  * then with sample records, to see what it writes.
  */
 
-import type { TrialOutcome } from '../../harness/run/trial.ts';
-import { InvalidInputError, scenario } from '../../kafka-suite/config/scenario.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { scenario } from '../../kafka-suite/config/validate.ts';
 import type { RecordContent } from '../../kafka-suite/history/observed.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { TrialOutcome } from '../../kafka-suite/run/trial.ts';
 import { violationInWords } from '../../report/text/words.ts';
 import { UsageError } from '../exit.ts';
-import { timedTrial, type Watch } from './job.ts';
+import { timedTrial, type Watch } from './timed-trial.ts';
 
 export interface ServiceToRun {
   /** An absolute path. */
@@ -101,7 +102,7 @@ async function run(
       faults: {},
       phases: { chaosMs: inputs.length === 0 ? 10_000 : 0, calmMs: 2_000 },
     });
-    return (await timedTrial(given, '1', { watch })).outcome;
+    return (await timedTrial(given, '1', { watch })).outcome as TrialOutcome;
   } catch (error) {
     if (!(error instanceof InvalidInputError)) throw error;
     throw new UsageError(`--entry: ${error.message.replace(/^machines\.\S+\.entry: /, '')}`);

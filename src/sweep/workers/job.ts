@@ -1,36 +1,25 @@
 /** One run of one seed, in a worker process: trial, guard, wall time, files. */
-import { createHash } from 'node:crypto';
-import type { Micros } from '../../base/ids.ts';
-import { type RunRecord, strikesOf } from '../../harness/run/result.ts';
-import {
-  checkTrial,
-  runLocated,
-  runTrial,
-  type TrialOptions,
-  type TrialOutcome,
-} from '../../harness/run/trial.ts';
-import { planOfScenario } from '../../harness/scenario/regression.ts';
-import { Coverage, type Reached } from '../../harness/search/coverage/coverage.ts';
-import { failureOf, type Signature, signatureOf } from '../../harness/search/shrink/signature.ts';
+
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import type { Reached } from '../../harness/search/coverage/coverage.ts';
 import { traceVersion } from '../../harness/trace/record.ts';
-import { swapped } from '../../kafka-suite/bugs/exhibit.ts';
 import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
-import { InvalidInputError, type Scenario } from '../../kafka-suite/config/scenario.ts';
-import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { failureOf, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
 import type { Difference } from '../../report/reporter.ts';
-import { installGuard } from '../../sim/guard.ts';
 import { Dissent } from '../bugs/dissent.ts';
-import { scenarioDigest } from '../code-digest.ts';
 import { UsageError } from '../exit.ts';
 import { runFolder, saveDigests, saveRun } from '../results/output.ts';
 import { loadPlan } from '../results/plan-file.ts';
-import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
-import { loadScenario, nameToGive, summaryOf } from '../scenarios.ts';
-import type { DescribedScenario } from './tasks.ts';
-
-/** Is given a way to ask for virtual time as soon as a trial has one. */
-export type Watch = (now: () => Micros) => void;
+import type { TraceFile } from '../results/trace-file.ts';
+import { openTraceFile } from '../results/trace-file.ts';
+import { loadScenario, nameToGive } from '../scenarios.ts';
+import type { AnyOutcome, AnyScenario } from '../systems.ts';
+import { checkTrial, isKafka, systemOf } from '../systems.ts';
+import type { Load, Watch } from './timed-trial.ts';
+import { rulesOf, timedTrial } from './timed-trial.ts';
 
 /** Of which trials plan, result and history are kept: `failed` are those that broke anything. */
 export type Keeps = 'all' | 'failed' | 'none';
@@ -70,7 +59,7 @@ export interface SearchJob {
   readonly scenario: string;
   readonly name: string;
   readonly seed: string;
-  readonly plan: Plan | null;
+  readonly plan: BasePlan | null;
   readonly bug: string | null;
   /** Without a bug: exhibits of which it is to be told whether they would decide otherwise. */
   readonly beside?: readonly string[];
@@ -82,7 +71,7 @@ export interface SearchResult {
   readonly record: RunRecord;
   readonly failure: JobResult['failure'];
   readonly reached: Reached;
-  readonly plan: Plan;
+  readonly plan: BasePlan;
   readonly features: readonly (readonly [feature: string, count: number])[];
 }
 
@@ -93,7 +82,7 @@ export interface JobResult {
   /** What it reached; null where that was not counted, or the trial did not come to its end. */
   readonly reached: Reached | null;
   /** What a failure is recognised by, and the plan that led to it; null where nothing failed. */
-  readonly failure: { readonly signature: Signature; readonly plan: Plan } | null;
+  readonly failure: { readonly signature: Signature; readonly plan: BasePlan } | null;
   /** Whether its files are there. */
   readonly isKept: boolean;
   /** Why its files could not be kept; null when they are, or were not to be. */
@@ -104,36 +93,17 @@ export interface JobResult {
   readonly thrown: string | null;
 }
 
-/** Throws a UsageError for a scenario that cannot be loaded, or asks for what cannot be. */
-export async function describeScenario(asked: string): Promise<DescribedScenario> {
-  const { file, scenario } = await loadScenario(asked);
-  await checked(file, async () => checkTrial(scenario, '0'));
-  const seed = planOfScenario(scenario)?.seed ?? null;
-  const { name, breaks = null } = scenario;
-  const summary = summaryOf(scenario);
-  const configuration = configurationOf(scenario);
-  const allowed = [...scenario.mayBreak, ...(breaks === null ? [] : [breaks])];
-  const about = { asked, file, name, summary, seed, breaks, allowed, configuration };
-  return { ...about, bringsCode: bringsCode(scenario), code: scenarioDigest(file, scenario) };
-}
-
-function configurationOf({ cluster, topics, workload, phases, network }: Scenario): string {
-  const text = JSON.stringify([cluster, topics, workload, phases, network]);
-  return createHash('sha256').update(text).digest('hex').slice(0, 12);
-}
-
-function bringsCode({ machines, load, faults, judge }: Scenario): boolean {
-  const own = [Object.keys(machines), load, faults.kinds, ...Object.values(judge)];
-  return own.some(({ length }) => length > 0);
-}
-
 /** Throws a UsageError for a scenario that asks for what cannot be. */
-export async function runJob(job: Job, watch?: Watch): Promise<JobResult> {
-  const { file, scenario } = await loadScenario(job.scenario);
+export async function runJob(
+  job: Job,
+  watch?: Watch,
+  load: Load = loadScenario,
+): Promise<JobResult> {
+  const { file, scenario } = await load(job.scenario);
   return checked(file, async () => {
-    const coverage = job.counts ? new Coverage() : null;
+    const coverage = job.counts ? systemOf(scenario).createCoverage() : null;
     const options = { recordDigests: job.digestsFile !== null, watch, coverage };
-    const { record, outcome } = await timedTrial(scenario, job.seed, options, runLocated);
+    const { record, outcome } = await timedTrial(scenario, job.seed, options, true);
     const folder = runFolder(job.outputDirectory, scenario.name, job.seed);
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
     const brokeSomething = record.verdict !== 'pass' || record.violations.length > 0;
@@ -158,7 +128,7 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
   try {
     const recordDigests = job.digestsFile !== null;
     const options = { plan, trace, watch, recordDigests, ...rulesOf(job.bug) };
-    const { record, outcome } = await timedTrial(scenario, job.seed, options, runLocated);
+    const { record, outcome } = await timedTrial(scenario, job.seed, options, true);
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
     const unsaved = saveRun(job.folder, kept, outcome.history);
     const unkept = trace.close() ?? unsaved;
@@ -172,27 +142,35 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
 }
 
 /** What had to break and did not is a failure that nothing proves. */
-function failureIn(record: RunRecord, plan: Plan, { mayBreak }: Scenario): JobResult['failure'] {
+function failureIn(
+  record: RunRecord,
+  plan: BasePlan,
+  { mayBreak }: AnyScenario,
+): JobResult['failure'] {
   if (record.verdict !== 'fail') return null;
   const violation = failureOf(record, mayBreak);
   if (violation !== null) return { signature: signatureOf(violation), plan };
   return { signature: { property: record.expected!, shape: 'did not break' }, plan };
 }
 
-const stackOf = ({ thrown }: TrialOutcome): string | null =>
+const stackOf = ({ thrown }: AnyOutcome): string | null =>
   thrown === null ? null : (thrown.stack ?? thrown.message);
 
 /** A trial that nobody keeps: what it reached, and whether it failed. */
-export async function searchJob(job: SearchJob, watch?: Watch): Promise<SearchResult> {
-  const { file, scenario } = await loadScenario(job.scenario);
+export async function searchJob(
+  job: SearchJob,
+  watch?: Watch,
+  load: Load = loadScenario,
+): Promise<SearchResult> {
+  const { file, scenario } = await load(job.scenario);
   return checked(file, async () => {
     const { plan, seed, bug, beside = [] } = job;
-    const coverage = new Coverage();
+    const coverage = systemOf(scenario).createCoverage();
     const dissent = new Dissent(beside.map((id) => exhibitOf(id)!));
     // Nobody learns from what an exhibit reaches.
-    const how = bug === null ? { coverage, ...dissent.rules } : rulesOf(bug);
+    const how = bug === null ? { coverage, ...(isKafka(scenario) && dissent.rules) } : rulesOf(bug);
     const options = { plan, watch, until: 'anything', ...how } as const;
-    const { record, outcome } = await timedTrial(scenario, seed, options, runLocated);
+    const { record, outcome } = await timedTrial(scenario, seed, options, true);
     const { features, reached } = coverage;
     const failure = failureIn(record, outcome.plan, scenario);
     const dissenting = [...dissent.ids];
@@ -200,17 +178,8 @@ export async function searchJob(job: SearchJob, watch?: Watch): Promise<SearchRe
   });
 }
 
-/** Throws a UsageError. */
-export function rulesOf(bug: string | null): Partial<RulesOnTrial> {
-  if (bug === null) return {};
-  const exhibit = exhibitOf(bug);
-  if (exhibit === undefined) throw new UsageError(`--bug: unknown bug "${bug}": see ordeal bugs`);
-  const { nodes, clients } = swapped(exhibit.rules);
-  return { rules: nodes, clientRules: clients };
-}
-
 /** What only cluster and plan together tell is the user's to mend in this file. */
-async function checked<T>(file: string, act: () => Promise<T>): Promise<T> {
+export async function checked<T>(file: string, act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (error) {
@@ -224,34 +193,5 @@ function openTrace(path: string, scenario: string, seed: string): TraceFile {
     return openTraceFile(path, { is: 'trace', version: traceVersion, scenario, seed });
   } catch (error) {
     throw new UsageError(`--trace: ${(error as Error).message}`);
-  }
-}
-
-export interface TimedTrial {
-  readonly record: RunRecord;
-  readonly outcome: TrialOutcome;
-}
-
-/** Runs a trial with the ambient world locked away; the clock is read before and after. */
-export async function timedTrial(
-  scenario: Scenario,
-  seed: string,
-  options: TrialOptions,
-  run: typeof runLocated = runTrial,
-): Promise<TimedTrial> {
-  const begun = performance.now();
-  const sourceRoot = process.cwd();
-  const outcome = await guarded(() => run(scenario, seed, { sourceRoot, ...options }));
-  const wallMs = Math.round(performance.now() - begun);
-  const strikes = strikesOf(outcome.result.faults);
-  return { record: { ...outcome.result, wallMs, strikes }, outcome };
-}
-
-export async function guarded<T>(run: () => Promise<T>): Promise<T> {
-  const lift = installGuard();
-  try {
-    return await run();
-  } finally {
-    lift();
   }
 }

@@ -3,15 +3,17 @@
  * moves it stands still, so that it goes as fast as whoever plays wants it to.
  */
 
-import type { Hand, Move } from '../../harness/run/hand.ts';
-import type { RunRecord } from '../../harness/run/result.ts';
+import type { Hand, Move } from '../../harness/run/options.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, type TraceRecord } from '../../harness/trace/record.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
 import type { Fault } from '../../kafka-suite/faults/registry.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { UsageError } from '../exit.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { filesOf } from '../results/output.ts';
 import { loadScenario, nameToGive } from '../scenarios.ts';
-import { timedTrial } from './job.ts';
+import { isKafka } from '../systems.ts';
+import { timedTrial } from './timed-trial.ts';
 
 export type PlayMove =
   | { readonly begin: { readonly scenario: string; readonly seed: string } }
@@ -35,7 +37,7 @@ class Session implements Hand {
   #atMs = 0;
   #move: (move: Move | null) => void = () => {};
   #ready: (problem: string | null) => void = () => {};
-  readonly over: Promise<{ readonly record: RunRecord; readonly plan: Plan }>;
+  readonly over: Promise<{ readonly record: RunRecord; readonly plan: BasePlan }>;
 
   constructor({ file, scenario }: Awaited<ReturnType<typeof loadScenario>>, seed: string) {
     this.file = file;
@@ -74,7 +76,10 @@ let session: Session | null = null;
 
 export async function play(move: PlayMove): Promise<PlayNews> {
   if ('begin' in move) {
-    session = new Session(await loadScenario(move.begin.scenario), move.begin.seed);
+    const loaded = await loadScenario(move.begin.scenario);
+    if (!isKafka(loaded.scenario))
+      throw new UsageError('play shows a Kafka cluster, and this scenario has none');
+    session = new Session(loaded, move.begin.seed);
     const problem = await session.go(0, null);
     return { records: session.taken(), problem, result: null };
   }

@@ -9,11 +9,11 @@ import { atSecond } from '../../report/format.ts';
 import { UsageError } from '../exit.ts';
 import type { Job, JobResult } from './job.ts';
 import { TaskFailed, WorkerLost, WorkerStalled } from './worker-process.ts';
-import type { Workers } from './workers.ts';
+import type { Crew, Workers } from './workers.ts';
 
 export interface Sweep {
   readonly jobs: Iterable<Job>;
-  readonly workers: Workers;
+  readonly workers: Crew;
   /** Processes of their own for the second runs of `--verify`; null where nothing is repeated. */
   readonly repeaters: Workers | null;
   /** Ends the sweep at once, without the jobs under way. */

@@ -5,31 +5,12 @@ import type { Difference } from '../../report/reporter.ts';
 import type { Probe } from '../explain/probe.ts';
 import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
 import type { DebugJob } from './debug-trial.ts';
+import type { DescribedScenario } from './described.ts';
 import type { Discovered, ServiceToRun } from './discover.ts';
-import type { Job, JobResult, ReplayJob, SearchJob, SearchResult, Watch } from './job.ts';
+import type { Job, JobResult, ReplayJob, SearchJob, SearchResult } from './job.ts';
 import type { PlayMove, PlayNews } from './play-session.ts';
+import type { Watch } from './timed-trial.ts';
 import type { Repetition } from './verify.ts';
-
-export interface DescribedScenario {
-  /** The name or path that the user gave. */
-  readonly asked: string;
-  readonly file: string;
-  readonly name: string;
-  /** What happens in it, in a sentence. */
-  readonly summary: string;
-  /** Of a regression the seed under which it failed; null for others. */
-  readonly seed: string | null;
-  /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
-  readonly bringsCode: boolean;
-  /** Of all but its faults: another one where somebody changes any of it. */
-  readonly configuration: string;
-  /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
-  readonly code: string;
-  /** The properties of `breaks` and `mayBreak`. */
-  readonly allowed: readonly string[];
-  /** What it breaks by design; null for others. */
-  readonly breaks: string | null;
-}
 
 export interface Tasks {
   /** Loads a scenario and checks all that can be checked before anything runs. */

@@ -5,15 +5,18 @@
  * tells what the first of those that differ is.
  */
 import { readFileSync } from 'node:fs';
-import type { RunRecord, TrialResult } from '../../harness/run/result.ts';
-import { runTrial, type TrialOutcome } from '../../harness/run/trial.ts';
 import { recordOf } from '../../harness/trace/record.ts';
+import type { RunRecord, TrialResult } from '../../kafka-suite/run/result.ts';
 import type { Difference } from '../../report/reporter.ts';
 import { traceLine } from '../../report/trace.ts';
-import { DigestRecording, type TraceEntry } from '../../sim/trace.ts';
+import type { TraceEntry } from '../../sim/trace.ts';
+import { DigestRecording } from '../../sim/trace.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import { loadScenario } from '../scenarios.ts';
-import { guarded, rulesOf, type Watch } from './job.ts';
+import type { AnyOutcome } from '../systems.ts';
+import { runAnyTrial } from '../systems.ts';
+import type { Watch } from './timed-trial.ts';
+import { guarded, rulesOf } from './timed-trial.ts';
 
 /** The second run of a seed: what it needs to know of the first. */
 export interface Repetition {
@@ -36,7 +39,9 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
   const { seed } = first;
   const plan = repetition.plan === null ? null : loadPlan(repetition.plan, scenario.name, seed);
   const options = { plan, watch, ...rulesOf(repetition.bug) };
-  const again = await guarded(() => runTrial(scenario, seed, { ...options, recordDigests: true }));
+  const again = await guarded(() =>
+    runAnyTrial(scenario, seed, { ...options, recordDigests: true }),
+  );
   const digests = DigestRecording.fromBytes(readFileSync(digestsFile));
   const difference = compare({ result: first, digests }, again);
   if (difference === null) return null;
@@ -46,7 +51,7 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
   const write = (entry: TraceEntry): void => {
     if (entry.event === event) lines.push(traceLine(recordOf(entry)));
   };
-  await guarded(() => runTrial(scenario, seed, { ...options, trace: { write } }));
+  await guarded(() => runAnyTrial(scenario, seed, { ...options, trace: { write } }));
   const told = lines.slice(0, mostLinesTold).join('\n    ') || 'missing: the run ends earlier';
   return {
     scenario: first.scenario,
@@ -55,7 +60,7 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
   };
 }
 
-type Recorded = Pick<TrialOutcome, 'result' | 'digests'>;
+type Recorded = Pick<AnyOutcome, 'result' | 'digests'>;
 
 /** How two recorded runs of a seed differ: in events, or only in what was made of them. */
 export function compare(

@@ -29,18 +29,6 @@ export class Workers {
     return (begun?.isAlive === true ? begun : this.#begin(index)).ask(task, input);
   }
 
-  /** Does something for each item, in their order, on whichever worker is free. */
-  async share<T>(
-    items: readonly T[],
-    act: (item: T, worker: number) => Promise<void>,
-  ): Promise<void> {
-    const left = items.values();
-    const drive = async (worker: number): Promise<void> => {
-      for (const item of left) await act(item, worker);
-    };
-    await Promise.all(Array.from({ length: this.count }, (_, worker) => drive(worker)));
-  }
-
   only(worker: number): Crew {
     return { count: 1, ask: (_, task, input) => this.ask(worker, task, input) };
   }
@@ -61,4 +49,17 @@ export class Workers {
     this.#processes.set(index, worker);
     return worker;
   }
+}
+
+/** Calls `act` for each item in order, on whichever worker is free. */
+export async function share<T>(
+  { count }: Crew,
+  items: readonly T[],
+  act: (item: T, worker: number) => Promise<void>,
+): Promise<void> {
+  const left = items.values();
+  const drive = async (worker: number): Promise<void> => {
+    for (const item of left) await act(item, worker);
+  };
+  await Promise.all(Array.from({ length: count }, (_, worker) => drive(worker)));
 }

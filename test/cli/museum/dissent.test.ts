@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
-import { runTrial, type TrialOptions } from '../../../src/harness/run/trial.ts';
+import type { TrialOptions } from '../../../src/harness/run/options.ts';
 import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { Dissent } from '../../../src/sweep/bugs/dissent.ts';
-import { rulesOf } from '../../../src/sweep/workers/job.ts';
+import { rulesOf } from '../../../src/sweep/workers/timed-trial.ts';
 
 const short = scenario({
   name: 'short',

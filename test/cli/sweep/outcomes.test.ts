@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { Tally } from '../../../src/harness/search/coverage/tally.ts';
+import { sorts } from '../../../src/kafka-suite/search/coverage/sorts.ts';
 import { outcomeOf } from '../../../src/report/outcome.ts';
 import type { SweepEnd } from '../../../src/report/reporter.ts';
 import { exitCodeOf } from '../../../src/sweep/exit.ts';
@@ -19,7 +20,7 @@ const root = mkdtempSync(join(tmpdir(), 'ordeal-outcomes-'));
 afterAll(() => rmSync(root, { recursive: true }));
 afterEach(() => vi.unstubAllEnvs());
 
-const unreached = new Tally();
+const unreached = new Tally(sorts);
 unreached.add([['sometimes', 'a member rejoins', 0]]);
 const known = { id: 'x-1', scenario: 'chaos', property: 'x', muted: null, reproduce: 'again' };
 const muted = { ...distinct, status: 'muted', seeds: 1, mutedRuns: ['chaos/7'] } as const;

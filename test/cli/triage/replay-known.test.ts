@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { signatureOf } from '../../../src/harness/search/shrink/signature.ts';
+import { signatureOf } from '../../../src/kafka-suite/search/shrink/signature.ts';
 import { outcomeOf } from '../../../src/sweep/triage/replay-known.ts';
 import type { Seen } from '../../../src/sweep/triage/store.ts';
 import { failed } from '../../report/records.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { commonFields } from '../../../src/harness/faults/fields.ts';
 import { kafkaPoints } from '../../../src/kafka/points.ts';
+import { commonFields } from '../../../src/kafka-suite/faults/fields.ts';
 import { faultKinds } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { targetKinds } from '../../../src/kafka-suite/faults/targets/registry.ts';

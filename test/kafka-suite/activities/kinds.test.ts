@@ -1,16 +1,16 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { microsPerSecond } from '../../../src/base/time.ts';
-import { runTrial, type TrialOutcome } from '../../../src/harness/run/trial.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import {
   type ActivityInput,
   type ActivityKindName,
   activityKindNames,
 } from '../../../src/kafka-suite/activities/registry.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type { Stay } from '../../../src/kafka-suite/history/groups.ts';
 import type { Poll, Send } from '../../../src/kafka-suite/history/history.ts';
 import type { Operation } from '../../../src/kafka-suite/history/operations.ts';
+import { runTrial, type TrialOutcome } from '../../../src/kafka-suite/run/trial.ts';
 import type { TraceEntry } from '../../../src/sim/trace.ts';
 
 const admin = { by: 'a1' } as const;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { countReached } from '../../../src/base/mark.ts';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import type { BrokerView, Change, Operation } from '../../../src/kafka-suite/history/operations.ts';
 import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
+import { Judge } from './judge.ts';
 import { appended, guarantees, leads, propertiesOf, topicId } from './scenes.ts';
 
 type End = 'ok' | 'fail' | 'info' | 'doubtful';

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import {
   defaultNodeSettings,
   defaultTopicSettings,
@@ -14,10 +13,11 @@ import { decodeRecord } from '../../../src/kafka/metadata/records.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { planCluster } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import { evidenceInWords, violationInWords } from '../../../src/report/text/words.ts';
+import { Judge } from './judge.ts';
 import { guarantees, nothingKnown, ordersLog, partition, propertiesOf, topicId } from './scenes.ts';
 
 const set = (resourceType: number, resourceName: string, name: string, value: string | null) =>

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import { calmSendsChecker } from '../../../src/kafka-suite/checks/liveness/calm-sends.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
+import { Judge } from './judge.ts';
 import { guarantees } from './scenes.ts';
 
 const calmUs = 1_000_000;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import { handedOver } from '../../../src/kafka-suite/workload/handed-over.ts';
 import { encodeValue } from '../../../src/kafka-suite/workload/values.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
+import { Judge } from './judge.ts';
 import {
   appended,
   guarantees,

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { metadataPartition } from '../../../src/kafka-suite/model/partition-logs.ts';
 import { noStorage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import { evidenceInWords } from '../../../src/report/text/words.ts';
+import { Judge } from './judge.ts';
 import {
   appended,
   committed,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Receipt, Statement } from '../../../src/kafka-suite/checks/requests.ts';
+import { Judge } from './judge.ts';
 import {
   appended,
   committed,

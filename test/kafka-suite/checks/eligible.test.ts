@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { ProcessEnd } from '../../../src/sim/machine.ts';
+import { Judge } from './judge.ts';
 import {
   committed,
   guarantees,

@@ -1,10 +1,10 @@
 /** Histories of one group, written line by line, and what its coordinators show of it. */
 
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { GroupObservation, MemberShare, Observation } from '../../../src/kafka/observation.ts';
 import type { StatedApi, Statement } from '../../../src/kafka-suite/checks/requests.ts';
 import type { OwnershipChange, Stay } from '../../../src/kafka-suite/history/groups.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
+import { Judge } from './judge.ts';
 import { appended, guarantees, propertiesOf } from './scenes.ts';
 
 const group = 'billing';

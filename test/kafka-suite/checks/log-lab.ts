@@ -4,7 +4,6 @@
  * one: it may change what it shows, or what lies on its disk at that moment.
  */
 import { countReached } from '../../../src/base/mark.ts';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { Host } from '../../../src/host/host.ts';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { Log } from '../../../src/kafka/log/log.ts';
@@ -18,6 +17,7 @@ import type { Machine } from '../../../src/sim/machine.ts';
 import type { World } from '../../../src/sim/world.ts';
 import { batchOf, startMs } from '../../kafka/log/logs.ts';
 import { boot, plainWorld } from '../../sim/support.ts';
+import { Judge } from './judge.ts';
 import { guarantees, ordersLog, propertiesOf } from './scenes.ts';
 
 export type Distort = (observation: Observation, machine: Machine) => Observation;

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import {
   type GroupGuarantees,
   type Guarantees,
@@ -7,6 +6,7 @@ import {
 } from '../../../src/kafka-suite/config/guarantees.ts';
 import type { Stay } from '../../../src/kafka-suite/history/groups.ts';
 import { evidenceLine, violationInWords } from '../../../src/report/text/words.ts';
+import { Judge } from './judge.ts';
 import { appended, guarantees, partition, propertiesOf, Scene } from './scenes.ts';
 
 const promised: GroupGuarantees = {

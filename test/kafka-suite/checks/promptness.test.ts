@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import { promptWithinMs } from '../../../src/kafka-suite/checks/liveness/prompt-within.ts';
 import { promptnessChecker } from '../../../src/kafka-suite/checks/liveness/promptness.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
+import { Judge } from './judge.ts';
 import { guarantees } from './scenes.ts';
 
 const calmUs = 1_000_000;

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import { defaultNodeSettings } from '../../../src/kafka/config.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { planCluster } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import type { BatchFact } from '../../../src/kafka-suite/model/replica-log.ts';
 import {
@@ -11,6 +10,7 @@ import {
   type Storage,
   type StoredLog,
 } from '../../../src/kafka-suite/model/stored/storage.ts';
+import { Judge } from './judge.ts';
 import { appended, guarantees, leaderMark, ordersLog, propertiesOf, topicId } from './scenes.ts';
 
 const nextId = 'bmV4dC10b3BpYy0tLS0wMg';

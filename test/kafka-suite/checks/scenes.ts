@@ -1,13 +1,13 @@
 /** Small histories and observations for the tests of checkers. */
 
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { LogKnowledge, Observation } from '../../../src/kafka/observation.ts';
 import type { Violation } from '../../../src/kafka-suite/checks/contract.ts';
 import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import { History, type Send } from '../../../src/kafka-suite/history/history.ts';
 import { metadataPartition } from '../../../src/kafka-suite/model/partition-logs.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
+import { Judge } from './judge.ts';
 
 export const partition = 'orders-0';
 export const topicId = 'dG9waWMtb3JkZXJzLS0wMQ';

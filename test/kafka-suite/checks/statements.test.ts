@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { zeroUuid } from '../../../src/base/ids.ts';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { metadataTopicId } from '../../../src/kafka/raft/wire.ts';
@@ -9,6 +8,7 @@ import type { Demand, Statement } from '../../../src/kafka-suite/checks/requests
 import { metadataPartition } from '../../../src/kafka-suite/model/partition-logs.ts';
 import type { KeptElection } from '../../../src/kafka-suite/model/stored/election.ts';
 import { noStorage } from '../../../src/kafka-suite/model/stored/storage.ts';
+import { Judge } from './judge.ts';
 import {
   appended,
   committed,

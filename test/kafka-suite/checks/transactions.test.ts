@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Outcome } from '../../../src/kafka-suite/history/outcome.ts';
 import type { Transaction } from '../../../src/kafka-suite/history/transactions.ts';
+import { Judge } from './judge.ts';
 import { appended, guarantees, judgeClients, partition, propertiesOf, Scene } from './scenes.ts';
 
 type Ended = Exclude<Outcome, 'pending'>;

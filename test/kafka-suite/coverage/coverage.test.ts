@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { mark } from '../../../src/base/mark.ts';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { Coverage } from '../../../src/harness/search/coverage/coverage.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { Coverage } from '../../../src/kafka-suite/search/coverage/coverage.ts';
 import { appended, leaderMark, leads } from '../checks/scenes.ts';
 
 const struck = scenario({

@@ -5,9 +5,9 @@
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { Coverage } from '../../../src/harness/search/coverage/coverage.ts';
 import type { Scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { Coverage } from '../../../src/kafka-suite/search/coverage/coverage.ts';
 import type { SortName } from '../../../src/kafka-suite/search/coverage/sorts.ts';
 
 const folder = resolve(import.meta.dirname, '../../../scenarios');

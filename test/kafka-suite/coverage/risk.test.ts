@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { Coverage } from '../../../src/harness/search/coverage/coverage.ts';
 import { properties } from '../../../src/kafka-suite/checks/registry.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { Coverage } from '../../../src/kafka-suite/search/coverage/coverage.ts';
 
 const trial = resolve(import.meta.dirname, '../../../src/trial');
 const code = readdirSync(trial, { withFileTypes: true, recursive: true })

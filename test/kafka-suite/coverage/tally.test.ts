@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Reached } from '../../../src/harness/search/coverage/coverage.ts';
 import { Tally } from '../../../src/harness/search/coverage/tally.ts';
 import { propertyNames } from '../../../src/kafka-suite/checks/registry.ts';
+import { sorts } from '../../../src/kafka-suite/search/coverage/sorts.ts';
 
 const trials: readonly Reached[] = [
   [
@@ -19,7 +20,7 @@ const trials: readonly Reached[] = [
 ];
 
 const sumOf = (order: readonly Reached[]) => {
-  const tally = new Tally();
+  const tally = new Tally(sorts);
   for (const reached of order) tally.add(reached);
   return tally.sum();
 };

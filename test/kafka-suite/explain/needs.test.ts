@@ -6,7 +6,7 @@ import {
   settingsOf,
 } from '../../../src/harness/search/explain/needs.ts';
 import type { Plan } from '../../../src/kafka-suite/config/plan.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import { explanationInWords } from '../../../src/report/explanation.ts';
 import { SimRandom } from '../../../src/sim/random.ts';

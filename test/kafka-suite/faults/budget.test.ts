@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Arena } from '../../../src/kafka-suite/faults/arena.ts';
+import type { FaultContext } from '../../../src/kafka-suite/faults/arena.ts';
 import { Budget } from '../../../src/kafka-suite/faults/budget.ts';
 import type { Fault } from '../../../src/kafka-suite/faults/registry.ts';
 
@@ -16,7 +16,7 @@ function budgetOf(state: object, isPresent: (node: number) => boolean): Budget {
     wholeness: { isPresent },
     view: { partitions: new Map([['orders-0', state]]) },
     roster: { nodes: ['b1', 'b2', 'b3'], machineOf: (node: number) => `b${node}` },
-  } as unknown as Arena;
+  } as unknown as FaultContext;
   return new Budget(arena);
 }
 

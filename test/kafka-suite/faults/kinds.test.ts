@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import {
   type FaultInput,
   type FaultKindName,
   faultKindNames,
 } from '../../../src/kafka-suite/faults/registry.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { faultEffectInWords } from '../../../src/report/text/words.ts';
 
 /** One fault on a busy cluster, and the words in which its report says that it struck. */

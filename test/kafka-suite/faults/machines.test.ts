@@ -1,10 +1,9 @@
 /** Every kind of fault against every kind of machine: it affects that machine, or is rejected. */
 import { describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client.ts';
-import type { FaultReport } from '../../../src/harness/faults/executor.ts';
-import type { Hand } from '../../../src/harness/run/hand.ts';
+import type { Hand } from '../../../src/harness/run/options.ts';
 import { runPhases } from '../../../src/harness/run/phases.ts';
-import { checkTrial } from '../../../src/harness/run/trial.ts';
+import { EndsEarly } from '../../../src/harness/run/trial.ts';
 import { type OwnProgram, type ScenarioInput, scenario, trial } from '../../../src/index.ts';
 import { listenToRpc } from '../../../src/kafka/rpc/tap.ts';
 import {
@@ -12,8 +11,10 @@ import {
   faultKinds,
   faultSchema,
 } from '../../../src/kafka-suite/faults/registry.ts';
-import { EndsEarly, Experiment } from '../../../src/kafka-suite/run/experiment.ts';
+import { Experiment } from '../../../src/kafka-suite/run/experiment.ts';
+import type { FaultReport } from '../../../src/kafka-suite/run/result.ts';
 import type { DiskEffects } from '../../../src/sim/disk-faults.ts';
+import { checkTrial } from '../../../src/sweep/systems.ts';
 
 const bytes = new Uint8Array(600).fill(7);
 const ignore = (): void => {};

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LinkFaults } from '../../../src/harness/faults/controls/links.ts';
 import { majorityRing } from '../../../src/harness/faults/kinds/majority-ring.ts';
-import type { Arena } from '../../../src/kafka-suite/faults/arena.ts';
+import type { FaultContext } from '../../../src/kafka-suite/faults/arena.ts';
 import { World } from '../../../src/sim/world.ts';
 
 /** For each node those with whom it can exchange questions and answers, itself too. */
@@ -9,7 +9,7 @@ function reachedIn(count: number): string[] {
   const world = new World({ seed: 'ring' });
   const nodes = Array.from({ length: count }, (_, i) => `b${i + 1}`);
   for (const node of nodes) world.addMachine(node);
-  const arena = { world, roster: { nodes }, links: new LinkFaults() } as unknown as Arena;
+  const arena = { world, roster: { nodes }, links: new LinkFaults() } as unknown as FaultContext;
   const fault = majorityRing.schema.parse({ kind: 'majority-ring', target: 'b2', durationMs: 1 });
   majorityRing.strike({ fault, machine: world.machine('b2'), machines: ['b2'], arena });
   const isOpen = (a: string, b: string): boolean => !world.network.link(a, b).blocked;

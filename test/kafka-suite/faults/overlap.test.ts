@@ -4,7 +4,7 @@ import { DisksUnderFault } from '../../../src/harness/faults/controls/disks.ts';
 import { LinkFaults } from '../../../src/harness/faults/controls/links.ts';
 import { Supervisor } from '../../../src/harness/faults/controls/supervisor.ts';
 import type { ActiveFault } from '../../../src/harness/faults/kind.ts';
-import type { Arena } from '../../../src/kafka-suite/faults/arena.ts';
+import type { FaultContext } from '../../../src/kafka-suite/faults/arena.ts';
 import { type FaultInput, faultSchema, kindOf } from '../../../src/kafka-suite/faults/registry.ts';
 import { RequestsUnderFault } from '../../../src/kafka-suite/faults/requests.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
@@ -32,7 +32,7 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
     machineOf: (node) => `b${node}`,
   };
   const supervisor = new Supervisor(world);
-  const arena: Arena = {
+  const arena: FaultContext = {
     world,
     roster,
     view,

@@ -1,13 +1,13 @@
 /** Faults that strike single requests, and the steps of what clients say with coordinators. */
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
 import { survivesAll } from '../../../src/kafka-suite/config/survives.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { currentName } from '../../../src/kafka-suite/faults/aliases.ts';
 import type { FaultInput } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightNames, sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { faultEffectInWords } from '../../../src/report/text/words.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type GroupWorkload, membersOf } from '../../../src/kafka-suite/config/group.ts';
-import { type ScenarioInput, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 
 type GroupInput = NonNullable<NonNullable<ScenarioInput['workload']>['groups']>[number];
 

@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
 import { chooseCorpus } from '../../../src/harness/search/hunt/corpus.ts';
 import { type Candidate, Hunt, roundSize } from '../../../src/harness/search/hunt/hunt.ts';
-import { vary } from '../../../src/harness/search/hunt/mutate.ts';
 import { type Plan, parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { faultSchema } from '../../../src/kafka-suite/faults/registry.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
+import { kafkaSearch } from '../../../src/kafka-suite/search/rules.ts';
+import { vary } from '../../../src/kafka-suite/search/vary.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 
 const planOf = ({ seed, plan }: Candidate): Plan =>
@@ -16,7 +17,7 @@ const featuresOf = ({ faults }: Plan): Map<string, number> =>
   new Map(faults.map(({ kind, target }) => [`${kind} ${target}`, faults.length]));
 
 function hunted(seed: number, rounds: number): { hunt: Hunt; candidates: Candidate[] } {
-  const hunt = new Hunt(['swarm'], seed);
+  const hunt = new Hunt(() => kafkaSearch, ['swarm'], seed);
   const candidates: Candidate[] = [];
   for (let i = 0; i < rounds; i++) {
     const round = hunt.round();
@@ -48,7 +49,7 @@ describe('a hunt', () => {
   });
 
   it('keeps only what is new: the same again is worth nothing', () => {
-    const hunt = new Hunt(['swarm'], 1);
+    const hunt = new Hunt(() => kafkaSearch, ['swarm'], 1);
     const [first, second] = hunt.round();
     const features = new Map([['mark x', 1]]);
     const plan = planOf(first!);
@@ -127,13 +128,13 @@ describe('a corpus', () => {
 
   it('is what the next hunt begins with, with seeds in between', () => {
     const corpus = ['1', '2', '3'].map(plan);
-    const round = new Hunt(['swarm'], 1, corpus).round();
+    const round = new Hunt(() => kafkaSearch, ['swarm'], 1, corpus).round();
     expect(round.slice(0, 3).map(({ plan }) => plan)).toEqual(corpus);
     expect(round[3]!.plan).toBeNull();
   });
 
   it('is kept of what was new', () => {
-    const hunt = new Hunt(['swarm'], 1);
+    const hunt = new Hunt(() => kafkaSearch, ['swarm'], 1);
     const [first, second] = hunt.round();
     const caught = (candidate: Candidate, feature: string) => {
       return { candidate, plan: planOf(candidate), features: new Map([[feature, 1]]), events: 1 };

@@ -5,7 +5,7 @@ import { isPromised } from '../../../src/kafka-suite/config/guarantees.ts';
 import { guaranteesOf } from '../../../src/kafka-suite/config/guarantees-of.ts';
 import { configured, type Plan, parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { relationProblems } from '../../../src/kafka-suite/config/relations/relations.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import { checkTrial } from '../../../src/harness/run/trial.ts';
 import { offsetsTopic } from '../../../src/kafka/metadata/internal-topics.ts';
 import { groupsOf } from '../../../src/kafka-suite/config/group.ts';
 import { guaranteesOf } from '../../../src/kafka-suite/config/guarantees-of.ts';
 import { configured, type Plan, parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import { checkTrial } from '../../../src/sweep/systems.ts';
 
 const draw = (seed: number): Plan =>
   drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));

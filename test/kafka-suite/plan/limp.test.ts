@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type ScenarioInput, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import { checkTrial } from '../../../src/harness/run/trial.ts';
 import { transactionsTopic } from '../../../src/kafka/metadata/internal-topics.ts';
 import { groupsOf } from '../../../src/kafka-suite/config/group.ts';
 import { guaranteesOf } from '../../../src/kafka-suite/config/guarantees-of.ts';
@@ -9,6 +8,7 @@ import { hasTransactions, producerWorkload } from '../../../src/kafka-suite/conf
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import { isFastNetwork } from '../../../src/kafka-suite/generate/swarm.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import { checkTrial } from '../../../src/sweep/systems.ts';
 
 const draw = (seed: number): Plan =>
   drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));

@@ -50,7 +50,7 @@ import {
   whoMayNotActForProducers,
 } from '../../../src/kafka-suite/checks/admin/questions/transactions.ts';
 import { planCluster } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { GroupLogs } from '../../../src/kafka-suite/model/groups/group-logs.ts';

@@ -1,7 +1,7 @@
 /** What faults leave behind when they have ended, and the calm cannot be blamed for. */
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
 it('nothing is owed of the calm while a link that was slow has a fetch on its way', async () => {
   const slowed = scenario({

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { type ScenarioInput, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
 const run = (input: Partial<ScenarioInput>) =>
   runTrial(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
 it('a dead member is waited for as long as an administrator has made its session', async () => {
   const configs = { 'consumer.session.timeout.ms': '60000' };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Move } from '../../../src/harness/run/hand.ts';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import type { Move } from '../../../src/harness/run/options.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type { Fault } from '../../../src/kafka-suite/faults/registry.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
 const played = scenario({
   name: 'played',

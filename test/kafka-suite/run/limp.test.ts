@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { TrialResult } from '../../../src/harness/run/result.ts';
-import { runTrial, type TrialOptions } from '../../../src/harness/run/trial.ts';
+import type { TrialOptions } from '../../../src/harness/run/options.ts';
+import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { kafkaControllerRules } from '../../../src/kafka/controller/rules.ts';
 import type { Plan } from '../../../src/kafka-suite/config/plan.ts';
-import { InvalidInputError, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import type { TrialResult } from '../../../src/kafka-suite/run/result.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
 const limping = scenario({
   name: 'limping',

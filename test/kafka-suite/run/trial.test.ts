@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import steady from '../../../scenarios/steady.ts';
-import type { TrialResult } from '../../../src/harness/run/result.ts';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { Coverage } from '../../../src/harness/search/coverage/coverage.ts';
+import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { recordOf, traceSorts } from '../../../src/harness/trace/record.ts';
 import { swapped } from '../../../src/kafka-suite/bugs/exhibit.ts';
 import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
-import { InvalidInputError, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import type { TrialResult } from '../../../src/kafka-suite/run/result.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { Coverage } from '../../../src/kafka-suite/search/coverage/coverage.ts';
 import type { TraceEntry } from '../../../src/sim/trace.ts';
 
 const short = scenario({

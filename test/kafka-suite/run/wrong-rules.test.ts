@@ -7,13 +7,14 @@ import { describe, expect, it } from 'vitest';
 import firstBatchOvertaken from '../../../scenarios/first-batch-overtaken.ts';
 import leaderCrash from '../../../scenarios/leader-crash.ts';
 import pausedLeader from '../../../scenarios/paused-leader.ts';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { Coverage } from '../../../src/harness/search/coverage/coverage.ts';
 import type { NodeRules } from '../../../src/kafka/broker/node-rules.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import { kafkaReplicationRules } from '../../../src/kafka/replication/rules.ts';
 import type { PropertyName } from '../../../src/kafka-suite/checks/registry.ts';
-import { type Scenario, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import type { Scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { Coverage } from '../../../src/kafka-suite/search/coverage/coverage.ts';
 
 const mostSeeds = 3;
 

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checkTrial } from '../../../src/harness/run/trial.ts';
 import type { ActivityInput } from '../../../src/kafka-suite/activities/registry.ts';
 import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
-import { type ScenarioInput, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { checkTrial } from '../../../src/sweep/systems.ts';
 
 const mine = (activity: object | object[], others: Partial<ScenarioInput> = {}) => {
   const script = (Array.isArray(activity) ? activity : [activity]) as ActivityInput[];

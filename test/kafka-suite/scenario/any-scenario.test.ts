@@ -5,16 +5,14 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
+import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { defaultNodeSettings, defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { topicConfigs } from '../../../src/kafka/metadata/topic-configs.ts';
 import { type Plan, parsePlan } from '../../../src/kafka-suite/config/plan.ts';
-import {
-  InvalidInputError,
-  type ScenarioInput,
-  scenario,
-} from '../../../src/kafka-suite/config/scenario.ts';
+import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { faultKindNames } from '../../../src/kafka-suite/faults/registry.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
 const runs = Number(process.env.ANY_SCENARIOS ?? 12);
 

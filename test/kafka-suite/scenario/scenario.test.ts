@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { defaultNodeSettings } from '../../../src/kafka/config.ts';
 import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
-import { type ScenarioInput, scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
 import { nodeSettings } from '../../../src/kafka-suite/config/settings.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 
 const minimal: ScenarioInput = { name: 'mine', description: 'Something happens.' };
 

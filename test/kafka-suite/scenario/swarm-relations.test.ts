@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { configured } from '../../../src/kafka-suite/config/plan.ts';
 import { relationProblems } from '../../../src/kafka-suite/config/relations/relations.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 

@@ -3,10 +3,10 @@
  */
 import { describe, expect, it } from 'vitest';
 import { billing } from '../../../examples/billing/billing.ts';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { signatureOf } from '../../../src/harness/search/shrink/signature.ts';
 import { explain, flow, scenario, trial } from '../../../src/index.ts';
 import { causeOf } from '../../../src/kafka-suite/history/steps.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { signatureOf } from '../../../src/kafka-suite/search/shrink/signature.ts';
 import { base, id, order, topics } from './kit.ts';
 
 /** A short trial with one instance, in which the gift order comes early. */

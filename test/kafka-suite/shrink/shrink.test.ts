@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import type { TrialResult } from '../../../src/harness/run/result.ts';
 import type { Attempts, Failing } from '../../../src/harness/search/shrink/attempts.ts';
 import { shrink } from '../../../src/harness/search/shrink/shrink.ts';
 import { type Plan, parsePlan } from '../../../src/kafka-suite/config/plan.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type { ScriptedRecord } from '../../../src/kafka-suite/config/workload.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
+import type { TrialResult } from '../../../src/kafka-suite/run/result.ts';
 import { fits } from '../../../src/kafka-suite/search/shrink/sound.ts';
 import { storyOf } from '../../../src/kafka-suite/search/shrink/story.ts';
 import { SimRandom } from '../../../src/sim/random.ts';

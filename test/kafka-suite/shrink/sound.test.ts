@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { fits } from '../../../src/kafka-suite/search/shrink/sound.ts';
 
 const fields = {

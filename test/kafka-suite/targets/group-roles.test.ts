@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { partitionOfKey } from '../../../src/kafka/coordinator/partition-of-key.ts';
 import { castOf } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import {
   candidatesOf,
   formOf,

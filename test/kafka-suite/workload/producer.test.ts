@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { runTrial } from '../../../src/harness/run/trial.ts';
-import { scenario } from '../../../src/kafka-suite/config/scenario.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
 it('a producer ends the transaction that its script does not fill', async () => {
   const given = scenario({

@@ -1,5 +1,5 @@
-import type { Arena } from '../../../kafka-suite/faults/arena.ts';
 import type { Machine } from '../../../sim/machine.ts';
+import type { BaseFaultContext } from '../context.ts';
 import type { ActiveFault } from '../kind.ts';
 
 export const powerWords = {
@@ -11,11 +11,15 @@ export const powerWords = {
 };
 
 /** Takes the power by `act`; the machine starts again when the fault ends. */
-export function cutPower(machine: Machine, arena: Arena, act: () => void): ActiveFault {
+export function cutPower(
+  machine: Machine,
+  context: BaseFaultContext,
+  act: () => void,
+): ActiveFault {
   const powerCut = machine.state === 'off' ? 0 : 1;
   const { connectionsSilenced } = machine.effects;
   const { writesLost, writesTorn, entriesLost } = machine.disk.effects;
-  arena.supervisor.hold(machine);
+  context.supervisor.hold(machine);
   act();
   const now = machine.disk.effects;
   const effect = {
@@ -25,13 +29,13 @@ export function cutPower(machine: Machine, arena: Arena, act: () => void): Activ
     writesTorn: now.writesTorn - writesTorn,
     entriesLost: now.entriesLost - entriesLost,
   };
-  return { end: () => arena.supervisor.release(machine), effect: () => effect };
+  return { end: () => context.supervisor.release(machine), effect: () => effect };
 }
 
 /** The same, and an empty disk takes the place of the old one. */
-export function replaceDisk(machine: Machine, arena: Arena): ActiveFault {
-  return cutPower(machine, arena, () => {
+export function replaceDisk(machine: Machine, context: BaseFaultContext): ActiveFault {
+  return cutPower(machine, context, () => {
     machine.wipe();
-    arena.onDiskReplaced(machine.name);
+    context.onDiskReplaced(machine.name);
   });
 }

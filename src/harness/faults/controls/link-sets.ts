@@ -1,15 +1,15 @@
 /** Which links lie between whom: what faults of the network act on. */
 
-import type { Arena } from '../../../kafka-suite/faults/arena.ts';
 import type { Link } from '../../../sim/link.ts';
+import type { BaseFaultContext } from '../context.ts';
 import { profileOf } from '../topology.ts';
 
 export type Whom = 'brokers' | 'nodes' | 'clients' | 'everybody';
 
 /** All of `whom` but the target itself. */
-export function counterparts(target: string, whom: Whom, { roster }: Arena): string[] {
-  const { brokers, nodes, clients } = roster;
-  const groups = { brokers, nodes, clients, everybody: [...nodes, ...clients] };
+export function counterparts(target: string, whom: Whom, { topology }: BaseFaultContext): string[] {
+  const { servers, nodes, clients } = topology;
+  const groups = { brokers: servers, nodes, clients, everybody: [...nodes, ...clients] };
   return groups[whom].filter((name) => name !== target);
 }
 
@@ -17,20 +17,20 @@ export function counterparts(target: string, whom: Whom, { roster }: Arena): str
 export function linksBetween(
   from: readonly string[],
   to: readonly string[],
-  { world }: Arena,
+  { world }: BaseFaultContext,
 ): Link[] {
   return from.flatMap((a) => to.map((b) => world.network.link(a, b)));
 }
 
 /** Both ways between the machine and everybody else. */
-export function linksOf(machine: string, arena: Arena): Link[] {
-  const others = counterparts(machine, 'everybody', arena);
-  return [...linksBetween(others, [machine], arena), ...linksBetween([machine], others, arena)];
+export function linksOf(machine: string, context: BaseFaultContext): Link[] {
+  const others = counterparts(machine, 'everybody', context);
+  return [...linksBetween(others, [machine], context), ...linksBetween([machine], others, context)];
 }
 
 /** The nodes, or the instances of the target's service, beginning with the target. */
-export function ringFrom(target: string, { roster }: Arena): string[] {
-  const start = roster.nodes.indexOf(target);
-  if (start < 0) return [...profileOf(target, roster).instances];
-  return [...roster.nodes.slice(start), ...roster.nodes.slice(0, start)];
+export function ringFrom(target: string, { topology }: BaseFaultContext): string[] {
+  const start = topology.nodes.indexOf(target);
+  if (start < 0) return [...profileOf(target, topology).instances];
+  return [...topology.nodes.slice(start), ...topology.nodes.slice(0, start)];
 }

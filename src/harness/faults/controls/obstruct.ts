@@ -1,16 +1,20 @@
-import type { Arena } from '../../../kafka-suite/faults/arena.ts';
 import type { Link } from '../../../sim/link.ts';
+import type { BaseFaultContext } from '../context.ts';
 import type { ActiveFault } from '../kind.ts';
 import { linksBetween } from './link-sets.ts';
 import { LinkTally, type Obstruction } from './links.ts';
 
 /** Obstructs links until the end, and counts what they held meanwhile. */
-export function obstruct(links: readonly Link[], how: Obstruction, arena: Arena): ActiveFault {
+export function obstruct(
+  links: readonly Link[],
+  how: Obstruction,
+  context: BaseFaultContext,
+): ActiveFault {
   const tally = new LinkTally(links);
-  for (const link of links) arena.links.begin(link, how);
+  for (const link of links) context.links.begin(link, how);
   return {
     end() {
-      for (const link of links) arena.links.end(link, how);
+      for (const link of links) context.links.end(link, how);
       tally.close();
     },
     effect: () => tally.obstructions,
@@ -24,6 +28,14 @@ export function halves(machines: readonly string[]): [string[], string[]] {
 }
 
 /** Partitions the machines `a` from the machines `b`, in both directions. */
-export function separate(a: readonly string[], b: readonly string[], arena: Arena): ActiveFault {
-  return obstruct([...linksBetween(a, b, arena), ...linksBetween(b, a, arena)], 'block', arena);
+export function separate(
+  a: readonly string[],
+  b: readonly string[],
+  context: BaseFaultContext,
+): ActiveFault {
+  return obstruct(
+    [...linksBetween(a, b, context), ...linksBetween(b, a, context)],
+    'block',
+    context,
+  );
 }

@@ -1,5 +1,5 @@
-import type { Arena } from '../../../kafka-suite/faults/arena.ts';
 import type { Machine } from '../../../sim/machine.ts';
+import type { BaseFaultContext } from '../context.ts';
 import type { ActiveFault } from '../kind.ts';
 import { isUp } from './is-up.ts';
 
@@ -9,7 +9,7 @@ export const shutDownWords = {
 };
 
 /** Asks for a clean shutdown; the machine starts again when the fault ends. */
-export function shutDown(machine: Machine, { supervisor }: Arena): ActiveFault {
+export function shutDown(machine: Machine, { supervisor }: BaseFaultContext): ActiveFault {
   const strikes = isUp(machine);
   const { incarnation } = machine;
   supervisor.hold(machine);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const clockDrift = faultKind({
+export const clockDrift = baseKind({
   name: 'clock-drift',
   description: "the machine's clocks run fast or slow by `partsPerMillion`",
   story: 'the clocks of % drift',

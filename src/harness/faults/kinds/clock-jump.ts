@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { mostJumpMs } from '../controls/clocks.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const clockJump = faultKind({
+export const clockJump = baseKind({
   name: 'clock-jump',
   description: 'the wall clock jumps by `offsetMs`, and jumps back when the fault ends',
   story: 'the wall clock of % jumps',

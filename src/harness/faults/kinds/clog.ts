@@ -1,9 +1,9 @@
 import { linksOf } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const clog = faultKind({
+export const clog = baseKind({
   name: 'clog',
   description: 'all traffic to and from the target is held, and delivered when the fault ends',
   story: 'traffic to and from % is held for ~',

@@ -1,7 +1,7 @@
 import { isUp } from '../controls/is-up.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const crash = faultKind({
+export const crash = baseKind({
   name: 'crash',
   description:
     'kills the process (SIGKILL). The page cache survives, and peers see connection resets',

@@ -1,10 +1,10 @@
 import { countsSince } from '../controls/disk-counts.ts';
 import { withoutDisk } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
 const words = { syncsRefused: 'failed % syncs', writesLost: 'lost % writes' };
 
-export const failedSync = faultKind({
+export const failedSync = baseKind({
   name: 'failed-sync',
   description: 'the next fsync fails. The dirty pages are lost and marked clean',
   story: 'an fsync on % fails, and its unsynced writes are lost',

@@ -4,9 +4,9 @@ import { msToMicros } from '../../../base/time.ts';
 import { counterparts, linksBetween } from '../controls/link-sets.ts';
 import { LinkTally, obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
-import { type ActiveFault, faultKind } from '../kind.ts';
+import { type ActiveFault, baseKind } from '../kind.ts';
 
-export const flappingLink = faultKind({
+export const flappingLink = baseKind({
   name: 'flapping-link',
   description:
     "the target's links go down and up every `periodMs`. `from` selects the peers: `brokers`, `nodes` or `everybody`",

@@ -1,10 +1,10 @@
 import { countsSince } from '../controls/disk-counts.ts';
 import { withoutDisk } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
 const words = { writesRefused: 'rejected % writes' };
 
-export const fullDisk = faultKind({
+export const fullDisk = baseKind({
   name: 'full-disk',
   description: 'the disk is full: writes that need more space fail',
   story: 'the disk of % is full for ~',

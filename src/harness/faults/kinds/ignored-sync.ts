@@ -1,10 +1,10 @@
 import { countsSince } from '../controls/disk-counts.ts';
 import { withoutDisk } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
 const words = { syncsIgnored: 'ignored % syncs' };
 
-export const ignoredSync = faultKind({
+export const ignoredSync = baseKind({
   name: 'ignored-sync',
   description: 'fsync reports success but makes nothing durable',
   story: 'the disk of % ignores fsync for ~',

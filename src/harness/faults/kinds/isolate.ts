@@ -3,9 +3,9 @@ import { drawOne } from '../../../base/draw.ts';
 import { counterparts, linksBetween } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const isolate = faultKind({
+export const isolate = baseKind({
   name: 'isolate',
   description:
     'partitions the target in both directions. `from` selects the peers: `brokers`, `nodes`, `clients` or `everybody`',

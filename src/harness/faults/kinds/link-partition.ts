@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { linksBetween } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
-import { type FaultKind, faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const linkPartition = faultKind({
+export const linkPartition = baseKind({
   name: 'link-partition',
   description: 'partitions the target from the machine `to`. All other machines still reach both',
   story: 'one link of % is down for ~',
@@ -31,7 +31,4 @@ export const linkPartition = faultKind({
 });
 
 /** The former name. */
-export const cutLink = faultKind({
-  ...linkPartition,
-  name: 'cut-link',
-} as never) as unknown as FaultKind<'cut-link', typeof linkPartition.fields>;
+export const cutLink = { ...linkPartition, name: 'cut-link' } as const;

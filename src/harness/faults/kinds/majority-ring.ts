@@ -2,9 +2,9 @@ import { linksBetween, ringFrom } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
 import { withoutInstances } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const majorityRing = faultKind({
+export const majorityRing = baseKind({
   name: 'majority-ring',
   description:
     'each node reaches a different majority of the nodes. On a service with at least 3 instances, the instances form the ring',

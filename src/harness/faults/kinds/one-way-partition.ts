@@ -3,9 +3,9 @@ import { drawOne } from '../../../base/draw.ts';
 import { counterparts, linksBetween } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const oneWayPartition = faultKind({
+export const oneWayPartition = baseKind({
   name: 'one-way-partition',
   description:
     "blocks the target's `inbound` or `outbound` traffic, as set by `direction`. `from` selects the peers: `nodes`, `clients` or `everybody`",

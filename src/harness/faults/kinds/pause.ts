@@ -1,8 +1,8 @@
 import { microsToMs } from '../../../base/time.ts';
 import { isUp } from '../controls/is-up.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const pause = faultKind({
+export const pause = baseKind({
   name: 'pause',
   description: 'freezes the process, like a long garbage collection pause. Its timers fire late',
   story: '% freezes|freeze for ~',

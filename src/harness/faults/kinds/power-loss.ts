@@ -1,7 +1,7 @@
 import { cutPower, powerWords } from '../controls/cut-power.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const powerLoss = faultKind({
+export const powerLoss = baseKind({
   name: 'power-loss',
   description:
     'the machine loses power. Each unsynced write is kept, dropped or torn, and peers get no reset',

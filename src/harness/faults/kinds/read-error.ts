@@ -1,10 +1,10 @@
 import { countsSince } from '../controls/disk-counts.ts';
 import { withoutDisk } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
 const words = { readsFailed: 'failed % reads' };
 
-export const readError = faultKind({
+export const readError = baseKind({
   name: 'read-error',
   description: 'the next disk read fails',
   story: 'a disk read on % fails',

@@ -1,7 +1,7 @@
 import { shutDown, shutDownWords } from '../controls/shut-down.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const restart = faultKind({
+export const restart = baseKind({
   name: 'restart',
   description: 'shuts the process down cleanly (SIGTERM), and starts it again when the fault ends',
   story: '% is|are shut down cleanly for ~',

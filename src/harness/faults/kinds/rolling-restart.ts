@@ -1,8 +1,8 @@
 import { msToMicros } from '../../../base/time.ts';
 import { shutDown, shutDownWords } from '../controls/shut-down.ts';
-import { type ActiveFault, faultKind } from '../kind.ts';
+import { type ActiveFault, baseKind } from '../kind.ts';
 
-export const rollingRestart = faultKind({
+export const rollingRestart = baseKind({
   name: 'rolling-restart',
   description:
     "restarts the target's machines one after another without waiting for recovery. Each is down for half of its share of the duration",

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import { msToMicros } from '../../../base/time.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const slowConnection = faultKind({
+export const slowConnection = baseKind({
   name: 'slow-connection',
   description:
     "adds `lagMs` of latency in both directions to one of the target's connections. `nth` selects it, most recently used first",

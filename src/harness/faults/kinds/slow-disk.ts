@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { countsSince } from '../controls/disk-counts.ts';
 import { withoutDisk } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
 const words = { syncsSlowed: 'slowed % syncs', callsBlocked: 'delayed % disk operations' };
 
-export const slowDisk = faultKind({
+export const slowDisk = baseKind({
   name: 'slow-disk',
   description: 'every disk operation takes `factor` times as long',
   story: 'the disk of % is slow for ~',

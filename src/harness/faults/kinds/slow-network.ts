@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { linksOf } from '../controls/link-sets.ts';
 import { LinkTally } from '../controls/links.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const slowNetwork = faultKind({
+export const slowNetwork = baseKind({
   name: 'slow-network',
   description: "multiplies the latency of the target's links by `factor`",
   story: 'the links of % are slow for ~',

@@ -3,11 +3,11 @@ import { msToMicros } from '../../../base/time.ts';
 import { countsSince } from '../controls/disk-counts.ts';
 import { isUp } from '../controls/is-up.ts';
 import { withoutDisk } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
 const diskWords = { syncsSlowed: 'slowed % syncs', callsBlocked: 'delayed % disk operations' };
 
-export const slowStart = faultKind({
+export const slowStart = baseKind({
   name: 'slow-start',
   description:
     'kills the process and restarts it after a third of the duration. Disk operations then take `factor` times as long until the fault ends',

@@ -1,9 +1,9 @@
 import { ringFrom } from '../controls/link-sets.ts';
 import { obstructionWords } from '../controls/links.ts';
 import { halves, separate } from '../controls/obstruct.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const split = faultKind({
+export const split = baseKind({
   name: 'split',
   description:
     "partitions the nodes into two halves, with the target in the first. On a client or service, it partitions the target's half of the instances from the other instances and the brokers",
@@ -13,12 +13,12 @@ export const split = faultKind({
   inject({ machine: { name }, machines, context }) {
     const ring = ringFrom(name, context);
     const [first, second] = halves(ring);
-    const { nodes, brokers } = context.topology;
+    const { nodes, servers } = context.topology;
     if (nodes.includes(name)) return separate(first, second, context);
-    if (machines.length === 1) return separate(first, [...second, ...brokers], context);
+    if (machines.length === 1) return separate(first, [...second, ...servers], context);
     // Several targets form one side together.
     const others = ring.filter((other) => !machines.includes(other));
-    return separate([name], [...others, ...brokers], context);
+    return separate([name], [...others, ...servers], context);
   },
   messages: obstructionWords,
 });

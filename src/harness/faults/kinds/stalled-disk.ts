@@ -1,10 +1,10 @@
 import { countsSince } from '../controls/disk-counts.ts';
 import { withoutDisk } from '../controls/unsupported.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
 const words = { syncsStalled: 'stalled % syncs', callsBlocked: 'delayed % disk operations' };
 
-export const stalledDisk = faultKind({
+export const stalledDisk = baseKind({
   name: 'stalled-disk',
   description: 'no disk operation completes until the fault ends',
   story: 'the disk of % stalls for ~',

@@ -2,9 +2,9 @@ import { msToMicros } from '../../../base/time.ts';
 import { linksOf, ringFrom } from '../controls/link-sets.ts';
 import { LinkTally, obstructionWords } from '../controls/links.ts';
 import { obstruct } from '../controls/obstruct.ts';
-import { type ActiveFault, faultKind } from '../kind.ts';
+import { type ActiveFault, baseKind } from '../kind.ts';
 
-export const swizzle = faultKind({
+export const swizzle = baseKind({
   name: 'swizzle',
   description:
     'clogs the nodes, or the instances of a service, one by one during the first half of the duration, then unclogs them in reverse order',

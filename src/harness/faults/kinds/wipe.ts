@@ -1,7 +1,7 @@
 import { powerWords, replaceDisk } from '../controls/cut-power.ts';
-import { faultKind } from '../kind.ts';
+import { baseKind } from '../kind.ts';
 
-export const wipe = faultKind({
+export const wipe = baseKind({
   name: 'wipe',
   description: 'the machine loses power and returns with an empty disk',
   story: '% dies|die, and comes|come back with an empty disk',

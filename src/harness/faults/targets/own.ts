@@ -1,15 +1,16 @@
 /** Machines of the scenario's own, by what they run. */
-import type { Roster } from '../../../kafka-suite/model/roster.ts';
-import type { TargetKind } from './target.ts';
+
+import type { Topology } from '../topology.ts';
+import type { BaseTarget } from './target.ts';
 
 function ownTarget(
   word: string,
-  kind: Pick<TargetKind, 'means' | 'many'> & {
+  kind: Pick<BaseTarget, 'means' | 'many'> & {
     choose(machines: readonly string[]): readonly string[];
   },
-): TargetKind {
+): BaseTarget {
   const prefix = `${word} `;
-  const machinesOf = (name: string, { own }: Roster): readonly string[] => own.get(name) ?? [];
+  const machinesOf = (name: string, { own }: Topology): readonly string[] => own.get(name) ?? [];
   return {
     form: `${prefix}<process>`,
     means: kind.means,

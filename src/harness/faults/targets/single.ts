@@ -1,13 +1,13 @@
 /** Targets that mean one machine, by its name or by what it is in the cluster. */
 import type { RandomStream } from '../../../host/random.ts';
-import type { Roster } from '../../../kafka-suite/model/roster.ts';
-import { plainTarget, type TargetKind } from './target.ts';
+import type { Topology } from '../topology.ts';
+import { type BaseTarget, plainTarget } from './target.ts';
 
 const machineName = /^(?!controller$)[a-z][a-z0-9-]*$/;
 
 /** Machines by their names, of one sort. */
-function named(form: string, means: string, sort: (roster: Roster) => readonly string[]) {
-  const target: TargetKind = {
+function named(form: string, means: string, sort: (roster: Topology) => readonly string[]) {
+  const target: BaseTarget = {
     form,
     means,
     many: false,
@@ -33,14 +33,6 @@ export const client = named(
   'one of your `machines` (`billing1`), or a built-in producer (`p1`), consumer (`c1`) or group member (`m1`)',
   (r) => [...r.clients],
 );
-
-export const controller = plainTarget('controller', {
-  means: 'the active controller',
-  many: false,
-  resolve: ({ view, roster }) => (view.controller < 0 ? [] : [roster.machineOf(view.controller)]),
-  candidates: (roster) => roster.voters,
-  drawn: true,
-});
 
 /** For repeats: whoever had the role when the fault before struck, may have lost it by it. */
 export const lastStruck = plainTarget('previous target', {

@@ -2,15 +2,12 @@
  * The contract of a kind of target: what stands in a fault's `target`, a machine or a role that is
  * resolved when the fault strikes. One object in one file, listed in `registry.ts`.
  */
-import type { NodeId } from '../../../base/ids.ts';
 import type { RandomStream } from '../../../host/random.ts';
-import type { ClusterView } from '../../../kafka-suite/model/cluster-view.ts';
-import type { Roster } from '../../../kafka-suite/model/roster.ts';
+import type { Topology } from '../topology.ts';
 
 /** What a role is resolved by. */
-export interface Stage {
-  readonly roster: Roster;
-  readonly view: ClusterView;
+export interface BaseStage {
+  readonly roster: Topology;
   /** The machines that the fault before struck. */
   readonly lastStruck: readonly string[];
   /** Whom the sight was about that the fault waited for; empty where it waited for none. */
@@ -20,13 +17,11 @@ export interface Stage {
 }
 
 /** What can be known of a trial before it runs. */
-export interface Cast {
-  readonly roster: Roster;
-  /** Names of all partitions of the scenario's topics. */
-  readonly partitions: readonly string[];
+export interface BaseCast {
+  readonly roster: Topology;
 }
 
-export interface TargetKind {
+export interface BaseTarget<S extends BaseStage = BaseStage, C extends BaseCast = BaseCast> {
   /** `leader of <partition>`: how it is written. */
   readonly form: string;
   /** Its former spelling, which is still accepted. */
@@ -41,24 +36,24 @@ export interface TargetKind {
    */
   match(text: string): string | null;
   /** Names that `match` may give in this trial; a target that names another is refused early. */
-  names(cast: Cast): readonly string[];
+  names(cast: C): readonly string[];
   /** The machines meant now; empty when nobody has that role. */
-  resolve(name: string, stage: Stage): readonly string[];
+  resolve(name: string, stage: S): readonly string[];
   /** All machines that it may ever mean, for the budget. */
-  candidates(name: string, roster: Roster): readonly string[];
+  candidates(name: string, roster: S['roster']): readonly string[];
   /** A target for a fault drawn from a seed; null when this trial has none. */
-  draw(cast: Cast, random: RandomStream): string | null;
+  draw(cast: C, random: RandomStream): string | null;
 }
 
 /** A role that stands for itself: `controller`. */
-export function plainTarget(
+export function plainTarget<S extends BaseStage = BaseStage>(
   form: string,
-  kind: Pick<TargetKind, 'means' | 'many' | 'alias'> & {
-    resolve(stage: Stage): readonly string[];
-    candidates(roster: Roster): readonly string[];
+  kind: Pick<BaseTarget, 'means' | 'many' | 'alias'> & {
+    resolve(stage: S): readonly string[];
+    candidates(roster: S['roster']): readonly string[];
     readonly drawn: boolean;
   },
-): TargetKind {
+): BaseTarget<S> {
   return {
     form,
     means: kind.means,
@@ -69,31 +64,5 @@ export function plainTarget(
     resolve: (_, stage) => kind.resolve(stage),
     candidates: (_, roster) => kind.candidates(roster),
     draw: () => (kind.drawn ? form : null),
-  };
-}
-
-/** A role in a partition: `leader of orders-0`. */
-export function partitionTarget(
-  role: string,
-  kind: Pick<TargetKind, 'means'> & {
-    /** Nodes, by preference; the first is meant. */
-    nodes(state: NonNullable<ReturnType<ClusterView['partitions']['get']>>): readonly NodeId[];
-  },
-): TargetKind {
-  const prefix = `${role} of `;
-  return {
-    form: `${prefix}<partition>`,
-    means: kind.means,
-    many: false,
-    match: (text) => (text.startsWith(prefix) ? text.slice(prefix.length) : null),
-    names: ({ partitions }) => partitions,
-    resolve(partition, { roster, view }) {
-      const state = view.partitions.get(partition);
-      const node = state === undefined ? undefined : kind.nodes(state).find((id) => id >= 0);
-      return node === undefined ? [] : [roster.machineOf(node)];
-    },
-    candidates: (_, roster) => roster.brokers,
-    draw: ({ partitions }, random) =>
-      partitions.length === 0 ? null : `${prefix}${partitions[random.int(partitions.length)]}`,
   };
 }

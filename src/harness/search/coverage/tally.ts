@@ -3,7 +3,6 @@
  * whatever order they came in.
  */
 
-import { type SortName, sorts } from '../../../kafka-suite/search/coverage/sorts.ts';
 import type { Reached } from './coverage.ts';
 import type { Member, Sort } from './sort.ts';
 
@@ -15,7 +14,7 @@ export interface Row {
 }
 
 export interface SortSum {
-  readonly sort: SortName;
+  readonly sort: string;
   readonly title: string;
   readonly shows: Sort['shows'];
   readonly reached: readonly Row[];
@@ -37,9 +36,13 @@ interface Count {
 
 export class Tally {
   #trials = 0;
-  readonly #counts = new Map<SortName, Map<string, Count>>(
-    sorts.map(({ name }) => [name, new Map<string, Count>()]),
-  );
+  readonly #sorts: readonly Sort[];
+  readonly #counts: ReadonlyMap<string, Map<string, Count>>;
+
+  constructor(sorts: readonly Sort[]) {
+    this.#sorts = sorts;
+    this.#counts = new Map(sorts.map(({ name }) => [name, new Map()]));
+  }
 
   add(reached: Reached): void {
     this.#trials++;
@@ -53,11 +56,11 @@ export class Tally {
   }
 
   sum(): CoverageSum {
-    const told = sorts.filter(({ shows }) => shows !== 'nothing');
+    const told = this.#sorts.filter(({ shows }) => shows !== 'nothing');
     return { trials: this.#trials, sorts: told.map((sort) => this.#sumOf(sort)) };
   }
 
-  #sumOf({ name: sort, title, members, shows }: (typeof sorts)[number]): SortSum {
+  #sumOf({ name: sort, title, members, shows }: Sort): SortSum {
     const counts = this.#counts.get(sort)!;
     const known = Object.entries<Member>(members ?? {});
     const others = [...counts.keys()].filter((name) => !known.some(([one]) => one === name));

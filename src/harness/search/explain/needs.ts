@@ -3,16 +3,16 @@
  * out, made shorter and weaker, moved to earlier and later; edges are found by halving.
  */
 
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
-import { saferSettings } from '../../../kafka-suite/search/safer-settings.ts';
-import { commonFields } from '../../faults/fields.ts';
+import { baseFields } from '../../faults/fields.ts';
+import type { BasePlan } from '../../scenario/plan.ts';
+import type { SettingChange } from '../rules.ts';
 import type { Edge, FaultNeed, ParameterNeed, Part, SettingNeed } from './explanation.ts';
 
 /** `impossible`: the plan cannot be run. */
 export type Outcome = 'breaks' | 'holds' | 'impossible';
 
 /** Runs a plan; several may be asked for at once. */
-export type Try = (plan: Plan) => Promise<Outcome>;
+export type Try = (plan: BasePlan) => Promise<Outcome>;
 
 /** A plan of more faults was not shrunk to its end. */
 const mostLeftOut = 12;
@@ -23,7 +23,7 @@ const laterMs = 30_000;
 /** An edge is found when its sides are this near, or within a fiftieth. */
 const nearMs = 20;
 
-type Fault = Plan['faults'][number];
+type Fault = BasePlan['faults'][number];
 
 /** Thrown by a `Try` when the time budget is used up. */
 export class OutOfTime extends Error {}
@@ -48,7 +48,7 @@ export async function inTime<T>(
 
 /** Null where there are too many. */
 export const needsOf = async (
-  plan: Plan,
+  plan: BasePlan,
   run: Try,
   onUnfinished: OnUnfinished = () => {},
 ): Promise<FaultNeed[] | null> =>
@@ -56,15 +56,14 @@ export const needsOf = async (
     ? null
     : Promise.all(plan.faults.map((_, at) => needOf(plan, at, run, onUnfinished)));
 
-/** `hitsNodes`: whether a fault of the plan affects a broker or controller. */
+/** Tries each change of a setting. */
 export async function settingsOf(
-  plan: Plan,
+  changes: readonly SettingChange[],
   run: Try,
   onUnfinished: OnUnfinished = () => {},
-  hitsNodes = true,
 ): Promise<SettingNeed[]> {
   const tried = await Promise.all(
-    saferSettings(plan, hitsNodes).map(async ({ plan: changed, ...what }) => {
+    changes.map(async ({ plan: changed, ...what }) => {
       const outcome = await inTime(run(changed), 'settings', onUnfinished);
       if (outcome === null || outcome === 'impossible') return [];
       return [{ ...what, holds: outcome === 'holds' }];
@@ -74,7 +73,7 @@ export async function settingsOf(
 }
 
 async function needOf(
-  plan: Plan,
+  plan: BasePlan,
   at: number,
   run: Try,
   onUnfinished: OnUnfinished,
@@ -104,8 +103,8 @@ async function needOf(
 }
 
 /** Halves each number that the kind has of its own, until the promise is kept. */
-async function parametersOf(plan: Plan, at: number, run: Try): Promise<ParameterNeed[]> {
-  const own = Object.entries(plan.faults[at]!).filter(([name]) => !(name in commonFields));
+async function parametersOf(plan: BasePlan, at: number, run: Try): Promise<ParameterNeed[]> {
+  const own = Object.entries(plan.faults[at]!).filter(([name]) => !(name in baseFields));
   const needs = own.map(async ([name, value]): Promise<ParameterNeed[]> => {
     if (typeof value !== 'number') return [];
     const tried = (less: number): Promise<Outcome> => run(withFault(plan, at, { [name]: less }));
@@ -135,7 +134,7 @@ async function between(
   return { breaks, holds };
 }
 
-const withFault = (plan: Plan, at: number, change: Partial<Fault>): Plan => ({
+const withFault = (plan: BasePlan, at: number, change: Partial<Fault>): BasePlan => ({
   ...plan,
   faults: plan.faults.map((fault, other) =>
     other === at ? ({ ...fault, ...change } as Fault) : fault,

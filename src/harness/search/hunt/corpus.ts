@@ -3,11 +3,11 @@
  * times, at little cost. The next hunt begins with them.
  */
 
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
+import type { BasePlan } from '../../scenario/plan.ts';
 import { type Features, weightOf } from '../coverage/coverage.ts';
 
 export interface CorpusMember {
-  readonly plan: Plan;
+  readonly plan: BasePlan;
   readonly features: Features;
   /** Those of its trial: what it costs. */
   readonly events: number;
@@ -22,13 +22,13 @@ export const costOf = ({ events }: CorpusMember): number => eventsBeside + event
  * At most `most` of them, the one that adds most for its cost first. A feature counts the more the
  * fewer have it, and half as much for each time that it is reached already.
  */
-export function chooseCorpus(members: readonly CorpusMember[], most: number): Plan[] {
+export function chooseCorpus(members: readonly CorpusMember[], most: number): BasePlan[] {
   const value = new Map<string, number>();
   for (const { features } of members)
     for (const feature of features.keys()) value.set(feature, (value.get(feature) ?? 0) + 1);
   for (const [feature, having] of value) value.set(feature, weightOf(feature) / Math.sqrt(having));
   const left = [...members];
-  const chosen: Plan[] = [];
+  const chosen: BasePlan[] = [];
   while (chosen.length < most && left.length > 0) {
     const worths = left.map((member) => worthOf(member.features, value) / costOf(member));
     const best = worths.indexOf(Math.max(...worths));

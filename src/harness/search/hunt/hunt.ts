@@ -6,12 +6,11 @@
 import { assert } from '../../../base/assert.ts';
 import { drawOne } from '../../../base/draw.ts';
 import type { RandomStream } from '../../../host/random.ts';
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
-import { isFree } from '../../../kafka-suite/search/vary-activities.ts';
 import { SimRandom } from '../../../sim/random.ts';
+import type { BasePlan } from '../../scenario/plan.ts';
 import { type Features, weightOf } from '../coverage/coverage.ts';
+import type { SearchRules } from '../rules.ts';
 import { type CorpusMember, chooseCorpus, costOf } from './corpus.ts';
-import { vary } from './mutate.ts';
 
 export interface Candidate {
   /** Its number in the hunt, from 1. */
@@ -19,13 +18,13 @@ export interface Candidate {
   readonly scenario: string;
   readonly seed: string;
   /** A varied plan; null for the seed's own. */
-  readonly plan: Plan | null;
+  readonly plan: BasePlan | null;
 }
 
 /** What one trial of a candidate brought. */
 export interface Catch {
   readonly candidate: Candidate;
-  readonly plan: Plan;
+  readonly plan: BasePlan;
   readonly features: Features;
   readonly events: number;
 }
@@ -35,6 +34,8 @@ interface Kept extends CorpusMember {
   readonly scenario: string;
 }
 
+type RulesOfPlan = (plan: BasePlan) => Pick<SearchRules, 'shapeOf' | 'vary'>;
+
 /** So many candidates are given out before any of them is learned from. */
 export const roundSize = 8;
 
@@ -43,11 +44,12 @@ export const mostTrials = 1_000_000;
 export const mostHuntSeed = Math.floor(Number.MAX_SAFE_INTEGER / mostTrials) - 1;
 
 export class Hunt {
+  readonly #rulesOf: RulesOfPlan;
   readonly #scenarios: readonly string[];
   readonly #random: RandomStream;
   readonly #seed: number;
   /** Plans to begin with that are not given out yet, the next one last. */
-  readonly #corpus: Plan[];
+  readonly #corpus: BasePlan[];
   readonly #kept: Kept[] = [];
   /** By feature: in how many trials, and the highest bucket of its count: 1, 2, 3–4, 5–8, … */
   readonly #reached = new Map<string, { trials: number; bucket: number }>();
@@ -57,7 +59,13 @@ export class Hunt {
    * `scenarios` are their names; each is drawn from in turn. `seed` is at most `mostHuntSeed`.
    * `corpus`: plans that earlier hunts have kept.
    */
-  constructor(scenarios: readonly string[], seed: number, corpus: readonly Plan[] = []) {
+  constructor(
+    rulesOf: RulesOfPlan,
+    scenarios: readonly string[],
+    seed: number,
+    corpus: readonly BasePlan[] = [],
+  ) {
+    this.#rulesOf = rulesOf;
     assert(seed <= mostHuntSeed, 'seeds of candidates are safe integers');
     this.#scenarios = scenarios;
     this.#seed = seed;
@@ -90,7 +98,7 @@ export class Hunt {
   }
 
   /** At most so many plans for the next hunt to begin with. */
-  corpus(most: number): Plan[] {
+  corpus(most: number): BasePlan[] {
     return chooseCorpus(this.#kept, most);
   }
 
@@ -118,9 +126,11 @@ export class Hunt {
 
   #varied(number: number): Candidate {
     const one = this.#draw(this.#kept);
-    const alike = this.#kept.filter((other) => isSameCluster(one.plan, other.plan));
+    const shapeOf = (plan: BasePlan): string => this.#rulesOf(plan).shapeOf(plan);
+    const shape = shapeOf(one.plan);
+    const alike = this.#kept.filter((other) => shapeOf(other.plan) === shape);
     const other = drawOne(alike, this.#random);
-    const plan = vary(one.plan, other.plan, this.#random);
+    const plan = this.#rulesOf(one.plan).vary(one.plan, other.plan, this.#random);
     // Another seed under the plan: other latencies, other interleavings.
     const seed = this.#random.int(2) === 0 ? plan.seed : this.#seedOf(number);
     return { number, scenario: one.scenario, seed, plan: { ...plan, seed } };
@@ -162,17 +172,4 @@ function bucketOf(count: number): number {
   let bucket = 1;
   for (let rest = count; rest > 1; rest = Math.ceil(rest / 2)) bucket++;
   return bucket;
-}
-
-/** Whether faults of one plan mean the same machines and partitions under the other. */
-function isSameCluster(a: Plan, b: Plan): boolean {
-  return shapeOf(a) === shapeOf(b);
-}
-
-/** All that decides what may be struck, and what the budget allows. */
-function shapeOf({ scenario, cluster, topics, workload, activities }: Plan): string {
-  const { acks, idempotent, producers, consumers } = workload;
-  const binding = (activities ?? []).filter((one) => !isFree(one));
-  const clients = [acks, idempotent, producers, consumers, binding];
-  return JSON.stringify([scenario, cluster, topics, ...clients]);
 }

@@ -1,14 +1,20 @@
 /** Variations of a plan: each makes one that is like it, and within the same budget. */
 import { drawOne } from '../../../base/draw.ts';
 import type { RandomStream } from '../../../host/random.ts';
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
-import type { Fault } from '../../../kafka-suite/faults/registry.ts';
-import { sightOf, sightsOf } from '../../../kafka-suite/faults/sights.ts';
-import { redrawPoints } from '../../../kafka-suite/generate/points.ts';
-import { varyActivities } from '../../../kafka-suite/search/vary-activities.ts';
+import type { BaseFault } from '../../faults/fields.ts';
 import { isOfTrigger } from '../../faults/targets/single.ts';
+import type { BaseTrigger } from '../../faults/trigger.ts';
+import type { BasePlan } from '../../scenario/plan.ts';
 
-type Variation = (plan: Plan, other: Plan, random: RandomStream) => readonly Fault[];
+type Variation = (
+  plan: BasePlan,
+  other: BasePlan,
+  random: RandomStream,
+  eventsNear: EventsNear,
+) => readonly BaseFault[];
+
+/** The events that may replace a fault's trigger, or become its first. */
+export type EventsNear = (trigger: BaseTrigger | undefined) => readonly string[];
 
 /** Moves a fault by up to so much; half of the moves are small. */
 const farMs = 10_000;
@@ -29,13 +35,11 @@ const variations: readonly Variation[] = [
       return { ...fault, durationMs };
     }),
   /** Has one strike upon a sight, soon after it. */
-  ({ faults }, _, random) =>
+  ({ faults }, _, random, eventsNear) =>
     changeOne(faults, random, (fault) => {
       const afterMs = random.int(drawOne([2, 20, 500], random));
-      const near =
-        fault.when === undefined
-          ? sightsOf('partitions', 'nodes')
-          : sightsOf(sightOf(fault.when.seen).field);
+      const near = eventsNear(fault.when);
+      if (near.length === 0) return fault;
       const when = { seen: drawOne(near, random), nth: 1 + random.int(8), afterMs };
       return { ...fault, when };
     }),
@@ -71,41 +75,35 @@ const variations: readonly Variation[] = [
 /** No plan grows beyond this; one that has more keeps as many. */
 const mostFaults = 60;
 
-/** One in so many variations draws the delay points anew. */
-const onePointsIn = 4;
-
-/** And one in so many what clients do. */
-const oneActivitiesIn = 3;
-
 /** `other` has the same configuration: what it draws within its budget is within this one's. */
-export function vary(plan: Plan, other: Plan, random: RandomStream): Plan {
+export function varyFaults(
+  plan: BasePlan,
+  other: BasePlan,
+  random: RandomStream,
+  eventsNear: EventsNear,
+): BaseFault[] {
   let { faults } = plan;
   const times = 1 + random.int(3);
   for (let i = 0; i < times; i++)
-    faults = [...drawOne(variations, random)({ ...plan, faults: [...faults] }, other, random)];
+    faults = [
+      ...drawOne(variations, random)({ ...plan, faults: [...faults] }, other, random, eventsNear),
+    ];
   const most = Math.max(mostFaults, plan.faults.length);
-  const kept = thinned(faults, most, random).sort((a, b) => a.atMs - b.atMs);
-  const isRedrawn = random.int(onePointsIn) === 0;
-  const points = isRedrawn ? redrawPoints(plan.points, plan.workload, random) : plan.points;
-  const varied: Plan = { ...plan, faults: kept, ...(points === undefined ? {} : { points }) };
-  const { activities, phases } = plan;
-  const varies = activities !== undefined && random.int(oneActivitiesIn) === 0;
-  if (!varies) return varied;
-  return { ...varied, activities: varyActivities(activities, phases?.chaosMs ?? 0, random) };
+  return thinned(faults, most, random).sort((a, b) => a.atMs - b.atMs);
 }
 
 /** So many at most. Any may go: a plan may have been kept for its last ones, or for new ones. */
-function thinned(faults: readonly Fault[], most: number, random: RandomStream): Fault[] {
+function thinned(faults: readonly BaseFault[], most: number, random: RandomStream): BaseFault[] {
   const left = [...faults];
   while (left.length > most) left.splice(random.int(left.length), 1);
   return left;
 }
 
 function changeOne(
-  faults: readonly Fault[],
+  faults: readonly BaseFault[],
   random: RandomStream,
-  change: (fault: Fault) => Fault,
-): readonly Fault[] {
+  change: (fault: BaseFault) => BaseFault,
+): readonly BaseFault[] {
   if (faults.length === 0) return faults;
   const chosen = random.int(faults.length);
   return faults.map((fault, index) => (index === chosen ? change(fault) : fault));

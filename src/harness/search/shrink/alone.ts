@@ -4,11 +4,11 @@
  * short, and under many chances.
  */
 
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
-import type { Fault } from '../../../kafka-suite/faults/registry.ts';
-import { activitiesOf, limpOf } from '../../../kafka-suite/search/shrink/lists.ts';
+import type { BaseFault } from '../../faults/fields.ts';
 import { isOfTrigger } from '../../faults/targets/single.ts';
+import type { BasePlan } from '../../scenario/plan.ts';
 import type { Failing, Pass } from './attempts.ts';
+import { activitiesOf, limpOf } from './lists.ts';
 
 /** Of so few each is left out by itself. */
 const few = 3;
@@ -48,9 +48,9 @@ export const neighboursAlone: Pass = async (failing, attempts) => {
 /** A fault that struck, said in two ways that need no fault before it. */
 interface Blow {
   /** At the time and on the machine that came of its trigger. */
-  readonly timed: Fault;
+  readonly timed: BaseFault;
   /** Upon the first such sight from shortly before: another chance moves that. */
-  readonly waiting: Fault;
+  readonly waiting: BaseFault;
 }
 
 function blowsOf({ plan, result, chaosAtMs, brokeAtMs }: Failing): Blow[] {
@@ -76,7 +76,7 @@ function neighbours(blows: readonly Blow[], size: number): Blow[][] {
   return parts;
 }
 
-const underChances = (plan: Plan, parts: readonly Blow[][], chances: number): Plan[] =>
+const underChances = (plan: BasePlan, parts: readonly Blow[][], chances: number): BasePlan[] =>
   Array.from({ length: chances }, (_, nth) =>
     parts.map((part) => {
       const faults = part.map(({ timed, waiting }) => (nth % 2 === 0 ? timed : waiting));
@@ -84,7 +84,7 @@ const underChances = (plan: Plan, parts: readonly Blow[][], chances: number): Pl
     }),
   ).flat();
 
-function alone(plan: Plan, part: readonly Fault[]): Plan {
+function alone(plan: BasePlan, part: readonly BaseFault[]): BasePlan {
   const times = part.map(({ atMs }) => atMs);
   const [firstMs, lastMs] = [Math.min(...times), Math.max(...times) + aroundMs];
   const near = activitiesOf

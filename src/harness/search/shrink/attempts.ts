@@ -1,7 +1,6 @@
 /** What the passes of a shrink work with: plans that were tried, and a way to try others. */
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
-import type { ScriptedRecord } from '../../../kafka-suite/config/workload.ts';
-import type { TrialResult } from '../../run/result.ts';
+import type { BaseResult } from '../../run/result.ts';
+import type { BasePlan } from '../../scenario/plan.ts';
 
 export interface Timing {
   /** Virtual milliseconds at which chaos began. */
@@ -10,34 +9,43 @@ export interface Timing {
   readonly brokeAtMs: number;
 }
 
-/** A plan that breaks what it is about, and what came of it. */
-export interface Failing extends Timing {
-  readonly plan: Plan;
-  readonly result: TrialResult;
-  /** All that its producers sent. */
-  readonly sent: readonly ScriptedRecord[];
+/** A plan that violates the property, and its result. */
+export interface Failing<P = BasePlan> extends Timing {
+  readonly plan: P;
+  readonly result: BaseResult;
+  /** What its clients sent, in the form that the system's passes expect. */
+  readonly sent: readonly unknown[];
 }
 
-export interface Attempts {
+export interface Attempts<P = BasePlan> {
   /**
-   * The first of these plans that still breaks the same property in the same way; null where none
+   * The first of these plans that still violates the same property in the same way; null if none
    * does, or no run is left.
    */
-  first(candidates: readonly Plan[]): Promise<Failing | null>;
+  first(candidates: readonly P[]): Promise<Failing<P> | null>;
 }
 
-/** Makes a failing plan smaller; gives back the same where it cannot. */
-export type Pass = (failing: Failing, attempts: Attempts) => Promise<Failing>;
+/** Makes a failing plan smaller. Returns the same one if it cannot. */
+export type Pass<P = BasePlan> = (
+  failing: Failing<P>,
+  attempts: Attempts<P>,
+) => Promise<Failing<P>>;
+
+export interface NamedPass {
+  /** What it reduces, for progress output. */
+  readonly about: string;
+  readonly pass: Pass;
+}
 
 /** Plans that are smaller in one respect, the smallest first. */
-export type Change = (plan: Plan) => readonly Plan[];
+export type Change<P = BasePlan> = (plan: P) => readonly P[];
 
-/** What can be made smaller of a plan. */
-export type ChangesOf = (plan: Plan) => readonly Change[];
+/** What can be made smaller in a plan. */
+export type ChangesOf<P = BasePlan> = (plan: P) => readonly Change<P>[];
 
 /** Makes each of these changes as far as it goes. */
 export const each =
-  (changesOf: ChangesOf): Pass =>
+  <P>(changesOf: ChangesOf<P>): Pass<P> =>
   async (failing, attempts) => {
     let best = failing;
     for (const change of changesOf(failing.plan))

@@ -1,7 +1,8 @@
 /** What comes after a failure has nothing to do with it, and would cost each plan that is tried. */
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
-import { activitiesOf, limpOf } from '../../../kafka-suite/search/shrink/lists.ts';
+
+import type { BasePlan } from '../../scenario/plan.ts';
 import type { Failing, Pass } from './attempts.ts';
+import { activitiesOf, limpOf } from './lists.ts';
 
 /** Behind the failure, for plans under which it comes a little later. */
 const spareMs = 1_000;
@@ -14,7 +15,7 @@ export const cutAtFailure: Pass = async (failing, attempts) => {
   return (await attempts.first([noCalm, cut])) ?? failing;
 };
 
-function until({ plan }: Failing, chaosMs: number): Plan {
+function until({ plan }: Failing, chaosMs: number): BasePlan {
   const faults = plan.faults
     .filter(({ atMs }) => atMs < chaosMs)
     .map((fault) => ({ ...fault, durationMs: Math.min(fault.durationMs, chaosMs - fault.atMs) }));

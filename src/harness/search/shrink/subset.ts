@@ -1,10 +1,10 @@
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
+import type { BasePlan } from '../../scenario/plan.ts';
 import type { Attempts, Failing } from './attempts.ts';
 
 /** A part of a plan that is a list: how it is read, and the plan that has others in its place. */
-export interface ListOf<T> {
-  read(plan: Plan): readonly T[];
-  write(plan: Plan, items: readonly T[]): Plan;
+export interface ListOf<T, P = BasePlan> {
+  read(plan: P): readonly T[];
+  write(plan: P, items: readonly T[]): P;
 }
 
 /** The list without its last items, so many of them, without those before, and so on. */
@@ -19,14 +19,14 @@ export const shortened = <T>(items: readonly T[], size: number, end = items.leng
  * debugging), so that few that matter are found among many in few runs. It ends before it would
  * part the list into more than `mostParts`.
  */
-export async function fewest<T>(
-  list: ListOf<T>,
-  failing: Failing,
-  attempts: Attempts,
+export async function fewest<T, P>(
+  list: ListOf<T, P>,
+  failing: Failing<P>,
+  attempts: Attempts<P>,
   mostParts = Infinity,
-): Promise<Failing> {
+): Promise<Failing<P>> {
   let best = failing;
-  const countOf = ({ plan }: Failing): number => list.read(plan).length;
+  const countOf = ({ plan }: Failing<P>): number => list.read(plan).length;
   for (let size = countOf(best); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     if (countOf(best) > size * mostParts) break;
     // The last go first: what comes after the failure has nothing to do with it.

@@ -1,20 +1,21 @@
 /** Time before and behind the failure. */
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
+
+import type { BasePlan } from '../../scenario/plan.ts';
 import type { ChangesOf } from './attempts.ts';
 
-type Phases = NonNullable<Plan['phases']>;
+type Phases = NonNullable<BasePlan['phases']>;
 
-function withPhases(plan: Plan, change: (phases: Phases) => Partial<Phases>): Plan {
+function withPhases(plan: BasePlan, change: (phases: Phases) => Partial<Phases>): BasePlan {
   return { ...plan, phases: { ...plan.phases!, ...change(plan.phases!) } };
 }
 
-const calm = (plan: Plan): Plan[] => [
+const calm = (plan: BasePlan): BasePlan[] => [
   withPhases(plan, () => ({ calmMs: 0 })),
   withPhases(plan, ({ calmMs }) => ({ calmMs: Math.floor(calmMs / 4) })),
 ];
 
 /** Chaos lasts until its last fault has ended, whatever is said here. */
-function rest(plan: Plan): Plan[] {
+function rest(plan: BasePlan): BasePlan[] {
   const last = Math.max(0, ...(plan.activities ?? []).map(({ atMs }) => atMs));
   return [0, 1_000, 10_000]
     .map((more) => last + more)
@@ -22,7 +23,7 @@ function rest(plan: Plan): Plan[] {
     .map((chaosMs) => withPhases(plan, () => ({ chaosMs })));
 }
 
-const warmUp = (plan: Plan): Plan[] =>
+const warmUp = (plan: BasePlan): BasePlan[] =>
   [0, 1_000]
     .filter((warmUpMs) => warmUpMs < plan.phases!.warmUpMs)
     .map((warmUpMs) => withPhases(plan, () => ({ warmUpMs })));

@@ -6,6 +6,7 @@ import type { Experiment } from '../../run/experiment.ts';
 import type { Proof } from '../contract.ts';
 import { toldEvidence } from '../evidence.ts';
 import { groupConverges } from '../groups/properties.ts';
+import { reportNotConverged } from '../liveness/recovery.ts';
 import { tellsWhatIs } from './properties.ts';
 import { operatorsLook, settleWithinUs } from './questions/operator.ts';
 import type { Difference, Question } from './questions/question.ts';
@@ -19,15 +20,15 @@ export async function lookAround(
   name: string,
   questions: readonly Question[],
 ): Promise<void> {
-  const { cluster, history, judge, view, world } = experiment;
-  const { copies, groups, logs } = judge;
+  const { cluster, history, model, view, world } = experiment;
+  const { copies, groups, logs } = model;
   let done: string | null | undefined;
   atRisk(tellsWhatIs);
   const program = operatorsLook({
     questions,
     brokers: brokersOf(experiment),
     truth: { cluster, copies, groups, history, logs, view, nowUs: () => world.now },
-    onWrong: (difference) => report(experiment, difference),
+    onWrong: (difference) => reportDifference(experiment, difference),
     onDone: (problem) => {
       done = problem;
     },
@@ -36,21 +37,22 @@ export async function lookAround(
   const limitUs = world.now + questions.length * settleWithinUs + spareUs;
   await experiment.runWhile(() => done === undefined, limitUs);
   if (done !== null)
-    experiment.reportNotConverged(
+    reportNotConverged(
+      experiment,
       `brokers did not respond to the final audit: ${done ?? 'no response'}`,
     );
 }
 
-function report({ judge, world }: Experiment, difference: Difference): void {
+function reportDifference({ report, world }: Experiment, difference: Difference): void {
   const { broker, what, told, is, restless: group } = difference;
   const [saying, being] = [told || 'nothing', is || 'not there'];
   const evidence: Proof = [toldEvidence({ atUs: world.now, broker }, { what, told: saying })];
   const found = { atUs: world.now, partition: null, evidence };
   if (group === undefined) {
-    judge.report(tellsWhatIs, { ...found, about: { broker, what, told: saying, is: being } });
+    report(tellsWhatIs, { ...found, about: { broker, what, told: saying, is: being } });
     return;
   }
   const withinMs = microsToMs(settleWithinUs);
   const about = { group, obstacle: `it keeps rebalancing (${told})`, withinMs };
-  judge.report(groupConverges, { ...found, group, about });
+  report(groupConverges, { ...found, group, about });
 }

@@ -1,5 +1,5 @@
-/** Properties of administration and of what clients look up. */
-import { fromLoss, property } from '../../../harness/check/property.ts';
+/** Properties of the admin APIs. */
+import { fromLoss, property } from '../property.ts';
 
 export const adminDurable = property({
   name: 'admin-durable',
@@ -31,17 +31,6 @@ export const tellsWhatIs = property({
   pledge: 'always',
   say: (c: { broker: number; what: string; told: string; is: string }) =>
     `broker ${c.broker} reports ${c.what} as ${c.told}, but the real state is ${c.is}`,
-});
-
-export const deletedReturns = property({
-  name: 'deleted-returns',
-  headline: 'A deleted record reappears',
-  sentence: 'a record acknowledged in a deleted topic appeared in a new topic of the same name',
-  risk: 'a topic with acknowledged records is deleted, recreated and read',
-  pledge: 'always',
-  say: (c: { value: number; acknowledged: string; found: string; offset: number }) =>
-    `value ${c.value} was acknowledged in ${c.acknowledged} and read at offset ${c.offset} of ` +
-    `${c.found}, a later topic of that name`,
 });
 
 export const timeLookUp = property({

@@ -15,11 +15,10 @@ import {
 } from '../../model/partition-logs.ts';
 import type { Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
-import { metadataAsLogged, settingsAsCommitted } from '../liveness/properties.ts';
-import { compactionSafe } from '../old/compaction.ts';
 import { checkCheckpoint } from '../storage/checkpoints.ts';
-import { recoveredAsWritten } from '../storage/properties.ts';
+import { compactionSafe, recoveredAsWritten } from '../storage/properties.ts';
 import { wrongBytes } from '../storage/wrong-bytes.ts';
+import { metadataAsLogged, settingsAsCommitted } from './properties.ts';
 import { CommittedValues, wrongSetting } from './wrong-setting.ts';
 
 /** A node that runs at the end. */

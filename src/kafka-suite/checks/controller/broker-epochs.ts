@@ -5,8 +5,8 @@ import type { Lives } from '../../model/lives.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
-import { heedsFormerLife } from '../quorum/properties.ts';
 import { type Statement, statementEvidence } from '../requests.ts';
+import { heedsFormerLife } from './properties.ts';
 
 /** An ISR as the metadata log has it, and which of its members' lives were registered then. */
 interface Members {

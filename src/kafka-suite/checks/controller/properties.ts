@@ -1,5 +1,5 @@
-/** Properties of what the active controller decides, judged as it answers. */
-import { property } from '../../../harness/check/property.ts';
+/** Properties of the controller's decisions and the metadata that nodes apply. */
+import { property } from '../property.ts';
 
 export const fencedBySession = property({
   name: 'fenced-by-session',
@@ -37,4 +37,51 @@ export const producerIdsDiffer = property({
   say: (c: { node: number; producerId: number; first: number }) =>
     `node ${c.node} assigned producer id ${c.producerId}, which node ${c.first} had ` +
     'already assigned',
+});
+
+export const metadataAsLogged = property({
+  name: 'metadata-as-logged',
+  headline: 'Nodes disagree about the metadata',
+  sentence:
+    "at the end, a node's metadata (brokers, topics, partitions, settings, features, " +
+    'producer ids) differed from the metadata log',
+  risk: 'a node with comparable metadata is up at the end',
+  pledge: 'always',
+  say: (c: { node: number; offset: number; has: string; lacks: string }) =>
+    `node ${c.node} has applied the metadata log up to ${c.offset}, and ` +
+    (c.has === '' ? `lacks "${c.lacks}"` : `says "${c.has}"`) +
+    (c.has === '' || c.lacks === '' ? '' : ` instead of "${c.lacks}"`),
+});
+
+export const settingsAsCommitted = property({
+  name: 'settings-as-committed',
+  headline: 'A replica uses the wrong setting',
+  sentence:
+    'at the end, a replica used a setting that differs from the metadata log and its ' +
+    "node's configuration",
+  risk: 'a replica is up at the end and settings were committed',
+  pledge: 'always',
+  say: (c: {
+    partition: string;
+    node: number;
+    by: string;
+    setting: string;
+    used: string;
+    committed: string;
+  }) =>
+    `the ${c.by} of ${c.partition} on node ${c.node} uses ${c.setting}=${c.used} instead ` +
+    `of ${c.committed}`,
+});
+
+export const heedsFormerLife = property({
+  name: 'heeds-a-former-life',
+  sentence:
+    'a leader served a fetch with a stale broker epoch, or added a replica to the ISR ' +
+    'based on one',
+  risk: 'a replica joins an ISR',
+  pledge: 'always',
+  say: (c: { node: number; of: number; epoch: number; registered: number; partition: string }) =>
+    `node ${c.node} ` +
+    `${c.partition === '' ? 'served a fetch from' : `added to the ISR of ${c.partition}`} ` +
+    `node ${c.of} with broker epoch ${c.epoch}, but the registered epoch is ${c.registered}`,
 });

@@ -2,10 +2,9 @@ import { atRisk, isCounted } from '../../../base/mark.ts';
 import type { Send } from '../../history/history.ts';
 import { areNamesakes, isSuccessor } from '../../model/incarnations.ts';
 import type { Place } from '../../model/version-order.ts';
-import { deletedReturns } from '../admin/properties.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { placeEvidence, readEvidence, sendEvidence } from '../evidence.ts';
-import { consistentRead, duplicate, inconsistentOffsets } from './properties.ts';
+import { consistentRead, deletedReturns, duplicate, inconsistentOffsets } from './properties.ts';
 
 /**
  * `consistent-read`: two readers saw two values at one offset. `inconsistent-offsets`: an

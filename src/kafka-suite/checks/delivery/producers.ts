@@ -5,8 +5,8 @@ import type { initProducerIdApi } from '../../../kafka/protocol/apis/22-init-pro
 import * as batch from '../../../kafka/records/batch.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { producerIdsDiffer } from '../controller/properties.ts';
-import { numbersInOrder } from '../quorum/properties.ts';
 import { type Demand, demandEvidence, type Statement, statementEvidence } from '../requests.ts';
+import { numbersInOrder } from './properties.ts';
 
 /** How far a producer has numbered its records of a partition. */
 interface Numbered {

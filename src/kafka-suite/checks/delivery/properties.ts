@@ -1,5 +1,5 @@
-/** Properties of what clients were told and saw. */
-import { fromLoss, property } from '../../../harness/check/property.ts';
+/** Properties of what producers and consumers see: no loss, no duplicates, and order. */
+import { fromLoss, property } from '../property.ts';
 
 export const inconsistentOffsets = property({
   name: 'inconsistent-offsets',
@@ -152,34 +152,40 @@ export const readAsSent = property({
     'differs from what was sent',
 });
 
-export const sendsComplete = property({
-  name: 'sends-complete',
-  headline: 'A send never completes',
-  sentence: 'after healing, a send did not complete within its delivery timeout',
-  risk: 'a send is not acknowledged within a second',
-  pledge: 'always',
-  say: (c: { producer: number; value: number }) =>
-    `value ${c.value} was sent by p${c.producer} and the send never completed`,
-});
-
-export const servesWhenCalm = property({
-  name: 'serves-when-calm',
-  headline: 'Sends fail on a healthy cluster',
-  sentence: 'a valid send or transaction failed while the cluster was healthy',
-  risk: 'records are sent after the cluster has healed',
-  pledge: 'always',
-  say: (c: { by: string; value: number; topic: string; cause: string }) =>
-    `value ${c.value}, sent by ${c.by} to ${c.topic} on a healthy cluster, failed: ${c.cause}`,
-});
-
-export const promptWhenCalm = property({
-  name: 'prompt-when-calm',
-  headline: 'Sends are slow on a healthy cluster',
+export const numbersInOrder = property({
+  name: 'numbers-in-order',
   sentence:
-    'on a healthy cluster, half of the acks=all sends took longer than linger and ' +
-    'replication require, which points to a wait for a timeout',
-  risk: 'records are sent on a healthy cluster whose followers use long fetch waits',
+    'an idempotent producer skipped sequence numbers, or did not restart at 0 in a new epoch',
+  risk: 'a producer sends to a partition with a new epoch',
   pledge: 'always',
-  say: (c: { count: number; tookMs: number; withinMs: number }) =>
-    `half of ${c.count} sends took ${c.tookMs} ms or more; the limit is ${c.withinMs} ms`,
+  say: (c: {
+    machine: string;
+    partition: string;
+    epoch: number;
+    sequence: number;
+    expected: number;
+  }) =>
+    `${c.machine} sent sequence ${c.sequence} to ${c.partition} in epoch ${c.epoch}, but ` +
+    `the next sequence is ${c.expected}`,
+});
+
+export const deletedReturns = property({
+  name: 'deleted-returns',
+  headline: 'A deleted record reappears',
+  sentence: 'a record acknowledged in a deleted topic appeared in a new topic of the same name',
+  risk: 'a topic with acknowledged records is deleted, recreated and read',
+  pledge: 'always',
+  say: (c: { value: number; acknowledged: string; found: string; offset: number }) =>
+    `value ${c.value} was acknowledged in ${c.acknowledged} and read at offset ${c.offset} of ` +
+    `${c.found}, a later topic of that name`,
+});
+
+export const ackedNotLost = property({
+  name: 'acked-not-lost',
+  headline: 'An acknowledged write is lost',
+  sentence: 'at the end, no live replica had an acknowledged record',
+  risk: 'a fault affects a replica of a partition with acknowledged records',
+  pledge: 'acknowledged-stays',
+  say: (c: { partition: string; offset: number; acks: string }) =>
+    `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) but is on no live replica`,
 });

@@ -10,6 +10,7 @@ import type { Experiment } from '../../run/experiment.ts';
 import type { TopicPartitions } from '../../workload/consumer.ts';
 import { type FinalReaderRole, finalReaderProgram } from '../../workload/final-reader.ts';
 import { inspectorProgram } from '../../workload/inspector.ts';
+import { reportNotConverged } from '../liveness/recovery.ts';
 import { lastStableOffsetProgresses } from '../transactions/properties.ts';
 
 /** Within this time after the last send all that leaders hold is below their high watermarks. */
@@ -53,26 +54,30 @@ export async function readFinally(experiment: Experiment): Promise<boolean> {
   }
   if (done === null) return true;
   if (done === undefined && hasTransactions(plan.workload)) reportHanging(experiment, waitsFor);
-  experiment.reportNotConverged(
+  reportNotConverged(
+    experiment,
     `the final read did not complete: ${done ?? 'it is still waiting'}`,
   );
   return false;
 }
 
 /** Nothing but an open transaction keeps a reader of committed records from the end. */
-function reportHanging({ judge, world }: Experiment, waitsFor: FinalReaderRole['waitsFor']): void {
+function reportHanging(
+  { model, report, world }: Experiment,
+  waitsFor: FinalReaderRole['waitsFor'],
+): void {
   for (const [partition, { end, position: stable }] of waitsFor) {
     const about = { partition, stable, end };
-    const evidence = judge.standing(partition);
-    judge.report(lastStableOffsetProgresses, { about, atUs: world.now, partition, evidence });
+    const evidence = model.standing.proof(partition);
+    report(lastStableOffsetProgresses, { about, atUs: world.now, partition, evidence });
   }
 }
 
 /** What leaders alone have acknowledged (acks=1) is committed before it is read. */
 async function settle(experiment: Experiment): Promise<void> {
-  const { judge, view, incarnations, world } = experiment;
+  const { model, view, incarnations, world } = experiment;
   const uncommitted = (): string | null =>
-    judge.uncommitted(
+    model.uncommitted(
       [...view.partitions.values()].map(({ partition, topicId, leader }) => [
         incarnations.nameOfPartition(partition, topicId),
         leader,
@@ -83,7 +88,8 @@ async function settle(experiment: Experiment): Promise<void> {
   while (uncommitted() !== null && world.now < deadline);
   const left = uncommitted();
   if (left !== null)
-    experiment.reportNotConverged(
+    reportNotConverged(
+      experiment,
       `the high watermark of ${left} did not reach the end of its leader's log`,
     );
 }
@@ -107,7 +113,8 @@ async function finalTopics(experiment: Experiment): Promise<readonly TopicPartit
   world.addMachine('inspector').start(program);
   await experiment.runWhile(() => done === undefined, world.now + inspectWithinUs);
   if (done !== null)
-    experiment.reportNotConverged(
+    reportNotConverged(
+      experiment,
       `the brokers did not describe the cluster: ${done ?? 'no response'}`,
     );
   return views.findLast(({ phase }) => phase === 'final')?.topics ?? [];

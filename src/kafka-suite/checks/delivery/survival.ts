@@ -4,8 +4,7 @@ import type { History, Send } from '../../history/history.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
 import type { Report } from '../contract.ts';
 import { batchEvidence, sendEvidence } from '../evidence.ts';
-import { ackedNotLost } from '../replication/properties.ts';
-import { lostWrite, unseen } from './properties.ts';
+import { ackedNotLost, lostWrite, unseen } from './properties.ts';
 
 /** As many as a reader takes in. */
 const mostReplicas = 3;

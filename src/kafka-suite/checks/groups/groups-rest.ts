@@ -12,7 +12,7 @@ import { groupConverges } from './properties.ts';
 const stepUs = secondsToMicros(0.5);
 
 export async function groupsRest(experiment: Experiment): Promise<void> {
-  const { history, incarnations, judge, view, world } = experiment;
+  const { history, incarnations, model, report, view, world } = experiment;
   if (history.groups.stays.length === 0) return;
   const beliefs = new Beliefs(history.groups);
   const partitionsOf = (topic: string): string[] =>
@@ -22,7 +22,7 @@ export async function groupsRest(experiment: Experiment): Promise<void> {
     });
   const obstacleNow = (): GroupObstacle | null => {
     beliefs.advance();
-    return obstacleToRest(history.groups, { beliefs, logs: judge.groups, partitionsOf });
+    return obstacleToRest(history.groups, { beliefs, logs: model.groups, partitionsOf });
   };
   let left = obstacleNow();
   if (left !== null) atRisk(groupConverges);
@@ -32,7 +32,7 @@ export async function groupsRest(experiment: Experiment): Promise<void> {
   );
   const withinUs = restWithinUs(
     history.groups,
-    judge.groups,
+    model.groups,
     Math.max(0, ...ages),
     Math.max(0, ...sessions),
   );
@@ -42,11 +42,11 @@ export async function groupsRest(experiment: Experiment): Promise<void> {
     left = obstacleNow();
   }
   if (left === null) return;
-  judge.report(groupConverges, {
+  report(groupConverges, {
     about: { ...left, withinMs: microsToMs(withinUs) },
     atUs: world.now,
     partition: null,
     group: left.group,
-    evidence: judge.standing(null),
+    evidence: model.standing.proof(null),
   });
 }

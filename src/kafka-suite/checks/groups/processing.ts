@@ -4,7 +4,7 @@ import { readsFromStart } from '../../config/guarantees.ts';
 import type { Stay } from '../../history/groups.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { memberEvidence, readEvidence } from '../evidence.ts';
-import { processedAtLeastOnce, processedOnce } from '../old/processing.ts';
+import { processedAtLeastOnce, processedOnce } from './properties.ts';
 import { isUnclear } from './unclear.ts';
 
 /** When a member of the group did it, and who. */

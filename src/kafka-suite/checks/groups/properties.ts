@@ -1,5 +1,5 @@
-/** Properties of consumer groups: what is committed, who owns what, and how groups come to rest. */
-import { fromLoss, property } from '../../../harness/check/property.ts';
+/** Properties of consumer groups: ownership, committed offsets and processing. */
+import { fromLoss, property } from '../property.ts';
 
 /** A coordinator that lost part of its partition's log knows less than was committed. */
 export const fromLostLog = [
@@ -186,4 +186,81 @@ export const noSilentZombie = property({
   say: (c: OffsetCase & { by: string; sinceMs: number; withinMs: number }) =>
     `${c.by} was evicted from group ${c.group} and read ${c.partition} ${c.sinceMs} ms ` +
     `later; it should have noticed within ${c.withinMs} ms`,
+});
+
+export const answersWhatIsKept = property({
+  name: 'answers-what-is-kept',
+  sentence:
+    'a broker sent an assignment, acknowledged a transaction marker or acted on a ' +
+    'coordinator record before it was replicated',
+  risk: 'a member receives its assignment, or a marker is acknowledged',
+  pledge: 'groups-stay',
+  follows: fromLostLog,
+  say: (c: { node: number; api: string; what: string }) =>
+    `node ${c.node} responded to ${c.api} with success before ${c.what} was replicated`,
+});
+
+export const assignedAsJoined = property({
+  name: 'assigned-as-joined',
+  sentence: 'a generation started with a member that the group leader did not know about',
+  risk: 'a group leader sends an assignment',
+  say: (c: { group: string; generation: number; memberId: string }) =>
+    `generation ${c.generation} of group ${c.group} includes ${c.memberId}, which the ` +
+    'group leader did not know about',
+});
+
+export const claimsWhatItGot = property({
+  name: 'claims-what-it-got',
+  sentence: 'a member claimed partitions from a generation in which it received no assignment',
+  risk: 'a member rejoins while it owns partitions',
+  say: (c: { group: string; memberId: string; generation: number }) =>
+    `${c.memberId} of group ${c.group} claimed partitions from generation ${c.generation}, ` +
+    'whose assignment it never received',
+});
+
+export const fencesTheStale = property({
+  name: 'fences-the-stale',
+  sentence: 'a member was fenced for a stale epoch although it rejoined with epoch 0',
+  risk: 'a known member rejoins with epoch 0',
+  say: (c: { node: number; group: string; memberId: string }) =>
+    `node ${c.node} fenced ${c.memberId}, which joined group ${c.group} with epoch 0`,
+});
+
+export const loadedAsWritten = property({
+  name: 'loaded-as-written',
+  headline: 'A coordinator loads different state than was written',
+  sentence:
+    'a coordinator loaded a group record with different contents than its predecessor wrote',
+  risk: 'a coordinator loads a record that another coordinator wrote',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: { partition: string; node: number; offset: number; written: string; loaded: string }) =>
+    `node ${c.node} loads ${c.loaded} from offset ${c.offset} of ${c.partition}, where ` +
+    `${c.written} was written`,
+});
+
+type Processed = { group: string; partition: string; offset: number; by: string };
+
+export const processedAtLeastOnce = property({
+  name: 'processed-at-least-once',
+  headline: 'A group skips a record',
+  sentence: 'a group committed past a record that none of its members processed',
+  risk: 'a partition changes owner within a group',
+  pledge: 'processes-all',
+  follows: fromLoss,
+  say: (c: Processed & { committed: number }) =>
+    `${c.by} of group ${c.group} committed offset ${c.committed} of ${c.partition}, but no ` +
+    `member processed offset ${c.offset}`,
+});
+
+export const processedOnce = property({
+  name: 'processed-once',
+  headline: 'A group processes a record twice',
+  sentence: 'members of a group processed the same record twice',
+  risk: 'a partition changes owner within a group',
+  pledge: 'processes-once',
+  follows: fromLoss,
+  say: (c: Processed & { before: string }) =>
+    `${c.before} of group ${c.group} processed offset ${c.offset} of ${c.partition}, and ` +
+    `${c.by} processed it again`,
 });

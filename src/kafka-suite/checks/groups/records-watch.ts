@@ -10,7 +10,7 @@ import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
-import { answersWhatIsKept, loadedAsWritten } from '../old/coordinators.ts';
+import { answersWhatIsKept, loadedAsWritten } from './properties.ts';
 
 export function recordsWatch(logs: ClusterLogs, report: Report): GroupWatch {
   const checkCommitted = (seen: SeenKept | SeenOf<'groups-loaded'>, at: Offset): void => {

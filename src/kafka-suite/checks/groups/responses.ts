@@ -5,13 +5,13 @@ import type { joinGroupApi } from '../../../kafka/protocol/apis/11-join-group.ts
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { demandEvidence, type StatedApi, type Statement, statementEvidence } from '../requests.ts';
 import {
   answersWhatIsKept,
   assignedAsJoined,
   claimsWhatItGot,
   fencesTheStale,
-} from '../old/coordinators.ts';
-import { demandEvidence, type StatedApi, type Statement, statementEvidence } from '../requests.ts';
+} from './properties.ts';
 
 export const groupStatements = (report: Report): Invariant[] => [
   memberships(report),

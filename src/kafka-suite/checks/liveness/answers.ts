@@ -1,8 +1,8 @@
 import { atRisk } from '../../../base/mark.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import type { Checker } from '../contract.ts';
-import { sendsComplete } from '../delivery/properties.ts';
 import { sendEvidence } from '../evidence.ts';
+import { sendsComplete } from './properties.ts';
 
 const longUs = secondsToMicros(1);
 

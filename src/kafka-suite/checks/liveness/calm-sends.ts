@@ -6,8 +6,8 @@ import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Send } from '../../history/history.ts';
 import type { Case, Checker, Report } from '../contract.ts';
-import { servesWhenCalm } from '../delivery/properties.ts';
 import { sendEvidence } from '../evidence.ts';
+import { servesWhenCalm } from './properties.ts';
 
 /** What a record or its application brings about: no cluster can help it. */
 const ownFaults: ReadonlySet<string> = new Set([

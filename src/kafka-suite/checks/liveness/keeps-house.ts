@@ -12,8 +12,8 @@ const stepUs = secondsToMicros(1);
 const spareMs = 10_000;
 
 export async function keepsHouse(experiment: Experiment): Promise<void> {
-  const { judge, nodes, view, world } = experiment;
-  const { copies, logs } = judge;
+  const { model, report, nodes, view, world } = experiment;
+  const { copies, logs } = model;
   const settings = new Map(nodes.live(world).map(({ config }) => [config.nodeId, config.settings]));
   const settingsOf = (node: NodeId) => settings.get(node);
   const restedUs = world.now;
@@ -32,7 +32,7 @@ export async function keepsHouse(experiment: Experiment): Promise<void> {
   }
   for (const { node, partition, what } of chores.filter(overdue)) {
     const about = { node, partition, what, ms: microsToMs(world.now - restedUs) };
-    const evidence = judge.standing(partition);
-    judge.report(choresDone, { about, atUs: world.now, partition, evidence });
+    const evidence = model.standing.proof(partition);
+    report(choresDone, { about, atUs: world.now, partition, evidence });
   }
 }

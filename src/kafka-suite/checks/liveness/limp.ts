@@ -34,7 +34,7 @@ export async function limp(experiment: Experiment, wanted: readonly string[]): P
   await experiment.runUntil(takenOverUs + msToMicros(answerMs));
   const isOwed = owedSends(experiment, down);
   const pending = history.sends.filter(({ outcome }) => outcome === 'pending');
-  const sinceUs = Math.max(experiment.healingUs, beganUs - msToMicros(answerMs));
+  const sinceUs = Math.max(experiment.times.healingUs, beganUs - msToMicros(answerMs));
   const stuck = stuckProducers(experiment, sinceUs, takenOverUs);
   /** A transaction waits for all that is in it. */
   const held = new Set(pending.flatMap((send) => (isOwed(send) ? [] : (send.transaction ?? []))));
@@ -50,7 +50,7 @@ export async function limp(experiment: Experiment, wanted: readonly string[]): P
   );
   for (const send of overdue) {
     const { producer, value, topic } = send;
-    experiment.judge.report(servesWithout, {
+    experiment.report(servesWithout, {
       about: { producer, value, topic, down, ms: microsToMs(world.now - beganUs) },
       atUs: world.now,
       partition: null,
@@ -62,14 +62,14 @@ export async function limp(experiment: Experiment, wanted: readonly string[]): P
 
 /** A voter that returned with another disk is none any more, and the quorum spares fewer. */
 function isSpared(
-  { cluster, plan, faults, scenario }: Experiment,
+  { cluster, plan, faultReports, scenario }: Experiment,
   machine: string,
   wanted: readonly string[],
 ): boolean {
   const { voters } = cluster.roster;
   if (!voters.includes(machine)) return true;
   const gone = new Set(wanted.filter((name) => voters.includes(name)));
-  for (const { id, struck } of faults.reports()) {
+  for (const { id, struck } of faultReports()) {
     if (kindOf(plan.faults[id]!, scenario.faults.kinds).harm !== 'replaces-disk') continue;
     for (const { machine: name } of struck) if (voters.includes(name)) gone.add(name);
   }

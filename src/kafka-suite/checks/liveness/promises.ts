@@ -5,7 +5,7 @@ import type { TimePromise } from '../../config/promises.ts';
 import type { History } from '../../history/history.ts';
 import type { Checker, Report } from '../contract.ts';
 import { type Evidence, operationEvidence, sendEvidence } from '../evidence.ts';
-import { availabilityPromised, latencyPromised } from '../old/promises.ts';
+import { availabilityPromised, latencyPromised } from './properties.ts';
 
 /** A send or another operation, as far as time goes. */
 interface Timed {

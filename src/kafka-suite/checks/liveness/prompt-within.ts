@@ -1,5 +1,5 @@
+import { latencyOf } from '../../../harness/scenario/scenario.ts';
 import { meanLatencyUs } from '../../../sim/latency.ts';
-import { latencyOf } from '../../config/cluster.ts';
 import type { Scenario } from '../../config/scenario.ts';
 import { nodeSettings } from '../../config/settings.ts';
 

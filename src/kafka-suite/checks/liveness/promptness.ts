@@ -3,8 +3,8 @@ import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { Send } from '../../history/history.ts';
 import type { Checker } from '../contract.ts';
-import { promptWhenCalm } from '../delivery/properties.ts';
 import { sendEvidence } from '../evidence.ts';
+import { promptWhenCalm } from './properties.ts';
 
 /** Fewer say nothing: one may wait for what its client has yet to learn. */
 const fewest = 10;

@@ -1,59 +1,5 @@
-/** Properties of leaders, votes, epochs, and of the cluster as a whole. */
-import { property } from '../../../harness/check/property.ts';
-
-export const singleLeader = property({
-  name: 'single-leader',
-  headline: 'Two nodes lead at once',
-  sentence: 'a partition or the quorum had two leaders in one epoch',
-  risk: 'leadership moves to another node',
-  pledge: 'always',
-  say: (c: { what: string; epoch: number; first: number; second: number }) =>
-    `nodes ${c.first} and ${c.second} both lead ${c.what} in epoch ${c.epoch}`,
-});
-
-export const singleVote = property({
-  name: 'single-vote',
-  headline: 'A voter votes twice',
-  sentence: 'a voter voted for two candidates in one epoch',
-  risk: 'a voter gets a second vote request in the same epoch',
-  riskMark: 'vote-asked-again',
-  pledge: 'always',
-  say: (c: { node: number; epoch: number; first: number; second: number }) =>
-    `node ${c.node} voted for node ${c.first} and for node ${c.second} in epoch ${c.epoch}`,
-});
-
-export const monotonicEpoch = property({
-  name: 'monotonic-epoch',
-  headline: 'An epoch decreases',
-  sentence: 'a leader epoch, partition epoch or quorum epoch decreased',
-  risk: 'an epoch increases',
-  pledge: 'always',
-  say: (c: { what: string; before: number; now: number }) =>
-    `the ${c.what} went from ${c.before} to ${c.now}`,
-});
-
-export const inSyncLives = property({
-  name: 'in-sync-lives',
-  sentence:
-    'a fenced broker was leader or in an ISR, or a broker in controlled shutdown joined an ' +
-    'ISR or was elected',
-  risk: 'a broker joins an ISR or is elected',
-  pledge: 'always',
-  say: (c: { partition: string; node: number; is: string; leads: boolean }) =>
-    `node ${c.node} ${c.leads ? 'leads' : 'is in the ISR of'} ${c.partition}, and is ${c.is}`,
-});
-
-export const uncleanReturnNoticed = property({
-  name: 'unclean-return-noticed',
-  sentence:
-    'a broker that registered after an unclean shutdown still counted as in sync or as an ' +
-    'eligible leader',
-  risk: 'a broker restarts after an unclean shutdown',
-  pledge: 'always',
-  say: (c: { partition: string; node: number }) =>
-    `node ${c.node} restarted after an unclean shutdown but can still be elected leader of ` +
-    `${c.partition}`,
-});
+/** Properties of recovery, availability and latency. */
+import { property } from '../property.ts';
 
 export const failsOverInTime = property({
   name: 'fails-over-in-time',
@@ -83,15 +29,6 @@ export const servesWithout = property({
   }) =>
     `value ${c.value}, which p${c.producer} sent to ${c.topic}, was not acknowledged ${c.ms} ms ` +
     `after ${c.down.join(', ')} went down`,
-});
-
-export const converges = property({
-  name: 'converges',
-  headline: 'The cluster does not recover',
-  sentence: 'after healing, the cluster did not become healthy within the time limit',
-  risk: 'the cluster is unhealthy when the faults end',
-  pledge: 'always',
-  say: (c: { obstacle: string }) => c.obstacle,
 });
 
 export const quietAtRest = property({
@@ -124,45 +61,54 @@ export const choresDone = property({
     `node ${c.node} had to ${c.what} (${c.partition}) and did not within ${c.ms} ms`,
 });
 
-export const unhandledException = property({
-  name: 'unhandled-exception',
-  headline: 'An exception is not handled',
-  sentence: 'a node or a client threw an exception that was not handled',
-  risk: 'a fault takes effect',
+export const sendsComplete = property({
+  name: 'sends-complete',
+  headline: 'A send never completes',
+  sentence: 'after healing, a send did not complete within its delivery timeout',
+  risk: 'a send is not acknowledged within a second',
   pledge: 'always',
-  say: (c: { machine: string; message: string }) => `${c.machine} threw: ${c.message}`,
+  say: (c: { producer: number; value: number }) =>
+    `value ${c.value} was sent by p${c.producer} and the send never completed`,
 });
 
-export const metadataAsLogged = property({
-  name: 'metadata-as-logged',
-  headline: 'Nodes disagree about the metadata',
-  sentence:
-    "at the end, a node's metadata (brokers, topics, partitions, settings, features, " +
-    'producer ids) differed from the metadata log',
-  risk: 'a node with comparable metadata is up at the end',
+export const servesWhenCalm = property({
+  name: 'serves-when-calm',
+  headline: 'Sends fail on a healthy cluster',
+  sentence: 'a valid send or transaction failed while the cluster was healthy',
+  risk: 'records are sent after the cluster has healed',
   pledge: 'always',
-  say: (c: { node: number; offset: number; has: string; lacks: string }) =>
-    `node ${c.node} has applied the metadata log up to ${c.offset}, and ` +
-    (c.has === '' ? `lacks "${c.lacks}"` : `says "${c.has}"`) +
-    (c.has === '' || c.lacks === '' ? '' : ` instead of "${c.lacks}"`),
+  say: (c: { by: string; value: number; topic: string; cause: string }) =>
+    `value ${c.value}, sent by ${c.by} to ${c.topic} on a healthy cluster, failed: ${c.cause}`,
 });
 
-export const settingsAsCommitted = property({
-  name: 'settings-as-committed',
-  headline: 'A replica uses the wrong setting',
+export const promptWhenCalm = property({
+  name: 'prompt-when-calm',
+  headline: 'Sends are slow on a healthy cluster',
   sentence:
-    'at the end, a replica used a setting that differs from the metadata log and its ' +
-    "node's configuration",
-  risk: 'a replica is up at the end and settings were committed',
+    'on a healthy cluster, half of the acks=all sends took longer than linger and ' +
+    'replication require, which points to a wait for a timeout',
+  risk: 'records are sent on a healthy cluster whose followers use long fetch waits',
   pledge: 'always',
-  say: (c: {
-    partition: string;
-    node: number;
-    by: string;
-    setting: string;
-    used: string;
-    committed: string;
-  }) =>
-    `the ${c.by} of ${c.partition} on node ${c.node} uses ${c.setting}=${c.used} instead ` +
-    `of ${c.committed}`,
+  say: (c: { count: number; tookMs: number; withinMs: number }) =>
+    `half of ${c.count} sends took ${c.tookMs} ms or more; the limit is ${c.withinMs} ms`,
+});
+
+export const latencyPromised = property({
+  name: 'latency-promised',
+  sentence: "on a healthy cluster, operations exceeded the scenario's latency bound",
+  risk: 'the scenario sets a latency bound',
+  pledge: 'always',
+  say: (c: { of: string; percentile: number; withinMs: number; tookMs: number; count: number }) =>
+    `${c.percentile} % of ${c.count} operations (${c.of}) took up to ${c.tookMs} ms; the ` +
+    `bound is ${c.withinMs} ms`,
+});
+
+export const availabilityPromised = property({
+  name: 'availability-promised',
+  sentence: "no operation completed for longer than the scenario's availability bound",
+  risk: 'the scenario sets an availability bound',
+  pledge: 'always',
+  say: (c: { of: string; withinMs: number; silentMs: number }) =>
+    `no operation (${c.of}) completed for ${c.silentMs} ms although some were pending; the ` +
+    `bound is ${c.withinMs} ms`,
 });

@@ -5,6 +5,7 @@
  */
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
+import type { RpcEvent } from '../../../kafka/rpc/tap.ts';
 import type { Experiment } from '../../run/experiment.ts';
 import { quietAtRest } from './properties.ts';
 
@@ -16,12 +17,12 @@ const usualWaitMs = 500;
 const mostTries = 3;
 
 export async function staysQuiet(experiment: Experiment): Promise<void> {
-  const { history, judge, world } = experiment;
+  const { history, report, world } = experiment;
   atRisk(quietAtRest);
   let loud: readonly Asked[] = [];
   for (let tries = 0; tries === 0 || (loud.length > 0 && tries < mostTries); tries++) {
     const polled = history.polls.length;
-    const endCount = experiment.countRequests();
+    const endCount = countRequests(experiment);
     await experiment.runUntil(world.now + msToMicros(quietMs));
     // Who is still handed records does not wait for new ones.
     const behind = new Set(history.polls.slice(polled).map(({ consumer }) => `c${consumer} Fetch`));
@@ -32,12 +33,12 @@ export async function staysQuiet(experiment: Experiment): Promise<void> {
   for (const { api, count, machine, most, peer } of loud) {
     const about = { machine, peer, api, count, most, ms: quietMs };
     const evidence = { is: 'request', atUs: world.now, machine, api, says: { count } } as const;
-    judge.report(quietAtRest, { about, atUs: world.now, partition: null, evidence: [evidence] });
+    report(quietAtRest, { about, atUs: world.now, partition: null, evidence: [evidence] });
   }
 }
 
 function loudest(
-  { cluster, judge, nodes: all, plan, world }: Experiment,
+  { cluster, model, nodes: all, plan, world }: Experiment,
   requests: ReadonlyMap<string, number>,
 ): Asked[] {
   const waits = all
@@ -50,7 +51,7 @@ function loudest(
   const { clients, nodes } = cluster.roster;
   // Who reads a topic that is gone goes on asking for it, for each partition by itself; and what
   // others' clients do is theirs to answer for.
-  const isOwn = plan.workload.client === undefined && judge.groups.deletedTopics.size === 0;
+  const isOwn = plan.workload.client === undefined && model.groups.deletedTopics.size === 0;
   const own = isOwn ? clients.filter((name) => /^[pc]\d/.test(name)) : [];
   const { maxWaitMs = usualWaitMs } = plan.workload.fetch ?? {};
   return [
@@ -81,4 +82,18 @@ export function tooMany(
     const [machine, api, peer] = which.split(' ') as [string, string, string];
     return count > most && machines.includes(machine) ? [{ machine, api, peer, count, most }] : [];
   });
+}
+
+/** Counts requests by `b1 Fetch b2` until the returned function is called. */
+function countRequests({ tap }: Experiment): () => ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  const count = ({ step, machine, api, peer }: RpcEvent): void => {
+    const which = `${machine} ${api} ${peer}`;
+    if (step === 'asked') counts.set(which, (counts.get(which) ?? 0) + 1);
+  };
+  tap.listeners.add(count);
+  return () => {
+    tap.listeners.delete(count);
+    return counts;
+  };
 }

@@ -5,7 +5,7 @@ import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
-import { inSyncLives, uncleanReturnNoticed } from '../liveness/properties.ts';
+import { inSyncLives, uncleanReturnNoticed } from './properties.ts';
 
 type Committed = SeenOf<'partition-committed'>;
 type Registered = SeenOf<'broker-committed'>;

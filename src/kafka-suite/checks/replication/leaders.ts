@@ -3,7 +3,8 @@ import { atRisk } from '../../../base/mark.ts';
 import type { Seen, SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
-import { monotonicEpoch, singleLeader, singleVote } from '../liveness/properties.ts';
+import { singleVote } from '../quorum/properties.ts';
+import { monotonicEpoch, singleLeader } from './properties.ts';
 
 type LeaderStarted = SeenOf<'leader-started'>;
 type QuorumState = SeenOf<'quorum-state'>;

@@ -1,5 +1,5 @@
-/** Properties of the replicas of a partition. */
-import { fromLoss, property } from '../../../harness/check/property.ts';
+/** Properties of leaders, followers, the ISR and the high watermark. */
+import { fromLoss, lastCommitted, property, truncatedAt } from '../property.ts';
 
 export const monotonicHighWatermark = property({
   name: 'monotonic-high-watermark',
@@ -30,6 +30,7 @@ export const highWatermarkReplicated = property({
   }) =>
     `the high watermark of ${c.partition} advanced to ${c.highWatermark} based on nodes ` +
     `${c.counted.join(', ')}, but node ${c.lacking.join(', ')} ends at ${c.ends.join(', ')}`,
+  subject: lastCommitted,
 });
 
 const differs = (c: { partition: string; node: number; offset: number }): string =>
@@ -67,6 +68,7 @@ export const cutsWhatDiffers = property({
   say: (c: { partition: string; node: number; leader: number; to: number }) =>
     `node ${c.node} truncated ${c.partition} to ${c.to}, although its leader, node ` +
     `${c.leader}, has the same records`,
+  subject: truncatedAt,
 });
 
 export const metadataLogMatching = property({
@@ -96,19 +98,7 @@ export const ackedByMinIsr = property({
     `leader ${c.node} of ${c.partition} advanced the high watermark to ${c.highWatermark} ` +
     `with ${c.holding.length} of the required ${c.minimum} replicas: ` +
     `[${c.holding.join(', ')}]`,
-});
-
-export const retentionSafe = property({
-  name: 'retention-safe',
-  headline: 'Records are deleted too early',
-  sentence:
-    'a replica deleted uncommitted records, or records that neither a DeleteRecords ' +
-    'request nor retention allowed it to delete',
-  risk: 'the log start offset advances',
-  pledge: 'committed-stays',
-  follows: fromLoss,
-  say: (c: { partition: string; node: number; start: number; though: string }) =>
-    `node ${c.node} deleted ${c.partition} below ${c.start}, although ${c.though}`,
+  subject: lastCommitted,
 });
 
 type Lacking = { partition: string; node: number; end: number; committed: number };
@@ -147,6 +137,7 @@ export const noTruncationBelowHighWatermark = property({
   say: (c: { partition: string; node: number; to: number; highWatermark: number }) =>
     `node ${c.node} truncated ${c.partition} to ${c.to}, below its high watermark ` +
     `${c.highWatermark}`,
+  subject: truncatedAt,
 });
 
 export const isrSuperset = property({
@@ -166,16 +157,6 @@ export const isrSuperset = property({
     `controller's ISR [${c.isr.join(', ')}] also has node ${c.missing.join(', ')}`,
 });
 
-export const ackedNotLost = property({
-  name: 'acked-not-lost',
-  headline: 'An acknowledged write is lost',
-  sentence: 'at the end, no live replica had an acknowledged record',
-  risk: 'a fault affects a replica of a partition with acknowledged records',
-  pledge: 'acknowledged-stays',
-  say: (c: { partition: string; offset: number; acks: string }) =>
-    `offset ${c.offset} of ${c.partition} was acknowledged (acks=${c.acks}) but is on no live replica`,
-});
-
 export const moveKeepsCopies = property({
   name: 'move-keeps-copies',
   headline: 'A reassignment removes replicas too early',
@@ -184,4 +165,126 @@ export const moveKeepsCopies = property({
   say: (c: { partition: string; gone: readonly number[]; behind: readonly number[] }) =>
     `${c.partition} lost its replicas on node ${c.gone.join(', ')} while node ` +
     `${c.behind.join(', ')} was out of sync`,
+});
+
+export const singleLeader = property({
+  name: 'single-leader',
+  headline: 'Two nodes lead at once',
+  sentence: 'a partition or the quorum had two leaders in one epoch',
+  risk: 'leadership moves to another node',
+  pledge: 'always',
+  say: (c: { what: string; epoch: number; first: number; second: number }) =>
+    `nodes ${c.first} and ${c.second} both lead ${c.what} in epoch ${c.epoch}`,
+});
+
+export const monotonicEpoch = property({
+  name: 'monotonic-epoch',
+  headline: 'An epoch decreases',
+  sentence: 'a leader epoch, partition epoch or quorum epoch decreased',
+  risk: 'an epoch increases',
+  pledge: 'always',
+  say: (c: { what: string; before: number; now: number }) =>
+    `the ${c.what} went from ${c.before} to ${c.now}`,
+});
+
+export const inSyncLives = property({
+  name: 'in-sync-lives',
+  sentence:
+    'a fenced broker was leader or in an ISR, or a broker in controlled shutdown joined an ' +
+    'ISR or was elected',
+  risk: 'a broker joins an ISR or is elected',
+  pledge: 'always',
+  say: (c: { partition: string; node: number; is: string; leads: boolean }) =>
+    `node ${c.node} ${c.leads ? 'leads' : 'is in the ISR of'} ${c.partition}, and is ${c.is}`,
+});
+
+export const uncleanReturnNoticed = property({
+  name: 'unclean-return-noticed',
+  sentence:
+    'a broker that registered after an unclean shutdown still counted as in sync or as an ' +
+    'eligible leader',
+  risk: 'a broker restarts after an unclean shutdown',
+  pledge: 'always',
+  say: (c: { partition: string; node: number }) =>
+    `node ${c.node} restarted after an unclean shutdown but can still be elected leader of ` +
+    `${c.partition}`,
+});
+
+export const answersInEpoch = property({
+  name: 'answers-in-epoch',
+  sentence: 'a broker served a fetch whose leader epoch differed from its own',
+  risk: 'a fetch carries an old leader epoch',
+  riskMark: 'fetch-fenced',
+  pledge: 'always',
+  say: (c: { partition: string; node: number; asked: number; epoch: number }) =>
+    `node ${c.node} served a fetch of ${c.partition} for epoch ${c.asked} while in epoch ` +
+    `${c.epoch}`,
+});
+
+export const showsCommitted = property({
+  name: 'shows-what-is-committed',
+  sentence:
+    'a broker reported a high watermark, or returned records to a consumer, beyond the ' +
+    'committed offset',
+  risk: 'a consumer receives records',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: {
+    partition: string;
+    node: number;
+    highWatermark: number;
+    offset: number;
+    committed: number;
+  }) =>
+    `node ${c.node} reported high watermark ${c.highWatermark} for ` +
+    `${c.partition}${c.offset < 0 ? '' : ` and returned records from offset ${c.offset}`}, ` +
+    `but only offsets below ${c.committed} are committed`,
+});
+
+export const listsWhatIsCommitted = property({
+  name: 'lists-what-is-committed',
+  sentence:
+    'ListOffsets returned an offset beyond the committed offset, or a log end below what ' +
+    'earlier leaders had committed',
+  risk: 'a leader gets a request for its log end offset after an earlier leader committed records',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; node: number; offset: number; committed: number }) =>
+    `node ${c.node} listed offset ${c.offset} of ${c.partition}, but the committed log ` +
+    `ends at ${c.committed}`,
+});
+
+export const showsWhatIsDecided = property({
+  name: 'shows-what-is-decided',
+  sentence:
+    'a broker reported a last stable offset, or returned an offset to a read_committed ' +
+    'consumer, beyond the start of an open transaction',
+  risk: 'a broker reports the last stable offset of a partition with an open transaction',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; node: number; upTo: number; firstOpen: number }) =>
+    `node ${c.node} reported last stable offset ${c.upTo} for ${c.partition}, but a ` +
+    `transaction that starts at ${c.firstOpen} is open`,
+});
+
+export const ackedWhenCommitted = property({
+  name: 'acked-when-committed',
+  sentence: 'an acks=all produce request succeeded before its records were committed',
+  risk: 'an acks=all produce request succeeds',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; node: number; offset: number; committed: number }) =>
+    `node ${c.node} acknowledged offset ${c.offset} of ${c.partition} when only offsets ` +
+    `below ${c.committed} were committed`,
+});
+
+export const highWatermarkMoves = property({
+  name: 'high-watermark-moves',
+  sentence: 'a high watermark stalled although every replica that it waits for had the records',
+  risk: 'a leader serves a fetch while it has uncommitted records',
+  pledge: 'always',
+  say: (c: { partition: string; node: number; highWatermark: number; held: number; ms: number }) =>
+    `the high watermark of ${c.partition} on leader ${c.node} is ${c.highWatermark}, ` +
+    `although offsets below ${c.held} have been replicated for ${c.ms} ms`,
+  subject: lastCommitted,
 });

@@ -15,6 +15,9 @@ import * as batch from '../../../kafka/records/batch.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
+import { type StatedApi, type Statement, statementEvidence } from '../requests.ts';
+import { type Asked, FetchSessions, type Told } from './fetch-sessions.ts';
+import { Progress } from './progress.ts';
 import {
   ackedWhenCommitted,
   answersInEpoch,
@@ -22,10 +25,7 @@ import {
   listsWhatIsCommitted,
   showsCommitted,
   showsWhatIsDecided,
-} from '../quorum/properties.ts';
-import { type StatedApi, type Statement, statementEvidence } from '../requests.ts';
-import { type Asked, FetchSessions, type Told } from './fetch-sessions.ts';
-import { Progress } from './progress.ts';
+} from './properties.ts';
 
 /** A partition, and in which leader epoch each node has its role there. */
 interface Served {

@@ -1,5 +1,5 @@
-/** Properties of the user's own services. `services/checks` and `services/flow` check them. */
-import { fromLoss, property } from '../../../harness/check/property.ts';
+/** Properties of the user's services. */
+import { fromLoss, property } from '../property.ts';
 
 /** Failures with another `service` or `cause` get another failure id. */
 type Blamed = { service: string; cause: string };
@@ -202,3 +202,12 @@ export const flowProperties = [
   flowOrder,
   flowOutputHasInput,
 ] as const;
+
+export const neverSpins = property({
+  name: 'never-spins',
+  sentence: 'a process ran an endless loop that blocked all its other work',
+  risk: 'a process runs Node code from the scenario or from npm',
+  pledge: 'always',
+  say: (c: { machine: string }) =>
+    `${c.machine} is in a busy loop: nothing that the loop awaits takes any time`,
+});

@@ -8,7 +8,7 @@ import type { Seen, SeenOf } from '../../model/seen.ts';
 import { type CommittedRecord, recordFact } from '../../model/stored/committed-keys.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
-import { compactionComplete, compactionSafe } from '../old/compaction.ts';
+import { compactionComplete, compactionSafe } from './properties.ts';
 
 /** One compaction of one replica, as far as it has come. */
 interface Pass {

@@ -1,5 +1,7 @@
-/** Properties of what a replica keeps: on its disk, in its log's state, across restarts. */
-import { property } from '../../../harness/check/property.ts';
+/**
+ * Properties of what a replica keeps on disk, through flushes, recovery, retention and compaction.
+ */
+import { fromLoss, lastCommitted, property } from '../property.ts';
 
 type At = { partition: string; node: number; offset: number };
 
@@ -124,6 +126,7 @@ export const highWatermarkRestarts = property({
   }) =>
     `the high watermark of ${c.partition} on node ${c.node} restarted at ${c.highWatermark}, not ` +
     (c.least === c.most ? `at ${c.least}` : `from ${c.least} to ${c.most}`),
+  subject: lastCommitted,
 });
 
 export const checkpointsInTime = property({
@@ -155,4 +158,40 @@ export const syncedWhenAcknowledged = property({
   }) =>
     `leader ${c.node} of ${c.partition} advanced the high watermark to ${c.highWatermark}, ` +
     `but node ${c.lacking.join(', ')} had synced only up to ${c.synced.join(', ')}`,
+  subject: lastCommitted,
+});
+
+export const retentionSafe = property({
+  name: 'retention-safe',
+  headline: 'Records are deleted too early',
+  sentence:
+    'a replica deleted uncommitted records, or records that neither a DeleteRecords ' +
+    'request nor retention allowed it to delete',
+  risk: 'the log start offset advances',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { partition: string; node: number; start: number; though: string }) =>
+    `node ${c.node} deleted ${c.partition} below ${c.start}, although ${c.though}`,
+});
+
+type Compacted = { partition: string; node: number; offset: number; problem: string };
+
+export const compactionSafe = property({
+  name: 'compaction-safe',
+  sentence:
+    'compaction changed a record, or removed an uncommitted or too recent record, the ' +
+    'latest value of a key, or an unexpired tombstone',
+  risk: 'compaction removes a committed record',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: Compacted) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
+});
+
+export const compactionComplete = property({
+  name: 'compaction-complete',
+  sentence: 'compaction kept a record or an empty batch that it should have removed',
+  risk: 'compaction keeps a record',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: Compacted) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
 });

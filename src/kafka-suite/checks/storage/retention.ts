@@ -7,7 +7,7 @@ import type { SeenOf } from '../../model/seen.ts';
 import type { OffsetRange, StoredBatch } from '../../model/stored/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
-import { retentionSafe } from '../replication/properties.ts';
+import { retentionSafe } from './properties.ts';
 
 type Moved = SeenOf<'log-start-moved'>;
 

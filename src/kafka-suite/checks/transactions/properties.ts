@@ -1,5 +1,7 @@
-/** Properties of transactions, as readers of committed records and their groups see them. */
-import { fromLoss, property } from '../../../harness/check/property.ts';
+/** Properties of transactions and their coordinator. */
+
+import { fromLostLog } from '../groups/properties.ts';
+import { fromLoss, property } from '../property.ts';
 
 type OfValue = { value: number; partition: string; offset: number; transaction: string };
 
@@ -66,4 +68,38 @@ export const lastStableOffsetProgresses = property({
   say: (c: { partition: string; stable: number; end: number }) =>
     `read_committed consumers cannot read past offset ${c.stable} of ${c.partition}, which ` +
     `ends at ${c.end}`,
+});
+
+export const stableOffsets = property({
+  name: 'stable-offsets',
+  sentence: 'an offset was returned as stable while a pending transaction was about to change it',
+  risk: 'stable offsets are requested for a partition with a transactional commit',
+  say: (c: { group: string; partition: string; told: number; offset: number }) =>
+    `group ${c.group} received offset ${c.told} of ${c.partition} as stable while a ` +
+    `transaction was committing ${c.offset}`,
+});
+
+export const transactionGoesOn = property({
+  name: 'transaction-goes-on',
+  headline: 'A transaction makes an illegal state transition',
+  sentence:
+    'a transactional id made an illegal state transition, lost a partition before its ' +
+    'markers were written, or had its epoch decrease',
+  risk: 'a coordinator loads a transactional id',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: { transactionalId: string; before: string; now: string }) =>
+    `${c.transactionalId} went from ${c.before} to ${c.now}`,
+});
+
+export const completeWhenMarked = property({
+  name: 'complete-when-marked',
+  headline: 'A transaction ends without its marker',
+  sentence: 'a coordinator completed a transaction before every partition had a replicated marker',
+  risk: 'a transaction with partitions is completed',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: { transactionalId: string; partition: string; producer: string }) =>
+    `${c.transactionalId} is complete, but ${c.partition} has no marker for producer ` +
+    `${c.producer}`,
 });

@@ -8,8 +8,9 @@ import { topicOf } from '../../model/incarnations.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
-import { answersWhatIsKept, completeWhenMarked, stableOffsets } from '../old/coordinators.ts';
+import { answersWhatIsKept } from '../groups/properties.ts';
 import { type Statement, statementEvidence } from '../requests.ts';
+import { completeWhenMarked, stableOffsets } from './properties.ts';
 
 export const transactionStatements = (report: Report): Invariant[] => [
   markers(report),

@@ -3,7 +3,7 @@ import type { TransactionObservation } from '../../../kafka/observation.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
-import { transactionGoesOn } from '../old/coordinators.ts';
+import { transactionGoesOn } from './properties.ts';
 
 /**
  * `transaction-goes-on`: each state of a transactional id follows from the one before, also from

@@ -1,13 +1,14 @@
 /** Refuses a scenario and plan that do not fit together, before anything runs. */
 
-import { unsupportedPair, unsupportedTarget } from '../../../harness/faults/placement.ts';
+import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import { currentName } from '../../faults/aliases.ts';
+import { unsupportedPair, unsupportedTarget } from '../../faults/placement.ts';
 import { type Fault, kindOf } from '../../faults/registry.ts';
 import { targetProblem } from '../../faults/targets/registry.ts';
 import { pointProblems } from '../../generate/points.ts';
 import { castOf } from '../cluster.ts';
 import type { Plan } from '../plan.ts';
-import { InvalidInputError, type Scenario } from '../scenario.ts';
+import type { Scenario } from '../scenario.ts';
 import { concernsNodes } from '../survives.ts';
 import { relationProblems } from './relations.ts';
 

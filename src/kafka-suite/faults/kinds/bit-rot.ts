@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { withoutFiles } from '../../../harness/faults/controls/unsupported.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
 import { isAt, placeField } from '../damage.ts';
+import { kafkaKind } from '../kind.ts';
+import { withoutFiles } from '../unsupported.ts';
 
-export const bitRot = faultKind({
+export const bitRot = kafkaKind({
   name: 'bit-rot',
   description:
     'flips one bit in each of `bytes` synced bytes, permanently. `of` selects the files: `records`, `metadata` or `anything`. On your own machines `records` means every file',

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { countsSince } from '../../../harness/faults/controls/disk-counts.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
 import { Directory } from '../../../sim/disk-journal.ts';
 import type { Machine } from '../../../sim/machine.ts';
+import { kafkaKind } from '../kind.ts';
 
 const words = { callsRefused: 'rejected % calls', writesLost: 'lost % writes' };
 const mostDirectories = 8;
 
-export const failedDirectory = faultKind({
+export const failedDirectory = kafkaKind({
   name: 'failed-directory',
   description:
     "one of a broker's log directories fails. The broker continues without it and restarts when the fault ends. `directory: 2` is the first after the data directory",
@@ -17,7 +17,7 @@ export const failedDirectory = faultKind({
   fields: { directory: z.int().min(2).max(mostDirectories).default(2) },
   generate: (random) => ({ directory: 2 + random.int(2) }),
   unsupported: (_, { name, role }) =>
-    role === 'broker'
+    role === 'server'
       ? null
       : `only brokers have several log directories, and ${name} is not a broker: target a broker`,
   inject({ fault, machine, context: { disks, supervisor } }) {

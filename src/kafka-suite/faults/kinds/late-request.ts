@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
-import { withoutApi } from '../../../harness/faults/controls/unsupported.ts';
-import { apiName, askedEverywhere, wordsByApi } from '../../../harness/faults/fields.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
 import { whyNotLate } from '../../config/guarantees.ts';
+import { apiName, askedEverywhere, wordsByApi } from '../fields.ts';
+import { kafkaKind } from '../kind.ts';
 import { type Arrival, catchRequestsOf, takeUp } from '../requests.ts';
+import { withoutApi } from '../unsupported.ts';
 
-export const lateRequest = faultKind({
+export const lateRequest = kafkaKind({
   name: 'late-request',
   description:
     'holds the next `requests` requests of `api` until the fault ends: those that a node receives, or those that a client sends. With `hangsUp` the connection closes at once, so a retry overtakes the original',

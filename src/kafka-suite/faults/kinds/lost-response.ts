@@ -1,14 +1,15 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import { counterparts } from '../../../harness/faults/controls/link-sets.ts';
-import { withoutApi } from '../../../harness/faults/controls/unsupported.ts';
-import { apiName, wordsByApi } from '../../../harness/faults/fields.ts';
-import { type ActiveFault, faultKind } from '../../../harness/faults/kind.ts';
+import type { ActiveFault } from '../../../harness/faults/kind.ts';
 import type { MachineProfile } from '../../../harness/faults/topology.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { AnswerLoss } from '../../../sim/node.ts';
 import type { FaultContext } from '../arena.ts';
+import { apiName, wordsByApi } from '../fields.ts';
+import { kafkaKind } from '../kind.ts';
 import { type Catcher, catchRequestsOf, machineOfPeer, unanswered } from '../requests.ts';
+import { withoutApi } from '../unsupported.ts';
 
 const recipients = ['nodes', 'clients', 'everybody'] as const;
 const api = apiName.optional();
@@ -30,7 +31,7 @@ const common = {
   onClients: 'own',
   onRequests: 'loses',
   unsupported: (fault: Selection, machine: MachineProfile): string | null =>
-    machine.role === 'controller' && fault.to === 'clients'
+    machine.role === 'internal' && fault.to === 'clients'
       ? `${machine.name} is a dedicated controller and serves no clients: set to: 'nodes'`
       : withoutApi(fault, machine),
   messages: {
@@ -39,7 +40,7 @@ const common = {
   },
 } as const;
 
-export const lostResponse = faultKind({
+export const lostResponse = kafkaKind({
   ...common,
   name: 'lost-response',
   fields: { api, responses: count, to },
@@ -48,7 +49,7 @@ export const lostResponse = faultKind({
 });
 
 /** The former name, with the field `answers`. */
-export const lostAnswer = faultKind({
+export const lostAnswer = kafkaKind({
   ...common,
   name: 'lost-answer',
   fields: { api, answers: count, to },

@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import { countsSince } from '../../../harness/faults/controls/disk-counts.ts';
-import { withoutFiles } from '../../../harness/faults/controls/unsupported.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
 import { isAt, placeField } from '../damage.ts';
+import { kafkaKind } from '../kind.ts';
+import { withoutFiles } from '../unsupported.ts';
 
 const words = { writesMisdirected: 'misdirected % writes' };
 
-export const misdirectedWrite = faultKind({
+export const misdirectedWrite = kafkaKind({
   name: 'misdirected-write',
   description:
     'the next `writes` writes overwrite another sector of their file. `of` selects the files, as for `bit-rot`',

@@ -1,9 +1,9 @@
 import { drawOne } from '../../../base/draw.ts';
 import { shutDown, shutDownWords } from '../../../harness/faults/controls/shut-down.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
 import { isNode } from '../../../harness/faults/topology.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { changeableSchema, type SettingsOverrides } from '../../config/settings.ts';
+import { kafkaKind } from '../kind.ts';
 
 /**
  * What is drawn: settings that promise nothing, and that no other setting has to go with. Fetch
@@ -29,7 +29,7 @@ const choices: Required<
 const names = Object.keys(choices) as (keyof typeof choices)[];
 const mostChanged = 3;
 
-export const reconfigure = faultKind({
+export const reconfigure = kafkaKind({
   name: 'reconfigure',
   description:
     "restarts a node cleanly with `settings` overriding the scenario's. They apply until the next `reconfigure`",

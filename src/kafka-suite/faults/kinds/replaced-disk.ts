@@ -1,7 +1,7 @@
 import { powerWords, replaceDisk } from '../../../harness/faults/controls/cut-power.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
+import { kafkaKind } from '../kind.ts';
 
-export const replacedDisk = faultKind({
+export const replacedDisk = kafkaKind({
   name: 'replaced-disk',
   description:
     'like `wipe`, but also allowed on a quorum voter, which returns as an observer and never votes again (KIP-853)',

@@ -1,16 +1,16 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import { msToMicros } from '../../../base/time.ts';
-import { withoutApi } from '../../../harness/faults/controls/unsupported.ts';
-import { apiName, askedEverywhere, wordsByApi } from '../../../harness/faults/fields.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
 import { whyNotLate } from '../../config/guarantees.ts';
+import { apiName, askedEverywhere, wordsByApi } from '../fields.ts';
+import { kafkaKind } from '../kind.ts';
 import { type Arrival, catchRequestsOf, takeUp } from '../requests.ts';
+import { withoutApi } from '../unsupported.ts';
 
 /** Shares of the longest delay, in turn: whatever step follows a request, one of them meets it. */
 const percents = [20, 100, 5, 50, 10, 70, 2, 30];
 
-export const stragglers = faultKind({
+export const stragglers = kafkaKind({
   name: 'stragglers',
   description:
     'one in `oneIn` requests of `api` loses its connection but is still handled, up to `lateMs` later, as behind a proxy that times out. It acts on the requests that a node receives or a client sends',

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { withoutFiles } from '../../../harness/faults/controls/unsupported.ts';
-import { faultKind } from '../../../harness/faults/kind.ts';
 import { isAt, placeField } from '../damage.ts';
+import { kafkaKind } from '../kind.ts';
+import { withoutFiles } from '../unsupported.ts';
 
-export const unreadableSector = faultKind({
+export const unreadableSector = kafkaKind({
   name: 'unreadable-sector',
   description:
     'makes `sectors` sectors unreadable until they are overwritten. `of` selects the files, as for `bit-rot`',

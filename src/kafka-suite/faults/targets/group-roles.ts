@@ -1,10 +1,10 @@
 /** Roles in a consumer group, and who coordinates groups and transactions. */
 import { drawOne } from '../../../base/draw.ts';
-import type { Stage, TargetKind } from '../../../harness/faults/targets/target.ts';
 import { partitionOfKey } from '../../../kafka/coordinator/partition-of-key.ts';
 import { offsetsTopic, transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import type { ClusterView } from '../../model/cluster-view.ts';
 import type { Roster } from '../../model/roster.ts';
+import type { Stage, TargetKind } from './target.ts';
 
 const ofTransactions = 'transaction coordinator of ';
 

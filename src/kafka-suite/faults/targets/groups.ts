@@ -1,7 +1,8 @@
 /** Targets that mean several machines at once. */
-import { plainTarget, type TargetKind } from '../../../harness/faults/targets/target.ts';
+import { plainTarget } from '../../../harness/faults/targets/target.ts';
+import type { Stage, TargetKind } from './target.ts';
 
-export const allBrokers = plainTarget('all brokers', {
+export const allBrokers = plainTarget<Stage>('all brokers', {
   means: 'every broker',
   many: true,
   resolve: ({ roster }) => roster.brokers,
@@ -9,7 +10,7 @@ export const allBrokers = plainTarget('all brokers', {
   drawn: true,
 });
 
-export const allNodes = plainTarget('all nodes', {
+export const allNodes = plainTarget<Stage>('all nodes', {
   means: 'every broker and controller',
   many: true,
   resolve: ({ roster }) => roster.nodes,

@@ -1,5 +1,5 @@
 /** Roles in a partition. */
-import { partitionTarget } from '../../../harness/faults/targets/target.ts';
+import { partitionTarget } from './target.ts';
 
 export const leaderOf = partitionTarget('leader', {
   means: 'the broker that leads the partition',

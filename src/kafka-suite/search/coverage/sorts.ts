@@ -1,6 +1,7 @@
 /** All sorts of what a trial can reach. A new one is an object and a line here. */
 
 import type { Members, Sort } from '../../../harness/search/coverage/sort.ts';
+import { Tally } from '../../../harness/search/coverage/tally.ts';
 import { marks } from '../../../kafka/marks.ts';
 import { kafkaPoints } from '../../../kafka/points.ts';
 import { worldMarks } from '../../../sim/marks.ts';
@@ -133,3 +134,18 @@ export const sorts = [
 ] as const;
 
 export type SortName = (typeof sorts)[number]['name'];
+
+/** The sorts that apply to any system, without Kafka's members. */
+const generalSorts: readonly Sort[] = [
+  risk,
+  sometimes,
+  mark,
+  fault,
+  kind,
+  target,
+  point,
+  order,
+].map((one) => ({ ...one, members: null }));
+
+export const tallyFor = (scenarios: Iterable<{ readonly isKafka: boolean }>): Tally =>
+  new Tally([...scenarios].some(({ isKafka }) => isKafka) ? sorts : generalSorts);

@@ -3,13 +3,14 @@
  * list of which few entries may matter: an entry that is left out is back at its default.
  */
 import type * as z from 'zod';
+import { networkSchema } from '../../../harness/scenario/scenario.ts';
 import type { ChangesOf } from '../../../harness/search/shrink/attempts.ts';
 import type { ListOf } from '../../../harness/search/shrink/subset.ts';
 import { towards } from '../../../harness/search/shrink/towards.ts';
 import { activitySchema } from '../../activities/registry.ts';
 import { groupSchema } from '../../config/group.ts';
 import type { Plan } from '../../config/plan.ts';
-import { clusterSchema, networkSchema, topicSchema } from '../../config/scenario.ts';
+import { clusterSchema, topicSchema } from '../../config/scenario.ts';
 import { workloadSchema } from '../../config/workload.ts';
 import { faultSchema } from '../../faults/registry.ts';
 
@@ -22,7 +23,7 @@ const numbersOfThings =
 /** What the budget asks of a fault is no part of what it does. */
 const notOfDefaults = new Set([...numbersOfThings.split(' '), 'needs']);
 
-export const differencesOf: ListOf<Path> = {
+export const differencesOf: ListOf<Path, Plan> = {
   read: (plan) => differences(plan, defaultsOf(plan), []),
   write(plan, kept) {
     const isKept = new Set(kept.map((path) => path.join(' ')));
@@ -34,7 +35,7 @@ export const differencesOf: ListOf<Path> = {
 };
 
 /** Values that cannot be at their default, each as near to it as it can be. */
-export const valuesOf: ChangesOf = (plan) => {
+export const valuesOf: ChangesOf<Plan> = (plan) => {
   const defaults = defaultsOf(plan);
   return differences(plan, defaults, []).flatMap((path) => {
     const [value, standard] = [at(plan, path), at(defaults, path)];

@@ -12,7 +12,7 @@ interface Knob {
 }
 
 /** Numbers of machines, partitions and so on. */
-export const numbersOf: ChangesOf = (plan) =>
+export const numbersOf: ChangesOf<Plan> = (plan) =>
   knobsOf(plan).map((knob) => (now) => {
     return towards(knob.least, knob.read(now)).map((less) => knob.write(now, less));
   });

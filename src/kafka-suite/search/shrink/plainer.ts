@@ -11,7 +11,7 @@ import type { Fault } from '../../faults/registry.ts';
 /** More faults than that tell no story that anybody could read. */
 const mostFaults = 6;
 
-export const plainerFaultsOf: ChangesOf = ({ faults }) => {
+export const plainerFaultsOf: ChangesOf<Plan> = ({ faults }) => {
   if (faults.length > mostFaults) return [];
   return faults.flatMap((_, index) =>
     [asCrash, byRole].map((say) => (plan: Plan) => {

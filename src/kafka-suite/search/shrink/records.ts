@@ -1,6 +1,7 @@
 import type { Attempts, Failing, Pass } from '../../../harness/search/shrink/attempts.ts';
 import { fewest } from '../../../harness/search/shrink/subset.ts';
 import type { Plan } from '../../config/plan.ts';
+import type { ScriptedRecord } from '../../config/workload.ts';
 import { mostScripted } from '../../config/workload.ts';
 import { recordsOf } from './lists.ts';
 
@@ -8,7 +9,7 @@ import { recordsOf } from './lists.ts';
  * Writes down what was sent at a steady rate, record by record, and leaves out what does not
  * matter.
  */
-export const fewerRecords: Pass = async (failing, attempts) => {
+export const fewerRecords: Pass<Plan> = async (failing, attempts) => {
   if (failing.plan.workload.producers === 0) return failing;
   const scripted = await writtenDown(failing, attempts);
   if (scripted === null) return failing;
@@ -27,7 +28,7 @@ const thinnings = [
  * Leaves out all but every so many as long as it still fails: what depends on more records behind a
  * fault than before it is lost where a whole stretch goes, and stays where all grow fewer alike.
  */
-async function thinned(failing: Failing, attempts: Attempts): Promise<Failing> {
+async function thinned(failing: Failing<Plan>, attempts: Attempts<Plan>): Promise<Failing<Plan>> {
   let best = failing;
   for (;;) {
     const records = recordsOf.read(best.plan);
@@ -40,10 +41,14 @@ async function thinned(failing: Failing, attempts: Attempts): Promise<Failing> {
   }
 }
 
-function writtenDown(failing: Failing, attempts: Attempts): Promise<Failing | null> | Failing {
+function writtenDown(
+  failing: Failing<Plan>,
+  attempts: Attempts<Plan>,
+): Promise<Failing<Plan> | null> | Failing<Plan> {
   const { plan, sent } = failing;
   if (plan.workload.script !== undefined) return failing;
   const candidates: Plan[] = [];
-  if (sent.length <= mostScripted) candidates.push(recordsOf.write(plan, sent));
+  if (sent.length <= mostScripted)
+    candidates.push(recordsOf.write(plan, sent as readonly ScriptedRecord[]));
   return attempts.first(candidates);
 }

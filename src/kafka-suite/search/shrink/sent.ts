@@ -1,6 +1,6 @@
 import { microsToMs } from '../../../base/time.ts';
-import type { TrialOutcome } from '../../../harness/run/conclude.ts';
 import type { ScriptedRecord } from '../../config/workload.ts';
+import type { TrialOutcome } from '../../run/trial.ts';
 
 /** What the producers of a trial sent, as a script that has them send it again. */
 export function sentIn({ history, chaosUs }: Pick<TrialOutcome, 'history' | 'chaosUs'>) {

@@ -1,8 +1,11 @@
-import { checkTrial } from '../../../harness/run/trial.ts';
-import { type Plan, storedPlanOf } from '../../config/plan.ts';
-import { InvalidInputError, type Scenario } from '../../config/scenario.ts';
+import { Trial } from '../../../harness/run/trial.ts';
+import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
+import { readPlanJson } from '../../../harness/scenario/plan.ts';
+import { type Plan, planSchema } from '../../config/plan.ts';
+import type { Scenario } from '../../config/scenario.ts';
 import { hasServices } from '../../config/service-fields.ts';
 import { survivesAll } from '../../config/survives.ts';
+import { kafka } from '../../system.ts';
 
 /**
  * Whether a changed plan can be run and, where its configuration must survive every fault, does:
@@ -12,8 +15,8 @@ export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean
   if (!keepsGround(scenario, plan)) return false;
   try {
     // What no file could hold is no plan.
-    storedPlanOf(plan, 'of a shrink');
-    checkTrial(scenario, plan.seed, { plan });
+    readPlanJson(() => planSchema, plan, 'of a shrink');
+    new Trial(kafka, scenario, plan.seed, { plan });
     return !survives || survivesAll(scenario, plan);
   } catch (error) {
     if (error instanceof InvalidInputError) return false;

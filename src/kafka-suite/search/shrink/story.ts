@@ -1,12 +1,13 @@
+import type { BaseFault } from '../../../harness/faults/fields.ts';
+import type { BasePlan } from '../../../harness/scenario/plan.ts';
 import type { Plan } from '../../config/plan.ts';
 import { storedName } from '../../faults/aliases.ts';
-import type { Fault } from '../../faults/registry.ts';
 
 /**
  * The kinds and roles of a shrunk plan's faults: `crash leader of <partition>`. What is named by
  * number, a machine or a partition, differs from seed to seed.
  */
-export function storyOf({ faults, activities = [], points = [], limp = [] }: Plan): string {
+export function storyOf({ faults, activities = [], points = [], limp = [] }: BasePlan): string {
   const parts = [
     ...faults.map(faultInStory),
     ...activities.map(({ kind }) => kind),
@@ -16,10 +17,15 @@ export function storyOf({ faults, activities = [], points = [], limp = [] }: Pla
   return parts.length === 0 ? 'no fault' : [...new Set(parts)].sort().join(' + ');
 }
 
-function faultInStory({ kind, target }: Fault): string {
+function faultInStory({ kind, target }: BaseFault): string {
   const role = storedName(target)
     .replace(/ of \S+$/, '')
     .replace(/^rack .*/, 'a rack')
     .replace(/^[a-z]+\d+$/, 'a machine');
   return `${storedName(kind)} ${role}`;
 }
+
+/** The number of scripted records in a plan; null if its load is not scripted. */
+export const scriptedRecordsOf = (
+  plan: Partial<Pick<Plan, 'workload'>> & BasePlan,
+): number | null => plan.workload?.script?.length ?? null;

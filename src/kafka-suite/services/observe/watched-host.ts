@@ -13,9 +13,9 @@ export interface HostWatch {
 }
 
 export function watchedHost(host: Host, watch: HostWatch): Host {
-  const { machine, clock, timers, random, disk, points } = host;
+  const { machine, clock, timers, random, disk, points, tap } = host;
   return {
-    ...{ machine, clock, timers, random, disk, points },
+    ...{ machine, clock, timers, random, disk, points, tap },
     network: watchedNetwork(host.network, watch),
     log: (level, message) => host.log(level, message),
     exit(code, reason) {

@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
-import type { RunRecord, ViolationReport } from '../../../harness/run/result.ts';
 import type { Explanation } from '../../../harness/search/explain/explanation.ts';
 import type { TraceRecord } from '../../../harness/trace/record.ts';
 import type { Plan } from '../../../kafka-suite/config/plan.ts';
+import type { RunRecord, ViolationReport } from '../../../kafka-suite/run/result.ts';
 import { failurePage, focusOf } from '../../../report/html/failure-page.ts';
 import type { PageOf } from '../../../report/html/sweep-page.ts';
 import { noStory, type Story } from '../../../report/story/moment.ts';
@@ -69,7 +69,7 @@ export async function writeFailurePage(
 
 async function pageOf(replayed: Replayed, traceBytes: number): Promise<string> {
   const { record, folder, trace, reproduce, summary, explanation } = replayed;
-  const { workload } = JSON.parse(readFileSync(join(folder, planName), 'utf8')) as Plan;
+  const { workload } = JSON.parse(readFileSync(join(folder, planName), 'utf8')) as Partial<Plan>;
   const [violation] = record.violations;
   const story = violation === undefined ? noStory : storyFrom(violation, trace);
   const focusUs = focusOf({ record, story }).atUs;
@@ -85,7 +85,7 @@ async function pageOf(replayed: Replayed, traceBytes: number): Promise<string> {
     reproduce,
     explanation: explanation ?? null,
     madeBy: `ordeal ${version} @ ${commit} on ${runtime}`,
-    payload: await compressed(payloadOf(workload.consumers, lines, history)),
+    payload: await compressed(payloadOf(workload?.consumers ?? 0, lines, history)),
     ...(span === null ? {} : { window: { ...span, limit: sizeText(traceBytes) } }),
     assets: await pageAssets(),
   });

@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunRecord } from '../../../harness/run/result.ts';
+import type { RunRecord } from '../../../kafka-suite/run/result.ts';
 import { distinctFailures } from '../../../report/html/sweep-page.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
 import { makeFolder } from '../../files/make-folder.ts';

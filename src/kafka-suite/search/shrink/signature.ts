@@ -3,9 +3,8 @@
  * of its proof. Numbers and the names of machines and partitions differ from seed to seed; what
  * kind of thing proves it, and what was said in words, does not.
  */
-import type { Evidence } from '../../../kafka-suite/checks/evidence.ts';
-import type { PropertyName } from '../../../kafka-suite/checks/registry.ts';
-import { causeOf } from '../../../kafka-suite/history/steps.ts';
+import type { Evidence } from '../../checks/evidence.ts';
+import { causeOf } from '../../history/steps.ts';
 import type { TrialResult, ViolationReport } from '../../run/result.ts';
 
 export interface Signature {
@@ -19,7 +18,7 @@ export interface Signature {
  */
 export function failureOf(
   { violations, expected }: Pick<TrialResult, 'violations' | 'expected'>,
-  mayBreak: readonly PropertyName[] = [],
+  mayBreak: readonly string[] = [],
 ): ViolationReport | null {
   const isKnown = ({ property }: ViolationReport): boolean => mayBreak.includes(property);
   const unexpected = violations.find((one) => one.property !== expected && !isKnown(one));

@@ -2,22 +2,16 @@
  * Every plan that is smaller in one respect, the smallest first: the same that a shrink tries, as a
  * stream for who chooses by himself.
  */
-import type { Plan } from '../../../kafka-suite/config/plan.ts';
-import { differencesOf, valuesOf } from '../../../kafka-suite/search/shrink/defaults.ts';
-import {
-  activitiesOf,
-  faultsOf,
-  groupsOfPlan,
-  limpOf,
-  pointsOf,
-  recordsOf,
-  topicsOf,
-} from '../../../kafka-suite/search/shrink/lists.ts';
-import { numbersOf } from '../../../kafka-suite/search/shrink/numbers.ts';
-import { plainerFaultsOf } from '../../../kafka-suite/search/shrink/plainer.ts';
-import type { ChangesOf } from './attempts.ts';
-import { type ListOf, shortened } from './subset.ts';
-import { timesOf } from './times.ts';
+import type { ChangesOf } from '../../../harness/search/shrink/attempts.ts';
+import { activitiesOf, faultsOf, limpOf, pointsOf } from '../../../harness/search/shrink/lists.ts';
+import type { ListOf } from '../../../harness/search/shrink/subset.ts';
+import { shortened } from '../../../harness/search/shrink/subset.ts';
+import { timesOf } from '../../../harness/search/shrink/times.ts';
+import type { Plan } from '../../config/plan.ts';
+import { differencesOf, valuesOf } from './defaults.ts';
+import { groupsOfPlan, recordsOf, topicsOf } from './lists.ts';
+import { numbersOf } from './numbers.ts';
+import { plainerFaultsOf } from './plainer.ts';
 
 const lists = [
   faultsOf,
@@ -28,9 +22,9 @@ const lists = [
   recordsOf,
   differencesOf,
   topicsOf,
-] as readonly ListOf<unknown>[];
+] as readonly ListOf<unknown, Plan>[];
 
-const changes: readonly ChangesOf[] = [timesOf, numbersOf, plainerFaultsOf, valuesOf];
+const changes = [timesOf, numbersOf, plainerFaultsOf, valuesOf] as readonly ChangesOf<Plan>[];
 
 export function* smaller(plan: Plan): Generator<Plan> {
   const same = JSON.stringify(plan);

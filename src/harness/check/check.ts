@@ -1,0 +1,48 @@
+/** What a check is, and what it reports. */
+import type { Micros } from '../../base/ids.ts';
+import type { Subscriber } from './channel.ts';
+import type { About, BaseProperty } from './property.ts';
+
+/** A check sees events as they happen, examines what it has collected at the end, or both. */
+export interface Check<Events> {
+  readonly name: string;
+  /** The properties that it reports. If it throws, they are inconclusive. */
+  readonly properties: readonly { readonly name: string }[];
+  readonly on?: Subscriber<Events>;
+  /** Called once, if the trial runs to its end. */
+  finish?(): void;
+}
+
+/** Plain data that supports a violation. `is` names its kind; a system can define its own. */
+export interface BaseEvidence {
+  readonly is: string;
+}
+
+export interface BaseFinding<Case extends About = About> {
+  readonly about: Case;
+  /** The virtual time at which it was detected. */
+  readonly atUs: Micros;
+  /** The part of the system that it affects, if not the whole. Consequences share it. */
+  readonly scope?: string | null;
+  /** What it is about. The system defines the fields. */
+  readonly subject?: About;
+  readonly evidence: readonly [BaseEvidence, ...BaseEvidence[]];
+}
+
+export type BaseReport = <Case extends About>(
+  property: BaseProperty<Case>,
+  finding: BaseFinding<Case>,
+) => void;
+
+export interface BaseViolation extends Required<BaseFinding> {
+  readonly property: string;
+  /** Properties that were violated in the same scope as a consequence. */
+  readonly brokeWith: readonly string[];
+}
+
+/** A check that threw. It saw nothing after that. */
+export interface FailedCheck {
+  readonly check: string;
+  readonly properties: readonly string[];
+  readonly error: string;
+}

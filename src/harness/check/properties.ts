@@ -1,0 +1,18 @@
+/** The properties that the harness checks for every system. */
+import type { BaseProperty } from './property.ts';
+
+export const converges = {
+  name: 'converges',
+  headline: 'The cluster does not recover',
+  sentence: 'after healing, the cluster did not become healthy within the time limit',
+  risk: 'the cluster is unhealthy when the faults end',
+  say: (c: { obstacle: string }) => c.obstacle,
+} as const satisfies BaseProperty<never>;
+
+export const unhandledException = {
+  name: 'unhandled-exception',
+  headline: 'An exception is not handled',
+  sentence: 'a node or a client threw an exception that was not handled',
+  risk: 'a fault takes effect',
+  say: (c: { machine: string; message: string }) => `${c.machine} threw: ${c.message}`,
+} as const satisfies BaseProperty<never>;

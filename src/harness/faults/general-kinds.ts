@@ -1,0 +1,27 @@
+/** The fault kinds that apply to any system. */
+export { bridge } from './kinds/bridge.ts';
+export { clockDrift } from './kinds/clock-drift.ts';
+export { clockJump } from './kinds/clock-jump.ts';
+export { clog } from './kinds/clog.ts';
+export { crash } from './kinds/crash.ts';
+export { failedSync } from './kinds/failed-sync.ts';
+export { flappingLink } from './kinds/flapping-link.ts';
+export { fullDisk } from './kinds/full-disk.ts';
+export { ignoredSync } from './kinds/ignored-sync.ts';
+export { isolate } from './kinds/isolate.ts';
+export { cutLink, linkPartition } from './kinds/link-partition.ts';
+export { majorityRing } from './kinds/majority-ring.ts';
+export { oneWayPartition } from './kinds/one-way-partition.ts';
+export { pause } from './kinds/pause.ts';
+export { powerLoss } from './kinds/power-loss.ts';
+export { readError } from './kinds/read-error.ts';
+export { restart } from './kinds/restart.ts';
+export { rollingRestart } from './kinds/rolling-restart.ts';
+export { slowConnection } from './kinds/slow-connection.ts';
+export { slowDisk } from './kinds/slow-disk.ts';
+export { slowNetwork } from './kinds/slow-network.ts';
+export { slowStart } from './kinds/slow-start.ts';
+export { split } from './kinds/split.ts';
+export { stalledDisk } from './kinds/stalled-disk.ts';
+export { swizzle } from './kinds/swizzle.ts';
+export { wipe } from './kinds/wipe.ts';

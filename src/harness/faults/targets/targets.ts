@@ -1,0 +1,49 @@
+/** Reads the `target` of a fault. */
+
+import type { Topology } from '../topology.ts';
+import { client } from './single.ts';
+import type { BaseCast, BaseStage, BaseTarget } from './target.ts';
+
+export interface Targets<S extends BaseStage, C extends BaseCast> {
+  /** The machines that a valid target means now. Empty if no machine has that role. */
+  resolveTarget(target: string, stage: S): readonly string[];
+  /** All machines that it can ever mean. */
+  candidatesOf(target: string, roster: S['roster']): readonly string[];
+  /** Whether it can mean several machines at once. */
+  meansMany(target: string): boolean;
+  /** Why it can mean no machine of this trial; null if it is valid. */
+  targetProblem(target: string, cast: C): string | null;
+  /** Its form, as coverage counts store it, such as `<node>`. */
+  formOf(target: string, roster: Topology): string;
+}
+
+export function targetsOf<S extends BaseStage, C extends BaseCast>(
+  kinds: readonly BaseTarget<S, C>[],
+): Targets<S, C> {
+  // The names of nodes and of clients look alike, so a text can match several kinds.
+  const readings = (target: string): { kind: BaseTarget<S, C>; name: string }[] =>
+    kinds.flatMap((kind) => {
+      const name = kind.match(target);
+      return name === null ? [] : [{ kind, name }];
+    });
+  return {
+    resolveTarget(target, stage) {
+      const { kind, name } = readings(target)[0]!;
+      return kind.resolve(name, stage);
+    },
+    candidatesOf: (target, roster) =>
+      readings(target).flatMap(({ kind, name }) => kind.candidates(name, roster)),
+    meansMany: (target) => readings(target).some(({ kind }) => kind.many),
+    targetProblem(target, cast) {
+      if (readings(target).some(({ kind, name }) => kind.names(cast).includes(name))) return null;
+      const machines = [...cast.roster.nodes, ...cast.roster.clients].join(', ');
+      const roles = kinds.map(({ form }) => form).filter((form) => !form.startsWith('<'));
+      return `"${target}" matches nothing in this cluster. Use a machine (${machines}) or a role (${roles.join(', ')})`;
+    },
+    formOf(target, { clients }) {
+      if (clients.includes(target)) return client.form;
+      const { alias, form } = readings(target)[0]!.kind;
+      return alias ?? form;
+    },
+  };
+}

@@ -1,0 +1,90 @@
+/** Runs a trial to its verdict. The outcome depends only on the scenario, the seed and the plan. */
+
+import type { Micros } from '../../base/ids.ts';
+import { atRisk } from '../../base/mark.ts';
+import { microsToMs } from '../../base/time.ts';
+import type { DigestRecording } from '../../sim/trace.ts';
+import type { BaseViolation } from '../check/check.ts';
+import { unhandledException } from '../check/properties.ts';
+import type { BasePlan } from '../scenario/plan.ts';
+import { Inconclusive } from '../system.ts';
+import { runPhases } from './phases.ts';
+import type { BaseResult, BaseViolationReport } from './result.ts';
+import { describeFailedCheck } from './result.ts';
+import { EndsEarly, type Trial } from './trial.ts';
+import { verdictOf } from './verdict.ts';
+
+export interface BaseOutcome {
+  readonly result: BaseResult;
+  readonly plan: BasePlan;
+  readonly digests: DigestRecording | null;
+  /** Virtual time at which chaos began; −1 if it never did. */
+  readonly chaosUs: Micros;
+  /** The exception that ended the trial, or else one that a check threw; null if there is none. */
+  readonly thrown: Error | null;
+}
+
+export async function execute(trial: Trial): Promise<BaseOutcome> {
+  const endCount = trial.options.coverage?.begin();
+  try {
+    trial.running.listen?.();
+    return conclude(trial, await whyUnfinished(trial));
+  } finally {
+    endCount?.();
+  }
+}
+
+async function whyUnfinished(trial: Trial): Promise<string | null> {
+  try {
+    await runPhases(trial);
+    return null;
+  } catch (error) {
+    if (error instanceof Inconclusive) return error.message;
+    if (error instanceof EndsEarly) return null;
+    throw error;
+  }
+}
+
+function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
+  const { system, scenario, seed, world, judge, running } = trial;
+  const faults = trial.faultReports();
+  if (faults.some(({ tookEffect }) => tookEffect)) atRisk(unhandledException);
+  if (world.failure === null && !trial.isEnough) judge.finish();
+  trial.options.coverage?.faults(faults, running.faults);
+  trial.options.coverage?.points(world.points.held);
+  const { violations, failedChecks, firstError } = judge;
+  const { operations, whyUnchecked, extra } = running.summarize();
+  const labelOf = system.labelOf ?? String;
+  const failures = failedChecks.map((one) => describeFailedCheck(one, labelOf));
+  const reason = unfinished ?? (failures.join('; ') || null);
+  const { breaks: expected = null, mayBreak: known } = scenario;
+  return {
+    plan: trial.plan,
+    digests: trial.digests,
+    chaosUs: trial.times.chaosUs,
+    thrown: world.failure ?? (firstError instanceof Error ? firstError : null),
+    result: {
+      scenario: scenario.name,
+      seed,
+      ...verdictOf({ violations, expected, known, reason, whyUnchecked, labelOf }),
+      digest: world.digest,
+      virtualMs: microsToMs(world.now),
+      events: world.events,
+      operations,
+      faults,
+      points: Object.fromEntries(world.points.held),
+      violations: violations.map((violation) => reportOf(violation, trial)),
+      ...(failedChecks.length === 0 ? {} : { failedChecks }),
+      ...extra,
+      expected,
+    },
+  };
+}
+
+function reportOf(violation: BaseViolation, { system, scenario }: Trial): BaseViolationReport {
+  const { property, about, subject, atUs, evidence, brokeWith } = violation;
+  const report = { property, about, subject, at: microsToMs(atUs), evidence, brokeWith };
+  const defined = system.customProperties(scenario).find(({ name }) => name === property);
+  if (defined === undefined) return report;
+  return { ...report, words: { sentence: defined.sentence, said: defined.say(about as never) } };
+}

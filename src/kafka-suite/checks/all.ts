@@ -1,0 +1,114 @@
+/** All checks. Their order decides which violation of a trial comes first, and so its id. */
+
+import type { BaseReport, Check } from '../../harness/check/check.ts';
+import type { Guarantees } from '../config/guarantees.ts';
+import type { ClusterModel } from '../model/cluster-model.ts';
+import type { KafkaEvents } from '../model/events.ts';
+import { versionOrder } from '../model/version-order.ts';
+import * as admin from './admin/checks.ts';
+import type { Case, OwnJudging, Report } from './contract.ts';
+import * as controller from './controller/checks.ts';
+import type { CheckContext, CheckDefinition } from './definition.ts';
+import { checker, invariant } from './definition.ts';
+import * as delivery from './delivery/checks.ts';
+import * as groups from './groups/checks.ts';
+import * as liveness from './liveness/checks.ts';
+import { subjectOfViolation } from './property.ts';
+import * as quorum from './quorum/checks.ts';
+import { isOwed } from './registry.ts';
+import * as replication from './replication/checks.ts';
+import * as storage from './storage/checks.ts';
+import * as transactions from './transactions/checks.ts';
+
+const invariants: readonly CheckDefinition[] = [
+  groups.records,
+  groups.offsets,
+  groups.assignments,
+  replication.leaders,
+  replication.logs,
+  storage.retention,
+  replication.copying,
+  replication.eligible,
+  replication.isr,
+  storage.recovery,
+  storage.compaction,
+  storage.synced,
+  transactions.steps,
+  replication.responses,
+  controller.epochs,
+  controller.decisions,
+  delivery.producers,
+  groups.responses,
+  transactions.responses,
+  quorum.leadership,
+  quorum.votes,
+];
+
+const checkers: readonly CheckDefinition[] = [
+  controller.atRest,
+  admin.changes,
+  liveness.sends,
+  groups.closes,
+  groups.commits,
+  groups.loneCommits,
+  groups.givenUp,
+  delivery.contents,
+  groups.deletions,
+  admin.lookUps,
+  delivery.losses,
+  delivery.offsets,
+  delivery.order,
+  groups.ownership,
+  delivery.polls,
+  groups.processing,
+  transactions.results,
+  transactions.isolation,
+];
+
+/** `custom`: the scenario's own checks. `timing`: those that depend on when the trial became calm. */
+export function createChecks(
+  context: CheckContext,
+  custom: OwnJudging,
+  timing: readonly CheckDefinition[],
+): Check<KafkaEvents>[] {
+  const { properties } = custom;
+  return [
+    ...invariants,
+    ...custom.invariants.map((create, at) =>
+      invariant(`checks.invariants.${at}`, properties, ({ report }) => create(report)),
+    ),
+    ...checkers,
+    ...custom.checkers.map((check, at) => checker(`checks.checkers.${at}`, properties, check)),
+    ...timing,
+    delivery.survival,
+  ].flatMap((define) => define(context));
+}
+
+/** Drops what the configuration does not guarantee, and passes the rest to the harness. */
+export const guaranteedOnly =
+  (report: BaseReport, guarantees: Guarantees): Report =>
+  (violated, { about, atUs, partition, producer, group, evidence }) => {
+    if (!isOwed(violated, guarantees, partition, { producer, group })) return;
+    const subject = subjectOfViolation(violated, about);
+    report(violated, { about, atUs, scope: partition, subject, evidence });
+  };
+
+/** What a checker gets when a trial ends. */
+export function caseOf(
+  { logs, groups, deposed }: ClusterModel,
+  trial: Pick<Case, 'history' | 'guarantees' | 'endUs' | 'wasStruck'>,
+): Case {
+  return {
+    ...{ ...trial, groups, deposed },
+    order: versionOrder(trial.history),
+    shortened: logs.shortened,
+    deletedBelow: (partition) => logs.find(partition)?.deletedBelow ?? 0,
+    epochsOf: (partition) => logs.find(partition)?.epochs ?? 0,
+    isDeleted: (partition) => logs.incarnations.isDeleted(partition),
+    isCompacted(partition, offset) {
+      const keys = logs.find(partition)?.keys;
+      // A read_uncommitted consumer has seen aborted records, which compaction removes.
+      return keys?.isGone(offset) === true || keys?.isAborted(offset) === true;
+    },
+  };
+}

@@ -1,0 +1,108 @@
+/** How the checks of a subject are declared, and what they get from a trial. */
+
+import type { Micros, NodeId, Offset } from '../../base/ids.ts';
+import type { EventHandlers, Subscriber } from '../../harness/check/channel.ts';
+import type { Check } from '../../harness/check/check.ts';
+import type { Guarantees } from '../config/guarantees.ts';
+import type { ClusterModel } from '../model/cluster-model.ts';
+import type { KafkaEvents } from '../model/events.ts';
+import { observationsTo } from '../model/events.ts';
+import type { GroupWatch } from '../model/groups/group-logs.ts';
+import type { Case, Invariant, Report } from './contract.ts';
+import type { AtRest } from './controller/at-rest.ts';
+
+/** The timeouts by which nodes judge each other. */
+export interface Timeouts {
+  /** `controller.quorum.fetch.timeout.ms`. */
+  readonly quorumFetchMs: number;
+  /** `replica.lag.time.max.ms`. */
+  readonly replicaLagMs: number;
+  /** `broker.session.timeout.ms` of a running controller, which may have its own. */
+  readonly brokerSessionMs: (node: NodeId) => number;
+  /** So long the plan may hold a request in a node's queue; not at all where it is not given. */
+  readonly queuedMs?: number;
+}
+
+/** The state at the end of a trial. */
+export interface Ending {
+  readonly given: Case;
+  readonly atRest: AtRest;
+  /** Whether a node's logs count at the end. */
+  readonly isLive: (node: NodeId) => boolean;
+  /** When the last fault that affected each node ended. */
+  readonly struckUntil: ReadonlyMap<NodeId, Micros>;
+}
+
+export interface CheckContext extends Pick<ClusterModel, 'logs' | 'lives'> {
+  readonly report: Report;
+  readonly voters: readonly NodeId[];
+  readonly guarantees: Guarantees;
+  readonly timeouts: Timeouts;
+  /** The offset below which clients have asked to delete a partition's records. */
+  readonly deletableBelow: (partition: string) => Offset;
+  readonly ending: () => Ending;
+}
+
+export type CheckDefinition = (context: CheckContext) => Check<KafkaEvents>[];
+
+type Properties = Check<KafkaEvents>['properties'];
+
+/** A check of events, requests and responses as they happen. */
+export const invariant =
+  (
+    name: string,
+    properties: Properties,
+    create: (context: CheckContext) => Invariant | readonly Invariant[],
+  ): CheckDefinition =>
+  (context) =>
+    [create(context)].flat().map((one) => ({ name, properties, on: subscriberOf(one) }));
+
+/** A check of each record of a group, before the model applies it. */
+export const groupInvariant =
+  (
+    name: string,
+    properties: Properties,
+    create: (context: CheckContext) => GroupWatch,
+  ): CheckDefinition =>
+  (context) => {
+    const watch = create(context);
+    const on: EventHandlers<KafkaEvents> = {
+      'group record': (event) => watch.record?.(...event),
+      'groups loading': (event) => watch.loaded?.(...event),
+    };
+    return [{ name, properties, on }];
+  };
+
+/** A check of the history and the state at the end of a trial. */
+export const checker =
+  (
+    name: string,
+    properties: Properties,
+    check: (given: Case, report: Report, ending: Ending) => void,
+  ): CheckDefinition =>
+  ({ report, ending }) => [
+    { name, properties, finish: () => check(ending().given, report, ending()) },
+  ];
+
+type Handler = (event: never) => void;
+
+function subscriberOf(one: Invariant): Subscriber<KafkaEvents> {
+  const byStep: Readonly<Record<string, readonly (object | undefined)[]>> = {
+    response: [one.statements, one.onResponse],
+    request: [one.demands, one.onRequest],
+    receive: [one.receipts, one.onReceive],
+  };
+  return (kind) => {
+    if (kind === 'disk replaced') return one.diskReplaced?.bind(one);
+    const [step, api] = kind.split(' ') as [string, string?];
+    if (api === undefined) return observationsTo(one)(kind);
+    const [first, second] = (byStep[step] ?? []).flatMap(
+      (handlers) => (handlers as Record<string, Handler> | undefined)?.[api] ?? [],
+    );
+    if (second === undefined) return first;
+    return (event) => {
+      first!(event);
+      second(event);
+    };
+  };
+}

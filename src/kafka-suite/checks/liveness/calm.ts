@@ -1,0 +1,110 @@
+/** When the calm begins for the checks of latency and availability, and those checks. */
+
+import type { Micros } from '../../../base/ids.ts';
+import { msToMicros } from '../../../base/time.ts';
+import { latencyOf } from '../../../harness/scenario/scenario.ts';
+import type { InitProducerIdRequest } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
+import { longestTailUs } from '../../../sim/latency.ts';
+import { guaranteesOf } from '../../config/guarantees-of.ts';
+import type { Scenario } from '../../config/scenario.ts';
+import { leastTransactionTimeoutMs } from '../../config/workload.ts';
+import type { RpcMessage } from '../../model/events.ts';
+import { topicOf } from '../../model/incarnations.ts';
+import type { Setting } from '../../run/experiment.ts';
+import type { CheckDefinition } from '../definition.ts';
+import { checker } from '../definition.ts';
+import { calmSendsChecker } from './calm-sends.ts';
+import { skewMs } from './convergence.ts';
+import { promisesChecker } from './promises.ts';
+import { promptWithinMs } from './prompt-within.ts';
+import { promptnessChecker } from './promptness.ts';
+import {
+  availabilityPromised,
+  latencyPromised,
+  promptWhenCalm,
+  servesWhenCalm,
+} from './properties.ts';
+
+export class Calm {
+  readonly #trial: Setting;
+  /** Nodes can feel a fault until then, although it has ended and the cluster looks healthy. */
+  #aftermathUs: Micros = 0;
+  /** When the last abandoned InitProducerId arrived. It fences a producer that has retried. */
+  #lateFencingUs: Micros = 0;
+
+  constructor(trial: Setting) {
+    this.#trial = trial;
+    trial.events.subscribe({
+      'timeout Fetch': (message) => this.#noteLateFollower(message),
+      'response InitProducerId': ({ isClosed, request, atUs }) => {
+        const { transactionalId } = request as InitProducerIdRequest;
+        if (isClosed === true && transactionalId !== null) this.#lateFencingUs = atUs;
+      },
+    });
+  }
+
+  putOff(untilUs: Micros): void {
+    this.#aftermathUs = Math.max(this.#aftermathUs, untilUs);
+  }
+
+  checks(): CheckDefinition[] {
+    const { scenario, times, cluster, world } = this.#trial;
+    const calmUs = (): Micros => Math.max(times.calmUs, this.#aftermathUs);
+    const served = calmSendsChecker({
+      fromUs: () =>
+        allowsForNetwork(scenario) ? Math.max(calmUs(), this.#lateFencingUs) : Infinity,
+      isServed: (topic) => this.#isServed(topic),
+      // One coordinator notes its beginning, and the next may look at that by another clock.
+      transactionTimeoutUs: () =>
+        msToMicros(leastTransactionTimeoutMs(scenario.workload) - skewMs(cluster, world)),
+    });
+    return [
+      checker(
+        'liveness/promises',
+        [latencyPromised, availabilityPromised],
+        promisesChecker(scenario.promises, calmUs),
+      ),
+      checker(
+        'liveness/promptness',
+        [promptWhenCalm],
+        promptnessChecker(promptWithinMs(scenario), calmUs),
+      ),
+      checker('liveness/calm-sends', [servesWhenCalm], served),
+    ];
+  }
+
+  #isServed(topic: string): boolean {
+    const { everNamed, partitions } = this.#trial.view;
+    // Where it was made anew with fewer, a record may have been meant for one that is gone.
+    const isWhole = [...everNamed].every((name) => topicOf(name) !== topic || partitions.has(name));
+    // Else an idempotent producer may miss what went before its next batch.
+    const { topics } = guaranteesOf(this.#trial.scenario, this.#trial.plan);
+    return isWhole && topics.get(topic)?.cleanElections === true;
+  }
+
+  /**
+   * A follower whose leader gave up their connection during a fault hears of that by its time-out
+   * alone. It may count as in sync until then, and acks=all waits for it.
+   */
+  #noteLateFollower({ machine, peer }: RpcMessage): void {
+    const { cluster, times, world } = this.#trial;
+    const follower = cluster.nodes.find((node) => node.machine === machine);
+    const isOfLeader = cluster.bootstrap.some(({ host, port }) => peer === `${host}:${port}`);
+    if (follower === undefined || !isOfLeader) return;
+    const { replicaFetchBackoffMs, replicaSocketTimeoutMs } = follower.config.settings;
+    const askedUs = world.now - msToMicros(replicaSocketTimeoutMs);
+    if (askedUs < times.healingUs) this.putOff(world.now + msToMicros(replicaFetchBackoffMs));
+  }
+}
+
+/**
+ * Requests with a short time-out may run out of it on the way, again and again; and a few segments
+ * that take the heavy tail may use up all the time that a record has.
+ */
+function allowsForNetwork({ network, workload }: Scenario): boolean {
+  const wayUs = network.latencyUs + network.jitterUs;
+  return (
+    msToMicros(workload.requestTimeoutMs) > 50 * wayUs &&
+    msToMicros(workload.deliveryTimeoutMs) > 5 * longestTailUs(latencyOf(network))
+  );
+}

@@ -1,0 +1,39 @@
+/**
+ * Verifies that every partition has a running leader soon after healing, and reports audits that
+ * the cluster does not answer. The harness checks that the cluster becomes healthy.
+ */
+
+import { atRisk } from '../../../base/mark.ts';
+import { msToMicros } from '../../../base/time.ts';
+import { converges } from '../../../harness/check/properties.ts';
+import type { Setting } from '../../run/experiment.ts';
+import { property } from '../property.ts';
+import { failOverBoundMs, headlessPartition, obstacleToConvergence } from './convergence.ts';
+import { failsOverInTime } from './properties.ts';
+
+export const whyUnhealthy = ({ cluster, view, arena }: Setting): string | null =>
+  obstacleToConvergence(cluster, view, arena.health);
+
+export function reportNotConverged({ report, model, world }: Setting, obstacle: string): void {
+  const evidence = model.standing.proof(null);
+  report(property(converges), { about: { obstacle }, atUs: world.now, partition: null, evidence });
+}
+
+/** Call it when the faults end, and the returned function at each step of healing. */
+export function watchFailOver(trial: Setting): () => void {
+  const { cluster, view, world, scenario, model, incarnations, report } = trial;
+  const boundMs = failOverBoundMs(cluster);
+  const dueUs = world.now + msToMicros(boundMs);
+  let isDue = boundMs < scenario.phases.healWithinMs;
+  if (headlessPartition(cluster, view, world) !== null) atRisk(failsOverInTime);
+  return () => {
+    if (!isDue || world.now < dueUs) return;
+    isDue = false;
+    const headless = headlessPartition(cluster, view, world);
+    if (headless === null) return;
+    const partition = incarnations.nameOfPartition(headless.partition, headless.topicId);
+    const about = { partition, leader: headless.leader, boundMs };
+    const evidence = model.standing.proof(partition);
+    report(failsOverInTime, { about, atUs: world.now, partition, evidence });
+  };
+}

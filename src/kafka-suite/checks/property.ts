@@ -1,0 +1,72 @@
+/** A property of Kafka applies only where the configuration gives its guarantee. */
+import type { About, BaseProperty } from '../../harness/check/property.ts';
+import type { MarkName } from '../../kafka/marks.ts';
+import type { Pledge } from '../config/guarantees.ts';
+
+/** What a violation is about. Reports build its story around these. */
+export type ViolationSubject = {
+  /** `orders-0`, or `orders-0#2` in the second topic of that name. */
+  readonly partition?: string;
+  readonly offset?: number;
+  readonly group?: string;
+};
+
+export interface Property<Case extends About = About, Name extends string = string>
+  extends BaseProperty<Case, Name> {
+  /** The coverage mark by which a client or node reports that it reached `risk`. */
+  readonly riskMark?: MarkName;
+  /** The guarantee under which it applies. `property()` also accepts it as `appliesWhen`. */
+  readonly pledge: Pledge;
+  /** What a violation is about. Default: its facts named `partition`, `offset` and `group`. */
+  subject?(about: NoInfer<Case>): ViolationSubject;
+}
+
+type Optional = 'risk' | 'pledge';
+
+/** The argument of `property()`. */
+export type PropertyDefinition<Case extends About, Name extends string> = Omit<
+  Property<Case, Name>,
+  Optional
+> &
+  Partial<Pick<Property, Optional>> & {
+    /** The guarantee that the configuration must give for the property to be checked. */
+    readonly appliesWhen?: Pledge;
+  };
+
+/** Defines a property. It applies to every configuration unless `appliesWhen` names a guarantee. */
+export function property<const Name extends string, Case extends About>(
+  definition: PropertyDefinition<Case, Name>,
+): Property<Case, Name> {
+  const { appliesWhen = 'always', ...rest } = definition;
+  return { risk: 'a trial runs', pledge: appliesWhen, ...rest };
+}
+
+/** A custom property, whatever the facts of its violations. */
+export type OwnProperty = Omit<Property, 'say' | 'subject'> & { say(about: never): string };
+
+export function subjectOfViolation<Case extends About>(
+  violated: Property<Case>,
+  about: Case,
+): ViolationSubject {
+  const { partition, offset, group } = about;
+  return (
+    violated.subject?.(about) ?? {
+      ...(typeof partition === 'string' ? { partition } : {}),
+      ...(typeof offset === 'number' ? { offset } : {}),
+      ...(typeof group === 'string' ? { group } : {}),
+    }
+  );
+}
+
+/** Shorthands for what follows from a loss or a repetition of records. */
+export const fromLoss = ['acked-not-lost', 'lost-write'] as const;
+
+export const truncatedAt = (c: { partition: string; to: number }): ViolationSubject => ({
+  partition: c.partition,
+  offset: c.to,
+});
+
+export const lastCommitted = (c: {
+  partition: string;
+  highWatermark: number;
+}): ViolationSubject => ({ partition: c.partition, offset: c.highWatermark - 1 });

@@ -1,0 +1,57 @@
+/** The checks of this subject, each with the properties that it reports. */
+
+import { invariant } from '../definition.ts';
+import { singleVote } from '../quorum/properties.ts';
+import { copyingInvariant } from './copying.ts';
+import { eligibleInvariant } from './eligible.ts';
+import { isrInvariant } from './isr.ts';
+import { leadersInvariant } from './leaders.ts';
+import { logsInvariant } from './logs.ts';
+import * as p from './properties.ts';
+import { partitionStatements } from './responses.ts';
+
+export const leaders = invariant(
+  'replication/leaders',
+  [p.monotonicEpoch, p.singleLeader, singleVote],
+  (c) => leadersInvariant(c.report),
+);
+export const logs = invariant(
+  'replication/logs',
+  [
+    p.ackedByMinIsr,
+    p.highWatermarkReplicated,
+    p.leaderCompleteness,
+    p.logMatching,
+    p.metadataLogMatching,
+    p.monotonicHighWatermark,
+    p.noTruncationBelowHighWatermark,
+  ],
+  (c) => logsInvariant(c.logs, c.voters, c.guarantees, c.report),
+);
+export const copying = invariant(
+  'replication/copying',
+  [p.copiesItsLeader, p.cutsWhatDiffers],
+  (c) => copyingInvariant(c.logs, c.report),
+);
+export const eligible = invariant(
+  'replication/eligible',
+  [p.inSyncLives, p.uncleanReturnNoticed],
+  (c) => eligibleInvariant(c.logs, c.lives, c.report),
+);
+export const isr = invariant(
+  'replication/isr',
+  [p.candidateCompleteness, p.isrSuperset, p.moveKeepsCopies],
+  (c) => isrInvariant(c.logs, c.lives, c.report),
+);
+export const responses = invariant(
+  'replication/responses',
+  [
+    p.ackedWhenCommitted,
+    p.answersInEpoch,
+    p.highWatermarkMoves,
+    p.listsWhatIsCommitted,
+    p.showsCommitted,
+    p.showsWhatIsDecided,
+  ],
+  (c) => partitionStatements(c.logs, c.timeouts, c.report),
+);

@@ -1,0 +1,25 @@
+/**
+ * Records how the processes of third-party code end, and verifies that none is stopped for a busy
+ * loop. Other exits are judged in `runs.ts`.
+ */
+
+import { atRisk } from '../../../base/mark.ts';
+import { spinning } from '../../../node-runtime/process/spinning.ts';
+import type { Setting } from '../../run/experiment.ts';
+import { neverSpins } from './properties.ts';
+
+export const onForeignExit =
+  ({ world, history, report }: Setting, machine: string) =>
+  (code: number, reason: string): void => {
+    const atUs = world.now;
+    atRisk(neverSpins);
+    history.processes.ends.push({ machine, atUs, code, reason });
+    if (reason !== spinning) return;
+    const ended = { is: 'exception', atUs, machine, name: 'ended', message: reason } as const;
+    report(neverSpins, {
+      about: { machine },
+      atUs,
+      partition: null,
+      evidence: [ended],
+    });
+  };

@@ -1,0 +1,58 @@
+/** Fault kinds in Kafka trials: they can act on requests, and the fault budget knows more of them. */
+import * as z from 'zod';
+import type { BaseFault } from '../../harness/faults/fields.ts';
+import type { Kind, KindInput, SchemaOf } from '../../harness/faults/kind.ts';
+import { baseKind } from '../../harness/faults/kind.ts';
+import type { RandomStream } from '../../host/random.ts';
+import type { Guarantees } from '../config/guarantees.ts';
+import type { FaultContext } from './arena.ts';
+import type { CommonFields } from './fields.ts';
+import { commonFields } from './fields.ts';
+
+interface KafkaTraits<Fault> {
+  /** Set if the kind acts on single requests, selected by its field `api`. */
+  readonly onRequests?: 'holds' | 'loses' | 'scatters';
+  /** It needs brokers with more than one log directory. */
+  readonly onSpareDirectories?: boolean;
+  /** It corrupts stored data, which brokers detect only by scrubbing their logs. */
+  readonly damages?: boolean;
+  /** Why the configuration does not survive this fault, regardless of `harm`; null if it does. */
+  beyond?(fault: Fault, guarantees: Guarantees): string | null;
+}
+
+type FaultOf<Name extends string, F extends z.ZodRawShape> = z.output<
+  SchemaOf<Name, F, CommonFields>
+>;
+
+/** The argument of `faultKind`. `F` holds the zod schemas of the kind's own parameters. */
+export interface FaultKindInput<Name extends string, F extends z.ZodRawShape>
+  extends KindInput<Name, F, FaultOf<Name, F>, FaultContext>,
+    KafkaTraits<FaultOf<Name, F>> {}
+
+/** A kind as the registry lists it. */
+export interface KafkaKind<Name extends string, F extends z.ZodRawShape>
+  extends Kind<Name, F, FaultOf<Name, F>, FaultContext>,
+    KafkaTraits<FaultOf<Name, F>> {
+  /** The schema of such a fault in a plan. */
+  readonly schema: SchemaOf<Name, F, CommonFields>;
+}
+
+/** A kind whose parameters are unknown. */
+export interface AnyFaultKind
+  extends Omit<Kind<string, z.ZodRawShape, BaseFault, FaultContext>, 'draw'>,
+    KafkaTraits<BaseFault> {
+  readonly schema: z.ZodType;
+  draw(random: RandomStream, api?: string): object;
+}
+
+/** A kind of the harness, whose triggers now accept only Kafka's events. */
+export function onKafka<Name extends string, F extends z.ZodRawShape>(
+  kind: Pick<Kind<Name, F>, 'name' | 'fields'>,
+): KafkaKind<Name, F> {
+  const schema = z.strictObject({ kind: z.literal(kind.name), ...commonFields, ...kind.fields });
+  return { ...kind, schema } as unknown as KafkaKind<Name, F>;
+}
+
+export const kafkaKind = <const Name extends string, F extends z.ZodRawShape>(
+  kind: FaultKindInput<Name, F>,
+): KafkaKind<Name, F> => onKafka(baseKind<Name, F, FaultOf<Name, F>, FaultContext>(kind));

@@ -1,0 +1,63 @@
+/** How the harness injects faults into a Kafka trial. */
+
+import type { FaultRules, TriggerSubjects } from '../../harness/faults/rules.ts';
+import type { RpcMessage } from '../model/events.ts';
+import { isObservation } from '../model/events.ts';
+import type { Roster } from '../model/roster.ts';
+import type { Seen } from '../model/seen.ts';
+import { currentName, storedName } from './aliases.ts';
+import type { FaultContext } from './arena.ts';
+import { Budget } from './budget.ts';
+import type { AnyFaultKind } from './kind.ts';
+import { placeOnKafka } from './placement.ts';
+import type { Fault } from './registry.ts';
+import { completeFault, kindOf } from './registry.ts';
+import { machineOfPeer } from './requests.ts';
+import type { Moment } from './sights.ts';
+import { formOf, resolveTarget } from './targets/registry.ts';
+import type { Trigger } from './trigger.ts';
+import { subjectOf, Watch } from './trigger.ts';
+
+/** `awaited`: the APIs whose responses a trigger waits for. */
+export function kafkaFaultRules(
+  context: FaultContext,
+  custom: readonly AnyFaultKind[],
+  awaited: ReadonlySet<string>,
+): FaultRules {
+  const { topology: roster, view } = context;
+  return {
+    context,
+    budget: new Budget(context, custom),
+    names: { stored: storedName, current: currentName },
+    kindOf: (fault) => kindOf(fault, custom),
+    isCustom: ({ kind }) => custom.some(({ name }) => name === kind),
+    complete: (fault) => completeFault(fault as Fault, custom),
+    resolve: (target, stage) => resolveTarget(target, { ...stage, roster, view }),
+    place: (fault, machines) => placeOnKafka(kindOf(fault, custom), fault, machines, roster),
+    formOf: (target) => formOf(target, roster),
+    canTrigger: (kind) =>
+      isObservation(kind) || [...awaited].some((api) => kind === `response ${api}`),
+    watch(trigger) {
+      const instances = roster.own.get(trigger.of ?? '');
+      const watch = new Watch(trigger as Trigger, roster.machineOf, view, instances);
+      return (event: Seen | RpcMessage) => {
+        const moment = momentOf(event);
+        return moment !== null && watch.observe(moment) ? subjectsOf(moment, roster) : null;
+      };
+    },
+  };
+}
+
+/** Null for a response that goes nowhere. */
+export function momentOf(event: Seen | RpcMessage): Moment | null {
+  if ('observation' in event) return event.observation;
+  const { isClosed, node, api, peer } = event;
+  return isClosed === true
+    ? null
+    : { kind: 'answered', node: node!, api, asker: machineOfPeer(peer) };
+}
+
+const subjectsOf = (moment: Moment, { clients, machineOf }: Roster): TriggerSubjects => ({
+  seen: [machineOf(subjectOf(moment))],
+  asked: moment.kind === 'answered' ? clients.filter((one) => one === moment.asker) : [],
+});

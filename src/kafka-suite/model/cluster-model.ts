@@ -1,0 +1,55 @@
+/**
+ * What the checks know about logs, processes, metadata, leaders and groups. It is built from events
+ * and disks, never from a broker's state, and it reports nothing.
+ */
+
+import type { NodeId } from '../../base/ids.ts';
+import type { Channel } from '../../harness/check/channel.ts';
+import { DeposedLeaders } from './deposed.ts';
+import type { KafkaEvents } from './events.ts';
+import { observationsTo } from './events.ts';
+import { GroupLogs } from './groups/group-logs.ts';
+import type { Incarnations } from './incarnations.ts';
+import { Lives } from './lives.ts';
+import { MetadataCopies } from './metadata-copies.ts';
+import { ClusterLogs } from './partition-logs.ts';
+import { Standing } from './standing.ts';
+import type { Storage } from './stored/storage.ts';
+
+export class ClusterModel {
+  readonly logs: ClusterLogs;
+  readonly lives = new Lives();
+  readonly copies = new MetadataCopies();
+  readonly standing: Standing;
+  readonly deposed: DeposedLeaders;
+  readonly groups: GroupLogs;
+
+  /** It must subscribe before the checks, which expect it to know each event already. */
+  constructor(events: Channel<KafkaEvents>, incarnations: Incarnations, storage: Storage) {
+    this.logs = new ClusterLogs(incarnations, storage);
+    this.standing = new Standing(incarnations);
+    this.deposed = new DeposedLeaders(incarnations);
+    this.groups = new GroupLogs([
+      {
+        record: (...event) => events.emit('group record', event),
+        loaded: (...event) => events.emit('groups loading', event),
+      },
+    ]);
+    const { logs, lives, copies, standing, deposed, groups } = this;
+    for (const part of [logs, lives, copies, standing, deposed, groups])
+      events.subscribe(observationsTo(part));
+    events.subscribe({ 'node started': ({ node, former }) => lives.started(node, former) });
+  }
+
+  /** A partition whose given leader holds uncommitted records; null if there is none. */
+  uncommitted(leaders: Iterable<readonly [partition: string, leader: NodeId]>): string | null {
+    for (const [partition, leader] of leaders) {
+      const logs = this.logs.find(partition);
+      if (logs === undefined) continue;
+      // After a loss the committed log may end inside a batch of the leader's: its own mark counts.
+      const { end, highWatermark } = logs.replica(leader);
+      if (end > Math.max(logs.committed.end, highWatermark)) return partition;
+    }
+    return null;
+  }
+}

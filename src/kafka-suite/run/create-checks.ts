@@ -1,0 +1,76 @@
+/** Gives the checks what they need from one trial. */
+
+import type { Micros, NodeId } from '../../base/ids.ts';
+import { msToMicros } from '../../base/time.ts';
+import type { Check } from '../../harness/check/check.ts';
+import { caseOf, createChecks } from '../checks/all.ts';
+import type { CheckContext, Ending } from '../checks/definition.ts';
+import type { Calm } from '../checks/liveness/calm.ts';
+import { whyUnhealthy } from '../checks/liveness/recovery.ts';
+import type { Plan } from '../config/plan.ts';
+import { nodeSettings } from '../config/settings.ts';
+import { longestHoldAt } from '../generate/points.ts';
+import type { KafkaEvents } from '../model/events.ts';
+import type { Setting } from './experiment.ts';
+import type { FaultReport } from './result.ts';
+
+export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
+  const { scenario, plan, cluster, nodes, model, history, guarantees, report } = trial;
+  const settings = nodeSettings(scenario.cluster.settings);
+  let ending: Ending | undefined;
+  const context: CheckContext = {
+    ...{ report, guarantees, logs: model.logs, lives: model.lives, voters: cluster.voters },
+    deletableBelow: (partition) => history.operations.deletableBelow(partition),
+    timeouts: {
+      quorumFetchMs: settings.controllerQuorumFetchTimeoutMs,
+      replicaLagMs: settings.replicaLagTimeMaxMs,
+      brokerSessionMs: (node) =>
+        nodes.settingsOf(cluster.roster.machineOf(node)).brokerSessionTimeoutMs,
+      queuedMs: longestHoldAt('request-queued', plan.points),
+    },
+    ending: () => (ending ??= endingOf(trial)),
+  };
+  return createChecks(context, scenario.judge, calm.checks());
+}
+
+function endingOf(trial: Setting): Ending {
+  const { world, nodes, model, history, guarantees, plan } = trial;
+  const faults = trial.faultReports();
+  const live = nodes.live(world);
+  const { logs, copies } = model;
+  const endUs = world.now;
+  return {
+    given: caseOf(model, { history, guarantees, endUs, wasStruck: strikes(plan, faults) }),
+    atRest: { logs, copies, live, endUs, isSettled: whyUnhealthy(trial) === null },
+    isLive: (node) => live.some(({ config }) => config.nodeId === node),
+    struckUntil: struckUntil(trial, faults),
+  };
+}
+
+/** Whether a fault struck a machine at some time between. */
+function strikes(plan: Plan, faults: readonly FaultReport[]) {
+  return (name: string, fromUs: Micros, toUs: Micros): boolean =>
+    faults.some(({ at, id, struck }) => {
+      const beganUs = msToMicros(at);
+      const endedUs = beganUs + msToMicros(plan.faults[id]!.durationMs);
+      const isIt = struck.some(({ machine }) => machine === name);
+      return isIt && beganUs <= toUs && endedUs >= fromUs;
+    });
+}
+
+/** When the last fault ended that had an effect on a node. */
+function struckUntil(
+  { plan, cluster }: Setting,
+  faults: readonly FaultReport[],
+): Map<NodeId, Micros> {
+  const until = new Map<NodeId, Micros>();
+  for (const { id, at, struck } of faults) {
+    const endUs = msToMicros(at + plan.faults[id]!.durationMs);
+    for (const { machine, effect } of struck) {
+      const node = cluster.nodes.find((one) => one.machine === machine)?.config.nodeId;
+      const hadEffect = Object.values(effect).some((n) => n !== 0);
+      if (node !== undefined && hadEffect) until.set(node, Math.max(until.get(node) ?? 0, endUs));
+    }
+  }
+  return until;
+}

@@ -1,0 +1,187 @@
+/** One Kafka cluster with its clients and services, as the harness's phases drive it. */
+
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import type { Check } from '../../harness/check/check.ts';
+import type { FaultRules } from '../../harness/faults/rules.ts';
+import { healthStepUs } from '../../harness/run/trial.ts';
+import { pointSettings } from '../../harness/scenario/plan.ts';
+import type { Running, Summary, TrialContext } from '../../harness/system.ts';
+import { Inconclusive } from '../../harness/system.ts';
+import type { PhaseName } from '../../harness/trace/record.ts';
+import { lookAround } from '../checks/admin/look-around.ts';
+import { ofAllElse, ofGroups } from '../checks/admin/questions/registry.ts';
+import { guaranteedOnly } from '../checks/all.ts';
+import type { Proof } from '../checks/contract.ts';
+import { readFinally } from '../checks/delivery/read-finally.ts';
+import { groupsRest } from '../checks/groups/groups-rest.ts';
+import { Calm } from '../checks/liveness/calm.ts';
+import { lastArrivalUs } from '../checks/liveness/convergence.ts';
+import { keepsHouse } from '../checks/liveness/keeps-house.ts';
+import { limp } from '../checks/liveness/limp.ts';
+import { watchFailOver, whyUnhealthy } from '../checks/liveness/recovery.ts';
+import { staysQuiet } from '../checks/liveness/stays-quiet.ts';
+import type { Plan } from '../config/plan.ts';
+import { checkApplies, checkPlan } from '../config/relations/check-plan.ts';
+import type { Scenario } from '../config/scenario.ts';
+import { kafkaFaultRules } from '../faults/rules.ts';
+import type { KafkaEvents } from '../model/events.ts';
+import { administratorProgram } from '../workload/administrator.ts';
+import type { Orders } from './clients.ts';
+import { closeMembers, startClients } from './clients.ts';
+import { clusterParts } from './cluster-parts.ts';
+import { checksOf } from './create-checks.ts';
+import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
+import { ForeignClients } from './foreign-clients.ts';
+import { observerOf, servicesOf } from './make-services.ts';
+import { awaitedApis, overhear, subscribeObservers } from './overhear.ts';
+import type { FaultReport } from './result.ts';
+import { finishServices, startServices, watchServices } from './service-phases.ts';
+import { summarize } from './summary.ts';
+
+/** How long the administrator may take, from the first start of all machines. */
+const setUpWithinUs = secondsToMicros(60);
+/** A heartbeat that a fault has delayed can cost a broker its session this long afterwards. */
+const aftermathUs = secondsToMicros(2);
+
+export class KafkaRunning implements Running {
+  readonly experiment: Experiment;
+  readonly checks: Check<KafkaEvents>[];
+  readonly faults: FaultRules;
+  readonly isHopeless: Running['isHopeless'];
+  readonly #options: KafkaOptions;
+  readonly #calm: Calm;
+  readonly #orders: Orders = {
+    producersFinished: false,
+    producersIdle: false,
+    administrationFinished: false,
+  };
+
+  constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
+    const experiment = experimentOf(trial, options);
+    const { services, arena, scenario } = experiment;
+    this.experiment = experiment;
+    this.#options = options;
+    this.#calm = new Calm(experiment);
+    this.checks = checksOf(experiment, this.#calm);
+    this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
+    this.isHopeless = services === null ? undefined : () => services.isHopeless;
+  }
+
+  listen(): void {
+    subscribeObservers(this.experiment, this.#options);
+    overhear(this.experiment);
+  }
+
+  onPhase(phase: PhaseName): void {
+    const orders = this.#orders;
+    orders.producersIdle = phase === 'healing' && this.experiment.scenario.phases.healsIdle;
+    orders.administrationFinished ||= phase === 'healing';
+    orders.producersFinished ||= phase === 'final-reading';
+  }
+
+  async setUp(): Promise<void> {
+    const { experiment } = this;
+    const { cluster, scenario, world, nodes } = experiment;
+    nodes.start(world);
+    let created: string | null | undefined;
+    const onCreated = (problem: string | null): void => {
+      created = problem;
+    };
+    const foreign = await ForeignClients.of(experiment);
+    const administrator =
+      foreign?.administrator(onCreated) ??
+      administratorProgram({ topics: scenario.topics, bootstrap: cluster.bootstrap, onCreated });
+    world.addMachine('admin').start(administrator);
+    await experiment.runWhile(() => created === undefined, world.now + setUpWithinUs);
+    if (created !== null)
+      throw new Inconclusive(`the topics were not created: ${created ?? 'no response'}`);
+  }
+
+  async startLoad(): Promise<void> {
+    await startClients(this.experiment, this.#orders);
+    await startServices(this.experiment, this.#orders);
+  }
+
+  onHealing(): () => void {
+    const { cluster, world } = this.experiment;
+    const arrivalUs = lastArrivalUs(cluster, world);
+    // A response that old may be an error, after which a follower backs off.
+    const restUs = msToMicros(cluster.nodes[0]!.config.settings.replicaFetchBackoffMs);
+    if (arrivalUs > world.now + healthStepUs) this.#calm.putOff(arrivalUs + restUs);
+    return watchFailOver(this.experiment);
+  }
+
+  async settle(): Promise<void> {
+    const { experiment } = this;
+    const { world, plan, times } = experiment;
+    if (plan.limp !== undefined) {
+      // What delay points held when chaos ended may be held still.
+      const heldUs = pointSettings(plan.points ?? []).map(({ maxUs }) => maxUs);
+      const longestUs = Math.max(aftermathUs, ...heldUs);
+      await experiment.runUntil(Math.max(world.now, times.healingUs + longestUs));
+      if (this.whyUnhealthy() === null) {
+        await limp(experiment, plan.limp);
+        await experiment.awaitHealth(`${plan.limp.join(', ')} came back`);
+      }
+    }
+    await groupsRest(experiment);
+  }
+
+  drain(): Promise<void> {
+    return watchServices(this.experiment);
+  }
+
+  async finish(): Promise<void> {
+    const { experiment } = this;
+    const { history, services, times, world } = experiment;
+    await finishServices(experiment, times.calmUs <= world.now);
+    const isHealthy = this.whyUnhealthy() === null;
+    if (isHealthy && history.groups.stays.length > 0)
+      await lookAround(experiment, 'operator', ofGroups);
+    await closeMembers(experiment);
+    const isRead = await readFinally(experiment);
+    services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
+    if (!isHealthy || !isRead) return;
+    await lookAround(experiment, 'auditor', ofAllElse);
+    await keepsHouse(experiment);
+    await staysQuiet(experiment);
+  }
+
+  summarize(): Summary {
+    return summarize(this.experiment);
+  }
+
+  whyUnhealthy(): string | null {
+    return whyUnhealthy(this.experiment);
+  }
+
+  state(): Proof {
+    return this.experiment.model.standing.proof(null);
+  }
+
+  validateManual(plan: Plan): void {
+    const { scenario } = this.experiment;
+    checkPlan(scenario, plan);
+    checkApplies(scenario, plan.faults.at(-1)!, `faults.${plan.faults.length - 1}`);
+  }
+}
+
+function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions): Experiment {
+  const parts = clusterParts(trial, options);
+  const setting: Setting = {
+    ...parts,
+    ...{ scenario: trial.scenario, world: trial.world, times: trial.times },
+    get plan() {
+      return trial.plan;
+    },
+    events: trial.channel(),
+    report: guaranteedOnly(trial.report, parts.guarantees),
+    faultReports: () => trial.faultReports() as FaultReport[],
+    runUntil: (time) => trial.runUntil(time),
+    runWhile: (condition, limit) => trial.runWhile(condition, limit),
+    awaitHealth: (since) => trial.awaitHealth(since),
+  };
+  const observer = observerOf(setting);
+  const services = servicesOf(setting, observer, options.sourceRoot ?? null);
+  return Object.assign(setting, { observer, services, findsCallSites: options.callSites === true });
+}

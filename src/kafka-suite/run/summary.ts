@@ -1,0 +1,82 @@
+/** What a Kafka trial adds to its result. */
+
+import { microsToMs } from '../../base/time.ts';
+import type { Summary } from '../../harness/system.ts';
+import type { History } from '../history/history.ts';
+import { ownMachinesOf } from '../services/own-machines.ts';
+import type { Experiment } from './experiment.ts';
+import type { Traffic, TrialResult } from './result.ts';
+
+export function summarize(experiment: Experiment): Summary {
+  const { history, services, observer } = experiment;
+  const own = trafficOf(experiment, (name) => !observer.isWorkload(name));
+  return {
+    operations: {
+      produced: history.sends.length + own.produced,
+      acknowledged: history.acknowledged + own.acknowledged,
+      consumed: history.consumed + own.delivered,
+    },
+    whyUnchecked: services?.context.findings.inconclusive[0] ?? whyNothingWasDone(history),
+    extra: {
+      ...processesOf(experiment),
+      ...(services === null ? {} : { warnings: services.warnings() }),
+    },
+  };
+}
+
+export const whyNothingWasDone = (history: History): string | null =>
+  gotAnythingDone(history) ? null : whyNothingWasAcknowledged(history);
+
+/** By the workload, or by processes of the scenario's own. */
+function gotAnythingDone(history: History): boolean {
+  const { acknowledged, othersWrite, operations, observed, processes, records } = history;
+  if (acknowledged > 0) return true;
+  if (!othersWrite) return false;
+  const wasWritten = observed.of('produce').some(({ offset }) => offset >= 0);
+  const facts = records.length + processes.reports.length + observed.of('http').length;
+  return wasWritten || facts > 0 || operations.all.some(({ outcome }) => outcome === 'ok');
+}
+
+/** Names the error that dominated; the earlier one where two are equal. */
+function whyNothingWasAcknowledged({ sends }: History): string {
+  if (sends.length === 0) return 'nothing was acknowledged: nothing was sent';
+  const counts = new Map<string, number>();
+  for (const { cause } of sends) {
+    const name = cause ?? 'no answer';
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  let [dominant, most] = ['', 0];
+  for (const [name, count] of counts) if (count > most) [dominant, most] = [name, count];
+  return `nothing was acknowledged: ${most} of ${sends.length} sends ended in ${dominant}`;
+}
+
+function trafficOf({ history, services }: Experiment, isOf: (machine: string) => boolean): Traffic {
+  const traffic = { produced: 0, acknowledged: 0, delivered: 0, commits: 0 };
+  for (const event of services === null ? [] : history.observed.events) {
+    if (!isOf(event.machine)) continue;
+    if (event.is === 'delivery') traffic.delivered += event.count;
+    if (event.is === 'commit' && event.outcome === 'acknowledged') traffic.commits++;
+    if (event.is !== 'produce') continue;
+    traffic.produced += event.count;
+    if (event.outcome === 'acknowledged') traffic.acknowledged += event.count;
+  }
+  return traffic;
+}
+
+function processesOf(experiment: Experiment): Pick<TrialResult, 'processes'> {
+  const { scenario, world, history } = experiment;
+  // Where the topics were not created, nothing of them ever began.
+  if (!history.othersWrite) return {};
+  const names = [...ownMachinesOf(scenario).values()].flat();
+  const { ends, output } = history.processes;
+  const processes = names.map((machine) => ({
+    machine,
+    started: world.machine(machine).incarnation,
+    ends: ends
+      .filter((end) => end.machine === machine)
+      .map(({ atUs, code, reason }) => ({ at: microsToMs(atUs), code, reason })),
+    output: output.get(machine) ?? [],
+    traffic: trafficOf(experiment, (name) => name === machine),
+  }));
+  return { processes };
+}

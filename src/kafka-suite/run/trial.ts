@@ -1,0 +1,59 @@
+/** Runs trials of Kafka scenarios. */
+import type { BaseOutcome } from '../../harness/run/execute.ts';
+import { execute } from '../../harness/run/execute.ts';
+import { Trial } from '../../harness/run/trial.ts';
+import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
+import type { Plan } from '../config/plan.ts';
+import type { Scenario } from '../config/scenario.ts';
+import type { History } from '../history/history.ts';
+import { kafka } from '../system.ts';
+import type { KafkaOptions } from './experiment.ts';
+import type { TrialResult } from './result.ts';
+import type { KafkaRunning } from './running.ts';
+
+/** The result of a trial, with its plan and history. */
+export interface TrialOutcome extends BaseOutcome {
+  readonly result: TrialResult;
+  readonly plan: Plan;
+  readonly history: History;
+}
+
+/**
+ * Throws InvalidInputError for a plan that does not fit. An exception of a node or client violates a
+ * property; any other is thrown.
+ */
+export async function runTrial(
+  scenario: Scenario,
+  seed: string,
+  options: KafkaOptions = {},
+): Promise<TrialOutcome> {
+  const trial = new Trial(kafka, scenario, seed, options);
+  const outcome = await execute(trial);
+  return {
+    ...outcome,
+    history: (trial.running as KafkaRunning).experiment.history,
+  } as TrialOutcome;
+}
+
+/**
+ * Like `runTrial`, but a violation of a service names the lines of its code. They come from a second
+ * run with instrumented code, so a trial that passes costs nothing extra.
+ */
+export async function runLocated(
+  scenario: Scenario,
+  seed: string,
+  options: KafkaOptions,
+): Promise<TrialOutcome> {
+  const outcome = await runTrial(scenario, seed, options);
+  const { result } = outcome;
+  const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
+  const isOfService = result.violations.some(({ evidence }) => evidence[0]?.is === 'service');
+  if (!hasCode || !isOfService) return outcome;
+  const again = { ...options, trace: null, coverage: null, recordDigests: false, callSites: true };
+  const { violations } = (await runTrial(scenario, seed, again).finally(stopTrackingSites)).result;
+  // A callback that keeps state, or a service that sends its stacks, can make it another run.
+  const factsOf = (all: typeof violations): string =>
+    JSON.stringify(all.map(({ property, at, about }) => [property, at, about.cause]));
+  if (factsOf(violations) !== factsOf(result.violations)) return outcome;
+  return { ...outcome, result: { ...result, violations } };
+}

@@ -1,0 +1,41 @@
+/** How a hunt varies the plans of Kafka trials. */
+import type { EventsNear } from '../../harness/search/hunt/mutate.ts';
+import { varyFaults } from '../../harness/search/hunt/mutate.ts';
+import type { RandomStream } from '../../host/random.ts';
+import type { Plan } from '../config/plan.ts';
+import type { Fault } from '../faults/registry.ts';
+import type { SightName } from '../faults/sights.ts';
+import { sightOf, sightsOf } from '../faults/sights.ts';
+import { redrawPoints } from '../generate/points.ts';
+import { isFree, varyActivities } from './vary-activities.ts';
+
+/** One in so many variations draws the delay points anew. */
+const onePointsIn = 4;
+
+/** And one in so many what clients do. */
+const oneActivitiesIn = 3;
+
+const eventsNear: EventsNear = (trigger) =>
+  trigger === undefined
+    ? sightsOf('partitions', 'nodes')
+    : sightsOf(sightOf(trigger.seen as SightName).field);
+
+/** `other` has the same configuration, so its faults are within this plan's budget. */
+export function vary(plan: Plan, other: Plan, random: RandomStream): Plan {
+  const kept = varyFaults(plan, other, random, eventsNear) as Fault[];
+  const isRedrawn = random.int(onePointsIn) === 0;
+  const points = isRedrawn ? redrawPoints(plan.points, plan.workload, random) : plan.points;
+  const varied: Plan = { ...plan, faults: kept, ...(points === undefined ? {} : { points }) };
+  const { activities, phases } = plan;
+  const varies = activities !== undefined && random.int(oneActivitiesIn) === 0;
+  if (!varies) return varied;
+  return { ...varied, activities: varyActivities(activities, phases?.chaosMs ?? 0, random) };
+}
+
+/** All that decides what may be struck, and what the budget allows. */
+export function shapeOf({ scenario, cluster, topics, workload, activities }: Plan): string {
+  const { acks, idempotent, producers, consumers } = workload;
+  const binding = (activities ?? []).filter((one) => !isFree(one));
+  const clients = [acks, idempotent, producers, consumers, binding];
+  return JSON.stringify([scenario, cluster, topics, ...clients]);
+}

@@ -1,0 +1,36 @@
+/** Kafka as a system under test. */
+
+import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import type { System } from '../harness/system.ts';
+import { propertyLabel } from './checks/names.ts';
+import type { Plan } from './config/plan.ts';
+import { configured, planSchema } from './config/plan.ts';
+import { checkPlan, checkScenario } from './config/relations/check-plan.ts';
+import type { Scenario } from './config/scenario.ts';
+import { drawPlan } from './generate/draw.ts';
+import type { KafkaOptions } from './run/experiment.ts';
+import { checkClient } from './run/foreign-clients.ts';
+import { checkEntries } from './run/own-machines.ts';
+import { KafkaRunning } from './run/running.ts';
+import { Coverage } from './search/coverage/coverage.ts';
+import { kafkaSearch } from './search/rules.ts';
+
+export const kafka: System<Scenario, Plan> = {
+  planSchema,
+  validate: checkScenario,
+  generatePlan: drawPlan,
+  configure(scenario, plan) {
+    if ('system' in plan)
+      throw new InvalidInputError(`system: the plan is for "${plan.system}", not for Kafka`);
+    const whole = configured(scenario, plan);
+    checkPlan(whole, plan);
+    checkClient(whole);
+    checkEntries(whole);
+    return whole;
+  },
+  create: (trial, options) => new KafkaRunning(trial, options as KafkaOptions),
+  customProperties: ({ judge }) => judge.properties,
+  labelOf: propertyLabel,
+  createCoverage: () => new Coverage(),
+  search: kafkaSearch,
+};

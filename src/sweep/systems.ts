@@ -1,0 +1,80 @@
+/** A scenario or plan with the field `system` is for a custom system. Any other is for Kafka. */
+
+import type { SystemScenario, SystemScenarioInput } from '../harness/custom/schemas.ts';
+import { customPlanSchema } from '../harness/custom/schemas.ts';
+import { customSearch, systemScenario } from '../harness/custom/system.ts';
+import type { BaseOutcome } from '../harness/run/execute.ts';
+import { execute } from '../harness/run/execute.ts';
+import type { TrialOptions } from '../harness/run/options.ts';
+import { Trial } from '../harness/run/trial.ts';
+import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import type { BasePlan, SchemaOfPlan } from '../harness/scenario/plan.ts';
+import type { SearchRules } from '../harness/search/rules.ts';
+import type { System } from '../harness/system.ts';
+import type { Plan } from '../kafka-suite/config/plan.ts';
+import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts';
+import { scenario as kafkaScenario } from '../kafka-suite/config/validate.ts';
+import type { History } from '../kafka-suite/history/history.ts';
+import type { KafkaOptions } from '../kafka-suite/run/experiment.ts';
+import type { TrialResult } from '../kafka-suite/run/result.ts';
+import { runLocated, runTrial } from '../kafka-suite/run/trial.ts';
+import { kafka } from '../kafka-suite/system.ts';
+
+export type AnyScenario = Scenario | SystemScenario;
+export type AnyScenarioInput = AnyScenario | ScenarioInput | SystemScenarioInput;
+
+const namesSystem = (given: unknown): boolean =>
+  typeof given === 'object' && given !== null && 'system' in given;
+
+export const isKafka = (given: AnyScenario): given is Scenario => !namesSystem(given);
+export const isKafkaPlan = (plan: BasePlan): plan is Plan => !namesSystem(plan);
+
+export const systemOf = (given: AnyScenario): System => (isKafka(given) ? kafka : given.system);
+
+/** It needs no scenario, so the parent process never has to load a user's module. */
+export const searchRulesOf = (plan: BasePlan): SearchRules =>
+  isKafkaPlan(plan) ? kafka.search : customSearch;
+
+export const schemaOfPlan: SchemaOfPlan = (json) =>
+  namesSystem(json) ? customPlanSchema : kafka.planSchema;
+
+/**
+ * Validates a scenario and fills in its defaults. Throws InvalidInputError naming each invalid
+ * field.
+ */
+export function scenario(input: SystemScenarioInput): SystemScenario;
+export function scenario(input: ScenarioInput): Scenario;
+export function scenario(input: AnyScenarioInput): AnyScenario {
+  return anyScenario(input);
+}
+
+export const anyScenario = (input: AnyScenarioInput): AnyScenario =>
+  namesSystem(input)
+    ? systemScenario(input as SystemScenarioInput)
+    : kafkaScenario(input as ScenarioInput);
+
+/** The outcome of a trial of any system. Only Kafka has a history. */
+export interface AnyOutcome extends BaseOutcome {
+  readonly result: TrialResult;
+  readonly history?: History;
+}
+
+export type AnyOptions = TrialOptions & Omit<KafkaOptions, 'coverage'>;
+
+/** With `locates`, a violation of a service names its source lines, which takes a second run. */
+export function runAnyTrial(
+  given: AnyScenario,
+  seed: string,
+  options: AnyOptions,
+  locates = false,
+): Promise<AnyOutcome> {
+  if (isKafka(given))
+    return (locates ? runLocated : runTrial)(given, seed, options as KafkaOptions);
+  if (options.rules !== undefined) throw new InvalidInputError('--bug: it applies to Kafka only');
+  return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
+}
+
+/** Throws InvalidInputError if the trial cannot run. Runs nothing. */
+export function checkTrial(given: AnyScenario, seed: string, options: TrialOptions = {}): void {
+  new Trial(systemOf(given), given, seed, options);
+}

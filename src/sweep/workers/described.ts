@@ -1,0 +1,63 @@
+/** What the parent process learns about a scenario without loading it. */
+import { createHash } from 'node:crypto';
+import { planOfScenario } from '../../harness/scenario/regression.ts';
+import { scenarioDigest } from '../code-digest.ts';
+import { loadScenario, summaryOf } from '../scenarios.ts';
+import type { AnyScenario } from '../systems.ts';
+import { checkTrial, isKafka, systemOf } from '../systems.ts';
+import { checked } from './job.ts';
+
+export interface DescribedScenario {
+  /** The name or path that the user gave. */
+  readonly asked: string;
+  readonly file: string;
+  readonly name: string;
+  /** What happens in it, in a sentence. */
+  readonly summary: string;
+  /** Of a regression the seed under which it failed; null for others. */
+  readonly seed: string | null;
+  readonly isKafka: boolean;
+  /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
+  readonly bringsCode: boolean;
+  /** Of all but its faults: another one where somebody changes any of it. */
+  readonly configuration: string;
+  /** A digest of the scenario, its imports and its services, as this worker has loaded them. */
+  readonly code: string;
+  /** The properties of `breaks` and `mayBreak`. */
+  readonly allowed: readonly string[];
+  /** What it breaks by design; null for others. */
+  readonly breaks: string | null;
+}
+
+/** Throws a UsageError for a scenario that cannot be loaded, or asks for what cannot be. */
+export async function describeScenario(asked: string): Promise<DescribedScenario> {
+  const { file, scenario } = await loadScenario(asked);
+  await checked(file, async () => checkTrial(scenario, '0'));
+  const seed = planOfScenario(scenario, systemOf(scenario).planSchema)?.seed ?? null;
+  const { name, breaks = null } = scenario;
+  const summary = summaryOf(scenario);
+  const configuration = configurationOf(scenario);
+  const allowed = [...scenario.mayBreak, ...(breaks === null ? [] : [breaks])];
+  const about = { asked, file, name, summary, seed, breaks, allowed, configuration };
+  return {
+    ...about,
+    isKafka: isKafka(scenario),
+    bringsCode: bringsCode(scenario),
+    code: scenarioDigest(file, scenario),
+  };
+}
+
+function configurationOf(scenario: AnyScenario): string {
+  const own = isKafka(scenario)
+    ? [scenario.cluster, scenario.topics, scenario.workload]
+    : [scenario.config];
+  const text = JSON.stringify([...own, scenario.phases, scenario.network]);
+  return createHash('sha256').update(text).digest('hex').slice(0, 12);
+}
+
+function bringsCode(scenario: AnyScenario): boolean {
+  if (!isKafka(scenario)) return true;
+  const { machines, load, faults, judge } = scenario;
+  const own = [Object.keys(machines), load, faults.kinds, ...Object.values(judge)];
+  return own.some(({ length }) => length > 0);
+}

@@ -1,0 +1,59 @@
+/** Runs one trial for a task: under the determinism guard, and with its wall time measured. */
+
+import type { Micros } from '../../base/ids.ts';
+import { swapped } from '../../kafka-suite/bugs/exhibit.ts';
+import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { strikesOf } from '../../kafka-suite/run/result.ts';
+import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
+import { installGuard } from '../../sim/guard.ts';
+import { UsageError } from '../exit.ts';
+import type { loadScenario } from '../scenarios.ts';
+import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
+import { runAnyTrial } from '../systems.ts';
+
+/** Is given a way to ask for virtual time as soon as a trial has one. */
+export type Watch = (now: () => Micros) => void;
+
+export interface TimedTrial {
+  readonly record: RunRecord;
+  readonly outcome: AnyOutcome;
+}
+
+/** Runs a trial with the ambient world locked away; the clock is read before and after. */
+export async function timedTrial(
+  scenario: AnyScenario,
+  seed: string,
+  options: AnyOptions,
+  locates = false,
+): Promise<TimedTrial> {
+  const begun = performance.now();
+  const sourceRoot = process.cwd();
+  const outcome = await guarded(() =>
+    runAnyTrial(scenario, seed, { sourceRoot, ...options }, locates),
+  );
+  const wallMs = Math.round(performance.now() - begun);
+  const strikes = strikesOf(outcome.result.faults);
+  return { record: { ...outcome.result, wallMs, strikes }, outcome };
+}
+
+export async function guarded<T>(run: () => Promise<T>): Promise<T> {
+  const lift = installGuard();
+  try {
+    return await run();
+  } finally {
+    lift();
+  }
+}
+
+/** Throws a UsageError. */
+export function rulesOf(bug: string | null): Partial<RulesOnTrial> {
+  if (bug === null) return {};
+  const exhibit = exhibitOf(bug);
+  if (exhibit === undefined) throw new UsageError(`--bug: unknown bug "${bug}": see ordeal bugs`);
+  const { nodes, clients } = swapped(exhibit.rules);
+  return { rules: nodes, clientRules: clients };
+}
+
+/** Loads a task's scenario: from its file in a worker, from memory in the library. */
+export type Load = typeof loadScenario;

@@ -1,0 +1,122 @@
+/** All Kafka checks without a cluster: a test or benchmark supplies the events and the history. */
+import type { Micros, NodeId } from '../../../src/base/ids.ts';
+import { Channel } from '../../../src/harness/check/channel.ts';
+import { Judge as HarnessJudge } from '../../../src/harness/check/judge.ts';
+import type { Observation } from '../../../src/kafka/observation.ts';
+import { caseOf, createChecks, guaranteedOnly } from '../../../src/kafka-suite/checks/all.ts';
+import type { Case, OwnJudging, Violation } from '../../../src/kafka-suite/checks/contract.ts';
+import type { LiveNode } from '../../../src/kafka-suite/checks/controller/at-rest.ts';
+import type { CheckContext, Ending } from '../../../src/kafka-suite/checks/definition.ts';
+import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
+import type { History } from '../../../src/kafka-suite/history/history.ts';
+import { ClusterModel } from '../../../src/kafka-suite/model/cluster-model.ts';
+import type { KafkaEvents } from '../../../src/kafka-suite/model/events.ts';
+import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
+import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
+import type { ProcessEnd } from '../../../src/sim/machine.ts';
+
+export interface JudgeOptions extends Partial<Pick<CheckContext, 'timeouts' | 'deletableBelow'>> {
+  readonly storage?: Storage;
+  readonly incarnations?: Incarnations;
+  readonly own?: OwnJudging;
+}
+
+export class Judge {
+  readonly #events = new Channel<KafkaEvents>();
+  readonly #judge = new HarnessJudge(this.#events);
+  readonly #model: ClusterModel;
+  readonly #guarantees: Guarantees;
+  readonly #atRest: () => void;
+  #ending!: Partial<Ending>;
+  #observations = 0;
+
+  constructor(voters: readonly NodeId[], guarantees: Guarantees, options: JudgeOptions = {}) {
+    const { storage = noStorage, incarnations = new Incarnations() } = options;
+    const { own = { properties: [], checkers: [], invariants: [] } } = options;
+    this.#guarantees = guarantees;
+    this.#model = new ClusterModel(this.#events, incarnations, storage);
+    const context: CheckContext = {
+      ...{ voters, guarantees, logs: this.#model.logs, lives: this.#model.lives },
+      report: guaranteedOnly(this.#judge.report, guarantees),
+      deletableBelow: options.deletableBelow ?? (() => 0),
+      timeouts: options.timeouts ?? {
+        quorumFetchMs: 2_000,
+        replicaLagMs: 30_000,
+        brokerSessionMs: () => 9_000,
+      },
+      ending: () => this.#ending as Ending,
+    };
+    const checks = createChecks(context, own, []);
+    const atRest = checks.find(({ name }) => name === 'controller/at-rest')!;
+    this.#atRest = () => atRest.finish!();
+    for (const check of checks) if (check !== atRest) this.#judge.add(check);
+  }
+
+  get logs() {
+    return this.#model.logs;
+  }
+
+  get groups() {
+    return this.#model.groups;
+  }
+
+  readonly statements = this.#step('response');
+  readonly demands = this.#step('request');
+  readonly receipts = this.#step('receive');
+
+  observe(observation: Observation, atUs: Micros, boot = 1): void {
+    const seen = { id: this.#observations++, atUs, boot, observation };
+    this.#events.emit(observation.kind, seen as never);
+  }
+
+  started(node: NodeId, former: ProcessEnd | null): void {
+    this.#events.emit('node started', { node, former });
+  }
+
+  diskReplaced(node: NodeId): void {
+    this.#events.emit('disk replaced', node);
+  }
+
+  restsWith(live: readonly LiveNode[], isSettled: boolean, endUs: Micros): void {
+    this.#ending = {
+      atRest: { logs: this.logs, copies: this.#model.copies, live, isSettled, endUs },
+    };
+    this.#atRest();
+  }
+
+  conclude(
+    history: History,
+    isLive: (node: NodeId) => boolean,
+    endUs: Micros,
+    struckUntil: ReadonlyMap<NodeId, Micros> = new Map(),
+    wasStruck: Case['wasStruck'] = () => false,
+  ): readonly Violation[] {
+    const given = caseOf(this.#model, { history, guarantees: this.#guarantees, endUs, wasStruck });
+    const atRest = {
+      logs: this.logs,
+      copies: this.#model.copies,
+      live: [],
+      isSettled: true,
+      endUs,
+    };
+    this.#ending = { given, atRest, isLive, struckUntil };
+    this.#judge.finish();
+    return this.soFar();
+  }
+
+  /** Throws what a check has thrown. */
+  soFar(): readonly Violation[] {
+    if (this.#judge.failedChecks.length > 0) throw this.#judge.firstError;
+    const { violations } = this.#judge;
+    return violations.map(
+      ({ scope, subject: _, ...rest }) => ({ ...rest, partition: scope }) as unknown as Violation,
+    );
+  }
+
+  #step(step: 'request' | 'receive' | 'response') {
+    return {
+      get: (api: string) => (message: object) =>
+        this.#events.emit(`${step} ${api}`, message as never),
+    };
+  }
+}
