@@ -95,8 +95,8 @@ async function live({ disk, until }: Ground, batches: readonly Uint8Array[]) {
   });
   assert(log.size === bytes, 'all is recovered');
   const closedBytes = bytes - log.segments.at(-1)!.size;
-  const dirt = log.findDirt(log.logEndOffset)!;
-  const compaction = await speedOf(() => until(log.compact(dirt, pace)), closedBytes);
+  const dirt = log.compaction.findDirt(log.logEndOffset)!;
+  const compaction = await speedOf(() => until(log.compaction.compact(dirt, pace)), closedBytes);
   assert(log.size < bytes, 'compaction has taken records');
   log.delete();
   return { append: appending, read, recovery, compaction };

@@ -5,7 +5,7 @@ import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { shellWord } from './base/shell-word.ts';
 import { describeFailure } from './report/terminal.ts';
-import { trial } from './sweep/library.ts';
+import { anyTrial } from './sweep/library.ts';
 import { planText } from './sweep/results/plan-file.ts';
 import type { AnyOutcome, AnyScenarioInput } from './sweep/systems.ts';
 import { anyScenario } from './sweep/systems.ts';
@@ -30,7 +30,7 @@ export function trials(
   describe(checked.name, () => {
     for (const seed of wanted) {
       it(`seed ${seed}`, { timeout: timeoutMs }, async (context) => {
-        const outcome = await trial(checked, { seed, signal: context.signal });
+        const outcome = await anyTrial(checked, { seed, signal: context.signal });
         if (outcome.result.verdict !== 'pass') throw await failure(outcome, context);
       });
     }

@@ -1,61 +1,30 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { ts } from '@ts-morph/common';
 import { describe, expect, it } from 'vitest';
 
 const root = resolve(import.meta.dirname, '..');
 
-/** Which wings a wing may import, as docs/internals.md has it. */
-const mayImport: Record<string, readonly string[]> = {
-  base: [],
+/** The one import rule: a layer imports only the layers below it. docs/architecture.md draws it. */
+const directlyBelow: Record<string, readonly string[]> = {
+  cli: ['sweep', 'live'],
+  sweep: ['report'],
+  report: ['kafka-suite'],
+  live: ['kafka-suite', 'real'],
+  'kafka-suite': ['harness', 'kafka', 'node-runtime'],
+  harness: ['sim'],
+  kafka: ['host'],
+  'node-runtime': ['host'],
+  sim: ['host'],
+  real: ['host'],
   host: ['base'],
-  sim: ['base', 'host'],
-  real: ['base', 'host'],
-  kafka: ['base', 'host'],
-  foreign: ['base', 'host'],
-  trial: ['base', 'host', 'sim', 'kafka', 'foreign'],
-  report: ['base', 'kafka', 'trial'],
-  page: ['base', 'kafka', 'trial', 'report'],
-  live: ['base', 'host', 'real', 'kafka', 'trial'],
-  cli: ['base', 'host', 'sim', 'real', 'kafka', 'foreign', 'trial', 'report', 'live', 'sweep'],
-  sweep: ['base', 'host', 'sim', 'kafka', 'trial', 'report', 'node-runtime'],
-  vitest: ['base', 'host', 'sim', 'real', 'kafka', 'trial', 'report'],
+  base: [],
 };
 
-/**
- * The folders of the trial, from the vocabulary up to the runner: each may import those before it.
- */
-const trialOrder = [
-  'settings',
-  'groups',
-  'guarantees',
-  'properties',
-  'history',
-  'checkers',
-  'processes',
-  'services',
-  'clients',
-  'arena',
-  'targets',
-  'faults',
-  'activities',
-  'scenario',
-  'plan',
-  'workload',
-  'questions',
-  'coverage',
-  'trace',
-  'runner',
-  'museum',
-  'hunt',
-  'shrink',
-  'explain',
-];
+const below = (layer: string): string[] =>
+  directlyBelow[layer]!.flatMap((next) => [next, ...below(next)]);
 
-/** Files that stand beside the folders come last: they put results into words. */
-const rankOf = (folder: string): number =>
-  folder === '' ? trialOrder.length : trialOrder.indexOf(folder);
-
-const deterministicWings = ['base', 'host', 'sim', 'kafka', 'trial'];
+const deterministicWings = ['base', 'host', 'sim', 'kafka', 'harness', 'kafka-suite'];
 
 /** The files whose task it is to touch what is banned elsewhere. */
 const free = [
@@ -85,6 +54,7 @@ const allCode = [
   ...sources,
   ...filesUnder(join(root, 'test')),
   ...filesUnder(join(root, 'bench')),
+  ...filesUnder(join(root, 'tools')),
   ...filesUnder(join(root, 'scenarios')),
 ];
 
@@ -112,30 +82,37 @@ describe('tidiness', () => {
     ).toEqual([]);
   });
 
-  it('the report wing takes only types from cluster and trial, and words', () => {
-    const reports = sources.filter((file) => file.startsWith('src/report/'));
-    expect(reports.length).toBeGreaterThan(0);
-    const runs = /^import (?!type\b)[^;]*from '[^']*\/(kafka|trial)\/(?!(?:\w+-)?words\.ts)/m;
-    expect(reports.filter((file) => runs.test(read(file)))).toEqual([]);
+  it('docs/architecture.md has the same layers', () => {
+    const rows = read('docs/architecture.md').matchAll(/^\| `([\w-]+)` \| ([^|]*)\|[^|]*\|$/gm);
+    const drawn = [...rows].map(([, layer, next]) => [layer, next!.match(/[\w-]+/g) ?? []]);
+    expect(Object.fromEntries(drawn)).toEqual(directlyBelow);
+    const folders = new Set(sources.map(wingOf).filter((layer) => layer !== ''));
+    expect([...folders].sort()).toEqual(Object.keys(directlyBelow).sort());
   });
 
-  it('the folders of the trial import each other in one direction', () => {
-    const folderOf = (file: string): string =>
-      file.split('/').slice(2, -1).join('/').split('/')[0]!;
-    const files = sources.filter((file) => file.startsWith('src/trial/'));
-    const folders = new Set(files.map(folderOf).filter((folder) => folder !== ''));
-    expect([...folders].filter((folder) => !trialOrder.includes(folder))).toEqual([]);
-    const against = files.flatMap((file) =>
-      importsOf(file)
-        .filter((target) => target.startsWith('src/trial/'))
-        .filter((target) => rankOf(folderOf(target)) > rankOf(folderOf(file)))
-        .map((target) => `${file} imports ${target}`),
-    );
-    expect(against).toEqual([]);
+  it('no import cycle spans more than three files, types included', () => {
+    const cycles = components(sources, (file) => importsOf(file));
+    expect(cycles.length).toBeGreaterThan(0);
+    expect(cycles.filter(({ length }) => length > 3)).toEqual([]);
   });
 
-  it('no file imports itself over others', () => {
-    expect(cycles(sources)).toEqual([]);
+  it('no import cycle exists at run time', () => {
+    expect(components(sources, (file) => importsOf(file, false))).toEqual([]);
+  });
+
+  it('built-in scenarios import only the package and each other', () => {
+    const scenarios = filesUnder(join(root, 'scenarios'));
+    expect(scenarios.length).toBeGreaterThan(50);
+    expect(
+      scenarios.filter((file) => importsOf(file).some((one) => one.startsWith('src/'))),
+    ).toEqual([]);
+  });
+
+  it('docs holds no code and no plans', () => {
+    const names = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' });
+    expect(names.filter((name) => /\.([cm]?[jt]s|json)$/.test(name))).toEqual([
+      'results.schema.json',
+    ]);
   });
 
   it('functions have at most 70 lines', () => {
@@ -179,26 +156,7 @@ describe('tidiness', () => {
 function allowed(file: string, target: string): boolean {
   if (!target.startsWith('src/')) return true;
   const [from, to] = [wingOf(file), wingOf(target)];
-  return from === to || to === '' || from === '' || (mayImport[from]?.includes(to) ?? false);
-}
-
-/** Files that import each other in a circle, types aside. */
-function cycles(files: readonly string[]): string[] {
-  const done = new Set<string>();
-  const found: string[] = [];
-  const visit = (file: string, path: readonly string[]): void => {
-    if (path.includes(file)) {
-      found.push([...path.slice(path.indexOf(file)), file].join(' → '));
-      return;
-    }
-    if (done.has(file)) return;
-    for (const target of importsOf(file, false)) {
-      if (target.startsWith('src/')) visit(target, [...path, file]);
-    }
-    done.add(file);
-  };
-  for (const file of files) visit(file, []);
-  return found;
+  return from === to || from === '' || below(from).includes(to);
 }
 
 /** Functions and methods that do not fit a screen; a closing brace ends what its indent began. */
@@ -219,13 +177,6 @@ function wingOf(file: string): string {
   return parts.length > 2 ? parts[1]! : '';
 }
 
-function importsOf(file: string, types = true): string[] {
-  const text = types ? read(file) : read(file).replace(/^import type[^;]*;/gm, '');
-  return [...text.matchAll(/(?:from|import) '(\.[^']+)'/g)].map((match) =>
-    relative(root, resolve(root, dirname(file), match[1]!)),
-  );
-}
-
 /** Lines outside comments, with their numbers. */
 function linesOfCode(file: string): [string, number][] {
   const text = read(file).replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '));
@@ -240,4 +191,39 @@ function filesUnder(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
     .map((entry) => relative(root, join(entry.parentPath, entry.name)));
+}
+
+/** The files that a file imports, by TypeScript's own scanner. */
+function importsOf(file: string, withTypes = true): string[] {
+  const text = withTypes ? read(file) : read(file).replace(/^(import|export) type [^;=]*;/gm, '');
+  return ts
+    .preProcessFile(text)
+    .importedFiles.filter(({ fileName }) => fileName.startsWith('.'))
+    .map(({ fileName }) => relative(root, resolve(root, dirname(file), fileName)));
+}
+
+/** The groups of files that import each other (Tarjan's strongly connected components). */
+function components(files: readonly string[], edgesOf: (file: string) => string[]): string[][] {
+  const lowest = new Map<string, number>();
+  const stack: string[] = [];
+  const found: string[][] = [];
+  const visit = (file: string): number => {
+    if (lowest.has(file)) return lowest.get(file)!;
+    const at = stack.push(file) - 1;
+    lowest.set(file, at);
+    const low = Math.min(
+      at,
+      ...edgesOf(file)
+        .filter((one) => files.includes(one))
+        .map(visit),
+    );
+    lowest.set(file, low);
+    if (low < at) return low;
+    const component = stack.splice(at);
+    for (const member of component) lowest.set(member, Number.POSITIVE_INFINITY);
+    if (component.length > 1) found.push(component);
+    return Number.POSITIVE_INFINITY;
+  };
+  for (const file of files) visit(file);
+  return found;
 }

@@ -48,3 +48,7 @@ export function table(header: readonly string[], rows: readonly (readonly string
     ...rows.map(line),
   ].join('\n');
 }
+
+/** `m2` of `m2-1334f348-afd7-46b3-a9c8-740feddb2a62`. */
+export const memberName = (memberId: string): string =>
+  memberId.replace(/-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, '');

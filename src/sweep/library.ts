@@ -46,8 +46,11 @@ export interface TrialInput {
  */
 export function trial(given: SystemScenarioInput, input?: TrialInput): Promise<AnyOutcome>;
 export function trial(given: Scenario | ScenarioInput, input?: TrialInput): Promise<TrialOutcome>;
-export function trial(given: AnyScenarioInput, input?: TrialInput): Promise<AnyOutcome>;
-export async function trial(
+export function trial(given: AnyScenarioInput, input?: TrialInput): Promise<AnyOutcome> {
+  return anyTrial(given, input);
+}
+
+export async function anyTrial(
   given: AnyScenarioInput,
   { seed = 1, plan, signal }: TrialInput = {},
 ): Promise<AnyOutcome> {
@@ -98,7 +101,9 @@ export async function hunt(
   });
   const [first] = failed;
   // A search stops a trial at its first violation.
-  return first === undefined ? null : trial(given, { seed: first.record.seed, plan: first.plan });
+  return first === undefined
+    ? null
+    : anyTrial(given, { seed: first.record.seed, plan: first.plan });
 }
 
 export interface RunOptions {
@@ -137,7 +142,7 @@ export async function shrink(
   const { workers, name, interrupted } = inProcess(given);
   const subject = { scenario: name, seed: String(seed), plan: checkedPlan(plan), bug: null };
   const shrunk = await shrinkFailure(workers, subject, { runs, wallMs: Infinity, interrupted });
-  return shrunk === null ? null : trial(given, { seed, plan: shrunk.plan });
+  return shrunk === null ? null : anyTrial(given, { seed, plan: shrunk.plan });
 }
 
 export interface ExplainOptions extends ShrinkOptions {

@@ -59,7 +59,7 @@ describe('the manual', () => {
   });
 
   it('has the plan that the sample report names', () => {
-    const [, plan] = /--plan (docs\/\S+)<\/code>/.exec(read('docs/sample-report.html'))!;
+    const [, plan] = /--plan (\S+)<\/code>/.exec(read('docs/sample-report.html'))!;
     expect(JSON.parse(read(plan!)).scenario).toBe('acks-one-loses-writes');
   });
 });

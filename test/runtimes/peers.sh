@@ -57,7 +57,7 @@ END
 
   cat >shrinks.js <<'END'
 import assert from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { plans } from 'ordeal/fast-check';
 const faults = { random: { everyMs: 2000, kinds: ['pause'] } };
 const given = plans({ name: 'paused', description: 'Brokers are paused.', faults });

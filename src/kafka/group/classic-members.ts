@@ -9,10 +9,10 @@ import type {
   ClassicSnapshot,
   GroupDescription,
 } from './classic/contract.ts';
+import type { Committer, PartitionCommit } from './committer.ts';
 import { Driver } from './driver.ts';
 import type { TimerEffect } from './machine.ts';
 import type { Members } from './members.ts';
-import type { Committer, PartitionCommit } from './offset-commit.ts';
 import type { GroupRecord, StoredGroup } from './records.ts';
 import type { Shard } from './shard.ts';
 

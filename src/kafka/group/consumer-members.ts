@@ -5,6 +5,7 @@
 import type { WallMs } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { ClassicSnapshot } from './classic/contract.ts';
+import type { Committer, PartitionCommit } from './committer.ts';
 import type {
   ClassicRequest,
   ConsumerEffect,
@@ -16,7 +17,6 @@ import type { ConsumerGroup } from './consumer/group.ts';
 import { Driver } from './driver.ts';
 import type { Group } from './group.ts';
 import type { Members } from './members.ts';
-import type { Committer, PartitionCommit } from './offset-commit.ts';
 import type { GroupRecord } from './records.ts';
 import type { Shard } from './shard.ts';
 

@@ -4,7 +4,7 @@
  * that a failover could take back. What a transaction commits is staged until its marker comes.
  */
 import type { Offset, ProducerId } from '../../base/ids.ts';
-import type { Committer } from './offset-commit.ts';
+import type { Committer } from './committer.ts';
 import type { CommittedOffset } from './records.ts';
 import type { GroupRules } from './rules.ts';
 

@@ -3,7 +3,7 @@
  * A group that only keeps offsets has none.
  */
 import type { WallMs } from '../../base/ids.ts';
-import type { Committer, PartitionCommit } from './offset-commit.ts';
+import type { Committer, PartitionCommit } from './committer.ts';
 import type { GroupRecord } from './records.ts';
 
 export interface Members {

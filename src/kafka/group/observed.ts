@@ -2,6 +2,7 @@
 import type { Uuid } from '../../base/ids.ts';
 import type { GroupObservation, MemberShare } from '../observation.ts';
 import type { MemberRecord } from './classic/contract.ts';
+import type { Committer } from './committer.ts';
 import {
   partitionNames,
   readAssignment,
@@ -9,7 +10,6 @@ import {
   readSubscription,
 } from './consumer/classic/protocol.ts';
 import { type ObservedRecord, observedOfConsumer } from './consumer/observed.ts';
-import type { Committer } from './offset-commit.ts';
 import type { GroupRecord, StoredGroup } from './records.ts';
 
 type AboutOffset = Extract<GroupObservation, { kind: 'offset-committed' }>;

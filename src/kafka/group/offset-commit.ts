@@ -3,32 +3,15 @@
  * commits of anyone who claims no membership (a simple consumer, an administrator).
  */
 
-import type { LeaderEpoch, Offset, Uuid } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import { wallMsAfter } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import { toldOfCommit } from '../coordinator/append-errors.ts';
 import { pass } from '../points.ts';
 import { errorCode } from '../protocol/errors.ts';
+import type { Committer, PartitionCommit } from './committer.ts';
 import type { CommittedOffset, GroupRecord } from './records.ts';
 import type { OwnTransaction, Shard } from './shard.ts';
-
-/** As a commit says who sends it; −1 and empty from no member. */
-export interface Committer {
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-  /** Generation, or member epoch (KIP-848). */
-  readonly generation: number;
-}
-
-export interface PartitionCommit {
-  readonly topic: string;
-  readonly topicId: Uuid;
-  readonly partition: number;
-  readonly offset: Offset;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly metadata: string;
-}
 
 export interface CommitWork {
   readonly group: string;

@@ -27,11 +27,11 @@ import { buildEndMarker } from '../records/control.ts';
 import type { MarkerTerms, Verification } from '../replication/contract.ts';
 import type { LedPartition } from '../replication/leader/led-partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
+import type { Committer } from './committer.ts';
 import type { ConsumerRecord } from './consumer/contract.ts';
 import { Group } from './group.ts';
 import type { OffsetEntry } from './group-offsets.ts';
 import { keyOfObserved, type ObservedGroupRecord, observedOf, tellsOfEnd } from './observed.ts';
-import type { Committer } from './offset-commit.ts';
 import {
   type CommittedOffset,
   decodeGroupRecord,

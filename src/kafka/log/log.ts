@@ -21,7 +21,7 @@ import {
   zeroUuid,
 } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
-import { type Disk, DiskError } from '../../host/disk.ts';
+import type { Disk } from '../../host/disk.ts';
 import { immediatePoints, type Points } from '../../host/points.ts';
 import type { TopicSettings } from '../config.ts';
 import type { LogKnowledge } from '../observation.ts';
@@ -29,22 +29,17 @@ import { pass } from '../points.ts';
 import { errorCode, KafkaError } from '../protocol/errors.ts';
 import * as batch from '../records/batch.ts';
 import type { AbortedTransaction } from './aborted-transactions.ts';
-import type { Dirt } from './compaction/dirt.ts';
-import { findDirt } from './compaction/dirt.ts';
 import { fromWithinPlaceholder } from './compaction/filter.ts';
-import {
-  type CompactionResult,
-  type CompactionWork,
-  compact,
-  type Pace,
-} from './compaction/pass.ts';
+import { LogCompaction } from './compaction/log-compaction.ts';
 import { AppendResult, type AppendTerms, type LogOptions, nothingAppended } from './contract.ts';
 import { Durability } from './durability.ts';
 import type { EpochCache } from './epoch-cache.ts';
 import { Flushing } from './flushing.ts';
+import { LogMove } from './log-move.ts';
 import { knowledgeOf, LogObserver } from './log-observer.ts';
 import { offsetFileName } from './names.ts';
 import { type OpenedLog, openLog } from './open.ts';
+import type { LogParts } from './parts.ts';
 import type { ProducerEntry } from './producer-entry.ts';
 import { ProducerStore } from './producer-store.ts';
 import { Producers } from './producers.ts';
@@ -62,6 +57,8 @@ export type { AppendResult, AppendTerms, LogOptions, ReplicaName } from './contr
 
 export class Log {
   readonly directory: string;
+  readonly compaction: LogCompaction;
+  readonly move: LogMove;
   readonly #disk: Disk;
   readonly #wallMs: () => WallMs;
   readonly #partition: string;
@@ -83,8 +80,6 @@ export class Log {
   #settings: TopicSettings;
   #logStart: Offset;
   #closing: Promise<void> | null = null;
-  /** From where on something else stands than `takeChangedFrom` was last asked about. */
-  #changedFrom: Offset = Number.MAX_SAFE_INTEGER;
 
   static open(options: LogOptions): Log {
     const rules = options.rules ?? kafkaLogRules;
@@ -143,6 +138,16 @@ export class Log {
     const { epochs, snapshots } = opened;
     const files = { disk, directory, durability, epochs, snapshots };
     this.#store = new ProducerStore(this.#producers, files);
+    const parts: LogParts = {
+      ...{ disk, directory, rules, durability, epochs, log: this, wallMs: options.wallMs },
+      ...{ observer: this.#observer, segments: this.#segments },
+      ...{ producers: this.#producers, flushing: this.#flushing },
+      settings: () => this.#settings,
+      isOpen: () => this.#closing === null && !this.hasFailed,
+      knowledge: () => this.#knowledge(),
+    };
+    this.move = new LogMove(parts);
+    this.compaction = new LogCompaction(parts, this.move);
     this.#store.keepWithin(this.#segments);
     this.#store.restore(this.#segments, options.wallMs());
     this.#observer.opened(this.#logStart, end, options.cleanShutdown, this.#knowledge());
@@ -376,76 +381,6 @@ export class Log {
     return count;
   }
 
-  /** What is due for compaction where all below `highWatermark` is committed; null for nothing. */
-  findDirt(highWatermark: Offset): Dirt | null {
-    if (!this.#settings.cleanupPolicy.includes('compact') || !this.#isOpen()) return null;
-    const stable = this.lastStableOffset(highWatermark);
-    const limit = this.#rules.compactsUpTo(highWatermark, stable, this.#segments.endOffset);
-    return findDirt(this.#segments.all, this.#settings, limit, this.#wallMs());
-  }
-
-  /**
-   * Keeps of each key the newest record, in what `findDirt` found. Rejects with a KafkaError where
-   * that cannot be, and with a DiskError; a disk without room for it leaves the log as it was.
-   */
-  async compact(dirt: Dirt, pace: Pace): Promise<CompactionResult> {
-    const segments = this.#segments;
-    const work: CompactionWork = {
-      disk: this.#disk,
-      directory: this.directory,
-      segments,
-      settings: this.#settings,
-      rules: this.#rules,
-      nowMs: this.#wallMs(),
-      pace,
-      isOpen: () => this.#isOpen(),
-      begins: (to) => {
-        this.#observer.compacting(to);
-        return new Map(
-          Array.from(this.#producers.entries, (entry) => [entry.producerId, entry.end]),
-        );
-      },
-      replace: (former, file, compacted) => {
-        this.#flushing.guard(() => segments.replace(former, file, compacted));
-        this.#flushing.replaced();
-        this.#changedFrom = Math.min(this.#changedFrom, compacted.baseOffset);
-        this.#observer.compacted(compacted.baseOffset, compacted.endOffset, work.nowMs);
-        return this.#flushing.flush();
-      },
-    };
-    try {
-      return await compact(work, dirt);
-    } catch (error) {
-      if (!(error instanceof DiskError) || this.hasFailed) throw this.#flushing.failed(error);
-      if (error.code === 'ENOSPC') return { outcome: 'void' };
-      throw error.doing === 'read' ? error : this.#flushing.failed(error);
-    }
-  }
-
-  /**
-   * For who copies the log: the lowest offset from which it was cut or compacted since the last
-   * call.
-   */
-  takeChangedFrom(): Offset {
-    const from = this.#changedFrom;
-    this.#changedFrom = Number.MAX_SAFE_INTEGER;
-    return from;
-  }
-
-  /**
-   * Takes the place of a log of which it has all records: with its start, settings and epochs, also
-   * those that have no records yet, and its directory marked by `name` instead of `former`.
-   */
-  replace(other: Log, former: string, name: string): void {
-    this.advanceLogStart(other.logStartOffset);
-    this.#flushing.guard(() => this.#durability.rename(former, name));
-    this.#observer.opened(this.#logStart, this.logEndOffset, true, this.#knowledge());
-    this.updateSettings(other.#settings);
-    for (const { epoch, startOffset } of other.#epochs.entries) {
-      if (epoch > this.latestEpoch) this.#epochs.assign(epoch, startOffset);
-    }
-  }
-
   updateSettings(settings: TopicSettings): void {
     this.#settings = settings;
     this.#observer.settings(settings);
@@ -564,7 +499,7 @@ export class Log {
     this.#flushing.lower(end);
     this.#epochs.truncateEnd(end);
     this.#store.afterCut(this.#segments, this.#wallMs());
-    this.#changedFrom = Math.min(this.#changedFrom, to);
+    this.move.noteChange(to);
     this.#observer.truncated(to, highWatermark, this.#knowledge());
   }
 
@@ -583,10 +518,6 @@ export class Log {
     const baseOffset = batch.baseOffset(records, 0);
     if (baseOffset >= end || batch.lastOffset(records, 0) < end) return;
     this.truncateFullyAndStartAt(baseOffset, baseOffset);
-  }
-
-  #isOpen(): boolean {
-    return this.#closing === null && !this.hasFailed;
   }
 
   #checkUsable(): void {

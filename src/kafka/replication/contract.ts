@@ -201,3 +201,9 @@ export interface ControllerLink {
     done: (answer: AssignDirectoriesAnswer | null) => void,
   ): void;
 }
+
+export interface PartitionIdentity {
+  readonly topicId: Uuid;
+  readonly topic: string;
+  readonly index: number;
+}

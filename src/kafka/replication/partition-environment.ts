@@ -1,4 +1,4 @@
-import type { BrokerEpoch, Uuid } from '../../base/ids.ts';
+import type { BrokerEpoch } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { NodeConfig } from '../config.ts';
 import type { Observe } from '../observation.ts';
@@ -25,10 +25,4 @@ export interface PartitionEnvironment {
    */
   readonly onCommittedCut: () => void;
   readonly onError: (error: unknown) => void;
-}
-
-export interface PartitionIdentity {
-  readonly topicId: Uuid;
-  readonly topic: string;
-  readonly index: number;
 }

@@ -2,7 +2,7 @@
 import type { GroupObservation } from '../../kafka/observation.ts';
 import { Group } from '../cluster/group.ts';
 import { Services } from '../cluster/service.ts';
-import { memberName } from '../story/group-life.ts';
+import { memberName } from '../format.ts';
 
 type Seen = Readonly<Record<string, unknown>>;
 

@@ -12,7 +12,7 @@ import type {
   PartitionObservation,
   QuorumObservation,
 } from '../../kafka/observation.ts';
-import { memberName } from '../story/group-life.ts';
+import { memberName } from '../format.ts';
 import { Group } from './group.ts';
 import { Replica } from './replica.ts';
 import { Services } from './service.ts';

@@ -4,8 +4,7 @@
  * columns stand equally far apart, whatever lies between.
  */
 import { microsToMs } from '../../base/time.ts';
-import type { Bar, BarSort, Lane } from '../story/lanes.ts';
-import type { Moment, Story } from '../story/moment.ts';
+import type { Bar, BarSort, Lane, Moment, Story } from '../story/moment.ts';
 import { html, type Markup } from './markup.ts';
 
 const head = 22;

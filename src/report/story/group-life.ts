@@ -4,6 +4,7 @@
  */
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { ClusterState } from '../cluster/state.ts';
+import { memberName } from '../format.ts';
 import type { Fact, Moment } from './moment.ts';
 import type { Subject } from './subject.ts';
 
@@ -117,7 +118,3 @@ export class GroupLife {
     this.moments.push({ place, atUs, weight, machines: machines as string[], ...fact });
   }
 }
-
-/** `m2` of `m2-1334f348-afd7-46b3-a9c8-740feddb2a62`. */
-export const memberName = (memberId: string): string =>
-  memberId.replace(/-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, '');

@@ -4,22 +4,8 @@
  */
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import { memberName } from './group-life.ts';
-
-export type BarSort = 'struck' | 'down' | 'paused' | 'leads' | 'has' | 'owns';
-
-export interface Bar {
-  readonly is: BarSort;
-  /** The kind of the fault; empty for others. */
-  readonly what: string;
-  readonly fromUs: number;
-  readonly toUs: number;
-}
-
-export interface Lane {
-  readonly machine: string;
-  readonly bars: readonly Bar[];
-}
+import { memberName } from '../format.ts';
+import type { Bar, BarSort, Lane } from './moment.ts';
 
 interface Followed {
   readonly partition: string | null;

@@ -3,7 +3,6 @@
  * `words.ts` tells them.
  */
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
-import type { Lane } from './lanes.ts';
 
 export interface At {
   /** Of its record in the trace; −1 where a client's operation is told by its time alone. */
@@ -167,3 +166,18 @@ export interface Story {
 }
 
 export const noStory: Story = { moments: [], turn: null, lanes: [] };
+
+export type BarSort = 'struck' | 'down' | 'paused' | 'leads' | 'has' | 'owns';
+
+export interface Bar {
+  readonly is: BarSort;
+  /** The kind of the fault; empty for others. */
+  readonly what: string;
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+export interface Lane {
+  readonly machine: string;
+  readonly bars: readonly Bar[];
+}

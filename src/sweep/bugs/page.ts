@@ -1,4 +1,4 @@
-/** `docs/museum.md`: what blind searches found of the museum's exhibits, and what they cannot. */
+/** The bug catalogue: what blind searches found of the museum's exhibits, and what they cannot. */
 
 import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
 import { exhibits } from '../../kafka-suite/bugs/registry.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { TrialOptions } from '../../../src/harness/run/options.ts';
 import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
 import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import type { KafkaOptions } from '../../../src/kafka-suite/run/experiment.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { Dissent } from '../../../src/sweep/bugs/dissent.ts';
 import { rulesOf } from '../../../src/sweep/workers/timed-trial.ts';
@@ -14,7 +14,7 @@ const short = scenario({
   faults: { script: [{ kind: 'restart', target: 'leader of orders-0', durationMs: 100 }] },
 });
 
-const digestOf = async (options: TrialOptions) =>
+const digestOf = async (options: KafkaOptions) =>
   (await runTrial(short, '1', options)).result.digest;
 
 it('asking exhibits changes no trial, and under one that never dissents it is the same', async () => {

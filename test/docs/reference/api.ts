@@ -79,9 +79,17 @@ function fieldList(sources: Sources, type: Type, at: Node): string {
 function declarationOf(sources: Sources, name: Name): string {
   const { checker } = sources;
   const node = name.declarations[0]!.resolve()!;
-  // It inherits most of its fields from types that are not exported.
-  if (name.name === 'FaultKindInput')
-    return `interface ${name.name} ${fieldList(sources, checker.getDeclaredTypeOfSymbol(name), node)}`;
+  // These inherit most of their fields from types that are not exported.
+  if (/^export interface \w+(<[^{]*>)?\s+extends (Base|K|Explanation)/m.test(node.getText())) {
+    const fields = fieldList(sources, checker.getDeclaredTypeOfSymbol(name), node);
+    const comment = sources.comment(name);
+    return `${comment === '' ? '' : `/** ${comment} */\n`}interface ${name.name} ${fields}`;
+  }
+  // The last declaration of an overloaded function is its implementation.
+  if (node.kind === SyntaxKind.FunctionDeclaration && name.declarations.length > 1) {
+    const overloads = name.declarations.slice(0, -1).map((one) => signature(one.resolve()!));
+    return overloads.join('\n').replaceAll(/^export /gm, '');
+  }
   const isValue = node.kind === SyntaxKind.VariableDeclaration;
   if (!isValue && !/^export type \w+ =[^;{]*\bz\./m.test(node.getText())) return signature(node);
   const type = isValue ? checker.getTypeOfSymbol(name)! : checker.getDeclaredTypeOfSymbol(name);
@@ -106,9 +114,9 @@ function section(sources: Sources, entry: string, exported: Name): string {
 
 /** Types that the exports use, although no entry exports them: by name, their files. */
 const supporting: Readonly<Record<string, string>> = {
-  FaultKindInput: 'src/harness/faults/kind.ts',
+  FaultKindInput: 'src/kafka-suite/faults/kind.ts',
   ActiveFault: 'src/harness/faults/kind.ts',
-  PropertyDefinition: 'src/harness/check/property.ts',
+  PropertyDefinition: 'src/kafka-suite/checks/property.ts',
   StatementHandlers: 'src/kafka-suite/checks/requests.ts',
   DemandHandlers: 'src/kafka-suite/checks/requests.ts',
   ReceiptHandlers: 'src/kafka-suite/checks/requests.ts',

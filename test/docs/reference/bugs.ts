@@ -1,4 +1,4 @@
-/** The bug catalogue, from the stored results of `ordeal bugs --hunt --page docs/museum.md`. */
+/** The bug catalogue, from the stored results of `ordeal bugs --hunt --page scenarios/bugs.md`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { Channel } from '../../../src/harness/check/channel.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import type { Invariant } from '../../../src/kafka-suite/checks/contract.ts';
-import { Dispatch } from '../../../src/kafka-suite/checks/dispatch.ts';
+import { type KafkaEvents, observationsTo } from '../../../src/kafka-suite/model/events.ts';
 
 const applied = { kind: 'metadata-applied', node: 1, offset: 7 } as const;
 const vote = { kind: 'vote-granted', node: 1, epoch: 3, candidate: 2 } as const;
@@ -10,9 +11,11 @@ const vote = { kind: 'vote-granted', node: 1, epoch: 3, candidate: 2 } as const;
 function shownTo(invariants: (told: (by: string) => () => void) => Invariant[]): string[] {
   const shown: string[] = [];
   let id = 0;
-  const dispatch = new Dispatch(invariants((by) => () => shown.push(`${id} ${by}`)));
+  const events = new Channel<KafkaEvents>();
+  for (const one of invariants((by) => () => shown.push(`${id} ${by}`)))
+    events.subscribe(observationsTo(one));
   const show = (observation: Observation): void =>
-    dispatch.show({ id: ++id, atUs: 0, boot: 1, observation });
+    events.emit(observation.kind, { id: ++id, atUs: 0, boot: 1, observation } as never);
   for (const observation of [vote, applied, vote]) show(observation);
   return shown;
 }

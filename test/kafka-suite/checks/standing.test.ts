@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { Channel } from '../../../src/harness/check/channel.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
-import { Dispatch } from '../../../src/kafka-suite/checks/dispatch.ts';
+import { type KafkaEvents, observationsTo } from '../../../src/kafka-suite/model/events.ts';
 import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
 import { Standing } from '../../../src/kafka-suite/model/standing.ts';
 import { topicId } from './scenes.ts';
@@ -42,9 +43,10 @@ const seen = [
 ];
 
 function show(standing: Standing): void {
-  const dispatch = new Dispatch([standing]);
+  const events = new Channel<KafkaEvents>();
+  events.subscribe(observationsTo(standing));
   for (const [id, observation] of seen.entries())
-    dispatch.show({ id, atUs: id, boot: 1, observation });
+    events.emit(observation.kind, { id, atUs: id, boot: 1, observation } as never);
 }
 
 const standing = new Standing(new Incarnations());

@@ -8,6 +8,7 @@ import {
 import type { Plan } from '../../../src/kafka-suite/config/plan.ts';
 import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
+import { saferSettings } from '../../../src/kafka-suite/search/safer-settings.ts';
 import { explanationInWords } from '../../../src/report/explanation.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 
@@ -97,14 +98,16 @@ describe('what a failure needs', () => {
   it('is no Kafka setting when only a service runs and fails', async () => {
     const service = { ...plan, workload: { ...plan.workload, producers: 0 } };
     const tried = async (hitsNodes: boolean): Promise<string[]> =>
-      (await settingsOf(service, breaksLate, undefined, hitsNodes)).map(({ setting }) => setting);
+      (await settingsOf(saferSettings(service, hitsNodes), breaksLate)).map(
+        ({ setting }) => setting,
+      );
     expect(await tried(false)).toEqual([]);
     expect(await tried(true)).toContain('flush.messages');
     expect(await tried(true)).not.toContain('acks');
   });
 
   it('is a setting, where a safer one keeps the promise; what cannot be run is left out', async () => {
-    const settings = await settingsOf(plan, async ({ workload, topics }) => {
+    const settings = await settingsOf(saferSettings(plan, true), async ({ workload, topics }) => {
       if (topics !== undefined && topics[0]!.configs['flush.messages'] === '1') return 'impossible';
       return workload.acks === 'all' ? 'holds' : 'breaks';
     });

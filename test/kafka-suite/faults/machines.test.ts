@@ -3,16 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client.ts';
 import type { Hand } from '../../../src/harness/run/options.ts';
 import { runPhases } from '../../../src/harness/run/phases.ts';
-import { EndsEarly } from '../../../src/harness/run/trial.ts';
+import { EndsEarly, Trial } from '../../../src/harness/run/trial.ts';
 import { type OwnProgram, type ScenarioInput, scenario, trial } from '../../../src/index.ts';
-import { listenToRpc } from '../../../src/kafka/rpc/tap.ts';
 import {
   type FaultInput,
   faultKinds,
   faultSchema,
 } from '../../../src/kafka-suite/faults/registry.ts';
-import { Experiment } from '../../../src/kafka-suite/run/experiment.ts';
 import type { FaultReport } from '../../../src/kafka-suite/run/result.ts';
+import type { KafkaRunning } from '../../../src/kafka-suite/run/running.ts';
+import { kafka } from '../../../src/kafka-suite/system.ts';
 import type { DiskEffects } from '../../../src/sim/disk-faults.ts';
 import { checkTrial } from '../../../src/sweep/systems.ts';
 
@@ -103,8 +103,8 @@ async function run(...script: object[]) {
       return { atMs: nowMs, strike: null };
     },
   };
-  const experiment = new Experiment(scenario(given), '1', { hand });
-  const { world, cluster } = experiment;
+  const experiment = new Trial(kafka, scenario(given), '1', { hand });
+  const { world, cluster, tap } = (experiment.running as KafkaRunning).experiment;
   const names = [...cluster.roster.nodes, ...cluster.roster.clients];
   const sample = (name: string): void => {
     const { state, isStopping, clock } = world.machine(name);
@@ -120,14 +120,12 @@ async function run(...script: object[]) {
         seen.cutFrom.add(peer);
     }
   };
-  const stopListening = experiment.listen();
-  const stopCounting = listenToRpc(({ failure, machine, peer }) => {
+  experiment.running.listen!();
+  tap.listeners.add(({ failure, machine, peer }) => {
     if (failure === 'disconnected' && nowMs >= beginMs)
       failures.push({ machine, peer: peer.split(':')[0]! });
   });
   const ended = await runPhases(experiment).catch((error: unknown) => error);
-  stopCounting();
-  stopListening();
   // A controller throws when it reads its corrupted log, which ends the trial early.
   if (!(ended instanceof Done || ended instanceof EndsEarly)) throw ended;
   const probe = (name: string): Probe =>
@@ -335,7 +333,7 @@ describe('a fault that does not apply', () => {
     };
     const given = scenario({ ...base, phases: { chaosMs: 5_000 }, faults: { random } });
     const faults = ['1', '2', '3', '4', '5', '6'].flatMap(
-      (seed) => new Experiment(given, seed, {}).plan.faults,
+      (seed) => new Trial(kafka, given, seed, {}).plan.faults,
     );
     const onService = faults.filter(({ target }) => target === 'kv1').map(({ kind }) => kind);
     expect(new Set(onService)).toEqual(new Set(['crash', 'bit-rot']));
@@ -355,7 +353,7 @@ describe('a fault that does not apply', () => {
     const hand: Hand = {
       next: async (problem) => (problem === null ? { atMs: 0, strike } : Promise.reject(problem)),
     };
-    await expect(runPhases(new Experiment(scenario(base), '1', { hand }))).rejects.toMatch(
+    await expect(runPhases(new Trial(kafka, scenario(base), '1', { hand }))).rejects.toMatch(
       'bit-rot does not apply to "k1"',
     );
   });

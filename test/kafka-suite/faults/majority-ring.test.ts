@@ -9,9 +9,21 @@ function reachedIn(count: number): string[] {
   const world = new World({ seed: 'ring' });
   const nodes = Array.from({ length: count }, (_, i) => `b${i + 1}`);
   for (const node of nodes) world.addMachine(node);
-  const arena = { world, roster: { nodes }, links: new LinkFaults() } as unknown as FaultContext;
-  const fault = majorityRing.schema.parse({ kind: 'majority-ring', target: 'b2', durationMs: 1 });
-  majorityRing.strike({ fault, machine: world.machine('b2'), machines: ['b2'], arena });
+  const arena = { world, topology: { nodes }, links: new LinkFaults() } as unknown as FaultContext;
+  const fault = {
+    kind: 'majority-ring',
+    target: 'b2',
+    atMs: 0,
+    durationMs: 1,
+    needs: 'nothing',
+  } as const;
+  majorityRing.strike({
+    fault,
+    machine: world.machine('b2'),
+    machines: ['b2'],
+    arena,
+    context: arena,
+  });
   const isOpen = (a: string, b: string): boolean => !world.network.link(a, b).blocked;
   return nodes.map((a) => nodes.filter((b) => a === b || (isOpen(a, b) && isOpen(b, a))).join());
 }

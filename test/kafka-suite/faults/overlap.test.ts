@@ -23,6 +23,7 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
   const roster: Roster = {
     brokers: names,
     nodes: names,
+    servers: names,
     voters: names,
     clients: [],
     racks: new Map(),
@@ -32,11 +33,9 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
     machineOf: (node) => `b${node}`,
   };
   const supervisor = new Supervisor(world);
+  const health = new Wholeness(world, view, supervisor, [], false);
   const arena: FaultContext = {
-    world,
-    roster,
-    view,
-    wholeness: new Wholeness(world, view, supervisor, [], false),
+    ...{ world, view, roster, topology: roster, health, wholeness: health },
     supervisor,
     requests: new RequestsUnderFault(),
     links: new LinkFaults(),
@@ -48,7 +47,7 @@ function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault;
   const when = { atMs: 0, durationMs: 1, target: 'b1' };
   const strike = (input: object): ActiveFault => {
     const fault = faultSchema.parse({ ...when, ...input } as FaultInput);
-    return kindOf(fault).strike({ fault, machine, machines: ['b1'], arena });
+    return kindOf(fault).strike({ fault, machine, machines: ['b1'], arena, context: arena });
   };
   return { machine, strike, world };
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { TrialOptions } from '../../../src/harness/run/options.ts';
 import { InvalidInputError } from '../../../src/harness/scenario/input-error.ts';
 import { kafkaControllerRules } from '../../../src/kafka/controller/rules.ts';
 import type { Plan } from '../../../src/kafka-suite/config/plan.ts';
 import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import type { KafkaOptions } from '../../../src/kafka-suite/run/experiment.ts';
 import type { TrialResult } from '../../../src/kafka-suite/run/result.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 
@@ -15,7 +15,7 @@ const limping = scenario({
   phases: { warmUpMs: 2_000, chaosMs: 1_000, calmMs: 1_000 },
 });
 
-async function without(limp: string[], options: TrialOptions = {}, of = limping) {
+async function without(limp: string[], options: KafkaOptions = {}, of = limping) {
   const { plan } = await runTrial(of, '1');
   const limps: Plan = { ...plan, limp };
   return (await runTrial(of, '1', { ...options, plan: limps })).result;
@@ -25,7 +25,7 @@ const unserved = ({ violations }: TrialResult) =>
   violations.filter(({ property }) => property === 'serves-without');
 
 /** Nobody ever leaves an ISR, so that records wait for the dead. */
-const nobodyLeaves: TrialOptions = {
+const nobodyLeaves: KafkaOptions = {
   rules: {
     controller: {
       ...kafkaControllerRules,

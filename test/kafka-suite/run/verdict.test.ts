@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { verdictOf } from '../../../src/harness/run/verdict.ts';
 import type { Violation } from '../../../src/kafka-suite/checks/contract.ts';
 import { History, type Send } from '../../../src/kafka-suite/history/history.ts';
+import { whyNothingWasDone } from '../../../src/kafka-suite/run/summary.ts';
 
 function send(history: History): Send {
   return history.invokeSend({
@@ -14,8 +15,15 @@ function send(history: History): Send {
   });
 }
 
+const inputOf = (history: History) => ({
+  reason: null,
+  known: [],
+  labelOf: String,
+  whyUnchecked: whyNothingWasDone(history),
+});
+
 function verdictOn(history: History) {
-  return verdictOf({ violations: [], expected: null, reason: null, history });
+  return verdictOf({ ...inputOf(history), violations: [], expected: null });
 }
 
 describe('a trial in which nothing was acknowledged', () => {
@@ -41,7 +49,7 @@ describe('a trial in which nothing was acknowledged', () => {
 
   it('passes where what must break broke all the same', () => {
     const violations = [{ property: 'aborted-read' }] as unknown as readonly Violation[];
-    const about = { expected: 'aborted-read', reason: null, history: new History() } as const;
+    const about = { ...inputOf(new History()), expected: 'aborted-read' };
     expect(verdictOf({ ...about, violations }).verdict).toBe('pass');
     expect(verdictOf({ ...about, violations: [] }).verdict).toBe('inconclusive');
   });

@@ -7,6 +7,7 @@ import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type { ScriptedRecord } from '../../../src/kafka-suite/config/workload.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import type { TrialResult } from '../../../src/kafka-suite/run/result.ts';
+import { kafkaSearch } from '../../../src/kafka-suite/search/rules.ts';
 import { fits } from '../../../src/kafka-suite/search/shrink/sound.ts';
 import { storyOf } from '../../../src/kafka-suite/search/shrink/story.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
@@ -60,7 +61,7 @@ describe('shrinking a plan', () => {
     for (const plan of seedsWithFaults) {
       const needed = [plan.faults[3]!, plan.faults[20]!];
       const attempts = new Asked(({ faults }) => needed.every((one) => faults.includes(one)));
-      const smallest = await shrink(failingPlan(plan), attempts);
+      const smallest = await shrink(kafkaSearch.shrinkPasses, failingPlan(plan), attempts);
       expect(smallest.plan.faults).toEqual(needed);
       expect(attempts.runs).toBeLessThan(150);
     }
@@ -78,7 +79,11 @@ describe('shrinking a plan', () => {
       left.length === faults.length ||
       (chance === '2' &&
         [last - 5, last - 4].every((nth) => left.some(({ durationMs }) => durationMs === nth)));
-    const smallest = await shrink(failing as unknown as Failing, new Asked(fails));
+    const smallest = await shrink(
+      kafkaSearch.shrinkPasses,
+      failing as unknown as Failing,
+      new Asked(fails),
+    );
     expect(smallest.plan.faults).toMatchObject([
       { durationMs: last - 5 },
       { durationMs: last - 4 },
@@ -90,6 +95,7 @@ describe('shrinking a plan', () => {
     const plan = seedsWithFaults.find(({ activities }) => activities !== undefined)!;
     const tried: Plan[] = [];
     await shrink(
+      kafkaSearch.shrinkPasses,
       { ...failingPlan(plan), brokeAtMs: 9_000 },
       new Asked((one) => tried.push(one) > 0),
     );
@@ -103,7 +109,11 @@ describe('shrinking a plan', () => {
 
   it('leaves out whatever else a seed draws, and brings the configuration to its defaults', async () => {
     for (const plan of seedsWithFaults) {
-      const { plan: smallest } = await shrink(failingPlan(plan), new Asked(() => true));
+      const { plan: smallest } = await shrink(
+        kafkaSearch.shrinkPasses,
+        failingPlan(plan),
+        new Asked(() => true),
+      );
       expect(smallest).toMatchObject({
         faults: [],
         cluster: { brokers: 1, settings: {}, racks: [], controllers: 'combined' },
@@ -118,7 +128,11 @@ describe('shrinking a plan', () => {
   it('says what is left in the plainest way, the same for seeds that drew it differently', async () => {
     const isEnough = ({ faults }: Plan) => faults.some(({ target }) => /^leader/.test(target));
     const stories = seedsWithFaults.filter(isEnough).map(async (plan) => {
-      const { plan: smallest } = await shrink(failingPlan(plan), new Asked(isEnough));
+      const { plan: smallest } = await shrink(
+        kafkaSearch.shrinkPasses,
+        failingPlan(plan),
+        new Asked(isEnough),
+      );
       expect(smallest.faults).toMatchObject([{ kind: 'crash', atMs: 0, durationMs: 0 }]);
       return storyOf(smallest);
     });
@@ -128,7 +142,7 @@ describe('shrinking a plan', () => {
   it('leaves out the first topic too, where another one matters', async () => {
     const plan = seedsWithFaults.find(({ topics }) => topics!.length > 2)!;
     const attempts = new Asked(({ topics }) => topics!.some(({ name }) => name === 'payments'));
-    const { plan: smallest } = await shrink(failingPlan(plan), attempts);
+    const { plan: smallest } = await shrink(kafkaSearch.shrinkPasses, failingPlan(plan), attempts);
     expect(smallest.topics!.map(({ name }) => name)).toEqual(['payments']);
   });
 
@@ -143,7 +157,7 @@ describe('shrinking a plan', () => {
     const isLeft = ({ workload: left }: Plan) =>
       left.groups?.length === 1 && left.transactions !== undefined;
     const attempts = new Asked((tried) => isLeft(tried) && fits(given, tried, false));
-    const { plan: smallest } = await shrink(failingPlan(plan), attempts);
+    const { plan: smallest } = await shrink(kafkaSearch.shrinkPasses, failingPlan(plan), attempts);
     expect(smallest.cluster!.brokers).toBe(1);
   });
 
@@ -153,7 +167,7 @@ describe('shrinking a plan', () => {
     const attempts = new Asked(
       ({ cluster }) => cluster!.settings.replicaLagTimeMaxMs === replicaLagTimeMaxMs,
     );
-    const { plan: smallest } = await shrink(failingPlan(plan), attempts);
+    const { plan: smallest } = await shrink(kafkaSearch.shrinkPasses, failingPlan(plan), attempts);
     expect(smallest.cluster!.settings).toEqual({ replicaLagTimeMaxMs });
   });
 
@@ -164,7 +178,11 @@ describe('shrinking a plan', () => {
     const given = parsePlan(JSON.stringify({ ...plan, faults: [slow, lost] }), 'of a test');
     const isEnough = ({ faults: [first, second] }: Plan): boolean =>
       first?.kind === 'slow-network' && first.factor >= 100 && second?.kind === 'lost-answer';
-    const { plan: smallest } = await shrink(failingPlan(given), new Asked(isEnough));
+    const { plan: smallest } = await shrink(
+      kafkaSearch.shrinkPasses,
+      failingPlan(given),
+      new Asked(isEnough),
+    );
     const { factor } = smallest.faults[0] as { factor: number };
     expect(factor).toBeGreaterThanOrEqual(100);
     expect(factor).toBeLessThan(130);
@@ -182,7 +200,7 @@ describe('shrinking a plan', () => {
     const attempts = new Asked(({ workload: { script } }) => {
       return script === undefined || times.every((at) => script.some(({ atMs }) => atMs === at));
     });
-    const { plan: smallest } = await shrink(failing, attempts);
+    const { plan: smallest } = await shrink(kafkaSearch.shrinkPasses, failing, attempts);
     expect(smallest.workload.script!.map(({ atMs }) => atMs)).toEqual(times);
     expect(attempts.runs).toBeLessThan(250);
   });

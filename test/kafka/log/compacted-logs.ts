@@ -37,9 +37,9 @@ export async function compact(
   highWatermark = log.logEndOffset,
   pace = atOnce,
 ): Promise<string> {
-  const dirt = log.findDirt(highWatermark);
+  const dirt = log.compaction.findDirt(highWatermark);
   if (dirt === null) return 'clean';
-  return (await log.compact(dirt, pace)).outcome;
+  return (await log.compaction.compact(dirt, pace)).outcome;
 }
 
 /** Of a log whose last segment takes no part: one more record than is looked at. */

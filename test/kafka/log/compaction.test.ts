@@ -122,11 +122,11 @@ describe('compaction', () => {
       wallMs: () => nowMs,
     });
     filled(log, ['a=1', 'a=2', 'a=3']);
-    expect(log.findDirt(3)).toBeNull();
+    expect(log.compaction.findDirt(3)).toBeNull();
     nowMs += 500;
-    expect(log.findDirt(3)).toMatchObject({ first: 0, end: 2, isDue: false });
+    expect(log.compaction.findDirt(3)).toMatchObject({ first: 0, end: 2, isDue: false });
     nowMs += 1501;
-    expect(log.findDirt(3)).toMatchObject({ isDue: true });
+    expect(log.compaction.findDirt(3)).toMatchObject({ isDue: true });
   });
 
   it('reaches in time what a slow topic has written, for its segments are closed by then', async () => {
@@ -141,7 +141,7 @@ describe('compaction', () => {
     write('a=2');
     nowMs += 2001;
     write('a=3');
-    expect(log.findDirt(3)).toMatchObject({ isDue: true });
+    expect(log.compaction.findDirt(3)).toMatchObject({ isDue: true });
     await compact(log);
     expect(values(log)).toEqual(['1:a=2', '2:a=3']);
   });
@@ -347,14 +347,17 @@ describe('a pass', () => {
   it('tells what it replaces, and leaves only the new files', async () => {
     const observations: LogObservation[] = [];
     const { disk, log } = await nine({ observations });
-    expect(await log.compact(log.findDirt(9)!, atOnce)).toEqual({ outcome: 'done', to: 8 });
+    expect(await log.compaction.compact(log.compaction.findDirt(9)!, atOnce)).toEqual({
+      outcome: 'done',
+      to: 8,
+    });
     expect(observations.filter(({ kind }) => kind.startsWith('log-compact'))).toEqual([
       { kind: 'log-compacting', ...replica, to: 8 },
       { kind: 'log-compacted', ...replica, from: 0, to: 4, nowMs: startMs },
       { kind: 'log-compacted', ...replica, from: 4, to: 8, nowMs: startMs },
     ]);
     expect(filesOf(disk, /log|index/)).toBe('0.4.index 0.4.log 4.8.index 4.8.log 8.log');
-    expect([log.takeChangedFrom(), disk.openFiles]).toEqual([0, 3]);
+    expect([log.move.takeChangedFrom(), disk.openFiles]).toEqual([0, 3]);
     expect(values(open(disk.powerLoss(() => 0)))).toEqual(['5:b=5', '6:c=6', '7:a=7', '8:z=8']);
   });
 
@@ -374,7 +377,8 @@ describe('a pass', () => {
 
   it('goes as far as it has room for keys, and fails where that is no segment', async () => {
     const { log } = await nine();
-    const within = (keyBytes: number) => log.compact(log.findDirt(9)!, { ...atOnce, keyBytes });
+    const within = (keyBytes: number) =>
+      log.compaction.compact(log.compaction.findDirt(9)!, { ...atOnce, keyBytes });
     await expect(within(24)).rejects.toMatchObject({ code: -1 });
     expect(await within(50)).toEqual({ outcome: 'done', to: 4 });
     expect(await within(75)).toEqual({ outcome: 'done', to: 8 });
@@ -390,7 +394,7 @@ describe('a pass', () => {
     expect(await compact(log)).toBe('void');
     expect(filesOf(disk, /\d\.\d+\.log$/)).toBe('');
     await log.close();
-    expect([log.findDirt(9), disk.openFiles]).toEqual([null, 0]);
+    expect([log.compaction.findDirt(9), disk.openFiles]).toEqual([null, 0]);
   });
 
   it.each([
@@ -400,7 +404,7 @@ describe('a pass', () => {
     const { disk, log } = await nine();
     disk.failing = { kind, code: 'EIO' };
     await expect(compact(log)).rejects.toThrow('EIO');
-    expect([log.hasFailed, log.findDirt(9) === null]).toEqual([hasFailed, hasFailed]);
+    expect([log.hasFailed, log.compaction.findDirt(9) === null]).toEqual([hasFailed, hasFailed]);
   });
 
   it('takes no damaged header for the end of a segment', async () => {
@@ -410,7 +414,9 @@ describe('a pass', () => {
   });
 
   it('is never due in a topic that only deletes', async () => {
-    expect((await nine({ settings: { cleanupPolicy: 'delete' } })).log.findDirt(9)).toBeNull();
+    expect(
+      (await nine({ settings: { cleanupPolicy: 'delete' } })).log.compaction.findDirt(9),
+    ).toBeNull();
   });
 });
 

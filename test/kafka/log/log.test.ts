@@ -348,12 +348,12 @@ describe('a follower that is sent the batch of offsets 2 and 3', () => {
   it('takes nothing of a part, or of too new an epoch, and all of the epoch allowed', () => {
     const log = openLog(new MemoryDisk());
     log.truncateFullyAndStartAt(2);
-    log.takeChangedFrom();
+    log.move.takeChangedFrom();
     const nothing = { baseOffset: -1, lastOffset: -1, appendTimeMs: -1, duplicate: false };
     expect(log.appendAsFollower(sent().subarray(0, 70))).toEqual(nothing);
     expect(log.appendAsFollower(sent(), 0)).toEqual(nothing);
     expect(log.appendAsFollower(sent(), 1)).toEqual({ ...nothing, baseOffset: 2, lastOffset: 3 });
-    expect(log.takeChangedFrom()).toBe(Number.MAX_SAFE_INTEGER);
+    expect(log.move.takeChangedFrom()).toBe(Number.MAX_SAFE_INTEGER);
   });
 });
 

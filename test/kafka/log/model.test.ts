@@ -123,7 +123,7 @@ class Pair {
   async #compact(upTo: number, crashAfter: number | null): Promise<void> {
     const { model } = this;
     const highWatermark = model.at(upTo);
-    const dirt = this.#log.findDirt(highWatermark);
+    const dirt = this.#log.compaction.findDirt(highWatermark);
     if (dirt === null) return;
     let pieces = 0;
     let die = (): void => {};
@@ -136,7 +136,7 @@ class Pair {
       return new Promise(() => {});
     };
     const pace: Pace = { keyBytes: 1e6, pieceBytes: 200, pause };
-    const compacted = this.#log.compact(dirt, pace);
+    const compacted = this.#log.compaction.compact(dirt, pace);
     const result = await Promise.race([compacted, died]);
     if (result === undefined) {
       this.#crash();

@@ -262,9 +262,12 @@ describe('a log that is copied', () => {
     log.truncateTo(2);
     for (const value of 'xy') log.append(batchOf([value]), 3);
     log.truncateTo(3);
-    expect([log.takeChangedFrom(), log.takeChangedFrom()]).toEqual([2, Number.MAX_SAFE_INTEGER]);
+    expect([log.move.takeChangedFrom(), log.move.takeChangedFrom()]).toEqual([
+      2,
+      Number.MAX_SAFE_INTEGER,
+    ]);
     log.truncateFullyAndStartAt(9);
-    expect(log.takeChangedFrom()).toBe(1);
+    expect(log.move.takeChangedFrom()).toBe(1);
   });
 
   it('hands its start, settings and epochs to the copy that takes its place', async () => {
@@ -275,7 +278,7 @@ describe('a log that is copied', () => {
     log.updateSettings({ ...sized(), maxMessageBytes: 1 });
     disk.open(`${copy.directory}/future`, true).close();
     await copy.flush();
-    copy.replace(log, 'future', 'current');
+    copy.move.replace(log.move, 'future', 'current');
     expect(observations.slice(-2)).toMatchObject([
       { kind: 'log-opened', start: 1, end: 4, clean: true },
       { kind: 'settings-used', settings: { maxMessageBytes: 1 } },

@@ -14,7 +14,8 @@
  * members of the consumer protocol (KIP-848); 10: topic ids.
  */
 import type { Uuid } from '../../../base/ids.ts';
-import { commitOffsets, type PartitionCommit } from '../../group/offset-commit.ts';
+import type { PartitionCommit } from '../../group/committer.ts';
+import { commitOffsets } from '../../group/offset-commit.ts';
 import { offsetCommitApi } from '../../protocol/apis/08-offset-commit.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { RequestOf } from '../../protocol/schema.ts';

@@ -9,7 +9,9 @@
  * 3: generation and member; 4: TRANSACTION_ABORTABLE, before it INVALID_TXN_STATE; 5: the group is
  * added to the transaction where it is not in it (KIP-890).
  */
-import { commitOffsets, type PartitionCommit } from '../../group/offset-commit.ts';
+
+import type { PartitionCommit } from '../../group/committer.ts';
+import { commitOffsets } from '../../group/offset-commit.ts';
 import type { Shard } from '../../group/shard.ts';
 import { offsetsTopic } from '../../metadata/internal-topics.ts';
 import { txnOffsetCommitApi } from '../../protocol/apis/28-txn-offset-commit.ts';

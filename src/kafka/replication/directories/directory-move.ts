@@ -76,7 +76,7 @@ export class DirectoryMove {
   #copyPiece(): boolean {
     const { log } = this.#options.partition;
     const copy = this.log;
-    const changedFrom = log.takeChangedFrom();
+    const changedFrom = log.move.takeChangedFrom();
     if (changedFrom < copy.logEndOffset) {
       mark('move-begins-anew');
       copy.truncateTo(changedFrom);

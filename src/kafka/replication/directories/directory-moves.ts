@@ -8,10 +8,9 @@ import { logDirectoryName, type TopicSettings } from '../../config.ts';
 import { errorCode, KafkaError } from '../../protocol/errors.ts';
 import type { HostedPartitions } from '../hosted-partitions.ts';
 import type { Partition } from '../partition.ts';
-import type { PartitionIdentity } from '../partition-environment.ts';
 import { DirectoryMove, type DirectoryMoveOptions } from './directory-move.ts';
 import type { LogDirectories } from './log-directories.ts';
-import type { ReplicaStore } from './replica-store.ts';
+import type { PlacedReplica, ReplicaStore } from './replica-store.ts';
 
 export interface DirectoryMovesOptions {
   readonly host: Host;
@@ -27,12 +26,6 @@ export interface DirectoryMovesOptions {
   /** The controller is to take it for lost, and must hear of no other place meanwhile. */
   readonly isBeingHealed: (partition: Partition) => boolean;
   readonly onError: (error: unknown) => void;
-}
-
-/** Where a replica, or a copy of it, lies. */
-export interface PlacedReplica {
-  readonly identity: PartitionIdentity;
-  readonly store: ReplicaStore;
 }
 
 export class DirectoryMoves {

@@ -15,15 +15,13 @@ import { Log } from '../../log/log.ts';
 import type { LogRules } from '../../log/rules.ts';
 import type { Observe } from '../../observation.ts';
 import { KafkaError } from '../../protocol/errors.ts';
+import type { PartitionIdentity } from '../contract.ts';
 import {
   type CheckpointEntry,
   highWatermarkCheckpoint,
   OffsetCheckpoint,
   recoveryPointCheckpoint,
 } from '../maintenance/checkpoints.ts';
-import type { Partition } from '../partition.ts';
-import type { PartitionIdentity } from '../partition-environment.ts';
-import type { PlacedReplica } from './directory-moves.ts';
 import {
   doomedName,
   foreignNames,
@@ -247,7 +245,7 @@ export class ReplicaStore {
       stored,
       finish(former) {
         isServing = true;
-        stored.log.replace(former, unfinishedMetadataName, partitionMetadataName);
+        stored.log.move.replace(former.move, unfinishedMetadataName, partitionMetadataName);
       },
     };
   }
@@ -309,7 +307,7 @@ export class ReplicaStore {
   }
 
   /** Durable when it resolves; rejects with a DiskError. */
-  async writeHighWatermarks(partitions: Iterable<Partition>): Promise<void> {
+  async writeHighWatermarks(partitions: Iterable<Checkpointed>): Promise<void> {
     const entries = Array.from(
       partitions,
       ({ topicId, topic, index, log, lastingHighWatermark }) => {
@@ -330,7 +328,7 @@ export class ReplicaStore {
    * Durable when it resolves. No recovery point above the high watermark is written: a log may be
    * cut and grow again above it, and recovery must then look at what grew.
    */
-  writeRecoveryPoints(partitions: Iterable<Partition>): Promise<void> {
+  writeRecoveryPoints(partitions: Iterable<Checkpointed>): Promise<void> {
     return this.#recoveryPoints.write(
       Array.from(partitions, ({ topicId, topic, index, highWatermark, log }) => ({
         topicId,
@@ -485,4 +483,17 @@ export class ReplicaStore {
       if (disk.exists(path)) throw error;
     }
   }
+}
+
+/** Where a replica, or a copy of it, lies. */
+export interface PlacedReplica {
+  readonly identity: PartitionIdentity;
+  readonly store: ReplicaStore;
+}
+
+/** What the checkpoint files say about a partition. */
+interface Checkpointed extends PartitionIdentity {
+  readonly log: Log;
+  readonly highWatermark: Offset;
+  readonly lastingHighWatermark: Offset;
 }

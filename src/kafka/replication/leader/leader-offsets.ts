@@ -7,8 +7,8 @@ import type { ListOffsetsResponse } from '../../protocol/apis/02-list-offsets.ts
 import { listOffsetsApi } from '../../protocol/apis/02-list-offsets.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { Channel } from '../../rpc/contract.ts';
+import type { PartitionIdentity } from '../contract.ts';
 import { earliestTimestamp, latestTimestamp } from '../contract.ts';
-import type { PartitionIdentity } from '../partition-environment.ts';
 
 export interface LeaderOffsets {
   readonly start: Offset;

@@ -4,7 +4,6 @@
  * the event in which the replica takes its role; a listener does what takes time in later events.
  */
 import type { LeaderEpoch } from '../../../base/ids.ts';
-import type { Partition } from '../partition.ts';
 
 export interface LeadershipListener {
   /** This broker leads the partition in a new epoch; also where it led it in the one before. */
@@ -22,11 +21,17 @@ export class Leaderships {
     else listeners.push(listener);
   }
 
-  gained({ topic, index, leaderEpoch }: Partition): void {
+  gained({ topic, index, leaderEpoch }: Led): void {
     for (const one of this.#listeners.get(topic) ?? []) one.gained(index, leaderEpoch);
   }
 
-  lost({ topic, index }: Partition): void {
+  lost({ topic, index }: Led): void {
     for (const one of this.#listeners.get(topic) ?? []) one.lost(index);
   }
+}
+
+interface Led {
+  readonly topic: string;
+  readonly index: number;
+  readonly leaderEpoch: LeaderEpoch;
 }

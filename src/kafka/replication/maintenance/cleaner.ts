@@ -73,7 +73,7 @@ export class Cleaner {
     for (const partition of this.#options.partitions) {
       // Before the first metadata it may be a stray.
       if (partition.state === null || this.#leftAlone.has(partition)) continue;
-      const dirt = partition.log.findDirt(partition.highWatermark);
+      const dirt = partition.log.compaction.findDirt(partition.highWatermark);
       if (dirt === null || !dirt.isDue) continue;
       if (dirt.ratio > (chosen?.dirt.ratio ?? -1)) chosen = { partition, dirt };
     }
@@ -83,7 +83,7 @@ export class Cleaner {
   async #compact(partition: Partition, dirt: Dirt): Promise<boolean> {
     const { examine, host } = this.#options;
     try {
-      const { outcome } = await partition.log.compact(dirt, this.#pace);
+      const { outcome } = await partition.log.compaction.compact(dirt, this.#pace);
       return outcome === 'done';
     } catch (error) {
       const isUnread = error instanceof DiskError && error.doing === 'read';

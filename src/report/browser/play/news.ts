@@ -1,7 +1,7 @@
 /** What one should notice: leaders that move, replicas that fall behind, machines that go. */
 
 import { eventOf, type ObservedRecord } from '../../cluster/service.ts';
-import { memberName } from '../../story/group-life.ts';
+import { memberName } from '../../format.ts';
 import type { PageRecord } from '../record.ts';
 import { observedInWords } from '../service-events.ts';
 

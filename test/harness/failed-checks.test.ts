@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import { Channel } from '../../src/harness/check/channel.ts';
+import { Judge } from '../../src/harness/check/judge.ts';
+import { property, trial } from '../../src/index.ts';
+
+const own = property({ name: 'own', sentence: 'it is violated', say: () => 'violated' });
+const broken = (): never => {
+  throw new TypeError('a bug in the check');
+};
+const base = {
+  name: 'failed-check',
+  description: 'A custom check throws.',
+  workload: { producers: 1, consumers: 1, recordsPerSecond: 20 },
+  phases: { warmUpMs: 1_000, chaosMs: 500, calmMs: 0 },
+};
+
+describe('a check that throws', () => {
+  it('is disabled, and the checks before and after it see every event', () => {
+    const events = new Channel<{ tick: number }>();
+    const judge = new Judge(events);
+    const seen: string[] = [];
+    for (const name of ['a', 'b', 'c']) {
+      const see = (what: unknown): void => {
+        seen.push(`${name}${what}`);
+        if (name === 'b') broken();
+      };
+      judge.add({
+        name,
+        properties: [{ name: `of-${name}` }],
+        on: { tick: see },
+        finish: () => see('.'),
+      });
+    }
+    for (const tick of [1, 2]) events.emit('tick', tick);
+    judge.finish();
+    expect(seen.join(' ')).toBe('a1 b1 c1 a2 c2 a. c.');
+    expect(judge.failedChecks).toEqual([
+      { check: 'b', properties: ['of-b'], error: 'TypeError: a bug in the check' },
+    ]);
+  });
+
+  it('makes the trial inconclusive, and does not change the run', async () => {
+    const checks = { properties: [own], invariants: [() => ({ onResponse: { Produce: broken } })] };
+    const { result, thrown } = await trial({ ...base, checks });
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      reason:
+        'the check checks.invariants.0 threw, so own could not be checked: TypeError: a bug in the check',
+      digest: (await trial(base)).result.digest,
+    });
+    expect(thrown!.stack).toContain('failed-checks.test.ts');
+  });
+
+  it('hides no violation of another check, whose subject is a typed field', async () => {
+    const violates = ({ endUs: atUs }, report) => {
+      const about = { partition: 'orders-0', offset: 7, group: 3 };
+      report(own, { about, atUs, partition: null, evidence: [{ is: 'text', text: 'proof' }] });
+    };
+    const { result } = await trial({
+      ...base,
+      checks: { properties: [own], checkers: [broken, violates] },
+    });
+    expect(result).toMatchObject({
+      verdict: 'fail',
+      failedChecks: [{ check: 'checks.checkers.0' }],
+    });
+    expect(result.violations.map(({ subject }) => subject)).toEqual([
+      { partition: 'orders-0', offset: 7 },
+    ]);
+  });
+});
