@@ -108,6 +108,18 @@ describe('tidiness', () => {
     ).toEqual([]);
   });
 
+  it('each check opens with what it verifies and what it does not', () => {
+    const checks = sources.filter(
+      (file) =>
+        /^src\/kafka-suite\/checks\/\w+\/[\w-]+\.ts$/.test(file) && /\breport\(/.test(read(file)),
+    );
+    expect(checks.length).toBeGreaterThan(40);
+    const opening = (file: string) => read(file).split('*/')[0]!.replaceAll('\n *', '');
+    expect(
+      checks.filter((file) => !/^\/\*\* Verifies .* does not verify /.test(opening(file))),
+    ).toEqual([]);
+  });
+
   it('docs holds no code and no plans', () => {
     const names = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' });
     expect(names.filter((name) => /\.([cm]?[jt]s|json)$/.test(name))).toEqual([

@@ -10,11 +10,16 @@ export default scenario({
   faults: {
     // A trigger on one of the register's own events.
     script: [
-      { kind: 'split', target: 'trigger node', when: { event: 'stored', nth: 5 }, durationMs: 900 },
+      {
+        kind: 'isolate',
+        target: 'trigger node',
+        when: { event: 'stored', nth: 5 },
+        durationMs: 900,
+      },
     ],
     random: {
       everyMs: 2_000,
-      kinds: ['crash', 'power-loss', 'pause', 'isolate', 'split', 'bridge'],
+      kinds: ['crash', 'power-loss', 'pause', 'isolate', 'one-way-partition'],
       targets: ['n1', 'n2', 'n3', 'all nodes'],
       durationMs: [100, 2_000],
     },

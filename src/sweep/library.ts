@@ -1,6 +1,6 @@
 /**
- * The library: trials, sweeps, hunts, shrinks and explanations in this process, one trial at a time.
- * The commands run the same code on worker processes, which they can kill.
+ * The library: trials, sweeps, hunts, shrinks and explanations in this process, one trial at a
+ * time. The commands run the same code on worker processes, which they can kill.
  */
 
 import type { SystemScenarioInput } from '../harness/custom/schemas.ts';

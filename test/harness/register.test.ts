@@ -17,7 +17,7 @@ describe('a system without Kafka', () => {
     const effective = results.flatMap(({ faults }) =>
       faults.filter(({ tookEffect }) => tookEffect),
     );
-    expect(effective.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['split', 'crash']));
+    expect(effective.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['isolate', 'crash']));
   });
 
   it('has its bug found, shrunk to one fault, and explained', async () => {

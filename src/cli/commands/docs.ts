@@ -10,7 +10,7 @@ const ending = '.md';
 
 /** The page that now has the content of each page of earlier versions. */
 export const formerPages: ReadonlyMap<string, string> = new Map([
-  ['architecture', 'internals'],
+  ['internals', 'architecture'],
   ['configs', 'reference/settings'],
   ['differences', 'reference/kafka-differences'],
   ['foreign-code', 'node-runtime'],

@@ -59,7 +59,7 @@ export interface SystemInstance<Facts extends EventFacts> {
   whyUnsafe?(fault: BaseFault, machines: readonly string[]): string | null;
   /** The machines that have one of the `roles` now. */
   whoIs?(role: string): readonly string[];
-  /** Writes attempted, writes acknowledged, and reads. Without an acknowledgement there is no pass. */
+  /** Writes attempted, writes acknowledged, and reads. A pass needs an acknowledgement. */
   operations(): BaseResult['operations'];
 }
 

@@ -74,41 +74,12 @@ const kinds = [
   alterGroup,
 ] as const;
 
-export const activitySchema = z.discriminatedUnion('kind', [
-  createTopic.schema,
-  deleteTopic.schema,
-  recreateTopic.schema,
-  addPartitions.schema,
-  alterTopic.schema,
-  alterBroker.schema,
-  setTransactionVersion.schema,
-  deleteRecords.schema,
-  moveLeaders.schema,
-  movePartition.schema,
-  changeDirectory.schema,
-  handOver.schema,
-  readMetadata.schema,
-  seek.schema,
-  pauseReading.schema,
-  startLate.schema,
-  rest.schema,
-  lookUp.schema,
-  watchLag.schema,
-  commitAlone.schema,
-  vanish.schema,
-  silence.schema,
-  burst.schema,
-  largeRecords.schema,
-  newProducer.schema,
-  leaveGroup.schema,
-  joinLate.schema,
-  resubscribe.schema,
-  stallProcessing.schema,
-  resetOffsets.schema,
-  deleteOffsets.schema,
-  deleteGroup.schema,
-  alterGroup.schema,
-]);
+type Schema = (typeof kinds)[number]['schema'];
+
+export const activitySchema = z.discriminatedUnion(
+  'kind',
+  kinds.map(({ schema }) => schema) as [Schema, ...Schema[]],
+);
 
 export type Activity = z.output<typeof activitySchema>;
 export type ActivityInput = z.input<typeof activitySchema>;

@@ -1,6 +1,6 @@
 /**
  * Evidence as data: references to operations, observations and logs, with their numbers and virtual
- * times. Words are made of it by whoever shows it (`trial/words.ts`).
+ * times. Words are made of it by whoever shows it (`report/text`).
  */
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';

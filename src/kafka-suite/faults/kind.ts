@@ -1,4 +1,4 @@
-/** Fault kinds in Kafka trials: they can act on requests, and the fault budget knows more of them. */
+/** Fault kinds in Kafka trials: they can act on requests, and have traits for the budget. */
 import * as z from 'zod';
 import type { BaseFault } from '../../harness/faults/fields.ts';
 import type { Kind, KindInput, SchemaOf } from '../../harness/faults/kind.ts';

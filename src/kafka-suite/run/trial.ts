@@ -19,8 +19,8 @@ export interface TrialOutcome extends BaseOutcome {
 }
 
 /**
- * Throws InvalidInputError for a plan that does not fit. An exception of a node or client violates a
- * property; any other is thrown.
+ * Throws InvalidInputError for a plan that does not fit. An exception of a node or client violates
+ * a property; any other is thrown.
  */
 export async function runTrial(
   scenario: Scenario,

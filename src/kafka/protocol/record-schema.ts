@@ -24,8 +24,6 @@ export interface RecordSchema<Out = unknown, In = unknown> {
 }
 
 export type RecordOf<R extends RecordSchema> = NonNullable<R['message']['__types']>['out'];
-export type RecordInput<R extends RecordSchema> = NonNullable<R['message']['__types']>['in'];
-
 export interface RecordDefinition<F extends Fields> {
   readonly key: number;
   readonly name: string;

@@ -1,8 +1,7 @@
 /**
- * `admin-durable`: at the end each broker tells of the cluster what acknowledged administrative
- * operations made of it. One whose outcome is unknown may have happened or not, and may happen
- * late; so may one more time what an attempt without an answer asked for. `metadata-made-up`: no
- * broker ever tells of a topic, a number of partitions or a value that nobody asked for.
+ * Verifies that brokers end up describing what acknowledged admin operations made of the cluster,
+ * and never something that nobody requested. It does not verify whether or when an operation with
+ * an unknown outcome took effect.
  */
 import { atRisk } from '../../../base/mark.ts';
 import type { BrokerView, Operation, TopicView } from '../../history/operations.ts';

@@ -1,4 +1,7 @@
-/** An operator looks whether brokers tell of the cluster as it is. */
+/**
+ * Verifies in the final audit that the admin APIs describe the cluster as it is. It does not verify
+ * responses during faults.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
 import { brokersOf } from '../../run/clients.ts';

@@ -1,8 +1,7 @@
 /**
- * `time-look-up`: the offset found for a time is that of a record not older, and no record that was
- * acknowledged before the question, by all in sync, lies before it and is not older either. A
- * former leader that does not know that it is none has nothing of what its successors acknowledged.
- * Topics that were ever deleted are left out: a question names its topic by name.
+ * Verifies that a lookup by time returns a record that is not older, and skips no such record that
+ * was committed before the request. It does not verify deleted topics, or records that a deposed
+ * leader cannot have.
  */
 import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

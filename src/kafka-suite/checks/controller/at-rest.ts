@@ -1,3 +1,7 @@
+/**
+ * Verifies at the end that each running node's files, metadata and settings match what was
+ * committed. It does not verify nodes that are down.
+ */
 import type { NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { NodeConfig } from '../../../kafka/config.ts';

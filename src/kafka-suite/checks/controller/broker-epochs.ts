@@ -1,3 +1,7 @@
+/**
+ * Verifies that a broker's previous process cannot bring it into an ISR (KIP-903). It does not
+ * verify what the replica's log holds.
+ */
 import type { BrokerEpoch, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { alterPartitionApi } from '../../../kafka/protocol/apis/56-alter-partition.ts';

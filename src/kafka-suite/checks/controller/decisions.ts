@@ -1,3 +1,8 @@
+/**
+ * Verifies that the controller fences a broker when its session expires and not before, and
+ * responds only after its decisions are committed. It does not verify session times more exactly
+ * than a drifting clock allows.
+ */
 import {
   type LeaderEpoch,
   type Micros,

@@ -1,3 +1,7 @@
+/**
+ * Verifies that a consumer gets the key, value and headers that were sent. It does not verify
+ * timestamps.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import type { Checker } from '../contract.ts';
 import { readEvidence, sendEvidence } from '../evidence.ts';

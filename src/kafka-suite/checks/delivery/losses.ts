@@ -1,3 +1,7 @@
+/**
+ * Verifies that acknowledged values are read, and failed ones are not. It does not verify sends
+ * with an unknown outcome.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import type { Send } from '../../history/history.ts';
 import { areNamesakes } from '../../model/incarnations.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies that each offset has one value and each value one offset. It does not verify their
+ * order, which `order.ts` does.
+ */
 import { atRisk, isCounted } from '../../../base/mark.ts';
 import type { Send } from '../../history/history.ts';
 import { areNamesakes, isSuccessor } from '../../model/incarnations.ts';

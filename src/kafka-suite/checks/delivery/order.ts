@@ -1,3 +1,7 @@
+/**
+ * Verifies that a producer's records are in the log in the order in which it sent them. It does not
+ * verify order across producers or partitions.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import type { Send } from '../../history/history.ts';
 import type { Case, Checker, Report } from '../contract.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies that a consumer's offsets increase within a session, and skip no record that anybody
+ * read. It does not verify where a new session starts.
+ */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Poll } from '../../history/history.ts';

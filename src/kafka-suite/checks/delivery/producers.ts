@@ -1,3 +1,7 @@
+/**
+ * Verifies that idempotent producers number their records without gaps, and that producer ids are
+ * unique. It does not verify that brokers deduplicate, which `offsets.ts` does.
+ */
 import type { ProducerEpoch, ProducerId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';

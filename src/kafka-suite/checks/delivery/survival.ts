@@ -1,3 +1,7 @@
+/**
+ * Verifies that some running replica holds each acknowledged record at the end. It does not verify
+ * that consumers can read it, which `losses.ts` does.
+ */
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { History, Send } from '../../history/history.ts';

@@ -1,4 +1,7 @@
 /**
+ * Verifies the assignments and epochs in a group's log. It does not verify what members believe
+ * they own, which `ownership.ts` does.
+ *
  * `legal-assignment`, `balanced`, `sticky`: what a leader shares out in a generation, and what a
  * broker sets as targets. `member-epoch-monotonic`: in the order of the log generations and epochs
  * never fall, as long as the group or the member is there. `exclusive-ownership`, as the log has

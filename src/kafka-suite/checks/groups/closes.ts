@@ -1,4 +1,7 @@
-/** `close-returns`: a consumer's close is back within the time that it promises, whatever happens. */
+/**
+ * Verifies that a consumer's `close` returns within its timeout. It does not verify a process that
+ * was paused or had a slow clock.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs } from '../../../base/time.ts';
 import type { Checker } from '../contract.ts';

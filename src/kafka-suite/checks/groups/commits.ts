@@ -1,13 +1,7 @@
 /**
- * `committed-offset-durable`, as clients see it: an acknowledged commit was replicated when it was
- * acknowledged, and who begins to read, or watches, is told what was in force at some moment
- * since it asked.
- * `no-reprocessing-past-commit`: it begins exactly there, and is handed the next record first.
- * `no-commit-past-read`: a member commits no offset behind a record that it was not handed since it
- * began to read.
- *
- * Of topics that were deleted nothing is said: a name may mean the next one. Nor of what a former
- * coordinator may have told, which answers from memory while it does not know that it is none.
+ * Verifies that an acknowledged commit is replicated, that a member starts exactly at a committed
+ * offset, and that it commits nothing beyond what it was delivered. It does not verify deleted
+ * topics, or responses that a deposed coordinator may have sent from memory.
  */
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

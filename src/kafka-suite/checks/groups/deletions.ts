@@ -1,6 +1,6 @@
 /**
- * `deleted-group-gone`: when the deletion of a group is acknowledged, no offset is in force that was
- * committed before it was asked for. A former coordinator may say that there is no such group.
+ * Verifies that no earlier offset remains once the deletion of a group is acknowledged. It does not
+ * verify responses of a deposed coordinator.
  */
 import { atRisk } from '../../../base/mark.ts';
 import type { Checker } from '../contract.ts';

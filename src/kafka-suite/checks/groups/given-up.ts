@@ -1,8 +1,6 @@
 /**
- * `gives-up-committed`: a member that commits by itself (`enable.auto.commit`) and gives up a
- * partition in good order has committed all that its application was handed of it, so that the next
- * owner repeats nothing. Where its last commit went wrong, or nobody knows what came of it, it is
- * excused.
+ * Verifies that a member with auto-commit has committed all it was delivered when it gives up a
+ * partition. It does not verify a member whose last commit failed or has an unknown outcome.
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

@@ -1,4 +1,7 @@
-/** Waits for groups to come to rest, once the cluster is whole again. */
+/**
+ * Verifies that groups finish rebalancing once the cluster is healthy. It does not verify that they
+ * then consume.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
 import { groupsOf } from '../../config/group.ts';

@@ -1,7 +1,7 @@
 /**
- * `committed-offset-durable`, of who commits without being a member: what was acknowledged is
- * replicated, and what was aborted replaces nothing. An offset of a transaction may give way to one
- * that was committed while that was open.
+ * Verifies that an acknowledged commit from outside the group is replicated, and that an aborted
+ * one replaces nothing. It does not verify the order of a transactional commit and one made while
+ * that transaction was open.
  */
 import type { Offset } from '../../../base/ids.ts';
 import type { Operation } from '../../history/operations.ts';

@@ -1,4 +1,7 @@
 /**
+ * Verifies committed offsets as coordinators store, load and expire them. It does not verify what
+ * clients are told, which `commits.ts` does.
+ *
  * `committed-offset-durable`: a coordinator that loads finds, for each partition of a group, the
  * record that was committed last, or a later one. `offset-expires-due`: what expires was due, by
  * the coordinator's own clock. `no-stale-commit`: an accepted commit is not signed as of an earlier

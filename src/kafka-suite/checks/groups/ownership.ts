@@ -1,4 +1,7 @@
 /**
+ * Verifies that a partition has one owner, and that an evicted member stops delivering records. It
+ * does not verify that an eviction was justified.
+ *
  * `exclusive-ownership`: when a member is told that it owns a partition, no other believes so that
  * has been a member of the group ever since it was told.
  *

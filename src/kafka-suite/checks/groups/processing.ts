@@ -1,3 +1,7 @@
+/**
+ * Verifies that a group processes each record at least once or at most once, depending on when it
+ * commits. It does not verify recreated topics.
+ */
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { readsFromStart } from '../../config/guarantees.ts';

@@ -1,6 +1,6 @@
 /**
- * What a coordinator goes by is what its log has. `answers-what-is-kept`: it takes no record for
- * replicated that is not. `loaded-as-written`: its successor reads in each record what it wrote.
+ * Verifies that a group coordinator acts only on replicated records, and that its successor loads
+ * each record as it was written. It does not verify whether the records' decisions are right.
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

@@ -1,4 +1,7 @@
-/** What members and their coordinators say to each other, against what the groups' logs have. */
+/**
+ * Verifies that JoinGroup, SyncGroup and heartbeat messages agree with the group's log. It does not
+ * verify how long a response takes.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import { decodeSubscription } from '../../../kafka/client/group/consumer-protocol.ts';
 import type { joinGroupApi } from '../../../kafka/protocol/apis/11-join-group.ts';

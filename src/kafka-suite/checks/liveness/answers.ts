@@ -1,3 +1,6 @@
+/**
+ * Verifies that every send has completed when the trial ends. It does not verify that it succeeded.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import type { Checker } from '../contract.ts';

@@ -1,6 +1,6 @@
 /**
- * `serves-when-calm`: once the cluster has healed every send succeeds, and every transaction ends as
- * its application wants it, also of a client that had much to learn anew.
+ * Verifies that sends and transactions succeed once the cluster has healed. It does not verify
+ * those that began earlier, or that their own record or application makes fail.
  */
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

@@ -1,4 +1,7 @@
-/** Waits until the cluster has done what it does of its own accord, as long as that may take. */
+/**
+ * Verifies that background tasks such as retention and preferred leader election complete. It does
+ * not verify that they do no harm.
+ */
 import type { NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../../base/time.ts';

@@ -1,6 +1,6 @@
 /**
- * Between healing and calm: machines of a whole cluster die and stay down, as many as its
- * configuration spares. It must go on serving without them.
+ * Verifies that sends succeed while as many machines are down as the configuration tolerates. It
+ * runs between healing and the calm phase. It does not verify consumers.
  */
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

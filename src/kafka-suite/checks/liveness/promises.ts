@@ -1,3 +1,7 @@
+/**
+ * Verifies the latency and availability bounds in a scenario's `promises`. It does not verify any
+ * bound that the scenario does not state.
+ */
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies the median latency of sends once the cluster has healed. It does not verify tail
+ * latency.
+ */
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';

@@ -1,6 +1,6 @@
 /**
  * Verifies that every partition has a running leader soon after healing, and reports audits that
- * the cluster does not answer. The harness checks that the cluster becomes healthy.
+ * the cluster does not answer. It does not verify health, which the harness does.
  */
 
 import { atRisk } from '../../../base/mark.ts';

@@ -1,7 +1,6 @@
 /**
- * `quiet-at-rest`: who waits for something new asks as often as it is to wait, and who was refused
- * waits before it asks again. A process that does neither does its work all the same, and costs
- * everybody their time.
+ * Verifies that no process floods an idle cluster with requests. It does not verify third-party
+ * clients, or consumers once a topic has been deleted.
  */
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';

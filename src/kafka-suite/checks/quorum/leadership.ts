@@ -1,3 +1,7 @@
+/**
+ * Verifies that an election needs a majority of pre-votes, and that a leader without a majority
+ * resigns. It does not verify how long an election takes.
+ */
 import { type LeaderEpoch, type Micros, type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';

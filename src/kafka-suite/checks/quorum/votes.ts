@@ -1,3 +1,7 @@
+/**
+ * Verifies that votes are durable, come only from voters, and go only to logs that are at least as
+ * long. It does not verify that a voter votes once, which `replication/leaders.ts` does.
+ */
 import { type LeaderEpoch, type Micros, type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { voteApi } from '../../../kafka/protocol/apis/52-vote.ts';

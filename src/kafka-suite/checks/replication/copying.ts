@@ -1,3 +1,9 @@
+/**
+ * Verifies that a follower appends what its leader has at that offset, after the same batch, and
+ * truncates nothing that its leader has. By induction, two logs with one batch in common then agree
+ * on all earlier ones. It does not verify against a leader that has lost or deleted records in its
+ * epoch.
+ */
 import { type NodeId, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';

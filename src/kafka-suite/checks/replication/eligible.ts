@@ -1,3 +1,7 @@
+/**
+ * Verifies that fenced, stopping and uncleanly restarted brokers are kept out of the ISR and of
+ * elections. It does not verify what their logs hold, which `isr.ts` does.
+ */
 import type { NodeId, Offset, Uuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Lives } from '../../model/lives.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies that every replica that can be elected cleanly holds all committed records, also during
+ * a reassignment. It does not verify that a lagging replica leaves the ISR.
+ */
 import type { NodeId } from '../../../base/ids.ts';
 import { atRisk, isCounted } from '../../../base/mark.ts';
 import type { Lives } from '../../model/lives.ts';

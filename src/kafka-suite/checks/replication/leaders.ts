@@ -1,3 +1,7 @@
+/**
+ * Verifies that each epoch has one leader, that a voter votes once in it, and that epochs never
+ * decrease. It does not verify that a leader exists.
+ */
 import type { LeaderEpoch, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Seen, SeenOf } from '../../model/seen.ts';

@@ -1,3 +1,8 @@
+/**
+ * Verifies that replicas agree below the high watermark, that enough of them hold it, and that no
+ * new leader or truncation loses it. Each batch of each replica is examined once. It does not
+ * verify uncommitted records, or a replica that has lost writes and not yet caught up.
+ */
 import { type LeaderEpoch, type NodeId, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk, isCounted } from '../../../base/mark.ts';
 import { type Guarantees, topicGuarantees } from '../../config/guarantees.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies Produce, Fetch and ListOffsets responses against leader epochs, the high watermark and
+ * open transactions. It does not verify how soon a waiting request is answered.
+ */
 import {
   type LeaderEpoch,
   type Micros,

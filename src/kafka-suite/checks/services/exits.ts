@@ -1,6 +1,6 @@
 /**
- * Records how the processes of third-party code end, and verifies that none is stopped for a busy
- * loop. Other exits are judged in `runs.ts`.
+ * Verifies that no process of third-party code is stopped for a busy loop, and records how each
+ * ends. It does not verify other exits, which `runs.ts` does.
  */
 
 import { atRisk } from '../../../base/mark.ts';

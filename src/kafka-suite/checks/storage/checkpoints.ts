@@ -1,3 +1,6 @@
+/**
+ * Verifies that high watermark checkpoints are written on time. It does not verify their contents.
+ */
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies that compaction removes exactly what it may, by reading the files before and after. It
+ * does not verify a damaged replica.
+ */
 import type { Offset, ProducerId, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import * as batch from '../../../kafka/records/batch.ts';

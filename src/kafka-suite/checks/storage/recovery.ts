@@ -1,3 +1,7 @@
+/**
+ * Verifies a replica's files and state after a restart or truncation, by reading its disk. It does
+ * not verify a disk that has corrupted its data, or a deleted topic.
+ */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies that a replica deletes only committed records that retention or a client allows it to.
+ * It does not verify that it deletes them on time, which `liveness/keeps-house.ts` does.
+ */
 import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';

@@ -1,3 +1,7 @@
+/**
+ * Verifies that what a replica counts as synced is durable. It does not verify what survives a
+ * power loss, which `recovery.ts` does.
+ */
 import type { LeaderEpoch, NodeId, Offset } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

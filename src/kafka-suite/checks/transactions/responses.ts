@@ -1,4 +1,7 @@
-/** What nodes say of transactions that are open or ending, against what their logs have. */
+/**
+ * Verifies that markers and stable offsets agree with the coordinator's log. It does not verify
+ * what consumers read, which `transactions.ts` does.
+ */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';

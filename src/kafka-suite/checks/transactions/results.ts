@@ -1,6 +1,6 @@
 /**
- * `exactly-once`: of a group that writes a result for each record that it reads, each record below
- * what it has committed has one result that counts, and none has two.
+ * Verifies that each record below a group's committed offset has exactly one committed result. It
+ * does not verify effects outside Kafka.
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

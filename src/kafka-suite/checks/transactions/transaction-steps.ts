@@ -1,3 +1,7 @@
+/**
+ * Verifies the state transitions of each transactional id. It does not verify that a transaction
+ * ends on time.
+ */
 import { atRisk } from '../../../base/mark.ts';
 import type { TransactionObservation } from '../../../kafka/observation.ts';
 import type { SeenOf } from '../../model/seen.ts';

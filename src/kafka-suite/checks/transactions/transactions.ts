@@ -1,8 +1,7 @@
 /**
- * Transactions as readers saw them. `aborted-read` and `precommitted-read`: a value that does not
- * count, or not yet. `torn-transaction`: of one transaction some count and others do not.
- * `write-cycle`: records of a later transaction stand before those of an earlier one; two that were
- * open at once may interleave, as Kafka has it.
+ * Verifies that consumers read no aborted or uncommitted value, that a transaction is atomic, and
+ * that a later transaction does not precede an earlier one. It does not verify the order of
+ * concurrent transactions, which Kafka may interleave, or records that were deleted.
  */
 import { atRisk } from '../../../base/mark.ts';
 import type { Send } from '../../history/history.ts';

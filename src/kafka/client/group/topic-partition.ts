@@ -36,10 +36,6 @@ export function comparePartitions(a: TopicPartition, b: TopicPartition): number 
   return a.partition - b.partition;
 }
 
-export function sortedPartitions(partitions: Iterable<TopicPartition>): TopicPartition[] {
-  return [...partitions].sort(comparePartitions);
-}
-
 /** Those of `partitions` that are among `others`. */
 export function within(
   partitions: readonly TopicPartition[],

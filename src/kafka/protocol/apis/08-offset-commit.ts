@@ -8,7 +8,7 @@
  * - 9: member epochs of the consumer protocol (KIP-848)
  * - 10: topic ids in place of names
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { ResponseOf } from '../schema.ts';
 import { arrayOfStructs, defineApi, int16, int32, int64, string, uuid } from '../schema.ts';
 
 export const offsetCommitApi = defineApi({
@@ -43,5 +43,4 @@ export const offsetCommitApi = defineApi({
   },
 });
 
-export type OffsetCommitRequest = RequestOf<typeof offsetCommitApi>;
 export type OffsetCommitResponse = ResponseOf<typeof offsetCommitApi>;

@@ -9,7 +9,7 @@
  * - 9: member id and epoch (KIP-848)
  * - 10: topic ids in place of names
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { ResponseOf } from '../schema.ts';
 import {
   arrayOf,
   arrayOfStructs,
@@ -88,5 +88,4 @@ export const offsetFetchApi = defineApi({
   },
 });
 
-export type OffsetFetchRequest = RequestOf<typeof offsetFetchApi>;
 export type OffsetFetchResponse = ResponseOf<typeof offsetFetchApi>;

@@ -7,7 +7,7 @@
  * - 5: TRANSACTION_ABORTABLE
  * - 6: share groups
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int8, int16, int32, string } from '../schema.ts';
 
 export const findCoordinatorApi = defineApi({
@@ -41,5 +41,4 @@ export const findCoordinatorApi = defineApi({
   },
 });
 
-export type FindCoordinatorRequest = RequestOf<typeof findCoordinatorApi>;
 export type FindCoordinatorResponse = ResponseOf<typeof findCoordinatorApi>;

@@ -4,7 +4,7 @@
  * - 3: static members (KIP-345)
  * - 4: flexible
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { RequestOf } from '../schema.ts';
 import { defineApi, int16, int32, string } from '../schema.ts';
 
 export const heartbeatApi = defineApi({
@@ -25,4 +25,3 @@ export const heartbeatApi = defineApi({
 });
 
 export type HeartbeatRequest = RequestOf<typeof heartbeatApi>;
-export type HeartbeatResponse = ResponseOf<typeof heartbeatApi>;

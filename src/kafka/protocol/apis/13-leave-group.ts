@@ -1,12 +1,3 @@
-/**
- * LeaveGroup: members of a classic group go at once, without waiting for their sessions to end.
- * Versions 0–5.
- * - 1: throttle time
- * - 3: several members, also by instance id alone (KIP-345)
- * - 4: flexible
- * - 5: a reason (KIP-800)
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOfStructs, defineApi, int16, int32, string } from '../schema.ts';
 
 export const leaveGroupApi = defineApi({
@@ -39,6 +30,3 @@ export const leaveGroupApi = defineApi({
     ),
   },
 });
-
-export type LeaveGroupRequest = RequestOf<typeof leaveGroupApi>;
-export type LeaveGroupResponse = ResponseOf<typeof leaveGroupApi>;

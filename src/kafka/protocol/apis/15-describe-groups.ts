@@ -6,7 +6,7 @@
  * - 5: flexible
  * - 6: error message, GROUP_ID_NOT_FOUND for what was Dead before (KIP-1043)
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { ResponseOf } from '../schema.ts';
 import {
   arrayOf,
   arrayOfStructs,
@@ -49,5 +49,4 @@ export const describeGroupsApi = defineApi({
   },
 });
 
-export type DescribeGroupsRequest = RequestOf<typeof describeGroupsApi>;
 export type DescribeGroupsResponse = ResponseOf<typeof describeGroupsApi>;

@@ -1,11 +1,3 @@
-/**
- * ListGroups: the groups that this broker coordinates. Versions 0–5.
- * - 1: throttle time
- * - 3: flexible
- * - 4: by state (KIP-518)
- * - 5: by type (KIP-848)
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int16, int32, string } from '../schema.ts';
 
 export const listGroupsApi = defineApi({
@@ -28,6 +20,3 @@ export const listGroupsApi = defineApi({
     }),
   },
 });
-
-export type ListGroupsRequest = RequestOf<typeof listGroupsApi>;
-export type ListGroupsResponse = ResponseOf<typeof listGroupsApi>;

@@ -6,7 +6,7 @@
  * The header of the answer is never flexible, and a request of an unknown version is answered in
  * version 0 with UNSUPPORTED_VERSION, so that the client can find a common one.
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { ResponseOf } from '../schema.ts';
 import { arrayOfStructs, bool, defineApi, int16, int32, int64, string } from '../schema.ts';
 
 export const apiVersionsApi = defineApi({
@@ -43,5 +43,4 @@ export const apiVersionsApi = defineApi({
   },
 });
 
-export type ApiVersionsRequest = RequestOf<typeof apiVersionsApi>;
 export type ApiVersionsResponse = ResponseOf<typeof apiVersionsApi>;

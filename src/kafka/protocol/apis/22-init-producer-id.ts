@@ -6,7 +6,7 @@
  * - 4: PRODUCER_FENCED
  * - 5: TRANSACTION_ABORTABLE
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { RequestOf } from '../schema.ts';
 import { defineApi, int16, int32, int64, string } from '../schema.ts';
 
 export const initProducerIdApi = defineApi({
@@ -29,4 +29,3 @@ export const initProducerIdApi = defineApi({
 });
 
 export type InitProducerIdRequest = RequestOf<typeof initProducerIdApi>;
-export type InitProducerIdResponse = ResponseOf<typeof initProducerIdApi>;

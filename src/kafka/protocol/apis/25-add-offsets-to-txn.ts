@@ -1,10 +1,3 @@
-/**
- * AddOffsetsToTxn: the offsets of a group become part of a producer's transaction. Versions 0–4.
- * - 2: PRODUCER_FENCED
- * - 3: flexible
- * - 4: TRANSACTION_ABORTABLE
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { defineApi, int16, int32, int64, string } from '../schema.ts';
 
 export const addOffsetsToTxnApi = defineApi({
@@ -20,6 +13,3 @@ export const addOffsetsToTxnApi = defineApi({
   },
   response: { throttleTimeMs: int32({ default: 0 }), errorCode: int16() },
 });
-
-export type AddOffsetsToTxnRequest = RequestOf<typeof addOffsetsToTxnApi>;
-export type AddOffsetsToTxnResponse = ResponseOf<typeof addOffsetsToTxnApi>;

@@ -5,7 +5,7 @@
  * - 4: TRANSACTION_ABORTABLE
  * - 5: adds the group to the transaction by itself (KIP-890)
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { ResponseOf } from '../schema.ts';
 import { arrayOfStructs, defineApi, int16, int32, int64, string } from '../schema.ts';
 
 export const txnOffsetCommitApi = defineApi({
@@ -40,5 +40,4 @@ export const txnOffsetCommitApi = defineApi({
   },
 });
 
-export type TxnOffsetCommitRequest = RequestOf<typeof txnOffsetCommitApi>;
 export type TxnOffsetCommitResponse = ResponseOf<typeof txnOffsetCommitApi>;

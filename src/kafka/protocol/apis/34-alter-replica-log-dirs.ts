@@ -1,8 +1,3 @@
-/**
- * AlterReplicaLogDirs: a broker moves replicas to another of its log directories (KIP-113).
- * Versions 1–2, flexible from 2.
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int16, int32, string } from '../schema.ts';
 
 export const alterReplicaLogDirsApi = defineApi({
@@ -24,6 +19,3 @@ export const alterReplicaLogDirsApi = defineApi({
     }),
   },
 });
-
-export type AlterReplicaLogDirsRequest = RequestOf<typeof alterReplicaLogDirsApi>;
-export type AlterReplicaLogDirsResponse = ResponseOf<typeof alterReplicaLogDirsApi>;

@@ -1,11 +1,3 @@
-/**
- * DescribeLogDirs: how large each replica on a broker is, by the directory that holds it. Versions
- * 1–4.
- * - 2: flexible
- * - 3: one code for the whole
- * - 4: how large the directory's volume is, and what is left of it (KIP-827)
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import {
   arrayOf,
   arrayOfStructs,
@@ -48,6 +40,3 @@ export const describeLogDirsApi = defineApi({
     }),
   },
 });
-
-export type DescribeLogDirsRequest = RequestOf<typeof describeLogDirsApi>;
-export type DescribeLogDirsResponse = ResponseOf<typeof describeLogDirsApi>;

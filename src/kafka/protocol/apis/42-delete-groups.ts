@@ -1,8 +1,3 @@
-/**
- * DeleteGroups: removes empty groups with their offsets. Versions 0–2.
- * - 2: flexible
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int16, int32, string } from '../schema.ts';
 
 export const deleteGroupsApi = defineApi({
@@ -18,6 +13,3 @@ export const deleteGroupsApi = defineApi({
     results: arrayOfStructs({ groupId: string(), errorCode: int16() }),
   },
 });
-
-export type DeleteGroupsRequest = RequestOf<typeof deleteGroupsApi>;
-export type DeleteGroupsResponse = ResponseOf<typeof deleteGroupsApi>;

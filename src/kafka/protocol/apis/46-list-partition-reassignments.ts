@@ -2,7 +2,7 @@
  * ListPartitionReassignments: which partitions are changing their replicas (KIP-455). Version 0,
  * flexible.
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { RequestOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int16, int32, string } from '../schema.ts';
 
 export const listPartitionReassignmentsApi = defineApi({
@@ -35,4 +35,3 @@ export const listPartitionReassignmentsApi = defineApi({
 });
 
 export type ListPartitionReassignmentsRequest = RequestOf<typeof listPartitionReassignmentsApi>;
-export type ListPartitionReassignmentsResponse = ResponseOf<typeof listPartitionReassignmentsApi>;

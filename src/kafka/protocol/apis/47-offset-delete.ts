@@ -1,8 +1,3 @@
-/**
- * OffsetDelete: removes committed offsets of topics to which the group does not subscribe
- * (KIP-496). Version 0, which is not flexible.
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOfStructs, defineApi, int16, int32, noVersion, string } from '../schema.ts';
 
 export const offsetDeleteApi = defineApi({
@@ -26,6 +21,3 @@ export const offsetDeleteApi = defineApi({
     }),
   },
 });
-
-export type OffsetDeleteRequest = RequestOf<typeof offsetDeleteApi>;
-export type OffsetDeleteResponse = ResponseOf<typeof offsetDeleteApi>;

@@ -1,5 +1,3 @@
-/** DescribeProducers: what partitions' leaders know of their producers (KIP-664). Version 0. */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int16, int32, int64, string } from '../schema.ts';
 
 export const describeProducersApi = defineApi({
@@ -28,6 +26,3 @@ export const describeProducersApi = defineApi({
     }),
   },
 });
-
-export type DescribeProducersRequest = RequestOf<typeof describeProducersApi>;
-export type DescribeProducersResponse = ResponseOf<typeof describeProducersApi>;

@@ -1,5 +1,3 @@
-/** DescribeTransactions: what a coordinator keeps of transactional ids (KIP-664). Version 0. */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int16, int32, int64, string } from '../schema.ts';
 
 export const describeTransactionsApi = defineApi({
@@ -22,6 +20,3 @@ export const describeTransactionsApi = defineApi({
     }),
   },
 });
-
-export type DescribeTransactionsRequest = RequestOf<typeof describeTransactionsApi>;
-export type DescribeTransactionsResponse = ResponseOf<typeof describeTransactionsApi>;

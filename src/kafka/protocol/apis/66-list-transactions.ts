@@ -1,9 +1,3 @@
-/**
- * ListTransactions: the transactional ids that a broker coordinates (KIP-664). Versions 0–2.
- * - 1: those whose transaction is open for longer than so many milliseconds
- * - 2: those that match a pattern (KIP-1152)
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int16, int32, int64, string } from '../schema.ts';
 
 export const listTransactionsApi = defineApi({
@@ -28,6 +22,3 @@ export const listTransactionsApi = defineApi({
     }),
   },
 });
-
-export type ListTransactionsRequest = RequestOf<typeof listTransactionsApi>;
-export type ListTransactionsResponse = ResponseOf<typeof listTransactionsApi>;

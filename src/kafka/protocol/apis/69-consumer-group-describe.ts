@@ -3,7 +3,7 @@
  * assigns (KIP-848). Versions 0–1, all flexible.
  * - 1: the member's type: 0 classic, 1 consumer, −1 unknown
  */
-import type { RequestOf, ResponseOf } from '../schema.ts';
+import type { ResponseOf } from '../schema.ts';
 import {
   arrayOf,
   arrayOfStructs,
@@ -62,5 +62,4 @@ export const consumerGroupDescribeApi = defineApi({
   },
 });
 
-export type ConsumerGroupDescribeRequest = RequestOf<typeof consumerGroupDescribeApi>;
 export type ConsumerGroupDescribeResponse = ResponseOf<typeof consumerGroupDescribeApi>;

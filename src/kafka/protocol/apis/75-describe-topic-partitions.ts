@@ -1,8 +1,3 @@
-/**
- * DescribeTopicPartitions: topics page by page, with eligible leader replicas (KIP-966). Version
- * 0, flexible. `nextCursor` says where the next page begins.
- */
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import {
   arrayOf,
   arrayOfStructs,
@@ -60,6 +55,3 @@ export const describeTopicPartitionsApi = defineApi({
     ),
   },
 });
-
-export type DescribeTopicPartitionsRequest = RequestOf<typeof describeTopicPartitionsApi>;
-export type DescribeTopicPartitionsResponse = ResponseOf<typeof describeTopicPartitionsApi>;

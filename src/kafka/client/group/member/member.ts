@@ -100,7 +100,7 @@ export abstract class Member<Owned extends TopicPartition> {
     this.world.assign(added.map(named), this.#listen());
   }
 
-  /** Loses all partitions at once. Update all other state first, because the listener may call back. */
+  /** Loses all partitions at once. Update other state first: the listener may call back. */
   protected loseAll(): void {
     const lost = this.held;
     this.held = [];
