@@ -8,7 +8,6 @@ import type { RandomSource } from '../host/random.ts';
 import type { World } from '../sim/world.ts';
 import type { Channel } from './check/channel.ts';
 import type { BaseFinding, BaseReport, Check } from './check/check.ts';
-import type { AnyBaseProperty } from './check/property.ts';
 import type { BaseFaultReport } from './faults/executor.ts';
 import type { FaultRules } from './faults/rules.ts';
 import type { TrialOptions } from './run/options.ts';
@@ -28,8 +27,8 @@ export interface System<S extends BaseScenario = BaseScenario, P extends BasePla
   configure(scenario: S, plan: P): S;
   /** Builds the parts of one trial. It must not start anything. */
   create(trial: TrialContext<S, P>, options: TrialOptions): Running;
-  /** Properties that Ordeal does not define. Results include their messages. */
-  customProperties(scenario: S): readonly AnyBaseProperty[];
+  /** The properties whose messages reports know. Results include the messages of any other. */
+  readonly builtInProperties: readonly string[];
   /** The name to print for a property. */
   labelOf?(property: string): string;
   createCoverage(): BaseCoverage;

@@ -3,6 +3,7 @@
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { System } from '../harness/system.ts';
 import { propertyLabel } from './checks/names.ts';
+import { propertyNames } from './checks/registry.ts';
 import type { Plan } from './config/plan.ts';
 import { configured, planSchema } from './config/plan.ts';
 import { checkPlan, checkScenario } from './config/relations/check-plan.ts';
@@ -29,7 +30,7 @@ export const kafka: System<Scenario, Plan> = {
     return whole;
   },
   create: (trial, options) => new KafkaRunning(trial, options as KafkaOptions),
-  customProperties: ({ judge }) => judge.properties,
+  builtInProperties: propertyNames,
   labelOf: propertyLabel,
   createCoverage: () => new Coverage(),
   search: kafkaSearch,

@@ -6,10 +6,10 @@ import type { BaseViolation } from './check.ts';
 
 export function foldConsequences(
   violations: readonly BaseViolation[],
-  causes: ReadonlyMap<string, readonly string[]>,
+  causesOf: (property: string) => readonly string[],
 ): BaseViolation[] {
   const causeOf = (violation: BaseViolation): BaseViolation | undefined => {
-    for (const cause of causes.get(violation.property) ?? []) {
+    for (const cause of causesOf(violation.property)) {
       const found = violations.find(
         (other) => other.property === cause && other.scope === violation.scope,
       );

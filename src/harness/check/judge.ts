@@ -8,6 +8,7 @@ import { EscapeError } from '../../sim/guard.ts';
 import { type Channel, handlerOf } from './channel.ts';
 import type { BaseReport, BaseViolation, Check, FailedCheck } from './check.ts';
 import { foldConsequences } from './fold.ts';
+import type { AnyBaseProperty } from './property.ts';
 
 /** The cause of a consequence is detected within this time, or never. */
 const causeWithinUs = secondsToMicros(10);
@@ -20,8 +21,7 @@ export class Judge<Events> {
   readonly #errors = new Map<Check<Events>, unknown>();
   readonly #violations: BaseViolation[] = [];
   readonly #counts = new Map<string, number>();
-  /** The possible causes of each violated property. */
-  readonly #causes = new Map<string, readonly string[]>();
+  readonly #violated = new Map<string, AnyBaseProperty>();
 
   constructor(events: Channel<Events>) {
     this.#events = events;
@@ -38,25 +38,31 @@ export class Judge<Events> {
     });
   }
 
-  readonly report: BaseReport = ({ name: property, follows = [] }, finding) => {
+  readonly report: BaseReport = (violated, finding) => {
+    const property = violated.name;
     const { about, atUs, scope = null, subject = {}, evidence } = finding;
     const kind = `${property}/${scope}`;
     const count = (this.#counts.get(kind) ?? 0) + 1;
     this.#counts.set(kind, count);
-    this.#causes.set(property, follows);
+    this.#violated.set(property, violated);
     if (count > mostOfAKind) return;
     this.#violations.push({ property, about, atUs, scope, subject, evidence, brokeWith: [] });
   };
 
+  /** The definition of a property that has been reported. */
+  propertyOf(name: string): AnyBaseProperty {
+    return this.#violated.get(name)!;
+  }
+
   hasFound(name: string): boolean {
-    return this.#causes.has(name);
+    return this.#violated.has(name);
   }
 
   /** Whether a property other than `known` is violated, and its cause cannot still be detected. */
   hasFoundCause(known: readonly string[], nowUs: Micros): boolean {
     return this.#violations.some(({ property, atUs }) => {
       if (known.includes(property)) return false;
-      return this.#causes.get(property)!.length === 0 || nowUs - atUs > causeWithinUs;
+      return (this.propertyOf(property).follows ?? []).length === 0 || nowUs - atUs > causeWithinUs;
     });
   }
 
@@ -66,7 +72,7 @@ export class Judge<Events> {
 
   /** The violations so far, with consequences folded into their causes. */
   get violations(): readonly BaseViolation[] {
-    return foldConsequences(this.#violations, this.#causes);
+    return foldConsequences(this.#violations, (name) => this.propertyOf(name).follows ?? []);
   }
 
   get failedChecks(): readonly FailedCheck[] {

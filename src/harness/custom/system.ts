@@ -57,7 +57,7 @@ export function system<Config, Facts extends EventFacts>(
       return whole;
     },
     create: runCustom,
-    customProperties: () => definition.properties,
+    builtInProperties: [converges.name, unhandledException.name],
     createCoverage: () => new BaseCoverage(),
     search: customSearch,
   };

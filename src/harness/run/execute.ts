@@ -81,10 +81,10 @@ function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
   };
 }
 
-function reportOf(violation: BaseViolation, { system, scenario }: Trial): BaseViolationReport {
+function reportOf(violation: BaseViolation, { system, judge }: Trial): BaseViolationReport {
   const { property, about, subject, atUs, evidence, brokeWith } = violation;
   const report = { property, about, subject, at: microsToMs(atUs), evidence, brokeWith };
-  const defined = system.customProperties(scenario).find(({ name }) => name === property);
-  if (defined === undefined) return report;
+  if (system.builtInProperties.includes(property)) return report;
+  const defined = judge.propertyOf(property);
   return { ...report, words: { sentence: defined.sentence, said: defined.say(about as never) } };
 }

@@ -119,8 +119,9 @@ function timingOf({ chaosUs, result }: AnyOutcome, property: string | undefined)
 
 /** What may be a mere consequence of something that is found later does not end a trial. */
 function endingWith({ property }: Signature, scenario: AnyScenario): string | null {
-  const custom = systemOf(scenario).customProperties(scenario) as readonly OwnProperty[];
-  return (propertyOf(property as PropertyName, custom).follows ?? []).length === 0
+  const custom = (isKafka(scenario) ? scenario.judge : scenario.system.definition)
+    .properties as readonly OwnProperty[];
+  return (propertyOf(property as PropertyName, custom)?.follows ?? []).length === 0
     ? property
     : null;
 }

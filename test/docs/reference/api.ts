@@ -80,7 +80,9 @@ function declarationOf(sources: Sources, name: Name): string {
   const { checker } = sources;
   const node = name.declarations[0]!.resolve()!;
   // These inherit most of their fields from types that are not exported.
-  if (/^export interface \w+(<[^{]*>)?\s+extends (Base|K|Explanation)/m.test(node.getText())) {
+  if (
+    /^export interface \w+(<[^{]*>)?\s+extends (Base|KindInput|Explanation)/m.test(node.getText())
+  ) {
     const fields = fieldList(sources, checker.getDeclaredTypeOfSymbol(name), node);
     const comment = sources.comment(name);
     return `${comment === '' ? '' : `/** ${comment} */\n`}interface ${name.name} ${fields}`;
@@ -106,6 +108,7 @@ function section(sources: Sources, entry: string, exported: Name): string {
   const described = tables[`${entry} ${exported.name}`];
   if (described !== undefined) return `### ${exported.name}\n\n${described}`;
   const text = declarationOf(sources, name)
+    .replaceAll(/import\("[^"]*"\)\./g, '')
     .replace(/^export /m, '')
     .replace(new RegExp(`\\b(type|const|interface) ${name.name}\\b`), `$1 ${exported.name}`)
     .replaceAll(/^ *\/\*\* (Alias of|@deprecated) .*\n.*\n/gm, '');
