@@ -7,22 +7,24 @@ import { buildSources } from './bin/build-sources.js';
 const simulated = ['base', 'kafka', 'report', 'sim', 'harness', 'kafka-suite'];
 const filesOf = (folders: string): string => `test/${folders}/**/*.test.ts`;
 
-/**
- * Tests that start many processes or replay long trials: `npm run test:long`. The command line's
- * other tests, which `npm test` runs, cover the same commands with one process each.
- */
-const long = [
-  'cli/{control,coverage,groups,kills,readiness,replay,report,search,serve,services}',
-  'cli/{shrink,signals,transactions,exit-codes,usage,queue/queue,sweep/left-running}',
-  'cli/{queue/recovery,sweep/false-pass}',
-  'docs/commands',
+const testFiles = (...names: string[]): string[] => names.map((name) => `test/${name}.test.ts`);
+
+/** `npm run test:long`: tests that start processes or run many trials. */
+const long = testFiles(
+  'cli/{codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
+  'cli/{transactions,usage,museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
+  'browser/{custom-system,play,trace-viewer}',
+  'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',
   'live/{cluster,serve-stored}',
-  'node-runtime/clients/*',
-  'golden/*',
-  'order-service',
-  'browser/{play,trace-viewer}',
-  'regressions/*',
-].map((name) => `test/${name}.test.ts`);
+  'node-runtime/{debugger,clients/clients,clients/judged}',
+  '{docs/samples,nest-billing,releases/stored-results,tools/fuzz,vitest/vitest}',
+);
+
+/** `npm run test:slowest`: two fifths of all the time. Only `.ci/run --long` has room for them. */
+const slowest = testFiles(
+  'cli/{kills,replay,search,shrink,signals,sweep/left-running}',
+  '{docs/commands,golden/digests,node-runtime/clients/bugs,order-service,regressions/regressions}',
+);
 
 /**
  * On Node and Deno, tests load the sources natively from `dist/`, which is a fifth less work than
@@ -68,6 +70,7 @@ export default defineConfig({
         test: {
           name: 'simulated',
           include: [filesOf(`{${simulated.join()}}`)],
+          exclude: long,
           // One process for many files: they share what was loaded and compiled, four tenths of
           // the work.
           isolate: false,
@@ -78,10 +81,11 @@ export default defineConfig({
         test: {
           name: 'apart',
           include: ['test/**/*.test.ts'],
-          exclude: [filesOf(`{${simulated.join()}}`), ...long],
+          exclude: [filesOf(`{${simulated.join()}}`), ...long, ...slowest],
         },
       },
       { extends: true, test: { name: 'long', include: long } },
+      { extends: true, test: { name: 'slowest', include: slowest } },
     ],
   },
 });

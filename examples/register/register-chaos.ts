@@ -12,6 +12,7 @@ export default scenario({
     script: [
       {
         kind: 'isolate',
+        from: 'everybody',
         target: 'trigger node',
         when: { event: 'stored', nth: 5 },
         durationMs: 900,

@@ -164,7 +164,7 @@ export function explain(
   given: AnyScenarioInput,
   options: ExplainOptions,
 ): Promise<Explained | null>;
-export function explain(outcome: AnyOutcome): string;
+export function explain(outcome: TrialOutcome | AnyOutcome): string;
 export function explain(
   given: AnyOutcome | AnyScenarioInput,
   options: ExplainOptions = {},

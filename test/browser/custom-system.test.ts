@@ -12,7 +12,7 @@ afterAll(() => folder.remove());
 describe.skipIf(!hasBrowser)('the register example (needs Chromium)', () => {
   it('is run, shrunk and reported with a lane for each machine', async () => {
     const flags = ['-j', '1', '--output-dir', folder.file('reports'), '--coverage'];
-    const { code, stdout, stderr } = await captured('run', file, '--seed', '1', ...flags);
+    const { code, stdout, stderr } = await captured('run', file, '--runs', '12', ...flags);
     expect(code).toBe(1);
     expect(stdout).toContain('1 fault: power-loss all nodes');
     expect(stdout).not.toMatch(/ISR|quorum/);

@@ -63,7 +63,17 @@ async function compareAll(): Promise<number> {
   if (first !== undefined) say(await firstDifference(first[0], [reference, first[1]]));
   const names = Object.keys(runtimes).join(', ');
   say(`on ${names}: ${differing.size} runs differ`);
-  return expected.length > 0 && differing.size === 0 ? 0 : 1;
+  return expected.length > 0 && differing.size + countUnpinned(expected) === 0 ? 0 : 1;
+}
+
+/** A change that is meant to alter trials must update `test/golden/scenarios.json`. */
+function countUnpinned(runs: readonly Run[]): number {
+  const pinned = JSON.parse(readFileSync(join(root, 'test/golden/scenarios.json'), 'utf8'));
+  const changed = runs.filter(
+    (run) => ['1', '2'].includes(run.seed) && pinned[`${run.scenario} ${run.seed}`] !== told(run),
+  );
+  for (const run of changed) say(`not as pinned: "${run.scenario} ${run.seed}": "${told(run)}"`);
+  return changed.length;
 }
 
 /** What foreign clients do under the simulation; a line for each client and seed. */

@@ -108,7 +108,10 @@ describe('the draw', () => {
 it.runIf(instruments)(
   'each edit set aside is one that exists, and says why it means nothing',
   async () => {
-    const text = readFileSync(join(import.meta.dirname, 'set-aside.json'), 'utf8');
+    const text = readFileSync(
+      join(import.meta.dirname, '../../tools/mutation/set-aside.json'),
+      'utf8',
+    );
     for (const one of JSON.parse(text) as SetAside[]) {
       expect(one.reason.length, one.original).toBeGreaterThan(10);
       const mutants = await mutantsOf(one.file, readFileSync(join(root, one.file), 'utf8'));

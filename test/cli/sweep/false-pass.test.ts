@@ -78,7 +78,7 @@ describe('run', () => {
     expect(stderr).toContain('a\\u001b[2Jb\n: :add-mask::c');
     expect(stdout).toMatch(/^::error title=inconclusive/);
     expect(folder.read('reports/latest/junit.xml')).toMatch(
-      /errors="2" skipped="0".*<error message="internal error/s,
+      /errors="1" skipped="0".*<error message="the check checks.checkers.0 threw/s,
     );
     expect(code).toBe(70);
   });

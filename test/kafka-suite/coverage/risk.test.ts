@@ -7,8 +7,9 @@ import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { Coverage } from '../../../src/kafka-suite/search/coverage/coverage.ts';
 
-const trial = resolve(import.meta.dirname, '../../../src/trial');
-const code = readdirSync(trial, { withFileTypes: true, recursive: true })
+const src = resolve(import.meta.dirname, '../../../src');
+const code = ['harness', 'kafka-suite']
+  .flatMap((layer) => readdirSync(join(src, layer), { withFileTypes: true, recursive: true }))
   .filter((entry) => entry.isFile())
   .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))
   .join('\n');

@@ -123,7 +123,7 @@ describe('what a scenario judges by', () => {
 
   it('knows no property that is not declared', () => {
     expect(() => scenario({ ...small, breaks: 'never-ticks' })).toThrow(
-      'breaks: "never-ticks" is not one of inconsistent-offsets',
+      'breaks: "never-ticks" is not one of acked-not-lost',
     );
   });
 });

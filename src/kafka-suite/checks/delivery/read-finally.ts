@@ -1,6 +1,6 @@
 /**
- * The end of a trial's run: what was sent is answered and committed, then a consumer of its own
- * reads everything from the beginning.
+ * Verifies that everything that was sent gets committed, and that a new consumer can read it all
+ * from the beginning. It does not verify the values, which the other delivery checks do.
  */
 import { msToMicros, secondsToMicros } from '../../../base/time.ts';
 import { membersOf } from '../../config/group.ts';
