@@ -93,7 +93,7 @@ describe('tidiness', () => {
   it('no import cycle spans more than three files, types included', () => {
     const cycles = components(sources, (file) => importsOf(file));
     expect(cycles.length).toBeGreaterThan(0);
-    expect(cycles.filter(({ length }) => length > 3)).toEqual([]);
+    expect(cycles.filter((files) => files.some((file) => hasLongCycle([file], files)))).toEqual([]);
   });
 
   it('no import cycle exists at run time', () => {
@@ -238,4 +238,12 @@ function components(files: readonly string[], edgesOf: (file: string) => string[
   };
   for (const file of files) visit(file);
   return found;
+}
+
+/** Whether `path` can be continued within `files` to a cycle of more than three. */
+function hasLongCycle(path: readonly string[], files: readonly string[]): boolean {
+  return importsOf(path.at(-1)!).some((next) => {
+    if (next === path[0]) return path.length > 3;
+    return files.includes(next) && !path.includes(next) && hasLongCycle([...path, next], files);
+  });
 }

@@ -1,24 +1,11 @@
 import type { Micros } from '../base/ids.ts';
 import type { CloseReason, Connection, ConnectionHandler } from '../host/network.ts';
 import type { SimProcess } from './incarnation.ts';
-import type { Kernel, KernelEvent } from './kernel.ts';
+import type { KernelEvent } from './kernel.ts';
 import { gateBlocked, type Link, type LinkWaiter } from './link.ts';
+import type { SimNetwork } from './network.ts';
 import type { SimNode } from './node.ts';
 import * as segment from './segment.ts';
-import type { Splitter } from './splitter.ts';
-
-/** What a connection uses of its network. */
-interface ConnectionNetwork {
-  readonly kernel: Kernel;
-  readonly splitter: Splitter | null;
-  link(from: string, to: string): Link;
-  hold(end: SimConnection, event: KernelEvent): void;
-  release(end: SimConnection): void;
-  onLinkOpen(end: SimConnection, link: Link, wasBlocked: boolean): void;
-  onAcknowledgementLost(end: SimConnection): void;
-  onStray(end: SimConnection): void;
-  onGivenUp(end: SimConnection, event: KernelEvent): void;
-}
 
 /**
  * One end of a connection. The way of a segment: `send` schedules its arrival at the other end;
@@ -35,7 +22,7 @@ export type EndState = 'connecting' | 'open' | 'closing' | 'closed';
 
 export class SimConnection implements Connection, LinkWaiter {
   readonly peer: string;
-  readonly network: ConnectionNetwork;
+  readonly network: SimNetwork;
   readonly node: SimNode;
   readonly owner: SimProcess;
   /** This end's port. */
@@ -80,7 +67,7 @@ export class SimConnection implements Connection, LinkWaiter {
   #hasReadEnd = false;
 
   constructor(
-    network: ConnectionNetwork,
+    network: SimNetwork,
     node: SimNode,
     owner: SimProcess,
     peerMachine: string,

@@ -36,6 +36,7 @@ const tellsOf = (evidence: [Evidence, ...Evidence[]], trace: TraceRecord[]) => {
   const about = { group: 'billing', partition, offset: 0 };
   const violation: ViolationReport = {
     ...{ property: 'processed-at-least-once', about, at: 3, evidence, brokeWith: [] },
+    subject: about,
   };
   const { moments, turn } = storyOf(violation, trace);
   return moments.map((moment, at) => `${at === turn ? '! ' : ''}${momentInWords(moment)}`);

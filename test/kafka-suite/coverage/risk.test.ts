@@ -40,7 +40,7 @@ const risksOf = async (of: typeof calm): Promise<string[]> => {
 describe('properties at risk', () => {
   it('are counted for each, by who checks it or by a mark', () => {
     const variables = new Map(
-      [...code.matchAll(/export const (\w+) = property\(\{\s*name: '([^']+)'/g)].map(
+      [...code.matchAll(/export const (\w+) = (?:property\()?\{\s*name: '([^']+)'/g)].map(
         ([, variable, name]) => [name, variable],
       ),
     );
