@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Installs the package into empty projects and uses it as a user does on Node, Deno and Bun.
 # Run `bash test/runtimes/package.sh` with all three on the path. It tests the last commit, which
-# npm builds from its git URL. With --long it also installs from git with Bun, and runs `npm pack`.
+# npm builds from its git URL. With --long it also installs from git with Bun, runs `npm pack`,
+# and tests both ends of each peer's range.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 project=$(mktemp -d)
@@ -137,5 +138,5 @@ grep -q 'ordeal run scenarios/regressions/' $workflow || fail 'the workflow skip
 ! grep -E 'actions/((checkout|setup-node|cache)@v[1-4]|upload-artifact@v[1-5])$' $workflow ||
   fail 'the workflow uses deprecated actions'
 
-bash "$root/test/runtimes/peers.sh" "$project/$package"
+[ "${1:-}" != --long ] || bash "$root/test/runtimes/peers.sh" "$project/$package"
 echo 'the package runs on Node, Deno and Bun, with equal digests'

@@ -61,9 +61,11 @@ import * as fc from 'fast-check';
 import { plans } from 'ordeal/fast-check';
 const faults = { random: { everyMs: 2000, kinds: ['pause'] } };
 const given = plans({ name: 'paused', description: 'Brokers are paused.', faults });
-const found = fc.check(fc.property(given, (plan) => plan.faults.length === 0), { seed: 1 });
-assert(found.numShrinks > 0);
-assert.equal(found.counterexample[0].faults.length, 1);
+const failed = [];
+const property = fc.property(given, ({ faults }) => faults.length === 0 || !failed.push(faults.length));
+await assert.rejects(async () => fc.assert(property, { seed: 1 }), /Property failed/);
+assert(failed[0] > 1);
+assert.equal(failed.at(-1), 1);
 END
   deno run -A shrinks.js >output.txt 2>&1 || fail 'fast-check does not shrink a plan:'
 

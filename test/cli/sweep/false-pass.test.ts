@@ -80,7 +80,7 @@ describe('run', () => {
     expect(folder.read('reports/latest/junit.xml')).toMatch(
       /errors="1" skipped="0".*<error message="the check checks.checkers.0 threw/s,
     );
-    expect(code).toBe(70);
+    expect(code).toBe(2);
   });
 });
 
