@@ -78,7 +78,10 @@ export interface HuntOptions {
   readonly seed?: number;
 }
 
-/** Runs a coverage-guided search. Returns the first failing trial with its plan, or null. */
+/**
+ * Runs a coverage-guided search. Returns the first failing trial with its plan, or null. Rejects if
+ * a check throws, because null would then claim too much.
+ */
 export function hunt(given: SystemScenarioInput, options: HuntOptions): Promise<AnyOutcome | null>;
 export function hunt(
   given: Scenario | ScenarioInput,
@@ -94,7 +97,12 @@ export async function hunt(
     ...{ workers, seed, interrupted, hunts: true, stopsAtFailure: true, corpus: [] },
     scenarios: [{ name, file: name }],
     budget: { trials, wallMs: Infinity },
-    onRound: (round) => failed.push(...round.filter(({ failure }) => failure !== null)) > 0,
+    onRound(round) {
+      failed.push(...round.filter(({ failure }) => failure !== null));
+      const { record } = round.find((one) => one.record.failedChecks !== undefined) ?? {};
+      if (failed.length === 0 && record) throw new Error(`seed ${record.seed}: ${record.reason}`);
+      return failed.length > 0;
+    },
     onTrouble(_, error) {
       throw error;
     },

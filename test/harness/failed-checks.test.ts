@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Channel } from '../../src/harness/check/channel.ts';
 import { Judge } from '../../src/harness/check/judge.ts';
-import { property, trial } from '../../src/index.ts';
+import { hunt, property, trial } from '../../src/index.ts';
+import { probe } from '../../src/sweep/explain/probe.ts';
+import { scenario } from '../../src/sweep/systems.ts';
 
 const own = property({ name: 'own', sentence: 'it is violated', say: () => 'violated' });
 const broken = (): never => {
@@ -49,6 +51,19 @@ describe('a check that throws', () => {
       digest: (await trial(base)).result.digest,
     });
     expect(thrown!.stack).toContain('failed-checks.test.ts');
+  });
+
+  it('is no clean hunt, and no proof that a changed plan holds', async () => {
+    const given = scenario({ ...base, checks: { properties: [own], checkers: [broken] } });
+    await expect(hunt(given, { trials: 1 })).rejects.toThrow('a bug in the check');
+    const { plan } = await trial(base);
+    const asked = { scenario: '', seed: '1', plan, bug: null, property: 'own', future: null };
+    const outcomeOf = (one) =>
+      probe(asked as never, undefined, async () => ({ asked: '', file: '', scenario: one }));
+    expect([await outcomeOf(given), await outcomeOf(scenario(base))]).toEqual([
+      'impossible',
+      'holds',
+    ]);
   });
 
   it('hides no violation of another check, whose subject is a typed field', async () => {

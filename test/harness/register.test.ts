@@ -59,7 +59,7 @@ describe('a system without Kafka', () => {
   const changed = (change: object) => {
     const { definition } = register;
     const create: typeof definition.create = (one) => ({ ...definition.create(one), ...change });
-    return system({ ...definition, roles: ['leader'], create });
+    return system({ ...definition, roles: 'whoIs' in change ? ['leader'] : [], create });
   };
 
   it('fails by its own health check, and is inconclusive if nothing was acknowledged', async () => {
@@ -85,6 +85,16 @@ describe('a system without Kafka', () => {
       { struck: [{ machine: 'n3' }] },
       { withheld: 'it keeps no backup' },
     ]);
+  });
+
+  it('rejects a handler for an unknown event, and roles that nothing resolves', async () => {
+    const checks = [{ name: 'typo', properties: [], on: { raed() {} } }];
+    await expect(trial({ ...short, system: changed({ checks }) })).rejects.toThrow(
+      'checks.0.on.raed: expected one of stored',
+    );
+    await expect(trial({ ...short, system: changed({ whoIs: undefined }) })).rejects.toThrow(
+      'whoIs: implement it',
+    );
   });
 
   const crash = { kind: 'crash', target: 'n1', durationMs: 1 };

@@ -166,6 +166,8 @@ class Quarry {
   readonly #passed = new Set<string>();
   /** By scenario, the reason of its first inconclusive trial. */
   readonly #reasons = new Map<string, string | null>();
+  /** By scenario, a line about the first trial in which a check threw. */
+  readonly #threw = new Map<string, string>();
   #nextTold = 1;
   #reached = 0;
 
@@ -189,6 +191,8 @@ class Quarry {
     const { number } = found.candidate;
     const { reached } = hunt;
     const { scenario, verdict, reason } = found.record;
+    if (found.record.failedChecks !== undefined && !this.#threw.has(scenario))
+      this.#threw.set(scenario, `? ${scenario} seed ${found.record.seed}: ${reason}\n`);
     if (verdict === 'pass') this.#passed.add(scenario);
     else if (!this.#reasons.has(scenario)) this.#reasons.set(scenario, reason);
     this.#hunt = hunt;
@@ -200,11 +204,14 @@ class Quarry {
     if (this.#failures.add(found)) process.stdout.write(this.#keep(found));
   }
 
-  /** A line for each scenario of which no trial passed. Some inconclusive mutations are normal. */
+  /** Scenarios in which a check threw or no trial passed. Other inconclusive trials are normal. */
   unchecked(): string {
     const names = [...this.known.keys()].filter((name) => !this.#passed.has(name));
     const why = (name: string): string => this.#reasons.get(name) ?? 'none ran within the budget';
-    return names.map((name) => `? no trial of ${name} was conclusive: ${why(name)}\n`).join('');
+    return [
+      ...this.#threw.values(),
+      ...names.map((name) => `? no trial of ${name} was conclusive: ${why(name)}\n`),
+    ].join('');
   }
 
   sum(trials: number, budget: Budget): string {

@@ -7,6 +7,7 @@ import type { Kind } from '../faults/kind.ts';
 import { place } from '../faults/placement.ts';
 import type { FaultRules } from '../faults/rules.ts';
 import type { TrialOptions } from '../run/options.ts';
+import { InvalidInputError } from '../scenario/input-error.ts';
 import type { Running, TrialContext } from '../system.ts';
 import type { AnyDefinition, EventFacts, SystemEvent, SystemInstance } from './definition.ts';
 import { targetsOfSystem, topologyOf } from './faults.ts';
@@ -44,6 +45,7 @@ export function runCustom(
       trial.report(property, { about, atUs: world.now, evidence }),
     healingUs: () => trial.times.healingUs,
   });
+  validateInstance(definition, instance);
   const context = { ...faultControls(world), topology, onDiskReplaced() {} };
   const start = async (machines: readonly string[]): Promise<void> => {
     for (const name of machines)
@@ -109,4 +111,19 @@ function faultRules(
         kind === seen && (of ?? by) === by && ++count === nth ? { seen: [by] } : null;
     },
   };
+}
+
+/** Rejects a handler or role that could never take effect. */
+function validateInstance(
+  { name, events, roles = [] }: AnyDefinition,
+  { checks, whoIs }: SystemInstance<EventFacts>,
+): void {
+  const problems = checks.flatMap((check, at) =>
+    Object.keys(check.on ?? {})
+      .filter((kind) => !events.includes(kind))
+      .map((kind) => `checks.${at}.on.${kind}: expected one of ${events.join(', ')}`),
+  );
+  if (roles.length > 0 && whoIs === undefined)
+    problems.push('whoIs: implement it, or remove roles');
+  if (problems.length > 0) throw new InvalidInputError(`system "${name}": ${problems.join('; ')}`);
 }

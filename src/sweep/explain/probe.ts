@@ -37,6 +37,8 @@ export async function probe(
     for (const breaks of asked) {
       const { record } = await timedTrial({ ...scenario, breaks } as AnyScenario, seed, options);
       if (record.violations.some((one) => alike.includes(one.property))) return 'breaks';
+      // The check that would have reported it may be the one that threw.
+      if (record.failedChecks !== undefined) return 'impossible';
     }
     return 'holds';
   } catch (error) {

@@ -85,6 +85,18 @@ describe('run', () => {
 });
 
 describe('hunt', () => {
+  it('is inconclusive if a check throws in one trial, although the others pass', async () => {
+    const checker = "() => { if (++calls === 2) throw new Error('boom'); }";
+    const fields = folder.fieldsOf('calm').replace('calm', 'once');
+    folder.write(
+      'once.ts',
+      `let calls = 0;\nexport default { ...${fields}, checks: { checkers: [${checker}] } };`,
+    );
+    const { code, stdout } = await folder.ordeal('hunt', 'once.ts', '--budget', '3t', '-j', '1');
+    expect(stdout).toMatch(/^\? once seed \d+: the check checks.checkers.0 threw.*boom$/m);
+    expect(code).toBe(2);
+  });
+
   it('is inconclusive if every trial is', async () => {
     const { code, stdout } = await captured(
       ...folder.named(['hunt', 'undecided', '--budget', '1t', '-j', '1']),
