@@ -1,5 +1,7 @@
 /** Defines scenarios and runs them from code. */
 export { sometimes } from './base/mark.ts';
+export type { Excuse } from './harness/check/excuse.ts';
+export type { Anomalies, Exercised } from './harness/check/ledger.ts';
 export type {
   SystemDefinition,
   SystemEvent,

@@ -3,21 +3,39 @@
  * can ask whether it was. Nobody counts outside a trial; then each costs a comparison.
  */
 
-/** Marks of the code, properties at risk, and what a user's own modules hope to see. */
-export type ReachedSort = 'mark' | 'risk' | 'sometimes';
+/** Marks of the code, and what a user's own modules hope to see. */
+export type ReachedSort = 'mark' | 'sometimes';
 
 export type CountReached = (sort: ReachedSort, name: string) => void;
 
+/** Where a property was exercised. The system decides from this whether it is guaranteed there. */
+export type RiskPlace = object;
+
+export interface RiskCounter {
+  risk(property: { readonly name: string }, place: RiskPlace | undefined): void;
+  mark(name: string): void;
+}
+
 let count: CountReached | null = null;
+let risks: RiskCounter | null = null;
 
 /** Says that this was reached. `name` is one of the marks listed in `kafka/marks.ts`. */
 export function mark(name: string): void {
   if (count !== null) count('mark', name);
+  if (risks !== null) risks.mark(name);
 }
 
-/** Says that a property could have broken just now: what must come before it has happened. */
-export function atRisk({ name }: { readonly name: string }): void {
-  if (count !== null) count('risk', name);
+/**
+ * Records that a property was exercised: it could have been violated just now. Give `place` if its
+ * guarantee depends on the partition, producer or group.
+ */
+export function atRisk(property: { readonly name: string }, place?: RiskPlace): void {
+  if (risks !== null) risks.risk(property, place);
+}
+
+/** A world calls this whenever it resumes, so trials that run concurrently count separately. */
+export function countRisksIn(counter: RiskCounter | null): void {
+  risks = counter;
 }
 
 /**
@@ -26,11 +44,6 @@ export function atRisk({ name }: { readonly name: string }): void {
  */
 export function sometimes(name: string): void {
   if (count !== null) count('sometimes', name);
-}
-
-/** Whether anybody counts: for conditions that cost something to find out. */
-export function isCounted(): boolean {
-  return count !== null;
 }
 
 /** Has it counted from now on; returns what ends it. Trials of one process run one at a time. */

@@ -2,12 +2,14 @@
  * The interface between the harness and a system under test. The harness owns the world, the
  * phases, the faults, the checks' isolation and the verdict. The system supplies everything else.
  */
+
 import type * as z from 'zod';
 import type { Micros } from '../base/ids.ts';
 import type { RandomSource } from '../host/random.ts';
 import type { World } from '../sim/world.ts';
 import type { Channel } from './check/channel.ts';
 import type { BaseFinding, BaseReport, Check } from './check/check.ts';
+import type { Promises } from './check/ledger.ts';
 import type { BaseFaultReport } from './faults/executor.ts';
 import type { FaultRules } from './faults/rules.ts';
 import type { TrialOptions } from './run/options.ts';
@@ -62,6 +64,8 @@ export interface Running {
   // biome-ignore lint/suspicious/noExplicitAny: each system has its own events
   readonly checks: readonly Check<any>[];
   readonly faults: FaultRules;
+  /** If absent, every property is guaranteed. */
+  readonly promises?: Promises;
   /** Subscribes whatever must see an event after the checks. */
   listen?(): void;
   onPhase?(phase: PhaseName): void;

@@ -79,6 +79,9 @@ function runOf(record: RunRecord) {
     strikes,
     ...withTexts(record),
     expected,
+    exercised: record.exercised,
+    anomalies: record.anomalies,
+    failedChecks: record.failedChecks,
     ...(record.processes === undefined ? {} : { processes: record.processes }),
     ...(record.warnings === undefined ? {} : { warnings: record.warnings }),
   };

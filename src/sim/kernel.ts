@@ -1,6 +1,7 @@
 import { Digest } from '../base/digest.ts';
 import { TimeHeap } from '../base/heap.ts';
 import type { Micros } from '../base/ids.ts';
+import { countRisksIn, type RiskCounter } from '../base/mark.ts';
 import type { RandomStream } from '../host/random.ts';
 import type { Timer } from '../host/timers.ts';
 import { type Pumped, pump } from './pump.ts';
@@ -101,6 +102,7 @@ export class Kernel implements Pumped {
   #soon: { readonly owner: Mortal; readonly callback: () => void }[] = [];
   #hasSoon = false;
   #running = false;
+  risks: RiskCounter | null = null;
 
   /**
    * `ties`: events of the same time run in the order of draws from it; null: in the order of
@@ -141,11 +143,13 @@ export class Kernel implements Pumped {
     this.#limit = limit;
     this.#condition = condition;
     if (this.failure === null) await pump(this);
+    countRisksIn(this.risks);
     this.#running = false;
   }
 
   /** Called by the pump: finishes the event before, then takes and runs the next. */
   step(): boolean {
+    countRisksIn(this.risks);
     if (this.#hasSoon) {
       this.#runSoon();
       return true;

@@ -1,5 +1,6 @@
 import { AssertionError, assert } from '../base/assert.ts';
 import type { Micros } from '../base/ids.ts';
+import type { RiskCounter } from '../base/mark.ts';
 import type { Timer } from '../host/timers.ts';
 import { type EventKind, Kernel, type KernelEvent } from './kernel.ts';
 import { Machine, type MachineOptions } from './machine.ts';
@@ -48,6 +49,11 @@ export class World {
     this.#kernel.digest.foldString(seed);
     const splitter = splitWrites === true ? new Splitter(this.random.stream('splits')) : null;
     this.network = new SimNetwork(this.#kernel, this.random, network ?? {}, splitter);
+  }
+
+  /** Sends the marks and exercised properties of this world's events to `counter`. */
+  countRisksIn(counter: RiskCounter): void {
+    this.#kernel.risks = counter;
   }
 
   /** Virtual time; it begins at 0. */

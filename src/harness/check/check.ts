@@ -1,6 +1,8 @@
 /** What a check is, and what it reports. */
+
 import type { Micros } from '../../base/ids.ts';
 import type { Subscriber } from './channel.ts';
+import type { Excuse } from './excuse.ts';
 import type { About, BaseProperty } from './property.ts';
 
 /** A check sees events as they happen, examines what it has collected at the end, or both. */
@@ -27,6 +29,10 @@ export interface BaseFinding<Case extends About = About> {
   /** What it is about. The system defines the fields. */
   readonly subject?: About;
   readonly evidence: readonly [BaseEvidence, ...BaseEvidence[]];
+  /** The rule that explains it. It is then counted, and is not a violation. */
+  readonly excusedBy?: Excuse | null;
+  /** The setting under which it is not a violation, such as `acks=1`. */
+  readonly allowedBy?: string | null;
 }
 
 export type BaseReport = <Case extends About>(
@@ -34,7 +40,7 @@ export type BaseReport = <Case extends About>(
   finding: BaseFinding<Case>,
 ) => void;
 
-export interface BaseViolation extends Required<BaseFinding> {
+export interface BaseViolation extends Required<Omit<BaseFinding, 'excusedBy' | 'allowedBy'>> {
   readonly property: string;
   /** Properties that were violated in the same scope as a consequence. */
   readonly brokeWith: readonly string[];

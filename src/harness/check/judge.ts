@@ -2,12 +2,14 @@
  * Runs the checks of one trial and collects their violations. A check that throws is disabled and
  * recorded, and the others continue.
  */
+
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { EscapeError } from '../../sim/guard.ts';
 import { type Channel, handlerOf } from './channel.ts';
 import type { BaseReport, BaseViolation, Check, FailedCheck } from './check.ts';
 import { foldConsequences } from './fold.ts';
+import { Ledger } from './ledger.ts';
 import type { AnyBaseProperty } from './property.ts';
 
 /** The cause of a consequence is detected within this time, or never. */
@@ -16,6 +18,7 @@ const causeWithinUs = secondsToMicros(10);
 const mostOfAKind = 3;
 
 export class Judge<Events> {
+  readonly ledger = new Ledger();
   readonly #events: Channel<Events>;
   readonly #checks: Check<Events>[] = [];
   readonly #errors = new Map<Check<Events>, unknown>();
@@ -39,6 +42,7 @@ export class Judge<Events> {
   }
 
   readonly report: BaseReport = (violated, finding) => {
+    if (this.ledger.absorbs(violated, finding)) return;
     const property = violated.name;
     const { about, atUs, scope = null, subject = {}, evidence } = finding;
     const kind = `${property}/${scope}`;

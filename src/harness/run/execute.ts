@@ -1,7 +1,7 @@
 /** Runs a trial to its verdict. The outcome depends only on the scenario, the seed and the plan. */
 
 import type { Micros } from '../../base/ids.ts';
-import { atRisk } from '../../base/mark.ts';
+import { atRisk, countRisksIn } from '../../base/mark.ts';
 import { microsToMs } from '../../base/time.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
 import type { BaseViolation } from '../check/check.ts';
@@ -31,6 +31,7 @@ export async function execute(trial: Trial): Promise<BaseOutcome> {
     return conclude(trial, await whyUnfinished(trial));
   } finally {
     endCount?.();
+    countRisksIn(null);
   }
 }
 
@@ -52,6 +53,8 @@ function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
   if (world.failure === null && !trial.isEnough) judge.finish();
   trial.options.coverage?.faults(faults, running.faults);
   trial.options.coverage?.points(world.points.held);
+  const { exercised, anomalies } = judge.ledger;
+  trial.options.coverage?.properties(exercised);
   const { violations, failedChecks, firstError } = judge;
   const { operations, whyUnchecked, extra } = running.summarize();
   const labelOf = system.labelOf ?? String;
@@ -74,6 +77,8 @@ function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
       faults,
       points: Object.fromEntries(world.points.held),
       violations: violations.map((violation) => reportOf(violation, trial)),
+      exercised,
+      anomalies,
       ...(failedChecks.length === 0 ? {} : { failedChecks }),
       ...extra,
       expected,

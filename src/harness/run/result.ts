@@ -4,6 +4,7 @@
  */
 
 import type { BaseEvidence, FailedCheck } from '../check/check.ts';
+import type { Anomalies, Exercised } from '../check/ledger.ts';
 import type { About } from '../check/property.ts';
 import type { BaseFaultReport } from '../faults/executor.ts';
 
@@ -47,6 +48,10 @@ export interface BaseResult {
   /** How often each delay point fired, by name. Points that never fired are omitted. */
   readonly points: Readonly<Record<string, number>>;
   readonly violations: readonly BaseViolationReport[];
+  /** By property. Those that were never exercised are omitted. Missing in earlier releases. */
+  readonly exercised?: Readonly<Record<string, Exercised>>;
+  /** What checks saw but allowed or excused. Missing in results of earlier releases. */
+  readonly anomalies?: readonly Anomalies[];
   /** Checks that threw. Their properties are inconclusive. */
   readonly failedChecks?: readonly FailedCheck[];
   /** The property in the scenario's `breaks`, or null. */

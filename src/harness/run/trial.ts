@@ -67,6 +67,8 @@ export class Trial implements TrialContext {
     });
     this.digests = options.recordDigests === true ? this.world.recordDigests() : null;
     this.running = system.create(this, options);
+    this.judge.ledger.promises = this.running.promises;
+    this.world.countRisksIn(this.judge.ledger);
     this.faults = new FaultExecutor(this.running.faults);
     const trigger = (event: never): void => this.faults.observe(event);
     this.#events.subscribe((kind) => (this.running.faults.canTrigger(kind) ? trigger : undefined));

@@ -1,21 +1,18 @@
 /** All checks. Their order decides which violation of a trial comes first, and so its id. */
 
-import type { BaseReport, Check } from '../../harness/check/check.ts';
-import type { Guarantees } from '../config/guarantees.ts';
+import type { Check } from '../../harness/check/check.ts';
 import type { ClusterModel } from '../model/cluster-model.ts';
 import type { KafkaEvents } from '../model/events.ts';
 import { versionOrder } from '../model/version-order.ts';
 import * as admin from './admin/checks.ts';
-import type { Case, OwnJudging, Report } from './contract.ts';
+import type { Case, OwnJudging } from './contract.ts';
 import * as controller from './controller/checks.ts';
 import type { CheckContext, CheckDefinition } from './definition.ts';
 import { checker, invariant } from './definition.ts';
 import * as delivery from './delivery/checks.ts';
 import * as groups from './groups/checks.ts';
 import * as liveness from './liveness/checks.ts';
-import { subjectOfViolation } from './property.ts';
 import * as quorum from './quorum/checks.ts';
-import { isOwed } from './registry.ts';
 import * as replication from './replication/checks.ts';
 import * as storage from './storage/checks.ts';
 import * as transactions from './transactions/checks.ts';
@@ -83,15 +80,6 @@ export function createChecks(
     delivery.survival,
   ].flatMap((define) => define(context));
 }
-
-/** Drops what the configuration does not guarantee, and passes the rest to the harness. */
-export const guaranteedOnly =
-  (report: BaseReport, guarantees: Guarantees): Report =>
-  (violated, { about, atUs, partition, producer, group, evidence }) => {
-    if (!isOwed(violated, guarantees, partition, { producer, group })) return;
-    const subject = subjectOfViolation(violated, about);
-    report(violated, { about, atUs, scope: partition, subject, evidence });
-  };
 
 /** What a checker gets when a trial ends. */
 export function caseOf(

@@ -3,7 +3,9 @@
  * checker sees the whole history at the end and must be linear in it. Neither ever looks into a
  * broker.
  */
+
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
+import type { Excuse } from '../../harness/check/excuse.ts';
 import type { About } from '../../harness/check/property.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { History } from '../history/history.ts';
@@ -42,6 +44,8 @@ export interface Finding<Case extends About> {
   /** The consumer group, whose settings determine its guarantees. */
   readonly group?: string;
   readonly evidence: Proof;
+  /** The rule that explains it. It is then counted, and is not a violation. */
+  readonly excusedBy?: Excuse | null;
 }
 
 export type Report = <Case extends About>(property: Property<Case>, finding: Finding<Case>) => void;

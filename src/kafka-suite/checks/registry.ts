@@ -2,7 +2,6 @@
 import * as general from '../../harness/check/properties.ts';
 import type { About } from '../../harness/check/property.ts';
 import { isProperty } from '../../harness/check/property.ts';
-import { type Guarantees, isPromised, type Promisee } from '../config/guarantees.ts';
 import * as admin from './admin/properties.ts';
 import * as controller from './controller/properties.ts';
 import * as delivery from './delivery/properties.ts';
@@ -51,14 +50,4 @@ const byName = new Map(properties.map((one) => [one.name, one]));
 /** `own`: those that a scenario brings. */
 export function propertyOf(name: PropertyName, own: readonly OwnProperty[] = []): AnyProperty {
   return byName.get(name) ?? (own.find((one) => one.name === name) as AnyProperty);
-}
-
-/** Whether it must hold for this partition, or for the cluster where there is none. */
-export function isOwed(
-  { name, pledge }: Pick<Property, 'name' | 'pledge'>,
-  guarantees: Guarantees,
-  partition: string | null,
-  to: Promisee = {},
-): boolean {
-  return guarantees.asked === name || isPromised(pledge, guarantees, partition, to);
 }

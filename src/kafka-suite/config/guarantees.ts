@@ -105,56 +105,67 @@ export interface Promisee {
   readonly group?: string | undefined;
 }
 
+/** Whether `whyNotPromised` finds no reason. */
+export const isPromised = (...given: Parameters<typeof whyNotPromised>): boolean =>
+  whyNotPromised(...given) === null;
+
+const unclean = 'unclean.leader.election.enable=true';
+
 /**
- * Whether a pledge is given for a partition (`orders-0`), or for the cluster where it is null; to
- * that producer or group where there is one.
+ * The setting that gives up a guarantee for a partition (`orders-0`; null for the cluster) and for a
+ * producer or group. Null if the guarantee is given.
  */
-export function isPromised(
+export function whyNotPromised(
   pledge: Pledge,
   guarantees: Guarantees,
   partition: string | null,
   { producer, group: name }: Promisee = {},
-): boolean {
+): string | null {
+  if (pledge === 'always') return null;
   const { topics, producers, faulty, groups } = guarantees;
+  const topic = partition === null ? undefined : topics.get(topicOf(partition));
+  if (pledge === 'synced-first') {
+    const isFlushed = partition !== null && (topic?.flushed ?? topicOf(partition) === quorumTopic);
+    return isFlushed ? null : 'flush.messages>1';
+  }
+  if (faulty && topic?.cleanElections === false) return unclean;
   const { idempotent, acks } =
     (producer === undefined ? undefined : producers.get(producer)) ?? guarantees;
-  const topic = partition === null ? undefined : topics.get(topicOf(partition));
-  const committedStays = !faulty || (topic?.cleanElections ?? true);
   const group = name === undefined ? undefined : groups.get(name);
   switch (pledge) {
-    case 'always':
-      return true;
     case 'committed-stays':
-      return committedStays;
+      return null;
     case 'acknowledged-stays':
-      return committedStays && (acks === 'all' || !faulty);
+      return acks === 'all' || !faulty ? null : `acks=${acks}`;
     case 'groups-stay':
-      return committedStays && (!faulty || (topics.get(offsetsTopic)?.cleanElections ?? true));
-    case 'synced-first':
-      return partition !== null && (topic?.flushed ?? topicOf(partition) === quorumTopic);
+      return whyOffsetsGo(guarantees);
     case 'idempotence':
-      return committedStays && idempotent;
-    case 'processes-all':
-      return committedStays && group !== undefined && skipsNothing(group, topic);
+      return idempotent ? null : 'enable.idempotence=false';
     case 'committed-records-only':
-      return committedStays && guarantees.readsCommitted;
+      return guarantees.readsCommitted ? null : 'isolation.level=read_uncommitted';
+    case 'processes-all':
+      return whySkips(group, topic);
     case 'results-once':
-      return (
-        committedStays &&
-        group !== undefined &&
-        skipsNothing(group, topic) &&
-        resultsStay(group, guarantees)
-      );
+      return whySkips(group, topic) ?? whyResultsVary(group!, guarantees);
     case 'processes-once':
-      return committedStays && group !== undefined && offsetsStay(group, guarantees);
+      return group?.commits === 'before'
+        ? whyNotKept(group, guarantees)
+        : 'commit after processing';
   }
 }
 
-/** Whoever begins without a committed offset begins where nothing is left out. */
-function skipsNothing(group: GroupGuarantees, topic: TopicGuarantees | undefined): boolean {
-  if (group.commits === 'before' || group.offsetsMove) return false;
+const whyOffsetsGo = ({ topics, faulty }: Guarantees): string | null =>
+  faulty && topics.get(offsetsTopic)?.cleanElections === false ? unclean : null;
+
+function whySkips(
+  group: GroupGuarantees | undefined,
+  topic: TopicGuarantees | undefined,
+): string | null {
+  if (group === undefined || group.commits === 'before') return 'commit before processing';
+  if (group.offsetsMove) return 'offsets reset';
   const isKept = topic === undefined || (topic.keepsAll && topic.isEmptied !== true);
-  return group.reset === 'earliest' || (!group.offsetsExpire && isKept);
+  const skips = group.reset === 'latest' && (group.offsetsExpire || !isKept);
+  return skips ? 'auto.offset.reset=latest' : null;
 }
 
 /**
@@ -173,20 +184,16 @@ export function readsFromStart(
   return Number(partition.slice(topic.name.length + 1)) >= topic.partitions;
 }
 
-/** What is committed before it is processed is there for whoever comes next. */
-const offsetsStay = (group: GroupGuarantees, guarantees: Guarantees): boolean =>
-  group.commits === 'before' && isKept(group, guarantees);
+function whyResultsVary(group: GroupGuarantees, guarantees: Guarantees): string | null {
+  if (group.commits !== 'with-results') return 'commit outside the transaction';
+  if (group.resultsGo === true) return 'retention of the results';
+  if (!guarantees.readsCommitted) return 'isolation.level=read_uncommitted';
+  return whyNotKept(group, guarantees);
+}
 
-/** So is what is committed with its results. */
-const resultsStay = (group: GroupGuarantees, guarantees: Guarantees): boolean =>
-  group.commits === 'with-results' &&
-  group.resultsGo !== true &&
-  guarantees.readsCommitted &&
-  isKept(group, guarantees);
-
-function isKept(group: GroupGuarantees, { topics, faulty }: Guarantees): boolean {
-  const stays = !faulty || (topics.get(offsetsTopic)?.cleanElections ?? true);
-  return stays && !group.offsetsMove && !group.offsetsExpire;
+function whyNotKept(group: GroupGuarantees, guarantees: Guarantees): string | null {
+  if (group.offsetsMove) return 'offsets reset';
+  return whyOffsetsGo(guarantees) ?? (group.offsetsExpire ? 'offsets.retention.minutes' : null);
 }
 
 /** What is promised of the topic of a partition; undefined for internal ones. */

@@ -2,6 +2,7 @@
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Check } from '../../harness/check/check.ts';
+import type { Promises } from '../../harness/check/ledger.ts';
 import type { FaultRules } from '../../harness/faults/rules.ts';
 import { healthStepUs } from '../../harness/run/trial.ts';
 import { pointSettings } from '../../harness/scenario/plan.ts';
@@ -10,10 +11,10 @@ import { Inconclusive } from '../../harness/system.ts';
 import type { PhaseName } from '../../harness/trace/record.ts';
 import { lookAround } from '../checks/admin/look-around.ts';
 import { ofAllElse, ofGroups } from '../checks/admin/questions/registry.ts';
-import { guaranteedOnly } from '../checks/all.ts';
 import type { Proof } from '../checks/contract.ts';
 import { readFinally } from '../checks/delivery/read-finally.ts';
 import { groupsRest } from '../checks/groups/groups-rest.ts';
+import { promisesOf, reportUnder } from '../checks/guaranteed.ts';
 import { Calm } from '../checks/liveness/calm.ts';
 import { lastArrivalUs } from '../checks/liveness/convergence.ts';
 import { keepsHouse } from '../checks/liveness/keeps-house.ts';
@@ -47,6 +48,7 @@ export class KafkaRunning implements Running {
   readonly experiment: Experiment;
   readonly checks: Check<KafkaEvents>[];
   readonly faults: FaultRules;
+  readonly promises: Promises;
   readonly isHopeless: Running['isHopeless'];
   readonly #options: KafkaOptions;
   readonly #calm: Calm;
@@ -64,6 +66,7 @@ export class KafkaRunning implements Running {
     this.#calm = new Calm(experiment);
     this.checks = checksOf(experiment, this.#calm);
     this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
+    this.promises = promisesOf(experiment.guarantees);
     this.isHopeless = services === null ? undefined : () => services.isHopeless;
   }
 
@@ -175,7 +178,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
       return trial.plan;
     },
     events: trial.channel(),
-    report: guaranteedOnly(trial.report, parts.guarantees),
+    report: reportUnder(parts.guarantees, trial.report),
     faultReports: () => trial.faultReports() as FaultReport[],
     runUntil: (time) => trial.runUntil(time),
     runWhile: (condition, limit) => trial.runWhile(condition, limit),

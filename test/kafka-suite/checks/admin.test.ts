@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { countReached } from '../../../src/base/mark.ts';
+import { countRisksIn } from '../../../src/base/mark.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import type { BrokerView, Change, Operation } from '../../../src/kafka-suite/history/operations.ts';
@@ -95,11 +95,9 @@ class Administration {
   /** What the judging puts at risk. */
   risks(deleted: readonly string[] = []): ReadonlySet<string> {
     const risks = new Set<string>();
-    const end = countReached((sort, name) => {
-      if (sort === 'risk') risks.add(name);
-    });
+    countRisksIn({ mark() {}, risk: ({ name }) => risks.add(name) });
     this.broken(deleted);
-    end();
+    countRisksIn(null);
     return risks;
   }
 

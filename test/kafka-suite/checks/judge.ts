@@ -3,10 +3,11 @@ import type { Micros, NodeId } from '../../../src/base/ids.ts';
 import { Channel } from '../../../src/harness/check/channel.ts';
 import { Judge as HarnessJudge } from '../../../src/harness/check/judge.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
-import { caseOf, createChecks, guaranteedOnly } from '../../../src/kafka-suite/checks/all.ts';
+import { caseOf, createChecks } from '../../../src/kafka-suite/checks/all.ts';
 import type { Case, OwnJudging, Violation } from '../../../src/kafka-suite/checks/contract.ts';
 import type { LiveNode } from '../../../src/kafka-suite/checks/controller/at-rest.ts';
 import type { CheckContext, Ending } from '../../../src/kafka-suite/checks/definition.ts';
+import { reportUnder } from '../../../src/kafka-suite/checks/guaranteed.ts';
 import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import type { History } from '../../../src/kafka-suite/history/history.ts';
 import { ClusterModel } from '../../../src/kafka-suite/model/cluster-model.ts';
@@ -37,7 +38,7 @@ export class Judge {
     this.#model = new ClusterModel(this.#events, incarnations, storage);
     const context: CheckContext = {
       ...{ voters, guarantees, logs: this.#model.logs, lives: this.#model.lives },
-      report: guaranteedOnly(this.#judge.report, guarantees),
+      report: reportUnder(guarantees, this.#judge.report),
       deletableBelow: options.deletableBelow ?? (() => 0),
       timeouts: options.timeouts ?? {
         quorumFetchMs: 2_000,
@@ -50,6 +51,11 @@ export class Judge {
     const atRest = checks.find(({ name }) => name === 'controller/at-rest')!;
     this.#atRest = () => atRest.finish!();
     for (const check of checks) if (check !== atRest) this.#judge.add(check);
+  }
+
+  /** The names of the excuses and settings that have explained an anomaly so far. */
+  get rules(): string[] {
+    return [...new Set(this.#judge.ledger.anomalies.map(({ rule }) => rule))];
   }
 
   get logs() {

@@ -3,7 +3,6 @@
  * of power or a clean stop, and the next one opens what is left. `distort` makes the log a wrong
  * one: it may change what it shows, or what lies on its disk at that moment.
  */
-import { countReached } from '../../../src/base/mark.ts';
 import type { Host } from '../../../src/host/host.ts';
 import { defaultTopicSettings } from '../../../src/kafka/config.ts';
 import { Log } from '../../../src/kafka/log/log.ts';
@@ -40,7 +39,8 @@ export class LogLab {
   private constructor(seed: number, distort: Distort) {
     this.world = plainWorld({ seed: String(seed) });
     this.#distort = distort;
-    countReached((_, name) => this.atRisk.add(name));
+    const mark = (name: string) => this.atRisk.add(name);
+    this.world.countRisksIn({ mark, risk: ({ name }) => mark(name) });
     this.#judge = new Judge([1], guarantees(), {
       storage: new SimStorage(() => this.machine.disk),
     });

@@ -3,8 +3,8 @@
  * same on every runtime.
  */
 
-import type { ReachedSort } from '../../../base/mark.ts';
 import { countReached } from '../../../base/mark.ts';
+import type { Exercised } from '../../check/ledger.ts';
 import type { BaseFaultReport } from '../../faults/executor.ts';
 import type { FaultRules } from '../../faults/rules.ts';
 
@@ -39,7 +39,7 @@ export class BaseCoverage {
 
   /** Counts marks from now on, until the returned function is called. */
   begin(): () => void {
-    return countReached((sort, name) => this.count(sort, name));
+    return countReached((sort, name) => this.add(sort, name));
   }
 
   add(sort: string, name: string, times = 1): void {
@@ -87,7 +87,9 @@ export class BaseCoverage {
     for (const [name, count] of held) this.add('point', name, count);
   }
 
-  protected count(sort: ReachedSort, name: string): void {
-    this.add(sort, name);
+  /** A property counts only where it was also guaranteed. */
+  properties(exercised: Readonly<Record<string, Exercised>>): void {
+    for (const [name, { guaranteed }] of Object.entries(exercised))
+      if (guaranteed > 0) this.add('risk', name, guaranteed);
   }
 }

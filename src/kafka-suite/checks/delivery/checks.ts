@@ -1,6 +1,5 @@
 /** The checks of this subject, each with the properties that it reports. */
 
-import { isCounted } from '../../../base/mark.ts';
 import { producerIdsDiffer } from '../controller/properties.ts';
 import { checker, invariant } from '../definition.ts';
 import { checkContents } from './contents.ts';
@@ -35,6 +34,6 @@ export const survival = checker(
   [p.ackedNotLost, p.lostWrite, p.unseen],
   ({ history, endUs }, report, { atRest: { logs }, isLive, struckUntil }) => {
     checkSurvival(history, logs, isLive, endUs, report);
-    if (isCounted()) putAtRisk(history, logs, struckUntil);
+    putAtRisk(history, logs, struckUntil);
   },
 );

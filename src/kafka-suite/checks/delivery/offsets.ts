@@ -2,7 +2,7 @@
  * Verifies that each offset has one value and each value one offset. It does not verify their
  * order, which `order.ts` does.
  */
-import { atRisk, isCounted } from '../../../base/mark.ts';
+import { atRisk } from '../../../base/mark.ts';
 import type { Send } from '../../history/history.ts';
 import { areNamesakes, isSuccessor } from '../../model/incarnations.ts';
 import type { Place } from '../../model/version-order.ts';
@@ -21,7 +21,7 @@ export const checkOffsets: Checker = (given, report) => {
   checkConflictingReads(given, report);
   checkAcknowledgedOffsets(given, report);
   checkDuplicates(given, report);
-  if (isCounted() && mayReturn(given)) atRisk(deletedReturns);
+  if (mayReturn(given)) atRisk(deletedReturns);
 };
 
 function checkConflictingReads({ order }: Case, report: Report): void {

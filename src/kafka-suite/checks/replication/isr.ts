@@ -3,7 +3,7 @@
  * a reassignment. It does not verify that a lagging replica leaves the ISR.
  */
 import type { NodeId } from '../../../base/ids.ts';
-import { atRisk, isCounted } from '../../../base/mark.ts';
+import { atRisk } from '../../../base/mark.ts';
 import type { Lives } from '../../model/lives.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
@@ -90,7 +90,7 @@ function checkCandidates(
   const name = partition.partition;
   if (partition.isDeleted) return;
   const isBehind = (node: NodeId): boolean => partition.replica(node).end < partition.committed.end;
-  if (isCounted() && replicas.some(isBehind)) atRisk(candidateCompleteness);
+  if (replicas.some(isBehind)) atRisk(candidateCompleteness);
   const lacks = (node: NodeId): boolean => {
     const replica = partition.replica(node);
     // One that lost writes is taken out when it registers; until then it is not a live candidate.

@@ -4,7 +4,7 @@
  * verify uncommitted records, or a replica that has lost writes and not yet caught up.
  */
 import { type LeaderEpoch, type NodeId, type Offset, zeroUuid } from '../../../base/ids.ts';
-import { atRisk, isCounted } from '../../../base/mark.ts';
+import { atRisk } from '../../../base/mark.ts';
 import { type Guarantees, topicGuarantees } from '../../config/guarantees.ts';
 import {
   type ClusterLogs,
@@ -142,10 +142,7 @@ function checkReplicated(
   seen: Seen,
   report: Report,
 ): void {
-  if (isCounted()) {
-    const lags = [...partition.replicas.values()].some(({ end }) => end < highWatermark);
-    if (lags) atRisk(highWatermarkReplicated);
-  }
+  if (endsBelow(partition, highWatermark)) atRisk(highWatermarkReplicated, partition);
   let holding = 0;
   for (const node of nodes) if (!lacks(partition, node, highWatermark, epoch)) holding++;
   if (holding >= needed) return;
@@ -240,10 +237,7 @@ function leaderStarted(
   if (partition.isDeleted) return;
   const replica = partition.replica(node);
   const owed = partition.committedBefore(epoch);
-  if (isCounted()) {
-    const lacks = [...partition.replicas.values()].some(({ end }) => end < owed);
-    if (lacks) atRisk(leaderCompleteness);
-  }
+  if (endsBelow(partition, owed)) atRisk(leaderCompleteness, partition);
   const difference = partition.firstDifference(replica, owed);
   if (difference === null && replica.end >= owed) return;
   const missing = difference?.committed ?? partition.committed.batchAt(Math.max(0, owed - 1));
@@ -274,4 +268,9 @@ function checkTruncation(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, repor
     partition,
     evidence: [seenEvidence(seen)],
   });
+}
+
+function endsBelow({ replicas }: PartitionLogs, offset: Offset): boolean {
+  for (const { end } of replicas.values()) if (end < offset) return true;
+  return false;
 }

@@ -1,10 +1,8 @@
 /** The coverage of a Kafka trial: state transitions, rule decisions, errors and event sequences. */
 
-import type { ReachedSort } from '../../../base/mark.ts';
 import { BaseCoverage } from '../../../harness/search/coverage/coverage.ts';
 import type { Observation } from '../../../kafka/observation.ts';
 import type { RpcEvent } from '../../../kafka/rpc/tap.ts';
-import { properties } from '../../checks/registry.ts';
 import type { Sometimes } from '../../config/sometimes.ts';
 import type { FaultContext } from '../../faults/arena.ts';
 import type { Moment } from '../../faults/sights.ts';
@@ -65,12 +63,6 @@ export class Coverage extends BaseCoverage {
     for (const error of errors) this.add('error', `${api} ${error}`);
   }
 
-  protected override count(sort: ReachedSort, name: string): void {
-    this.add(sort, name);
-    const property = sort === 'mark' ? markedRisks.get(name) : undefined;
-    if (property !== undefined) this.add('risk', property);
-  }
-
   /** Which observation follows which in a partition, on the same node or on another. */
   #order(observation: Observation): void {
     const { kind, node } = observation;
@@ -85,11 +77,6 @@ export class Coverage extends BaseCoverage {
     this.#latest.set(line, { kind: told, node });
   }
 }
-
-/** Properties that a mark puts at risk. */
-const markedRisks: ReadonlyMap<string, string> = new Map(
-  properties.flatMap(({ name, riskMark }) => (riskMark === undefined ? [] : [[riskMark, name]])),
-);
 
 /** So frequent that their order says nothing. */
 const commonplace: ReadonlySet<Observation['kind']> = new Set([

@@ -1,0 +1,2 @@
+/** The excuses of this subject's checks. */
+export {};
