@@ -90,13 +90,13 @@ export function caseOf(
     ...{ ...trial, groups, deposed },
     order: versionOrder(trial.history),
     shortened: logs.shortened,
-    deletedBelow: (partition) => logs.find(partition)?.deletedBelow ?? 0,
+    deletedBelow: (partition, atUs = Infinity) => logs.find(partition)?.deletedBelowAt(atUs) ?? 0,
     epochsOf: (partition) => logs.find(partition)?.epochs ?? 0,
-    isDeleted: (partition) => logs.incarnations.isDeleted(partition),
-    isCompacted(partition, offset) {
+    isDeleted: (partition, atUs) => logs.incarnations.isDeleted(partition, atUs),
+    isCompacted(partition, offset, atUs) {
       const keys = logs.find(partition)?.keys;
       // A read_uncommitted consumer has seen aborted records, which compaction removes.
-      return keys?.isGone(offset) === true || keys?.isAborted(offset) === true;
+      return keys?.isGone(offset, atUs) === true || keys?.isAborted(offset) === true;
     },
   };
 }

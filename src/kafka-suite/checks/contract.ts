@@ -77,16 +77,16 @@ export interface Case {
   readonly history: History;
   readonly order: VersionOrder;
   readonly guarantees: Guarantees;
-  /** The offset below which a partition's records were deleted. */
-  readonly deletedBelow: (partition: string) => Offset;
+  /** The offset below which a partition's records had been deleted by `atUs` (default: the end). */
+  readonly deletedBelow: (partition: string, atUs?: Micros) => Offset;
   /** Topics in which records were deleted. */
   readonly shortened: ReadonlySet<string>;
-  /** Whether compaction removed a record. */
-  readonly isCompacted: (partition: string, offset: Offset) => boolean;
+  /** Whether compaction had removed a record by `atUs` (default: the end). */
+  readonly isCompacted: (partition: string, offset: Offset, atUs?: Micros) => boolean;
   /** The number of leader epochs that committed records to a partition. */
   readonly epochsOf: (partition: string) => number;
-  /** Whether a partition belongs to a deleted topic. */
-  readonly isDeleted: (partition: string) => boolean;
+  /** Whether a partition belongs to a topic that had been deleted by `atUs` (default: the end). */
+  readonly isDeleted: (partition: string, atUs?: Micros) => boolean;
   readonly groups: GroupLogs;
   readonly deposed: DeposedLeaders;
   /** Whether a fault affected a machine during that time. */

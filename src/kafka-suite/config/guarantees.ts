@@ -144,29 +144,19 @@ export function whyNotPromised(
     case 'committed-records-only':
       return guarantees.readsCommitted ? null : 'isolation.level=read_uncommitted';
     case 'processes-all':
-      return whySkips(group, topic);
+      return whySkips(group);
     case 'results-once':
-      return whySkips(group, topic) ?? whyResultsVary(group!, guarantees);
+      return whySkips(group) ?? whyResultsVary(group!, guarantees);
     case 'processes-once':
-      return group?.commits === 'before'
-        ? whyNotKept(group, guarantees)
-        : 'commit after processing';
+      return group?.commits === 'before' ? whyOffsetsGo(guarantees) : 'commit after processing';
   }
 }
 
 const whyOffsetsGo = ({ topics, faulty }: Guarantees): string | null =>
   faulty && topics.get(offsetsTopic)?.cleanElections === false ? unclean : null;
 
-function whySkips(
-  group: GroupGuarantees | undefined,
-  topic: TopicGuarantees | undefined,
-): string | null {
-  if (group === undefined || group.commits === 'before') return 'commit before processing';
-  if (group.offsetsMove) return 'offsets reset';
-  const isKept = topic === undefined || (topic.keepsAll && topic.isEmptied !== true);
-  const skips = group.reset === 'latest' && (group.offsetsExpire || !isKept);
-  return skips ? 'auto.offset.reset=latest' : null;
-}
+const whySkips = (group: GroupGuarantees | undefined): string | null =>
+  group === undefined || group.commits === 'before' ? 'commit before processing' : null;
 
 /**
  * Whether a group is held to a partition's records from the first on, or only from where it began.
@@ -188,12 +178,7 @@ function whyResultsVary(group: GroupGuarantees, guarantees: Guarantees): string 
   if (group.commits !== 'with-results') return 'commit outside the transaction';
   if (group.resultsGo === true) return 'retention of the results';
   if (!guarantees.readsCommitted) return 'isolation.level=read_uncommitted';
-  return whyNotKept(group, guarantees);
-}
-
-function whyNotKept(group: GroupGuarantees, guarantees: Guarantees): string | null {
-  if (group.offsetsMove) return 'offsets reset';
-  return whyOffsetsGo(guarantees) ?? (group.offsetsExpire ? 'offsets.retention.minutes' : null);
+  return whyOffsetsGo(guarantees);
 }
 
 /** What is promised of the topic of a partition; undefined for internal ones. */

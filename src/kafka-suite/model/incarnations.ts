@@ -4,7 +4,7 @@
  * order in which anybody first saw them. Clients' operations and nodes' observations are told apart
  * by the same names.
  */
-import { type Uuid, zeroUuid } from '../../base/ids.ts';
+import { type Micros, type Uuid, zeroUuid } from '../../base/ids.ts';
 
 interface Known {
   readonly nth: number;
@@ -16,7 +16,7 @@ export class Incarnations {
   readonly #known = new Map<Uuid, Known>();
   /** How many topics of a name there have been. */
   readonly #counts = new Map<string, number>();
-  readonly #deleted = new Set<Uuid>();
+  readonly #deleted = new Map<Uuid, Micros>();
   readonly #idOf = new Map<string, Uuid>();
   readonly #newest = new Map<string, Uuid>();
 
@@ -52,16 +52,17 @@ export class Incarnations {
   }
 
   /** The topic's deletion is committed. */
-  deleted(topicId: Uuid): void {
-    this.#deleted.add(topicId);
+  deleted(topicId: Uuid, atUs: Micros = 0): void {
+    if (!this.#deleted.has(topicId)) this.#deleted.set(topicId, atUs);
   }
 
-  /** Whether the partition of this name is of a topic that was deleted: nothing in it is owed. */
-  isDeleted(name: string): boolean {
+  /** Whether the partition of this name belongs to a topic that had been deleted by then. */
+  isDeleted(name: string, atUs: Micros = Infinity): boolean {
     // In most trials no topic is, and this is asked for each batch that is read.
     if (this.#deleted.size === 0) return false;
     const id = this.#idOf.get(name);
-    return id !== undefined && this.#deleted.has(id);
+    const deletedUs = id === undefined ? undefined : this.#deleted.get(id);
+    return deletedUs !== undefined && deletedUs <= atUs;
   }
 
   #meet(topic: string, topicId: Uuid): Known {

@@ -3,7 +3,7 @@
  * watermark has passed, in the form in which it first passed it. The metadata log is such a
  * partition too.
  */
-import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../base/ids.ts';
+import type { LeaderEpoch, Micros, NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { LogObservation } from '../../kafka/observation.ts';
 import type { Incarnations } from './incarnations.ts';
 import { topicOf } from './incarnations.ts';
@@ -34,6 +34,8 @@ export class PartitionLogs {
   readonly committed: ReplicaLog;
   /** The highest start of any replica: what lies below was deleted, or is about to be. */
   deletedBelow: Offset = 0;
+  /** Each increase of `deletedBelow`, in order. */
+  readonly starts: { readonly atUs: Micros; readonly start: Offset }[] = [];
   /** What compaction may go by, and has taken away. */
   readonly keys = new CommittedKeys();
   readonly transactions = new OpenTransactions();
@@ -62,6 +64,11 @@ export class PartitionLogs {
   /** Its replicas go one by one, and those that have not heard of it go on. */
   get isDeleted(): boolean {
     return this.#incarnations.isDeleted(this.partition);
+  }
+
+  /** `deletedBelow` as it was at that time. */
+  deletedBelowAt(atUs: Micros): Offset {
+    return this.starts.findLast((one) => one.atUs <= atUs)?.start ?? 0;
   }
 
   replica(node: NodeId): ReplicaLog {
@@ -231,9 +238,10 @@ export class ClusterLogs {
       const stored = this.storage.logOf(node, partition, range);
       if (stored !== null) replica.replace(range, stored.batches);
     },
-    'log-start-moved': ({ observation: { partition, topicId, node, start } }) => {
+    'log-start-moved': ({ atUs, observation: { partition, topicId, node, start } }) => {
       const logs = this.partition(partition, topicId);
       logs.replica(node).moveStart(start);
+      if (start > logs.deletedBelow) logs.starts.push({ atUs, start });
       logs.deletedBelow = Math.max(logs.deletedBelow, start);
       if (start > 0) this.shortened.add(topicOf(partition));
     },
@@ -243,8 +251,8 @@ export class ClusterLogs {
       replica.settings = observation.settings;
       replica.settingsFrom = replica.end;
     },
-    'topic-committed': ({ observation }) => {
-      if (observation.deleted) this.incarnations.deleted(observation.topicId);
+    'topic-committed': ({ atUs, observation }) => {
+      if (observation.deleted) this.incarnations.deleted(observation.topicId, atUs);
     },
     'partition-committed': ({ observation }) => {
       const { partition, topicId, node, replicas, leaderEpoch, lost = [] } = observation;

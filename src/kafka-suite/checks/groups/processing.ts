@@ -1,134 +1,117 @@
 /**
  * Verifies that a group processes each record at least once or at most once, depending on when it
- * commits. It does not verify recreated topics.
+ * commits. It does not verify records from before the position at which a group first started.
  */
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import { readsFromStart } from '../../config/guarantees.ts';
 import type { Stay } from '../../history/groups.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { memberEvidence, readEvidence } from '../evidence.ts';
+import { movedOffsetsOf } from './moved-offsets.ts';
 import { processedAtLeastOnce, processedOnce } from './properties.ts';
-import { isUnclear } from './unclear.ts';
+import { whyAmbiguous } from './unclear.ts';
 
-/** When a member of the group did it, and who. */
-interface Deed {
+/** When a member of the group did something, and which member. */
+interface Action {
   readonly atUs: Micros;
   readonly by: string;
 }
 
-/** What became of one partition in one group. */
+/** What happened to one partition in one group. */
 interface Line {
   readonly group: string;
   readonly partition: string;
-  readonly processed: Map<Offset, Deed>;
-  /** The highest and the lowest offset that is known to be committed; null: none is. */
-  highest: (Deed & { readonly offset: Offset }) | null;
+  readonly processed: Map<Offset, Action & { repeats: number }>;
+  /** The acknowledged commits that were higher than all before them. */
+  readonly rises: (Action & { readonly offset: Offset })[];
   lowest: Offset;
-  /** By the policy of its group, nothing is left out at the beginning. */
-  readonly fromStart: boolean;
   starts: number;
 }
 
-/**
- * `processed-once`: no record is processed twice in one group. `processed-at-least-once`: of all
- * records below what a group has committed, from where it began to read, each was processed. Which
- * of the two an application is promised depends on when it commits. Neither is in a topic that was
- * made again: the owner of an old partition reads and commits the new one of its name.
- */
 export const checkProcessing: Checker = (given, report) => {
   for (const line of linesOf(given, report).values()) {
+    const { group, partition } = line;
     if (line.starts > 1) {
-      atRisk(processedAtLeastOnce);
-      atRisk(processedOnce);
+      atRisk(processedAtLeastOnce, { group, partition });
+      atRisk(processedOnce, { group, partition });
     }
-    if (!isUnclear(given, line.partition)) checkLine(line, given, report);
+    checkSkipped(line, given, report);
   }
 };
 
 function linesOf(given: Case, report: Report): ReadonlyMap<string, Line> {
-  const { history, guarantees } = given;
   const lines = new Map<string, Line>();
   const lineOf = ({ group }: Stay, partition: string): Line => {
     const key = `${group}/${partition}`;
     let line = lines.get(key);
     if (line === undefined) {
-      const fromStart = readsFromStart(guarantees, group, partition);
-      const none = { processed: new Map(), highest: null, lowest: 0, starts: 0 };
-      line = { group, partition, fromStart, ...none };
+      line = { group, partition, processed: new Map(), rises: [], lowest: Infinity, starts: 0 };
       lines.set(key, line);
     }
     return line;
   };
-  const { stays, starts, commits } = history.groups;
+  const { stays, starts, commits, processed } = given.history.groups;
   for (const { stay, partition } of starts) lineOf(stays[stay]!, partition).starts++;
-  for (const { stay, outcome, completedUs: atUs, offsets } of commits) {
+  for (const { stay, outcome, invokedUs: atUs, offsets } of commits) {
     if (outcome !== 'ok') continue;
-    const { by } = stays[stay]!;
-    for (const { partition, offset } of offsets)
-      noteCommit(lineOf(stays[stay]!, partition), offset, { atUs, by });
+    for (const { partition, offset } of offsets) {
+      const line = lineOf(stays[stay]!, partition);
+      line.lowest = Math.min(line.lowest, offset);
+      if (offset > (line.rises.at(-1)?.offset ?? -1))
+        line.rises.push({ atUs, by: stays[stay]!.by, offset });
+    }
   }
-  noteProcessed(given, lineOf, report);
+  for (const { stay, atUs, partition, offsets } of processed) {
+    const line = lineOf(stays[stay]!, partition);
+    const action = { atUs, by: stays[stay]!.by };
+    for (const offset of offsets) {
+      if (line.processed.has(offset)) reportRepeated(given, line, offset, action, report);
+      else line.processed.set(offset, { ...action, repeats: 0 });
+    }
+  }
   return lines;
 }
 
-function noteCommit(line: Line, offset: Offset, deed: Deed): void {
-  if (line.highest === null || offset < line.lowest) line.lowest = offset;
-  if (line.highest === null || offset > line.highest.offset) line.highest = { offset, ...deed };
-}
-
-function noteProcessed(
-  given: Case,
-  lineOf: (stay: Stay, partition: string) => Line,
-  report: Report,
-): void {
-  const { groups } = given.history;
-  for (const { stay, atUs, partition, offsets } of groups.processed) {
-    if (isUnclear(given, partition)) continue;
-    const { by } = groups.stays[stay]!;
-    const line = lineOf(groups.stays[stay]!, partition);
-    for (const offset of offsets) {
-      const before = line.processed.get(offset);
-      if (before === undefined) line.processed.set(offset, { atUs, by });
-      else reportAgain(line, offset, before, { atUs, by }, report);
-    }
-  }
-}
-
-function reportAgain(line: Line, offset: Offset, before: Deed, deed: Deed, report: Report): void {
+function reportRepeated(given: Case, line: Line, offset: Offset, again: Action, report: Report) {
   const { group, partition } = line;
+  const first = line.processed.get(offset)!;
+  const { atUs, by } = again;
   report(processedOnce, {
-    about: { group, partition, offset, by: deed.by, before: before.by },
-    atUs: deed.atUs,
-    partition,
-    group,
+    about: { group, partition, offset, by, before: first.by },
+    ...{ atUs, partition, group },
+    excusedBy:
+      whyAmbiguous(given, partition, atUs) ??
+      movedOffsetsOf(given).whyRepeated({ group, partition, offset }, atUs, ++first.repeats),
     evidence: [
-      memberEvidence({ group, by: before.by }, 'processed', { ...before, partition, offset }),
-      memberEvidence({ group, by: deed.by }, 'processed', { ...deed, partition, offset }),
+      memberEvidence({ group, by: first.by }, 'processed', { atUs: first.atUs, partition, offset }),
+      memberEvidence({ group, by }, 'processed', { atUs, partition, offset }),
     ],
   });
 }
 
-/** The first record that was passed over. */
-function checkLine(line: Line, given: Case, report: Report): void {
-  const { group, partition, processed, highest, lowest, fromStart } = line;
-  const { order, deletedBelow, isCompacted } = given;
-  const known = order.partitions.get(partition)?.byOffset;
-  if (highest === null || known === undefined) return;
-  const from = Math.max(deletedBelow(partition), fromStart ? 0 : lowest);
-  for (let offset = from; offset < highest.offset; offset++) {
-    const seen = known.get(offset);
-    if (seen === undefined || processed.has(offset) || isCompacted(partition, offset)) continue;
-    report(processedAtLeastOnce, {
-      about: { group, partition, offset, by: highest.by, committed: highest.offset },
-      atUs: highest.atUs,
-      partition,
-      group,
-      evidence: [
-        readEvidence(partition, offset, seen),
-        memberEvidence({ group, by: highest.by }, 'committed', { ...highest, partition }),
-      ],
-    });
-    return;
+/** Reports each record that the group committed past without processing it. */
+function checkSkipped(line: Line, given: Case, report: Report): void {
+  const { group, partition, processed, rises, lowest } = line;
+  const known = given.order.partitions.get(partition)?.byOffset;
+  if (known === undefined) return;
+  let offset = readsFromStart(given.guarantees, group, partition) ? 0 : lowest;
+  for (const { atUs, by, offset: committed } of rises) {
+    for (; offset < committed; offset++) {
+      const seen = known.get(offset);
+      if (seen === undefined || processed.has(offset)) continue;
+      const excusedBy: Excuse | null =
+        whyAmbiguous(given, partition, atUs) ??
+        movedOffsetsOf(given).whySkipped({ group, partition, offset }, atUs);
+      report(processedAtLeastOnce, {
+        about: { group, partition, offset, by, committed },
+        ...{ atUs, partition, group, excusedBy },
+        evidence: [
+          readEvidence(partition, offset, seen),
+          memberEvidence({ group, by }, 'committed', { atUs, partition, offset: committed }),
+        ],
+      });
+    }
   }
 }

@@ -137,7 +137,7 @@ function begin(logs: ClusterLogs, known: PartitionLogs, node: number, to: Offset
 function noteGone(
   { storage }: ClusterLogs,
   { keys, plainName }: PartitionLogs,
-  { observation: { from, node, to } }: SeenOf<'log-compacted'>,
+  { atUs, observation: { from, node, to } }: SeenOf<'log-compacted'>,
 ): void {
   const left = new Set<Offset>();
   const visit = (bytes: Uint8Array, position: number): void => {
@@ -147,11 +147,11 @@ function noteGone(
   storage.eachBatch(node, plainName, visit, { from, to });
   for (const record of keys.between(from, to)) {
     const mayGo = record.value === null || keys.isReplaced(record);
-    if (mayGo && !left.has(record.offset)) keys.goes(record.offset);
+    if (mayGo && !left.has(record.offset)) keys.goes(record.offset, atUs);
   }
   // Of what nobody has looked at before, none can be told from a record that had to stay.
   for (let offset = Math.max(from, keys.end); offset < to; offset++)
-    if (!left.has(offset)) keys.goes(offset);
+    if (!left.has(offset)) keys.goes(offset, atUs);
 }
 
 /** At what one step of a compaction has left. */
@@ -214,7 +214,7 @@ class Look {
     const { keys } = this.#known;
     const { offset, value } = record;
     if (keys.isGone(offset) || !this.#pass.present.has(offset)) return;
-    keys.goes(offset);
+    keys.goes(offset, this.#seen.atUs);
     atRisk(compactionSafe);
     const { nowMs } = this.#seen.observation;
     const { from, ms } = this.#pass.lag;

@@ -3,7 +3,9 @@
  * count by their place in the log, whoever tells them and when. Beside that, when each member was
  * one.
  */
+
 import type { Micros, Offset } from '../../../base/ids.ts';
+import type { OffsetRemoval } from '../../../kafka/observation.ts';
 import type { Signature } from '../../history/groups.ts';
 import { isOf, type SeenOf } from '../seen.ts';
 
@@ -34,6 +36,10 @@ export interface ToldOffset {
   readonly offset: Offset;
   /** No member committed it: an administrator has set the offset, or taken it away. */
   readonly isReset: boolean;
+  /** A coordinator loaded it, and does not know who wrote it. */
+  readonly isLoaded: boolean;
+  /** Why it was removed; null for a commit, or if a coordinator only loaded the removal. */
+  readonly removal: OffsetRemoval['why'] | null;
 }
 
 export class GroupLog {
@@ -97,7 +103,9 @@ export class GroupLog {
   /** Whether or not it is the newest. */
   tell({ atUs, observation }: SeenOf<'offset-committed'>): void {
     const { at, found, memberId, offset, partition } = observation;
-    const each = { atUs, at, offset, isReset: offset < 0 || (!found && memberId === '') };
+    const isReset = offset < 0 || (!found && memberId === '');
+    const removal = observation.removal?.why ?? null;
+    const each = { atUs, at, offset, isReset, isLoaded: found, removal };
     const told = this.#told.get(partition);
     if (told === undefined) this.#told.set(partition, [each]);
     else told.push(each);
@@ -110,6 +118,16 @@ export class GroupLog {
     for (let i = firstFrom(told, fromUs); i < told.length && told[i]!.atUs <= toUs; i++)
       found.push(told[i]!);
     return found;
+  }
+
+  /** Each record of a partition's offset that was the newest when seen, with the offset before. */
+  *changes(partition: string): Generator<readonly [told: ToldOffset, before: Offset]> {
+    let newest: ToldOffset | null = null;
+    for (const told of this.#told.get(partition) ?? []) {
+      if (newest !== null && told.at <= newest.at) continue;
+      yield [told, newest?.offset ?? -1];
+      newest = told;
+    }
   }
 
   /** The offset that was committed last by then; −1: none. */

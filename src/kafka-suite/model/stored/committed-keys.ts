@@ -3,7 +3,7 @@
  * taken away: what a compaction may do follows from them, whatever the nodes say.
  */
 import { crc32c } from '../../../base/crc32c.ts';
-import type { Offset, ProducerId, WallMs } from '../../../base/ids.ts';
+import type { Micros, Offset, ProducerId, WallMs } from '../../../base/ids.ts';
 import * as batch from '../../../kafka/records/batch.ts';
 import { readEndMarker } from '../../../kafka/records/control.ts';
 import { readRecords, type StoredRecord } from '../../../kafka/records/reader.ts';
@@ -30,7 +30,7 @@ export class CommittedKeys {
   #records: CommittedRecord[] = [];
   #isOrdered = true;
   readonly #newest = new Map<string, Offset>();
-  readonly #gone = new Set<Offset>();
+  readonly #gone = new Map<Offset, Micros>();
   readonly #aborted = new Set<Offset>();
   /** Of transactions whose marker has not been met. */
   readonly #open = new Map<ProducerId, CommittedRecord[]>();
@@ -91,12 +91,13 @@ export class CommittedKeys {
     return this.#aborted.has(offset);
   }
 
-  /** A compaction took it away, here or on another replica. */
-  isGone(offset: Offset): boolean {
-    return this.#gone.has(offset);
+  /** Whether compaction had removed it from some replica by then. */
+  isGone(offset: Offset, atUs: Micros = Infinity): boolean {
+    const goneUs = this.#gone.get(offset);
+    return goneUs !== undefined && goneUs <= atUs;
   }
 
-  goes(offset: Offset): void {
-    this.#gone.add(offset);
+  goes(offset: Offset, atUs: Micros): void {
+    if (!this.#gone.has(offset)) this.#gone.set(offset, atUs);
   }
 }

@@ -1,0 +1,136 @@
+/** Explains why a group skipped or repeated a record, from what had happened by that moment. */
+import type { Micros, Offset } from '../../../base/ids.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
+import type { ToldOffset } from '../../model/groups/group-log.ts';
+import { topicOf } from '../../model/incarnations.ts';
+import type { Case } from '../contract.ts';
+import { offsetsExpired, offsetsMoved, removedBeforeRead, resetByPolicy } from './excuses.ts';
+import { type Move, movesOf } from './offsets/moves.ts';
+
+/** The records from `low` up to, but not including, `high` may be skipped or repeated. */
+interface Jump {
+  readonly atUs: Micros;
+  readonly direction: 'skips' | 'repeats';
+  readonly low: Offset;
+  readonly high: Offset;
+  readonly excuse: Excuse;
+}
+
+export interface GroupRecord {
+  readonly group: string;
+  readonly partition: string;
+  readonly offset: Offset;
+}
+
+const movingKinds: readonly string[] = ['reset-offsets', 'delete-offsets', 'delete-group'];
+
+/** Whether an administrator had asked by then to change this offset of the group. */
+export function wasAskedToMove(
+  { history }: Pick<Case, 'history'>,
+  { group, partition }: Omit<GroupRecord, 'offset'>,
+  atUs: Micros,
+): boolean {
+  return history.operations.all.some(
+    ({ about, completedUs, doubtful, invokedUs, kind, outcome }) =>
+      movingKinds.includes(kind) &&
+      about.group === group &&
+      (about.topic ?? topicOf(partition)) === topicOf(partition) &&
+      invokedUs <= atUs &&
+      // A request can fail for one partition and succeed for another.
+      (doubtful || outcome === 'pending' || outcome === 'info' || completedUs >= atUs),
+  );
+}
+
+export class MovedOffsets {
+  readonly #given: Case;
+  readonly #jumps = new Map<string, Jump[]>();
+  readonly moves: readonly Move[];
+
+  constructor(given: Case) {
+    this.#given = given;
+    this.moves = movesOf(given.history);
+    for (const move of this.moves) if (move.from !== move.to) this.#addReset(move);
+    for (const log of given.groups.all)
+      for (const partition of log.partitions)
+        for (const [told, before] of log.changes(partition))
+          if (told.isReset || told.isLoaded) this.#addChange(log.group, partition, told, before);
+  }
+
+  /** `atUs`: when the group moved past the record without it. */
+  whySkipped(record: GroupRecord, atUs: Micros): Excuse | null {
+    const { partition, offset } = record;
+    const { deletedBelow, isCompacted } = this.#given;
+    if (offset < deletedBelow(partition, atUs) || isCompacted(partition, offset, atUs))
+      return removedBeforeRead;
+    return this.#over(record, 'skips', atUs)[0]?.excuse ?? null;
+  }
+
+  /** `atUs`: when the group handled the record again. `repeat`: 1 for the first repetition. */
+  whyRepeated(record: GroupRecord, atUs: Micros, repeat = 1): Excuse | null {
+    return this.#over(record, 'repeats', atUs)[repeat - 1]?.excuse ?? null;
+  }
+
+  #over(record: GroupRecord, direction: Jump['direction'], atUs: Micros): Jump[] {
+    const { group, partition, offset } = record;
+    return (this.#jumps.get(`${group}/${partition}`) ?? []).filter(
+      (one) =>
+        one.direction === direction && one.atUs <= atUs && one.low <= offset && offset < one.high,
+    );
+  }
+
+  #add(group: string, partition: string, jump: Jump): void {
+    const key = `${group}/${partition}`;
+    const jumps = this.#jumps.get(key);
+    if (jumps === undefined) this.#jumps.set(key, [jump]);
+    else jumps.push(jump);
+  }
+
+  /** The log start can also move back, if a new leader has deleted less. */
+  #addReset({ stay: { group }, partition, atUs, from, to, commit }: Move): void {
+    const { deletedBelow, guarantees } = this.#given;
+    if (from >= deletedBelow(partition, atUs)) return;
+    const jump = { atUs, excuse: resetByPolicy };
+    if (to > from && guarantees.groups.get(group)?.reset === 'latest')
+      this.#add(group, partition, { ...jump, direction: 'skips', low: from, high: to });
+    if (to < from && commit === null)
+      this.#add(group, partition, { ...jump, direction: 'repeats', low: to, high: from });
+  }
+
+  #addChange(group: string, partition: string, told: ToldOffset, before: Offset): void {
+    const { atUs, offset, removal } = told;
+    const wasAsked = wasAskedToMove(this.#given, { group, partition }, atUs);
+    // A coordinator that loads a removal does not know its cause.
+    const mayHaveExpired =
+      removal === 'expired' ||
+      (offset < 0 && removal === null && this.#given.guarantees.groups.get(group)?.offsetsExpire);
+    if (!wasAsked && !mayHaveExpired) return;
+    const jump = {
+      atUs,
+      excuse: wasAsked && removal !== 'expired' ? offsetsMoved : offsetsExpired,
+    };
+    if (offset > before)
+      this.#add(group, partition, { ...jump, direction: 'skips', low: before, high: offset });
+    const high = Math.max(before, this.#highestStaged(group, partition, atUs));
+    if (offset < high)
+      this.#add(group, partition, { ...jump, direction: 'repeats', low: offset, high });
+  }
+
+  /** A reset also overrides an offset whose transaction is still open. */
+  #highestStaged(group: string, partition: string, atUs: Micros): Offset {
+    const isStaged = (one: Move): boolean =>
+      one.commit?.isTransactional === true &&
+      one.atUs <= atUs &&
+      one.partition === partition &&
+      one.stay.group === group;
+    return this.moves.reduce((high, one) => (isStaged(one) ? Math.max(high, one.to) : high), -1);
+  }
+}
+
+const known = new WeakMap<Case, MovedOffsets>();
+
+/** Several checks of one trial share it. */
+export function movedOffsetsOf(given: Case): MovedOffsets {
+  const moved = known.get(given) ?? new MovedOffsets(given);
+  known.set(given, moved);
+  return moved;
+}
