@@ -212,6 +212,8 @@ export type PartitionObservation =
       readonly partitionEpoch: PartitionEpoch;
       readonly committedIsr: readonly NodeId[];
       readonly maximalIsr: readonly NodeId[];
+      /** The ISR that the leader has proposed. Missing while no proposal is pending. */
+      readonly proposedIsr?: readonly NodeId[];
     });
 
 export type QuorumObservation =
@@ -290,6 +292,15 @@ export type MetadataObservation =
       readonly topicId: Uuid;
       readonly topic: string;
       readonly deleted: boolean;
+    }
+  /** A topic setting. A null `topic` is the default for all topics; a null `value` removes it. */
+  | {
+      readonly kind: 'setting-committed';
+      readonly node: NodeId;
+      readonly offset: Offset;
+      readonly topic: string | null;
+      readonly name: string;
+      readonly value: string | null;
     }
   /**
    * Once per process: a way to ask, at any later time, what the node's image says then. Lines in

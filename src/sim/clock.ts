@@ -38,11 +38,13 @@ export class SimClock {
   readonly #start: Micros;
   /** Whether the drift ever changed, so that timers may be due at another time than computed. */
   driftChanged = false;
+  #slowestPpm: number;
 
   constructor(kernel: Kernel, options: ClockOptions) {
     this.#kernel = kernel;
     this.#askedPpm = options.driftPpm ?? 0;
     this.#driftPpm = bounded(this.#askedPpm);
+    this.#slowestPpm = Math.min(0, this.#driftPpm);
     this.#offsetMs = options.offsetMs ?? 0;
     this.#start = options.monotonicStartUs ?? 0;
   }
@@ -57,6 +59,11 @@ export class SimClock {
     return this.#offsetMs;
   }
 
+  /** The lowest rate at which it has run, at most 1. A timer is late by at most its inverse. */
+  get slowestRate(): number {
+    return 1 + this.#slowestPpm / million;
+  }
+
   setDrift(ppm: number): void {
     this.#kernel.digest.fold(ppm);
     const now = this.#kernel.now;
@@ -64,6 +71,7 @@ export class SimClock {
     this.#anchor = now;
     this.#askedPpm = ppm;
     this.#driftPpm = bounded(ppm);
+    this.#slowestPpm = Math.min(this.#slowestPpm, this.#driftPpm);
     this.driftChanged = true;
   }
 

@@ -25,6 +25,8 @@ export class SimProcess implements Mortal {
   /** Virtual time up to which a disk call holds the process up; Infinity while the disk stalls. */
   blockedUntil: Micros = 0;
   #paused = false;
+  #heldUs: Micros = 0;
+  #heldSinceUs: Micros = 0;
   #wakePending = false;
   #drainPending = false;
   #deferred: KernelEvent[] = [];
@@ -44,6 +46,11 @@ export class SimProcess implements Mortal {
 
   get paused(): boolean {
     return this.#paused;
+  }
+
+  /** For how long it has been paused or blocked by its disk so far. */
+  get heldUs(): Micros {
+    return this.#heldUs + (this.gate === gateDeferring ? this.kernel.now - this.#heldSinceUs : 0);
   }
 
   get stalled(): boolean {
@@ -75,7 +82,7 @@ export class SimProcess implements Mortal {
   pause(): void {
     if (this.gate === gateEnded) return;
     this.#paused = true;
-    this.gate = gateDeferring;
+    this.#defer();
   }
 
   resume(): void {
@@ -89,7 +96,7 @@ export class SimProcess implements Mortal {
     if (this.gate === gateEnded || durationUs <= 0) return;
     const from = Math.max(this.blockedUntil, this.kernel.now);
     this.blockedUntil = from + durationUs;
-    this.gate = gateDeferring;
+    this.#defer();
     this.#wakeWhenUnblocked();
   }
 
@@ -98,7 +105,7 @@ export class SimProcess implements Mortal {
     if (this.gate === gateEnded) return;
     mark('process-stalled');
     this.blockedUntil = Infinity;
-    this.gate = gateDeferring;
+    this.#defer();
   }
 
   unstall(): void {
@@ -131,6 +138,11 @@ export class SimProcess implements Mortal {
     this.#afterStall = [];
   }
 
+  #defer(): void {
+    if (this.gate === gateOpen) this.#heldSinceUs = this.kernel.now;
+    this.gate = gateDeferring;
+  }
+
   #wakeWhenUnblocked(): void {
     if (this.#wakePending || this.stalled) return;
     this.#wakePending = true;
@@ -148,6 +160,7 @@ export class SimProcess implements Mortal {
     if (this.gate !== gateDeferring || this.#paused) return;
     if (this.blockedUntil > this.kernel.now) return;
     if (this.#nextDeferred === this.#deferred.length) {
+      this.#heldUs = this.heldUs;
       this.gate = gateOpen;
       this.#deferred = [];
       this.#nextDeferred = 0;

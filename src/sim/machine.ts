@@ -92,6 +92,16 @@ export class Machine {
     return this.#isStopping;
   }
 
+  /** For how long the current process has been paused or blocked by its disk. */
+  get heldUs(): number {
+    return this.#owner?.heldUs ?? 0;
+  }
+
+  /** The monotonic time that the current process would read now. */
+  get monotonicUs(): number {
+    return this.clock.monotonicAt(this.#owner?.localNow() ?? this.#world.kernel.now);
+  }
+
   /** Number of processes started so far. */
   get incarnation(): number {
     return this.#incarnation;

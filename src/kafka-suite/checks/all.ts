@@ -39,6 +39,8 @@ const invariants: readonly CheckDefinition[] = [
   transactions.responses,
   quorum.leadership,
   quorum.votes,
+  replication.isrTiming,
+  liveness.waiting,
 ];
 
 const checkers: readonly CheckDefinition[] = [

@@ -46,6 +46,8 @@ export interface Finding<Case extends About> {
   readonly evidence: Proof;
   /** The rule that explains it. It is then counted, and is not a violation. */
   readonly excusedBy?: Excuse | null;
+  /** A setting that allows it, beside those that the property's guarantee names. */
+  readonly allowedBy?: string | null;
 }
 
 export type Report = <Case extends About>(property: Property<Case>, finding: Finding<Case>) => void;

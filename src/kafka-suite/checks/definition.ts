@@ -3,11 +3,13 @@
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import type { EventHandlers, Subscriber } from '../../harness/check/channel.ts';
 import type { Check } from '../../harness/check/check.ts';
+import type { KafkaPoint } from '../../kafka/points.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { ClusterModel } from '../model/cluster-model.ts';
 import type { KafkaEvents } from '../model/events.ts';
 import { observationsTo } from '../model/events.ts';
 import type { GroupWatch } from '../model/groups/group-logs.ts';
+import type { MomentOf } from '../model/node-time.ts';
 import type { Case, Invariant, Report } from './contract.ts';
 import type { AtRest } from './controller/at-rest.ts';
 
@@ -15,12 +17,12 @@ import type { AtRest } from './controller/at-rest.ts';
 export interface Timeouts {
   /** `controller.quorum.fetch.timeout.ms`. */
   readonly quorumFetchMs: number;
-  /** `replica.lag.time.max.ms`. */
-  readonly replicaLagMs: number;
+  /** `replica.lag.time.max.ms` of a running broker. */
+  readonly replicaLagMs: (node: NodeId) => number;
   /** `broker.session.timeout.ms` of a running controller, which may have its own. */
   readonly brokerSessionMs: (node: NodeId) => number;
-  /** So long the plan may hold a request in a node's queue; not at all where it is not given. */
-  readonly queuedMs?: number;
+  /** The longest hold of a delay point, once it has held something; 0 before. */
+  readonly heldAtPointMs?: (point: KafkaPoint) => number;
 }
 
 /** The state at the end of a trial. */
@@ -33,11 +35,13 @@ export interface Ending {
   readonly struckUntil: ReadonlyMap<NodeId, Micros>;
 }
 
-export interface CheckContext extends Pick<ClusterModel, 'logs' | 'lives'> {
+export interface CheckContext
+  extends Pick<ClusterModel, 'logs' | 'lives' | 'settings' | 'elections'> {
   readonly report: Report;
   readonly voters: readonly NodeId[];
   readonly guarantees: Guarantees;
   readonly timeouts: Timeouts;
+  readonly momentOf: MomentOf;
   /** The offset below which clients have asked to delete a partition's records. */
   readonly deletableBelow: (partition: string) => Offset;
   readonly ending: () => Ending;

@@ -1,42 +1,83 @@
-/** Applies a configuration's guarantees to what the checks exercise and find. */
+/** Applies the guarantees in force to what the checks exercise and find. */
+import type { Micros } from '../../base/ids.ts';
 import type { RiskPlace } from '../../base/mark.ts';
 import type { BaseReport } from '../../harness/check/check.ts';
 import type { Promises } from '../../harness/check/ledger.ts';
-import { type Guarantees, type Promisee, whyNotPromised } from '../config/guarantees.ts';
-import type { Report } from './contract.ts';
-import { type Property, subjectOfViolation } from './property.ts';
+import type { About } from '../../harness/check/property.ts';
+import { type Guarantees, whyNotPromised } from '../config/guarantees.ts';
+import type { Finding, Report } from './contract.ts';
+import type { Course, Place, Pledged } from './given-up.ts';
+import { lostLeaderSince, risksUncleanElection, whyGivenUp } from './given-up.ts';
+import { subjectOfViolation } from './property.ts';
 import { properties } from './registry.ts';
 
-type Place = Promisee & { readonly partition?: string | null };
+/** Whether no setting and no event can give the property up. Its check decides on `flush.messages`. */
+const isUnconditional = ({ name, pledge = 'always' }: Pledged, { asked }: Guarantees): boolean =>
+  pledge === 'always' || pledge === 'synced-first' || asked === name;
 
-/** The setting that allows a violation there; null if the property is guaranteed. */
-function allowedBy(
-  { name, pledge = 'always' }: Pick<Property, 'name'> & Partial<Pick<Property, 'pledge'>>,
-  guarantees: Guarantees,
-  place: Place = {},
-): string | null {
-  if (pledge === 'always' || guarantees.asked === name) return null;
-  return whyNotPromised(pledge, guarantees, place.partition ?? null, place);
+/** The producer's `acks` setting, if the property needs `acks=all` and does not have it. */
+function weakAcks({ pledge }: Pledged, { producer }: Place, guarantees: Guarantees): string | null {
+  if (pledge !== 'acknowledged-stays') return null;
+  const { acks } = guarantees.producers.get(producer ?? -1) ?? guarantees;
+  return acks === 'all' ? null : `acks=${acks}`;
+}
+
+/** The latest time that a finding refers to. Some are dated by the first of two events. */
+const latestUs = ({ atUs, evidence }: Finding<About>): Micros =>
+  Math.max(
+    atUs,
+    ...evidence.map((one) => ('atUs' in one ? one.atUs : 0)),
+    ...evidence.map((one) => ('completedUs' in one ? one.completedUs : 0)),
+  );
+
+/** When the first send of a finding was invoked; 0 if it has none. */
+function sentUs({ evidence }: Finding<About>): Micros {
+  const times = evidence.flatMap((one) => (one.is === 'send' ? one.atUs : []));
+  return times.length === 0 ? 0 : Math.min(...times);
 }
 
 /** Passes findings to the harness, and marks those that the configuration allows. */
-export const reportUnder =
-  (guarantees: Guarantees, report: BaseReport): Report =>
-  (violated, finding) => {
+export function reportUnder(guarantees: Guarantees, course: Course, report: BaseReport): Report {
+  const withoutFailures = { ...guarantees, faulty: false };
+  const allowedBy = (property: Pledged, finding: Finding<About>): string | null => {
+    if (isUnconditional(property, guarantees)) return null;
+    const { partition } = finding;
+    const acks = weakAcks(property, finding, guarantees);
+    const isAcks =
+      acks !== null && partition !== null && lostLeaderSince(partition, sentUs(finding), course);
+    return (
+      whyNotPromised(property.pledge, withoutFailures, partition, finding) ??
+      whyGivenUp(property, finding, latestUs(finding), guarantees, course) ??
+      (isAcks ? acks : null)
+    );
+  };
+  return (violated, finding) => {
     const { about, atUs, partition, evidence, excusedBy = null } = finding;
     report(violated, {
       ...{ about, atUs, scope: partition, evidence, excusedBy },
       subject: subjectOfViolation(violated, about),
-      allowedBy: allowedBy(violated, guarantees, finding),
+      allowedBy: finding.allowedBy ?? allowedBy(violated, finding),
     });
   };
+}
 
 const markedRisks: Promises['markedRisks'] = new Map(
   properties.flatMap((one) => (one.riskMark === undefined ? [] : [[one.riskMark, one]])),
 );
 
-export const promisesOf = (guarantees: Guarantees): Promises => ({
-  markedRisks,
-  isGuaranteed: (property, place: RiskPlace | undefined) =>
-    allowedBy(property, guarantees, place) === null,
-});
+/** A property counts as guaranteed only where no failure could give it up. */
+export function promisesOf(guarantees: Guarantees, course: Course): Promises {
+  const withoutFailures = { ...guarantees, faulty: false };
+  const isGuaranteed = (property: Pledged, place: Place): boolean =>
+    isUnconditional(property, guarantees) ||
+    (whyNotPromised(property.pledge, withoutFailures, place.partition ?? null, place) === null &&
+      weakAcks(property, place, guarantees) === null &&
+      !(course.settings.wasUncleanEverAllowed && risksUncleanElection(property, place, course)));
+  return {
+    markedRisks,
+    isGuaranteed: (property, place: RiskPlace = nowhere) =>
+      isGuaranteed(property as Pledged, place),
+  };
+}
+
+const nowhere: Place = {};

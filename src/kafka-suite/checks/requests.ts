@@ -3,6 +3,7 @@
  * against what is so by then: who leads in which epoch, what is committed, what is on disk. A wrong
  * statement is seen here long before anybody comes to harm by it.
  */
+
 import type { Micros, NodeId } from '../../base/ids.ts';
 import type { produceApi } from '../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../kafka/protocol/apis/01-fetch.ts';
@@ -15,6 +16,7 @@ import type { writeTxnMarkersApi } from '../../kafka/protocol/apis/27-write-txn-
 import type { voteApi } from '../../kafka/protocol/apis/52-vote.ts';
 import type { beginQuorumEpochApi } from '../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
 import type { alterPartitionApi } from '../../kafka/protocol/apis/56-alter-partition.ts';
+import type { brokerRegistrationApi } from '../../kafka/protocol/apis/62-broker-registration.ts';
 import type { brokerHeartbeatApi } from '../../kafka/protocol/apis/63-broker-heartbeat.ts';
 import type { unregisterBrokerApi } from '../../kafka/protocol/apis/64-unregister-broker.ts';
 import type { consumerGroupHeartbeatApi } from '../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
@@ -44,6 +46,8 @@ export type Receipt<A extends Api = Api> = Pick<Statement<A>, 'atUs' | 'node' | 
 
 /** Handlers for `onReceive`. Each gets `{ atUs, node, request }`. */
 export interface ReceiptHandlers {
+  readonly Fetch?: (receipt: Receipt<typeof fetchApi>) => void;
+  readonly BrokerRegistration?: (receipt: Receipt<typeof brokerRegistrationApi>) => void;
   readonly UnregisterBroker?: (receipt: Receipt<typeof unregisterBrokerApi>) => void;
   readonly BrokerHeartbeat?: (receipt: Receipt<typeof brokerHeartbeatApi>) => void;
 }
@@ -52,6 +56,7 @@ export interface ReceiptHandlers {
 export interface DemandHandlers {
   readonly Fetch?: (demand: Demand<typeof fetchApi>) => void;
   readonly JoinGroup?: (demand: Demand<typeof joinGroupApi>) => void;
+  readonly BrokerHeartbeat?: (demand: Demand<typeof brokerHeartbeatApi>) => void;
   readonly BeginQuorumEpoch?: (demand: Demand<typeof beginQuorumEpochApi>) => void;
   readonly Produce?: (demand: Demand<typeof produceApi>) => void;
 }

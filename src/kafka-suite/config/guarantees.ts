@@ -61,7 +61,10 @@ export interface Guarantees {
   readonly producers: ReadonlyMap<number, ProducerGuarantees>;
   /** Consumer groups, by name. Their coordinators' topic is among the topics. */
   readonly groups: ReadonlyMap<string, GroupGuarantees>;
-  /** The plan has faults: without any even what only the leader has is kept. */
+  /**
+   * Whether to assume that anything may fail. Findings are judged without this assumption, by the
+   * elections that really happened (`checks/given-up.ts`).
+   */
   readonly faulty: boolean;
   /** Consumers ask for committed records only. */
   readonly readsCommitted: boolean;
@@ -77,9 +80,9 @@ export interface Guarantees {
 export type Pledge =
   /** Owed always: what no configuration gives up. */
   | 'always'
-  /** Committed records stay. Given up by unclean elections once anything fails. */
+  /** Committed records stay. A partition gives this up with an unclean election. */
   | 'committed-stays'
-  /** What was acknowledged stays: committed-stays, and acks=all once anything fails. */
+  /** What was acknowledged stays: committed-stays, and acks=all once a leader is lost. */
   | 'acknowledged-stays'
   /**
    * What coordinators of groups committed stays, and so does what it is about: committed-stays,

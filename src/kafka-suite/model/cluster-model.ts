@@ -5,7 +5,10 @@
 
 import type { NodeId } from '../../base/ids.ts';
 import type { Channel } from '../../harness/check/channel.ts';
+import { defaultTopicSettings, type TopicSettings } from '../../kafka/config.ts';
+import { CommittedSettings } from './committed-settings.ts';
 import { DeposedLeaders } from './deposed.ts';
+import { Elections } from './elections.ts';
 import type { KafkaEvents } from './events.ts';
 import { observationsTo } from './events.ts';
 import { GroupLogs } from './groups/group-logs.ts';
@@ -23,9 +26,18 @@ export class ClusterModel {
   readonly standing: Standing;
   readonly deposed: DeposedLeaders;
   readonly groups: GroupLogs;
+  readonly settings: CommittedSettings;
+  readonly elections: Elections;
 
   /** It must subscribe before the checks, which expect it to know each event already. */
-  constructor(events: Channel<KafkaEvents>, incarnations: Incarnations, storage: Storage) {
+  constructor(
+    events: Channel<KafkaEvents>,
+    incarnations: Incarnations,
+    storage: Storage,
+    defaults: TopicSettings = defaultTopicSettings,
+  ) {
+    this.settings = new CommittedSettings(defaults);
+    this.elections = new Elections(incarnations, this.settings);
     this.logs = new ClusterLogs(incarnations, storage);
     this.standing = new Standing(incarnations);
     this.deposed = new DeposedLeaders(incarnations);
@@ -35,8 +47,8 @@ export class ClusterModel {
         loaded: (...event) => events.emit('groups loading', event),
       },
     ]);
-    const { logs, lives, copies, standing, deposed, groups } = this;
-    for (const part of [logs, lives, copies, standing, deposed, groups])
+    const { logs, lives, copies, standing, deposed, groups, settings, elections } = this;
+    for (const part of [logs, lives, copies, standing, deposed, groups, settings, elections])
       events.subscribe(observationsTo(part));
     events.subscribe({ 'node started': ({ node, former }) => lives.started(node, former) });
   }

@@ -34,6 +34,15 @@ export class DeposedLeaders {
     return sinceUs;
   }
 
+  /** Whether a leader of the partition was deposed or gone at some time after `sinceUs`. */
+  lostLeaderSince(partition: string, sinceUs: Micros): boolean {
+    return this.#reigns
+      .of(partition)
+      .some(
+        ({ followedUs, untilUs }) => Math.min(followedUs, untilUs) < Infinity && untilUs >= sinceUs,
+      );
+  }
+
   /** Of what it has led before; answers with the partition's name. */
   #letsGo({
     atUs,

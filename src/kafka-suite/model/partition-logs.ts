@@ -246,10 +246,7 @@ export class ClusterLogs {
       if (start > 0) this.shortened.add(topicOf(partition));
     },
     'settings-used': ({ observation }) => {
-      if (observation.by !== 'log') return;
-      const replica = this.#replica(observation);
-      replica.settings = observation.settings;
-      replica.settingsFrom = replica.end;
+      if (observation.by === 'log') this.#replica(observation).use(observation.settings);
     },
     'topic-committed': ({ atUs, observation }) => {
       if (observation.deleted) this.incarnations.deleted(observation.topicId, atUs);

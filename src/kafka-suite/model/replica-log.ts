@@ -53,6 +53,10 @@ export class ReplicaLog {
    * The end it had before a recovery cut it short; it is not held to that until it is back there.
    */
   endBeforeLoss: Offset = 0;
+  /** The highest end that it has had. */
+  highestEnd: Offset = 0;
+  /** The highest end that it has had while `flush.messages` was not 1. */
+  lazyEnd: Offset = 0;
   /** How far a compaction of it has reached. */
   compactedTo: Offset = 0;
   /** All below it was synced here. */
@@ -118,6 +122,8 @@ export class ReplicaLog {
     if (isCutUntold) this.truncate(batch.baseOffset);
     this.#batches.push(batch);
     this.end = batch.lastOffset + 1;
+    this.highestEnd = Math.max(this.highestEnd, this.end);
+    if (this.settings?.flushMessages !== 1) this.lazyEnd = this.highestEnd;
     if (!this.recovering) this.endBeforeLoss = 0;
   }
 
@@ -166,6 +172,12 @@ export class ReplicaLog {
     this.#cutUnstored = Math.max(this.#cutUnstored, start);
     this.start = start;
     this.end = Math.max(this.end, start);
+  }
+
+  use(settings: TopicSettings): void {
+    if (this.settings?.flushMessages !== 1) this.lazyEnd = Math.max(this.highestEnd, this.end);
+    this.settings = settings;
+    this.settingsFrom = this.end;
   }
 
   flushed(end: Offset, coversCuts: boolean): void {

@@ -9,6 +9,7 @@ import { resultTopics } from '../config/group.ts';
 import { guaranteesOf } from '../config/guarantees-of.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
+import { nodeSettings } from '../config/settings.ts';
 import { findsDamage } from '../faults/damage.ts';
 import { History } from '../history/history.ts';
 import { ClusterModel } from '../model/cluster-model.ts';
@@ -57,6 +58,7 @@ export function clusterParts(
     health.observe(observation);
   };
   events.subscribe(observationsTo({ observe }));
+  const { topicDefaults } = nodeSettings(scenario.cluster.settings);
   const incarnations = new Incarnations();
   const storage = new SimStorage((node) => world.machine(roster.machineOf(node)).disk);
   return {
@@ -64,7 +66,7 @@ export function clusterParts(
     history: new History(incarnations),
     directory: new TopicDirectory(scenario.topics, resultTopics(plan.workload)),
     guarantees: guaranteesOf(scenario, plan),
-    model: new ClusterModel(events, incarnations, storage),
+    model: new ClusterModel(events, incarnations, storage, topicDefaults),
     arena: {
       ...{ ...controls, view, health, topology: roster, roster, wholeness: health },
       requests: nodes.requests,

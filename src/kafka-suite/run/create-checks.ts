@@ -3,6 +3,7 @@
 import type { Micros, NodeId } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Check } from '../../harness/check/check.ts';
+import type { Machine } from '../../sim/machine.ts';
 import { caseOf, createChecks } from '../checks/all.ts';
 import type { CheckContext, Ending } from '../checks/definition.ts';
 import type { Calm } from '../checks/liveness/calm.ts';
@@ -11,26 +12,38 @@ import type { Plan } from '../config/plan.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { longestHoldAt } from '../generate/points.ts';
 import type { KafkaEvents } from '../model/events.ts';
+import type { MomentOf } from '../model/node-time.ts';
 import type { Setting } from './experiment.ts';
 import type { FaultReport } from './result.ts';
 
 export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
-  const { scenario, plan, cluster, nodes, model, history, guarantees, report } = trial;
+  const { scenario, plan, cluster, nodes, model, history, guarantees, report, world } = trial;
   const settings = nodeSettings(scenario.cluster.settings);
   let ending: Ending | undefined;
   const context: CheckContext = {
     ...{ report, guarantees, logs: model.logs, lives: model.lives, voters: cluster.voters },
+    ...{ settings: model.settings, elections: model.elections, momentOf: momentsOf(trial) },
     deletableBelow: (partition) => history.operations.deletableBelow(partition),
     timeouts: {
       quorumFetchMs: settings.controllerQuorumFetchTimeoutMs,
-      replicaLagMs: settings.replicaLagTimeMaxMs,
+      replicaLagMs: (node) => nodes.settingsOf(cluster.roster.machineOf(node)).replicaLagTimeMaxMs,
       brokerSessionMs: (node) =>
         nodes.settingsOf(cluster.roster.machineOf(node)).brokerSessionTimeoutMs,
-      queuedMs: longestHoldAt('request-queued', plan.points),
+      heldAtPointMs: (point) =>
+        world.points.held.has(point) ? longestHoldAt(point, plan.points) : 0,
     },
     ending: () => (ending ??= endingOf(trial)),
   };
   return createChecks(context, scenario.judge, calm.checks());
+}
+
+function momentsOf({ world, cluster }: Setting): MomentOf {
+  const machines = new Map<NodeId, Machine>();
+  return (node, atUs) => {
+    if (!machines.has(node)) machines.set(node, world.machine(cluster.roster.machineOf(node)));
+    const { monotonicUs, heldUs, clock } = machines.get(node)!;
+    return { atUs, clockUs: monotonicUs, heldUs, slowestRate: clock.slowestRate };
+  };
 }
 
 function endingOf(trial: Setting): Ending {

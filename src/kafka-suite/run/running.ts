@@ -66,7 +66,7 @@ export class KafkaRunning implements Running {
     this.#calm = new Calm(experiment);
     this.checks = checksOf(experiment, this.#calm);
     this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
-    this.promises = promisesOf(experiment.guarantees);
+    this.promises = promisesOf(experiment.guarantees, experiment.model);
     this.isHopeless = services === null ? undefined : () => services.isHopeless;
   }
 
@@ -178,7 +178,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
       return trial.plan;
     },
     events: trial.channel(),
-    report: reportUnder(parts.guarantees, trial.report),
+    report: reportUnder(parts.guarantees, parts.model, trial.report),
     faultReports: () => trial.faultReports() as FaultReport[],
     runUntil: (time) => trial.runUntil(time),
     runWhile: (condition, limit) => trial.runWhile(condition, limit),

@@ -3,12 +3,15 @@
  * where the facts about metadata become visible: once per node and record, in log order, with the
  * states before and after at hand.
  */
+
 import { type NodeId, noNode, type Offset } from '../../base/ids.ts';
 import type { MetadataObservation, Observe } from '../observation.ts';
+import { configResource } from './config-def.ts';
 import { lostDirectory, lostReplicas } from './directories.ts';
 import type { MetadataDelta, MetadataImage } from './image.ts';
 import type { MetadataRecord } from './records.ts';
 import { type PartitionState, partitionName } from './state.ts';
+import { topicConfigs } from './topic-configs.ts';
 
 type Election = Extract<MetadataObservation, { kind: 'partition-committed' }>['election'];
 
@@ -57,8 +60,28 @@ export function applyCommitted(
       image.apply(record, offset, delta);
       observeBroker(image, record.body.brokerId, offset, node, observe);
       return;
+    case 'config':
+      image.apply(record, offset, delta);
+      observeSetting(record.body, offset, node, observe);
+      return;
     default:
       image.apply(record, offset, delta);
+  }
+}
+
+function observeSetting(
+  { resourceType, resourceName, name, value }: Extract<MetadataRecord, { type: 'config' }>['body'],
+  offset: Offset,
+  node: NodeId,
+  observe: Observe,
+): void {
+  const kind = 'setting-committed';
+  if (resourceType === configResource.topic) {
+    observe({ kind, node, offset, topic: resourceName, name, value });
+  } else if (resourceType === configResource.broker && resourceName === '') {
+    const config = topicConfigs.find(({ broker }) => broker === name);
+    if (config !== undefined)
+      observe({ kind, node, offset, topic: null, name: config.name, value });
   }
 }
 

@@ -99,6 +99,7 @@ export class PartitionObserver {
       partitionEpoch: leader.partitionEpoch,
       committedIsr: leader.committedIsr,
       maximalIsr: leader.maximalIsr,
+      ...(leader.proposal !== null && { proposedIsr: leader.proposal.isr }),
     });
   }
 }

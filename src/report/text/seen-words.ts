@@ -16,6 +16,8 @@ export function seenInWords(seen: Facts, who: string, nameOf = nodeName): string
 
 /** What a node answered: `b2 votes for b3 in epoch 4`. */
 export function answerInWords(api: string, says: Facts, who: string, nameOf = nodeName): string {
+  if (says.waitedMs !== undefined)
+    return `${who} has held a ${api} request for ${says.waitedMs} ms`;
   const told = answers[api]?.(says, nameOf);
   return `${who} ${told ?? `responds to ${api}: ${factsInWords(says)}`}`;
 }

@@ -15,6 +15,8 @@ class Administration {
   readonly history = new History(this.incarnations);
   readonly #leaders: [atUs: number, started: Observation][] = [];
   #now = 0;
+  /** The excuses that the last judgement used. */
+  rules: string[] = [];
 
   did(end: End, change: Change): this {
     const { operations } = this.history;
@@ -123,6 +125,7 @@ class Administration {
       judge.observe({ ...about, topicId: id, deleted: true }, 0);
     }
     const violations = judge.conclude(this.history, () => true, 1_000_000);
+    this.rules = judge.rules;
     expect(violations.filter(({ evidence }) => evidence.length === 0)).toEqual([]);
     return propertiesOf(violations);
   }
@@ -353,9 +356,18 @@ describe('time-look-up', () => {
     expect(read(alone)).toEqual([]);
   });
 
+  it('is excused by the deletion of its topic, and not by a request for it', () => {
+    const deleted = three().lookedUp(150, -1, -1);
+    expect(deleted.broken([topicId])).toEqual([]);
+    expect(deleted.rules).toContain('lookup-after-topic-deletion');
+    const rejected = three().did('fail', { does: 'delete', topic: 'orders', topicId });
+    expect(read(rejected.lookedUp(150, -1, -1))).toEqual(['time-look-up']);
+  });
+
   it('may be answered by a deposed leader, which lacks what was acknowledged since', () => {
     const deposed = () => cluster().led(1).sent(0, 100).sent(1, 200).led(2).sent(2, 300);
-    expect(read(deposed().lookedUp(250, -1, -1))).toEqual([]);
+    const excused = deposed().lookedUp(250, -1, -1);
+    expect([read(excused), excused.rules]).toEqual([[], ['lookup-by-deposed-leader']]);
     expect(read(deposed().lookedUp(150, -1, -1))).toEqual(['time-look-up']);
     expect(read(three().led(1).lookedUp(250, -1, -1))).toEqual(['time-look-up']);
   });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { calmSendsChecker } from '../../../src/kafka-suite/checks/liveness/calm-sends.ts';
+import { topicGone } from '../../../src/kafka-suite/checks/liveness/excuses.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
 import { Judge } from './judge.ts';
@@ -18,15 +19,20 @@ function told(topic: string, invokedUs: number, cause: string, before: number[] 
   return judged(history);
 }
 
+/** The violations, then the excuses. Only the id `p2` has expired. */
 function judged(history: History): string[] {
   const calm = {
     fromUs: () => calmUs,
-    isServed: (name: string) => name === 'orders',
+    whyDisrupted: (name: string) => (name === 'orders' ? null : topicGone),
+    hadExpired: (id: string) => id === 'p2',
+    allowedBy: null,
     transactionTimeoutUs: () => 1e6,
   };
   const own = { properties: [], checkers: [calmSendsChecker(calm)], invariants: [] };
-  const violations = new Judge([1], guarantees(), { own }).conclude(history, () => true, 5e6);
-  return violations.filter(({ property }) => property === 'serves-when-calm').map(violationInWords);
+  const judge = new Judge([1], guarantees({ transactionalIdsExpire: true }), { own });
+  const violations = judge.conclude(history, () => true, 5e6);
+  const failed = violations.filter(({ property }) => property === 'serves-when-calm');
+  return [...failed.map(violationInWords), ...judge.rules];
 }
 
 describe('serves-when-calm', () => {
@@ -41,7 +47,8 @@ describe('serves-when-calm', () => {
   });
 
   it('one that joins an old batch may fail with it', () => {
-    expect(told('orders', calmUs + 1, 'timeout', [calmUs - 1])).toEqual([]);
+    expect(told('orders', calmUs + 1, 'timeout', [calmUs - 1])).toEqual(['joined-earlier-batch']);
+    expect(told('orders', calmUs + 1, 'timeout', [calmUs])).toHaveLength(2);
   });
 
   it('a transaction fails, and nobody wanted that', () => {
@@ -50,9 +57,10 @@ describe('serves-when-calm', () => {
       lastsUs = 1_000,
       lastEndedUs = calmUs,
       lastTookUs = 1,
-    ): number => {
+      by = 'p1',
+    ): string | undefined => {
       const history = new History();
-      const from = { transactionalId: 'p1', by: 'p1', beganUs: calmUs };
+      const from = { transactionalId: by, by, beganUs: calmUs };
       const last = history.transactions.begin({ ...from, beganUs: 0 });
       last.endingUs = lastEndedUs - lastTookUs;
       history.transactions.end(last, 'fail', lastEndedUs, 'aborted');
@@ -62,18 +70,30 @@ describe('serves-when-calm', () => {
       transaction.values.push(send.value);
       transaction.endingUs = calmUs + lastsUs;
       history.transactions.end(transaction, 'fail', calmUs + lastsUs, cause);
-      return judged(history).length;
+      return judged(history)[0]?.replace(/^value.*/, 'violation');
     };
-    expect([ended('INVALID_PRODUCER_EPOCH'), ended('aborted')]).toEqual([1, 0]);
-    expect(ended('INVALID_PRODUCER_EPOCH', 2e6)).toBe(0);
+    expect([ended('INVALID_PRODUCER_EPOCH'), ended('aborted')]).toEqual(['violation', undefined]);
+    expect(ended('INVALID_PRODUCER_EPOCH', 2e6)).toBe('transaction-outlasted-timeout');
     // Silent since before, it may have been fenced then; nothing else is excused by that.
-    expect(['PRODUCER_FENCED', 'timeout'].map((cause) => ended(cause, 1_000, 5))).toEqual([0, 1]);
+    expect(['PRODUCER_FENCED', 'timeout'].map((cause) => ended(cause, 1_000, 5))).toEqual([
+      'fenced-by-predecessor',
+      'violation',
+    ]);
     // One that was aborted at once has not broken that silence.
-    expect(ended('PRODUCER_FENCED', 1_000, calmUs, 0)).toBe(0);
+    expect(ended('PRODUCER_FENCED', 1_000, calmUs, 0)).toBe('fenced-by-predecessor');
+    const of = (by: string, cause: string) => ended(cause, 1_000, calmUs, 1, by);
+    expect([of('m1', 'ILLEGAL_GENERATION'), of('m1', 'timeout')]).toEqual([
+      'group-moved-on',
+      'violation',
+    ]);
+    expect(['p2', 'p1'].map((by) => of(by, 'INVALID_PRODUCER_ID_MAPPING'))).toEqual([
+      'transactional-id-expired',
+      'violation',
+    ]);
   });
 
   it('one may fail for its own content, or for want of its topic', () => {
     expect(told('orders', calmUs, 'MESSAGE_TOO_LARGE')).toEqual([]);
-    expect(told('payments', calmUs, 'timeout')).toEqual([]);
+    expect(told('payments', calmUs, 'timeout')).toEqual(['topic-gone']);
   });
 });

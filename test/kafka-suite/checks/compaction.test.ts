@@ -73,7 +73,7 @@ class Lab {
   /** No compaction has come to what lies at `from` and behind it. */
   lags(node: number, minCompactionLagMs: number, from = 0): this {
     Object.assign(this.#replicas.get(node)!, {
-      settings: { minCompactionLagMs },
+      settings: { minCompactionLagMs, cleanupPolicy: 'compact' },
       compactedTo: from,
     });
     return this;

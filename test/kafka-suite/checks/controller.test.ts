@@ -17,10 +17,12 @@ import {
 /** Node 1 is the only voter and leads; brokers 2 and 3 are unfenced, with sessions of 1 s. */
 class Controller {
   readonly #judge = new Judge([1], guarantees(), {
-    timeouts: { quorumFetchMs: 500, replicaLagMs: 1_000, brokerSessionMs: () => 1_000 },
+    timeouts: { quorumFetchMs: 500, replicaLagMs: () => 1_000, brokerSessionMs: () => 1_000 },
+    momentOf: (_, atUs) => ({ atUs, clockUs: atUs, heldUs: this.#heldUs, slowestRate: 1 }),
   });
   #atUs = 0;
   #end = 0;
+  #heldUs = 0;
 
   constructor() {
     this.leads(1).appends().commits(2, false).appends().commits(3, false);
@@ -29,6 +31,11 @@ class Controller {
   at(ms: number): this {
     this.#atUs = ms * 1_000;
     return this;
+  }
+
+  pausedUntil(ms: number): this {
+    this.#heldUs += ms * 1_000 - this.#atUs;
+    return this.at(ms);
   }
 
   leads(epoch: number): this {
@@ -93,19 +100,19 @@ class Controller {
 }
 
 describe('fenced-by-session', () => {
-  it('a broker is silent for two sessions, and the controller goes on without fencing it', () => {
-    expect(new Controller().goesOn(0, 2_600).broken).toEqual(['fenced-by-session']);
+  it('a broker is silent for a session, and the controller goes on without fencing it', () => {
+    expect(new Controller().goesOn(0, 1_200).broken).toEqual(['fenced-by-session']);
     const fences = new Controller().goesOn(0, 1_000).appends().commits(3, true);
     expect(fences.goesOn(1_200, 5_000).broken).toEqual([]);
   });
 
   it('a controller that was held up answers before it looks at its clock', () => {
-    const late = new Controller().hears(2).at(9_000).hears(2).hears(2).hears(2);
+    const late = new Controller().hears(2).pausedUntil(9_000).hears(2).hears(2).hears(2);
     expect(late.appends().commits(3, true).goesOn(9_200, 10_000).broken).toEqual([]);
   });
 
   it('each controller begins all sessions anew', () => {
-    expect(new Controller().goesOn(0, 1_800).leads(2).goesOn(2_000, 4_000).broken).toEqual([]);
+    expect(new Controller().goesOn(0, 800).leads(2).goesOn(1_000, 2_000).broken).toEqual([]);
   });
 
   it('a broker that is unregistered has no session', () => {
@@ -116,7 +123,7 @@ describe('fenced-by-session', () => {
   it('a broker is fenced that was just heard, and has not asked for it', () => {
     const fenced = (ms: number, wants = {}) =>
       new Controller().hears(2, wants).at(ms).appends().commits(2, true).broken;
-    expect(fenced(400)).toEqual(['fenced-by-session']);
+    expect(fenced(999)).toEqual(['fenced-by-session']);
     expect(fenced(1_001)).toEqual([]);
     expect(fenced(400, { wantShutDown: true })).toEqual([]);
   });

@@ -1,4 +1,5 @@
 /** All Kafka checks without a cluster: a test or benchmark supplies the events and the history. */
+
 import type { Micros, NodeId } from '../../../src/base/ids.ts';
 import { Channel } from '../../../src/harness/check/channel.ts';
 import { Judge as HarnessJudge } from '../../../src/harness/check/judge.ts';
@@ -7,16 +8,18 @@ import { caseOf, createChecks } from '../../../src/kafka-suite/checks/all.ts';
 import type { Case, OwnJudging, Violation } from '../../../src/kafka-suite/checks/contract.ts';
 import type { LiveNode } from '../../../src/kafka-suite/checks/controller/at-rest.ts';
 import type { CheckContext, Ending } from '../../../src/kafka-suite/checks/definition.ts';
-import { reportUnder } from '../../../src/kafka-suite/checks/guaranteed.ts';
+import { promisesOf, reportUnder } from '../../../src/kafka-suite/checks/guaranteed.ts';
 import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import type { History } from '../../../src/kafka-suite/history/history.ts';
 import { ClusterModel } from '../../../src/kafka-suite/model/cluster-model.ts';
 import type { KafkaEvents } from '../../../src/kafka-suite/model/events.ts';
 import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
+import { exactTime } from '../../../src/kafka-suite/model/node-time.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import type { ProcessEnd } from '../../../src/sim/machine.ts';
 
-export interface JudgeOptions extends Partial<Pick<CheckContext, 'timeouts' | 'deletableBelow'>> {
+export interface JudgeOptions
+  extends Partial<Pick<CheckContext, 'timeouts' | 'deletableBelow' | 'momentOf'>> {
   readonly storage?: Storage;
   readonly incarnations?: Incarnations;
   readonly own?: OwnJudging;
@@ -38,11 +41,13 @@ export class Judge {
     this.#model = new ClusterModel(this.#events, incarnations, storage);
     const context: CheckContext = {
       ...{ voters, guarantees, logs: this.#model.logs, lives: this.#model.lives },
-      report: reportUnder(guarantees, this.#judge.report),
+      report: reportUnder(guarantees, this.#model, this.#judge.report),
+      ...{ settings: this.#model.settings, elections: this.#model.elections },
+      momentOf: options.momentOf ?? exactTime,
       deletableBelow: options.deletableBelow ?? (() => 0),
       timeouts: options.timeouts ?? {
         quorumFetchMs: 2_000,
-        replicaLagMs: 30_000,
+        replicaLagMs: () => 30_000,
         brokerSessionMs: () => 9_000,
       },
       ending: () => this.#ending as Ending,
@@ -60,6 +65,14 @@ export class Judge {
 
   get logs() {
     return this.#model.logs;
+  }
+
+  get model() {
+    return this.#model;
+  }
+
+  get promises() {
+    return promisesOf(this.#guarantees, this.#model);
   }
 
   get groups() {

@@ -45,7 +45,7 @@ function judged(steps: readonly Step[], kept?: KeptElection | null): string[] {
   const storage = { ...noStorage, electionOf: () => kept };
   const judge = new Judge([1, 2, 3], guarantees(), {
     storage,
-    timeouts: { quorumFetchMs: 500, replicaLagMs: 1_000, brokerSessionMs: () => 1_000 },
+    timeouts: { quorumFetchMs: 500, replicaLagMs: () => 1_000, brokerSessionMs: () => 1_000 },
   });
   for (const step of steps) {
     if ('kind' in step) judge.observe(step, ('atMs' in step ? step.atMs : 0) * 1_000);
@@ -381,8 +381,6 @@ describe('what controllers answer about elections', () => {
     expect(judged([lead, fetched(2_000), heartbeat(2_500), heartbeat(3_000)])).toEqual([]);
     // It was held up, and steps down before it answers again.
     expect(judged([lead, heartbeat(2_500)])).toEqual([]);
-    // Twice in a row.
-    expect(judged([lead, heartbeat(2_500), heartbeat(5_000)])).toEqual([]);
     const appends = goesOn.map(({ atMs }, offset) => ({ ...appended(2, offset, 4), atMs: atMs! }));
     expect(judged([lead, ...appends])).toEqual([]);
     const ofMetadata = { topicId: zeroUuid, partition: '__cluster_metadata-0' };

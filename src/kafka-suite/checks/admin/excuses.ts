@@ -1,2 +1,20 @@
 /** The excuses of this subject's checks. */
-export {};
+import type { Excuse } from '../../../harness/check/excuse.ts';
+
+export const lookupByDeposedLeader: Excuse = {
+  name: 'lookup-by-deposed-leader',
+  reason:
+    'A deposed leader that has not learned of its successor answers from its own log, as in ' +
+    'Kafka.',
+  scope:
+    'Lookups while such a leader exists, for records acknowledged after its successor ' +
+    'started.',
+};
+
+export const lookupAfterTopicDeletion: Excuse = {
+  name: 'lookup-after-topic-deletion',
+  reason:
+    'ListOffsets names a topic without its id, so the response may be about a later topic of ' +
+    'that name.',
+  scope: 'Records of a topic whose deletion was committed before the lookup completed.',
+};

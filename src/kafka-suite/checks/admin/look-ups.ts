@@ -1,14 +1,17 @@
 /**
  * Verifies that a lookup by time returns a record that is not older, and skips no such record that
- * was committed before the request. It does not verify deleted topics, or records that a deposed
- * leader cannot have.
+ * was committed before the request. It does not verify the records of a topic that
+ * was created again under the same name.
  */
+
 import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Send } from '../../history/history.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { operationEvidence, sendEvidence } from '../evidence.ts';
+import { lookupAfterTopicDeletion, lookupByDeposedLeader } from './excuses.ts';
 import { timeLookUp } from './properties.ts';
 
 /** What a look-up asked and was told; −1 for none. */
@@ -37,14 +40,10 @@ export const checkLookUps: Checker = (given, report) => {
 
 function lookUpsOf({ history }: Case): LookUp[] {
   const { all } = history.operations;
-  const deleted = new Set(
-    all.flatMap(({ change }) => (change?.does === 'delete' ? [change.topic] : [])),
-  );
   return all.flatMap((operation): LookUp[] => {
     const { kind, outcome, about, result } = operation;
     if (kind !== 'look-up' || outcome !== 'ok' || result === null) return [];
     const { topic, index, asked } = about as { topic: string; index: number; asked: WallMs };
-    if (deleted.has(topic)) return [];
     const { offset, timestamp } = result as { offset: Offset; timestamp: WallMs };
     return [{ operation, partition: `${topic}-${index}`, asked, offset, timestamp }];
   });
@@ -52,8 +51,9 @@ function lookUpsOf({ history }: Case): LookUp[] {
 
 function checkOne(lookUp: LookUp, sends: readonly Send[], given: Case, report: Report): void {
   const { operation, partition, asked, offset, timestamp } = lookUp;
-  const below = given.deletedBelow(partition);
-  const say = (missed: Send | null): void =>
+  const { completedUs, invokedUs } = operation;
+  const below = given.deletedBelow(partition, completedUs);
+  const say = (missed: Send | null, excusedBy: Excuse | null = null): void =>
     report(timeLookUp, {
       about: {
         partition,
@@ -65,20 +65,24 @@ function checkOne(lookUp: LookUp, sends: readonly Send[], given: Case, report: R
       },
       atUs: operation.completedUs,
       partition,
+      excusedBy,
       evidence: [operationEvidence(operation), ...(missed === null ? [] : [sendEvidence(missed)])],
     });
-  if (sends.some((send) => send.completedUs < operation.invokedUs)) atRisk(timeLookUp);
+  if (sends.some((send) => send.completedUs < operation.invokedUs))
+    atRisk(timeLookUp, { partition });
   if (offset >= 0 && timestamp < asked) say(null);
-  const { completedUs, invokedUs } = operation;
-  const knownUs = Math.min(invokedUs, given.deposed.lacksSince(partition, invokedUs, completedUs));
-  const missed = sends.find(
+  const missed = sends.filter(
     (send) =>
       send.acks === 'all' &&
-      send.completedUs < knownUs &&
+      send.completedUs < invokedUs &&
       send.offset >= below &&
       send.timestamp >= asked &&
-      !given.isCompacted(partition, send.offset) &&
+      !given.isCompacted(partition, send.offset, completedUs) &&
       (offset < 0 || send.offset < offset),
   );
-  if (missed !== undefined) say(missed);
+  if (missed.length === 0) return;
+  const knownUs = given.deposed.lacksSince(partition, invokedUs, completedUs);
+  const known = missed.find((send) => send.completedUs < knownUs);
+  if (given.isDeleted(partition, completedUs)) say(missed[0]!, lookupAfterTopicDeletion);
+  else say(known ?? missed[0]!, known === undefined ? lookupByDeposedLeader : null);
 }

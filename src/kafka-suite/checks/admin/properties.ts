@@ -38,7 +38,7 @@ export const timeLookUp = property({
   headline: 'A timestamp lookup returns the wrong offset',
   sentence: 'a timestamp lookup returned a record that is too old, or skipped an earlier match',
   risk: 'a timestamp lookup succeeds in a partition with acknowledged records',
-  pledge: 'acknowledged-stays',
+  pledge: 'committed-stays',
   follows: fromLoss,
   say: (c: {
     partition: string;

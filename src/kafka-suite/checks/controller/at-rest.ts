@@ -2,6 +2,7 @@
  * Verifies at the end that each running node's files, metadata and settings match what was
  * committed. It does not verify nodes that are down.
  */
+
 import type { NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { NodeConfig } from '../../../kafka/config.ts';
@@ -20,6 +21,7 @@ import {
 import type { Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
 import { checkCheckpoint } from '../storage/checkpoints.ts';
+import { ifDamaged } from '../storage/excuses.ts';
 import { compactionSafe, recoveredAsWritten } from '../storage/properties.ts';
 import { wrongBytes } from '../storage/wrong-bytes.ts';
 import { metadataAsLogged, settingsAsCommitted } from './properties.ts';
@@ -63,8 +65,8 @@ function checkFiles(given: AtRest, { config, boot }: LiveNode, report: Report): 
     if (isSettled && plainName !== metadataPartition)
       checkCheckpoint(replica, intervalMs, endUs, report);
     replica.noteDamage(logs.storage.pastOf(node));
-    if (replica.isDamaged) continue;
-    checkCompacted(given, known, node, report);
+    // The records in a damaged batch cannot be read.
+    if (!replica.isDamaged) checkCompacted(given, known, node, report);
     const stored = logs.storage.logOf(node, plainName);
     const wrong = stored === null ? null : wrongBytes(stored, replica.batches, replica);
     if (wrong === null) continue;
@@ -72,6 +74,7 @@ function checkFiles(given: AtRest, { config, boot }: LiveNode, report: Report): 
     report(recoveredAsWritten, {
       about: { partition, node, offset, problem },
       atUs: endUs,
+      excusedBy: ifDamaged(replica),
       partition,
       evidence: [batchEvidence(node, own, true), batchEvidence(node, found)],
     });

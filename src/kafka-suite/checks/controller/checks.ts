@@ -13,7 +13,7 @@ export const epochs = invariant('controller/broker-epochs', [p.heedsFormerLife],
 export const decisions = invariant(
   'controller/decisions',
   [p.decidesOnCommitted, p.fencedBySession],
-  (c) => controllerStatements(c.logs, c.lives, c.timeouts.brokerSessionMs, c.report),
+  controllerStatements,
 );
 export const atRest = checker(
   'controller/at-rest',

@@ -1,8 +1,9 @@
 /**
  * Verifies that the controller fences a broker when its session expires and not before, and
- * responds only after its decisions are committed. It does not verify session times more exactly
- * than a drifting clock allows.
+ * responds only after its decisions are committed. It does not verify a broker that somebody has
+ * asked to unregister.
  */
+
 import {
   type LeaderEpoch,
   type Micros,
@@ -14,10 +15,13 @@ import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { brokerHeartbeatApi } from '../../../kafka/protocol/apis/63-broker-heartbeat.ts';
 import type { Lives } from '../../model/lives.ts';
+import type { Moment, MomentOf } from '../../model/node-time.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
-import type { Invariant, Report } from '../contract.ts';
+import type { Finding, Invariant, Report } from '../contract.ts';
+import type { CheckContext } from '../definition.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
+import { graceUs, whyLate } from '../liveness/deadline.ts';
 import { type Receipt, type Statement, statementEvidence } from '../requests.ts';
 import { decidesOnCommitted, fencedBySession } from './properties.ts';
 
@@ -29,12 +33,8 @@ type Heartbeat = Statement<typeof brokerHeartbeatApi>;
  * asked for it (KIP-631). `decides-on-committed`: it answers once all that it had decided before is
  * committed, since its answer may rest on that.
  */
-export function controllerStatements(
-  logs: ClusterLogs,
-  lives: Lives,
-  sessionMsOf: (node: NodeId) => number,
-  report: Report,
-): Invariant {
+export function controllerStatements(context: CheckContext): Invariant {
+  const { logs, lives, timeouts, momentOf, report } = context;
   const tenures = new Map<NodeId, Tenure>();
   const applies = (seen: Applied): void => tenures.get(seen.observation.node)?.applies(seen);
   return {
@@ -42,8 +42,8 @@ export function controllerStatements(
       'quorum-state': ({ observation: { epoch, node, role } }) => {
         if (role !== 'leader') tenures.delete(node);
         else if (tenures.get(node)?.epoch !== epoch) {
-          const sessionUs = msToMicros(sessionMsOf(node));
-          tenures.set(node, new Tenure(epoch, { logs, lives, sessionUs, report }));
+          const sessionUs = msToMicros(timeouts.brokerSessionMs(node));
+          tenures.set(node, new Tenure(epoch, { logs, lives, sessionUs, momentOf, report }));
         }
       },
       'partition-committed': applies,
@@ -52,6 +52,8 @@ export function controllerStatements(
     },
     receipts: {
       BrokerHeartbeat: (receipt) => tenures.get(receipt.node)?.hears(receipt),
+      BrokerRegistration: ({ node, request, atUs }) =>
+        tenures.get(node)?.touches(request.brokerId, momentOf(node, atUs)),
       UnregisterBroker: ({ request }) => lives.mayBeUnregistered(request.brokerId),
     },
     statements: { BrokerHeartbeat: (statement) => tenures.get(statement.node)?.answers(statement) },
@@ -64,34 +66,30 @@ interface Given {
   readonly logs: ClusterLogs;
   readonly lives: Lives;
   readonly sessionUs: Micros;
+  readonly momentOf: MomentOf;
   readonly report: Report;
 }
 
 interface Session {
-  heardUs: Micros;
+  /** The latest moment at which the controller can have renewed it. */
+  touched: Moment | null;
   /** The newest heartbeat that was answered, as long as the broker has to stay unfenced for it. */
-  kept: { readonly heardUs: Micros; readonly epoch: number; readonly answer: Heartbeat } | null;
+  kept: { readonly heard: Moment; readonly epoch: number; readonly answer: Heartbeat } | null;
   /** It has asked to be fenced, or to go. */
   leavesIn: number;
-  /** How often the controller has gone on though the session was over, and when last. */
-  overdue: { times: number; atUs: Micros };
+  /** Whether its current silence has been reported as a violation. */
+  isReported: boolean;
 }
-
-/** A clock may run half as fast as it should, or half as fast again. */
-const mostDrift = 2;
-/** A process that was held up may answer before it looks at its clock, and be held up again. */
-const mostOverdue = 3;
-const momentUs: Micros = 100_000;
 
 /** One node's time as leader of the quorum. */
 class Tenure {
   readonly epoch: LeaderEpoch;
   readonly #given: Given;
   /** When it took each heartbeat up, and where its log ended then. */
-  readonly #receipts = new WeakMap<object, { readonly atUs: Micros; readonly end: Offset }>();
+  readonly #receipts = new WeakMap<object, { readonly at: Moment; readonly end: Offset }>();
   readonly #sessions = new Map<NodeId, Session>();
   /** Sessions begin anew with each controller: by then they had. */
-  #activeUs: Micros | null = null;
+  #active: Moment | null = null;
   /** An answer that did not wait for these offsets. They may be the quorum's own, and say nothing. */
   #early: { readonly from: Offset; readonly to: Offset; readonly by: Evidence } | null = null;
 
@@ -101,25 +99,32 @@ class Tenure {
   }
 
   hears({ atUs, node, request }: Receipt<typeof brokerHeartbeatApi>): void {
-    this.#receipts.set(request, { atUs, end: this.#metadataOf(node).end });
+    const at = this.#given.momentOf(node, atUs);
+    this.#receipts.set(request, { at, end: this.#metadataOf(node).end });
+    this.touches(request.brokerId, at);
     const session = this.#sessionOf(request.brokerId);
-    session.heardUs = atUs;
     if (request.wantFence || request.wantShutDown)
       session.leavesIn = Math.max(session.leavesIn, request.brokerEpoch);
+  }
+
+  touches(broker: NodeId, at: Moment): void {
+    const session = this.#sessionOf(broker);
+    session.touched = at;
+    session.isReported = false;
   }
 
   answers(heartbeat: Heartbeat): void {
     const { answer, node, request } = heartbeat;
     const receipt = this.#receipts.get(request);
     if (receipt === undefined || answer.errorCode !== 0) return;
-    this.#activeUs ??= receipt.atUs;
-    const kept = { heardUs: receipt.atUs, epoch: request.brokerEpoch, answer: heartbeat };
+    this.#active ??= receipt.at;
+    const kept = { heard: receipt.at, epoch: request.brokerEpoch, answer: heartbeat };
     this.#sessionOf(request.brokerId).kept = answer.isFenced === false ? kept : null;
     const { highWatermark: from } = this.#metadataOf(node);
-    if (heartbeat.atUs > receipt.atUs) atRisk(decidesOnCommitted);
+    if (heartbeat.atUs > receipt.at.atUs) atRisk(decidesOnCommitted);
     if (from < receipt.end) this.#early = { from, to: receipt.end, by: evidenceOf(heartbeat) };
     for (const broker of this.#given.lives.unfenced)
-      this.#checkSilent(broker, receipt.atUs, this.#activeUs, heartbeat);
+      this.#checkSilent(broker, receipt.at, this.#active, heartbeat);
   }
 
   /** The controller applies a record that is committed. */
@@ -140,52 +145,50 @@ class Tenure {
     const { broker, brokerEpoch, fenced, node } = seen.observation;
     const session = this.#sessionOf(broker);
     const { kept, leavesIn } = session;
-    if (!fenced) return;
+    const now = this.#given.momentOf(node, seen.atUs);
+    if (!fenced) {
+      this.touches(broker, now);
+      return;
+    }
     session.kept = null;
     if (kept?.epoch !== brokerEpoch || leavesIn >= brokerEpoch) return;
     atRisk(fencedBySession);
-    const silentUs = seen.atUs - kept.heardUs;
-    if (silentUs * mostDrift < this.#given.sessionUs)
-      this.#wrong({ node, broker, fenced }, silentUs, seen.atUs, [
-        evidenceOf(kept.answer),
-        seenEvidence(seen),
-      ]);
+    const silentUs = now.clockUs - kept.heard.clockUs;
+    if (silentUs >= this.#given.sessionUs) return;
+    const evidence = [evidenceOf(kept.answer), seenEvidence(seen)] as const;
+    this.#wrong({ node, broker, fenced }, silentUs, { atUs: seen.atUs, evidence });
   }
 
-  /** All that the controller had decided by `takenUs` is committed. */
-  #checkSilent(broker: NodeId, takenUs: Micros, activeUs: Micros, heartbeat: Heartbeat): void {
+  /** All that the controller had decided by `taken` is committed. */
+  #checkSilent(broker: NodeId, taken: Moment, active: Moment, heartbeat: Heartbeat): void {
     const session = this.#sessionOf(broker);
+    const { touched, isReported } = session;
+    const since = touched !== null && touched.atUs > active.atUs ? touched : active;
+    const silentUs = taken.atUs - since.atUs;
+    const limitUs = this.#given.sessionUs + graceUs;
+    if (silentUs <= limitUs || isReported) return;
+    const excusedBy = whyLate(since, taken, limitUs);
+    session.isReported = excusedBy === null;
+    const { atUs, node } = heartbeat;
     const registered = this.#given.lives.registered(broker)!;
-    const silentUs = takenUs - Math.max(activeUs, session.heardUs, registered.atUs);
-    const { overdue } = session;
-    if (silentUs <= mostDrift * this.#given.sessionUs) overdue.times = 0;
-    else if (takenUs >= overdue.atUs + momentUs) {
-      overdue.times += 1;
-      overdue.atUs = takenUs;
-      if (overdue.times !== mostOverdue) return;
-      const { atUs, node } = heartbeat;
-      this.#wrong({ node, broker, fenced: false }, silentUs, atUs, [
-        seenEvidence(registered),
-        evidenceOf(heartbeat),
-      ]);
-    }
+    const evidence = [seenEvidence(registered), evidenceOf(heartbeat)] as const;
+    this.#wrong({ node, broker, fenced: false }, silentUs, { atUs, evidence, excusedBy });
   }
 
   #wrong(
     who: { node: NodeId; broker: NodeId; fenced: boolean },
     silentUs: Micros,
-    atUs: Micros,
-    evidence: readonly [Evidence, Evidence],
+    found: Pick<Finding<never>, 'atUs' | 'evidence' | 'excusedBy'>,
   ): void {
     const { report, sessionUs } = this.#given;
     const times = { silentMs: microsToMs(silentUs), sessionMs: microsToMs(sessionUs) };
-    report(fencedBySession, { about: { ...who, ...times }, atUs, partition: null, evidence });
+    report(fencedBySession, { about: { ...who, ...times }, partition: null, ...found });
   }
 
   #sessionOf(broker: NodeId): Session {
     let session = this.#sessions.get(broker);
     if (session === undefined) {
-      session = { heardUs: 0, kept: null, leavesIn: -1, overdue: { times: 0, atUs: 0 } };
+      session = { touched: null, kept: null, leavesIn: -1, isReported: false };
       this.#sessions.set(broker, session);
     }
     return session;

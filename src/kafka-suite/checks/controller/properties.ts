@@ -5,8 +5,8 @@ export const fencedBySession = property({
   name: 'fenced-by-session',
   headline: 'A controller fences a broker too early or too late',
   sentence:
-    'a controller did not fence a broker after two session timeouts of silence, or fenced ' +
-    'one within half a session timeout of a heartbeat',
+    'a controller fenced a broker before its session had expired, or did not fence one whose ' +
+    'session had expired',
   risk: 'a broker is fenced without requesting it',
   say: (c: {
     node: number;

@@ -2,11 +2,20 @@
  * Verifies that sends and transactions succeed once the cluster has healed. It does not verify
  * those that began earlier, or that their own record or application makes fail.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Send } from '../../history/history.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { sendEvidence } from '../evidence.ts';
+import {
+  fencedByPredecessor,
+  groupMovedOn,
+  joinedEarlierBatch,
+  transactionalIdExpired,
+  transactionOutlastedTimeout,
+} from './excuses.ts';
 import { servesWhenCalm } from './properties.ts';
 
 /** What a record or its application brings about: no cluster can help it. */
@@ -20,18 +29,32 @@ const ownFaults: ReadonlySet<string> = new Set([
 
 const fencings: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']);
 
+/** The errors with which a group coordinator rejects the offsets of a former member. */
+const ofMembership: ReadonlySet<string> = new Set([
+  'ILLEGAL_GENERATION',
+  'UNKNOWN_MEMBER_ID',
+  'FENCED_INSTANCE_ID',
+  'FENCED_MEMBER_EPOCH',
+  'STALE_MEMBER_EPOCH',
+  'REBALANCE_IN_PROGRESS',
+  'GROUP_ID_NOT_FOUND',
+]);
+
 export interface Calm {
   /** From when on all was well; Infinity where that never came. */
   fromUs(): Micros;
-  /** Whether a topic is there at the end, whole, and was never led by who lacked records. */
-  isServed(topic: string): boolean;
+  /** What had happened to a topic by then that can make sends fail. */
+  whyDisrupted(topic: string, atUs: Micros): Excuse | null;
+  /** Whether a coordinator had expired the transactional id by then. */
+  hadExpired(transactionalId: string, atUs: Micros): boolean;
+  /** The client setting under which sends can fail on a healthy cluster; null if there is none. */
+  readonly allowedBy: string | null;
   /** A transaction that is open for so long may be aborted. */
   transactionTimeoutUs(): Micros;
 }
 
-export function calmSendsChecker(given: Calm): Checker {
+export function calmSendsChecker(calm: Calm): Checker {
   return ({ guarantees, history }, report) => {
-    const calm = { ...given, isServed: once((topic) => given.isServed(topic)) };
     const calmUs = calm.fromUs();
     checkTransactions({ guarantees, history }, calm, report);
     const oldBatches = new Set<string>();
@@ -44,10 +67,11 @@ export function calmSendsChecker(given: Calm): Checker {
         continue;
       }
       atRisk(servesWhenCalm);
-      if (!hasFailed || ownFaults.has(cause ?? '') || !calm.isServed(topic)) continue;
-      // It joined what had waited for long, and failed with it.
-      if (oldBatches.has(batchOf(send))) continue;
+      if (!hasFailed || ownFaults.has(cause ?? '')) continue;
+      const joined = oldBatches.has(batchOf(send)) ? joinedEarlierBatch : null;
       report(servesWhenCalm, {
+        excusedBy: calm.whyDisrupted(topic, send.completedUs) ?? joined,
+        allowedBy: calm.allowedBy,
         about: { by: `p${producer}`, value, topic, cause: cause ?? 'unknown' },
         atUs: send.completedUs,
         partition: null,
@@ -66,42 +90,46 @@ function checkTransactions(
   const heardFrom = new Set<string>();
   for (const transaction of history.transactions.all) {
     const { beganUs, by, endedUs, endingUs, error: cause, outcome, values } = transaction;
-    // The last request of a dead process may have fenced its successor, who hears of it only now.
-    const isOldNews = !heardFrom.has(by) && fencings.has(cause ?? '');
+    const isFirst = !heardFrom.has(by);
     // One that is aborted before anything of it was sent ends at once, and asks nobody.
     if (endedUs >= calmUs && endedUs > endingUs) heardFrom.add(by);
-    if (isOldNews) continue;
-    // One that commits for its group comes to nothing where the group has gone on.
-    if (beganUs < calmUs || endingUs < 0 || by.startsWith('m')) continue;
+    if (beganUs < calmUs || endingUs < 0) continue;
     const hasFailed = outcome === 'fail' || outcome === 'info';
     if (!hasFailed || cause === asked || ownFaults.has(cause ?? '')) continue;
-    if (cause === 'INVALID_PRODUCER_ID_MAPPING' && guarantees.transactionalIdsExpire) continue;
-    if (endedUs - beganUs >= calm.transactionTimeoutUs()) continue;
     const sends = values.map((value) => history.sends[value]!);
     const [first] = sends;
-    if (first === undefined || !sends.every(({ topic }) => calm.isServed(topic))) continue;
+    if (first === undefined) continue;
     const { topic, value } = first;
+    const topics = [...new Set(sends.map((send) => send.topic))];
+    const [disrupted = null] = topics.flatMap((name) => calm.whyDisrupted(name, endedUs) ?? []);
     report(servesWhenCalm, {
       about: { by, value, topic, cause: cause ?? 'unknown' },
       atUs: endedUs,
       partition: null,
       evidence: [sendEvidence(first)],
+      excusedBy: whyFailed(transaction, isFirst, guarantees, calm) ?? disrupted,
+      allowedBy: calm.allowedBy,
     });
   }
 }
 
+/** `isFirst`: its producer had not heard from a broker since the cluster healed. */
+function whyFailed(
+  { beganUs, by, endedUs, error, transactionalId }: Case['history']['transactions']['all'][number],
+  isFirst: boolean,
+  { transactionalIdsExpire }: Case['guarantees'],
+  calm: Calm,
+): Excuse | null {
+  const cause = error ?? '';
+  if (isFirst && fencings.has(cause)) return fencedByPredecessor;
+  if (by.startsWith('m') && ofMembership.has(cause)) return groupMovedOn;
+  const mayHaveExpired = cause === 'INVALID_PRODUCER_ID_MAPPING' && transactionalIdsExpire;
+  if (mayHaveExpired && calm.hadExpired(transactionalId, endedUs)) return transactionalIdExpired;
+  return endedUs - beganUs >= calm.transactionTimeoutUs() ? transactionOutlastedTimeout : null;
+}
+
 /** How a transaction fails that its application has aborted. */
 const asked = 'aborted';
-
-/** Asks once for each topic. */
-function once(ask: (topic: string) => boolean): (topic: string) => boolean {
-  const answers = new Map<string, boolean>();
-  return (topic) => {
-    const answer = answers.get(topic) ?? ask(topic);
-    answers.set(topic, answer);
-    return answer;
-  };
-}
 
 /** Records of one batch fail at one time. */
 const batchOf = ({ completedUs, producer, topic }: Send): string =>

@@ -5,16 +5,15 @@ import { msToMicros } from '../../../base/time.ts';
 import { latencyOf } from '../../../harness/scenario/scenario.ts';
 import type { InitProducerIdRequest } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
 import { longestTailUs } from '../../../sim/latency.ts';
-import { guaranteesOf } from '../../config/guarantees-of.ts';
 import type { Scenario } from '../../config/scenario.ts';
 import { leastTransactionTimeoutMs } from '../../config/workload.ts';
 import type { RpcMessage } from '../../model/events.ts';
-import { topicOf } from '../../model/incarnations.ts';
 import type { Setting } from '../../run/experiment.ts';
 import type { CheckDefinition } from '../definition.ts';
 import { checker } from '../definition.ts';
 import { calmSendsChecker } from './calm-sends.ts';
 import { skewMs } from './convergence.ts';
+import { whyDisrupted } from './disrupted-topics.ts';
 import { promisesChecker } from './promises.ts';
 import { promptWithinMs } from './prompt-within.ts';
 import { promptnessChecker } from './promptness.ts';
@@ -31,10 +30,15 @@ export class Calm {
   #aftermathUs: Micros = 0;
   /** When the last abandoned InitProducerId arrived. It fences a producer that has retried. */
   #lateFencingUs: Micros = 0;
+  /** When each transactional id first expired. */
+  readonly #expiredUs = new Map<string, Micros>();
 
   constructor(trial: Setting) {
     this.#trial = trial;
     trial.events.subscribe({
+      transaction: ({ atUs, observation: { status, transactionalId: id } }) => {
+        if (status === 'Dead' && !this.#expiredUs.has(id)) this.#expiredUs.set(id, atUs);
+      },
       'timeout Fetch': (message) => this.#noteLateFollower(message),
       'response InitProducerId': ({ isClosed, request, atUs }) => {
         const { transactionalId } = request as InitProducerIdRequest;
@@ -51,9 +55,10 @@ export class Calm {
     const { scenario, times, cluster, world } = this.#trial;
     const calmUs = (): Micros => Math.max(times.calmUs, this.#aftermathUs);
     const served = calmSendsChecker({
-      fromUs: () =>
-        allowsForNetwork(scenario) ? Math.max(calmUs(), this.#lateFencingUs) : Infinity,
-      isServed: (topic) => this.#isServed(topic),
+      fromUs: () => Math.max(calmUs(), this.#lateFencingUs),
+      allowedBy: allowsForNetwork(scenario) ? null : 'client timeouts too short for the network',
+      whyDisrupted: (topic, atUs) => whyDisrupted(this.#trial, topic, atUs),
+      hadExpired: (id, atUs) => (this.#expiredUs.get(id) ?? Infinity) <= atUs,
       // One coordinator notes its beginning, and the next may look at that by another clock.
       transactionTimeoutUs: () =>
         msToMicros(leastTransactionTimeoutMs(scenario.workload) - skewMs(cluster, world)),
@@ -71,15 +76,6 @@ export class Calm {
       ),
       checker('liveness/calm-sends', [servesWhenCalm], served),
     ];
-  }
-
-  #isServed(topic: string): boolean {
-    const { everNamed, partitions } = this.#trial.view;
-    // Where it was made anew with fewer, a record may have been meant for one that is gone.
-    const isWhole = [...everNamed].every((name) => topicOf(name) !== topic || partitions.has(name));
-    // Else an idempotent producer may miss what went before its next batch.
-    const { topics } = guaranteesOf(this.#trial.scenario, this.#trial.plan);
-    return isWhole && topics.get(topic)?.cleanElections === true;
   }
 
   /**

@@ -2,18 +2,22 @@
  * Verifies that sends succeed while as many machines are down as the configuration tolerates. It
  * runs between healing and the calm phase. It does not verify consumers.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import { transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
-import { type Guarantees, sparesVoter } from '../../config/guarantees.ts';
-import { guaranteesOf } from '../../config/guarantees-of.ts';
+import { sparesVoter } from '../../config/guarantees.ts';
 import { producerWorkload } from '../../config/workload.ts';
 import { kindOf } from '../../faults/registry.ts';
 import type { Send } from '../../history/history.ts';
+import { topicOf } from '../../model/incarnations.ts';
 import type { Experiment } from '../../run/experiment.ts';
 import { sendEvidence } from '../evidence.ts';
 import { takeOverBoundMs } from './convergence.ts';
+import { whyDisrupted } from './disrupted-topics.ts';
+import { backlogBeforeOutage } from './excuses.ts';
 import { servesWithout } from './properties.ts';
 
 /** What a client takes to learn of a new leader, and a send on its way to it and back. */
@@ -21,7 +25,7 @@ const answerMs = 5_000;
 
 /** Runs until the machines are released; they are not back yet then. */
 export async function limp(experiment: Experiment, wanted: readonly string[]): Promise<void> {
-  const { world, cluster, history, arena } = experiment;
+  const { world, cluster, arena } = experiment;
   const down = wanted.filter((machine) => isSpared(experiment, machine, wanted));
   if (down.length === 0) return;
   atRisk(servesWithout);
@@ -32,6 +36,18 @@ export async function limp(experiment: Experiment, wanted: readonly string[]): P
   }
   const takenOverUs = beganUs + msToMicros(takeOverBoundMs(cluster));
   await experiment.runUntil(takenOverUs + msToMicros(answerMs));
+  reportOverdue(experiment, down, beganUs, takenOverUs);
+  for (const name of down) arena.supervisor.release(world.machine(name));
+}
+
+/** Reports the sends that are still pending, although they were due by `takenOverUs`. */
+export function reportOverdue(
+  experiment: Experiment,
+  down: readonly string[],
+  beganUs: Micros,
+  takenOverUs: Micros,
+): void {
+  const { world, history } = experiment;
   const isOwed = owedSends(experiment, down);
   const pending = history.sends.filter(({ outcome }) => outcome === 'pending');
   const sinceUs = Math.max(experiment.times.healingUs, beganUs - msToMicros(answerMs));
@@ -45,19 +61,23 @@ export async function limp(experiment: Experiment, wanted: readonly string[]): P
       transaction === null ? invokedUs : history.transactions.all[transaction]!.endingUs;
     return askedUs >= 0 && askedUs <= takenOverUs;
   };
-  const overdue = pending.filter(
-    (send) => isDue(send) && !stuck.has(send.producer) && isOwed(send),
-  );
-  for (const send of overdue) {
+  /** A transaction also shares the excuse of each of its sends. */
+  const disrupted = ({ topic, transaction }: Send): Excuse | null => {
+    const all =
+      transaction === null ? [] : pending.filter((one) => one.transaction === transaction);
+    const topics = [...new Set([topic, ...all.map((one) => one.topic)])];
+    return topics.flatMap((name) => whyDisrupted(experiment, name, world.now) ?? [])[0] ?? null;
+  };
+  for (const send of pending.filter((one) => isDue(one) && isOwed(one))) {
     const { producer, value, topic } = send;
     experiment.report(servesWithout, {
+      excusedBy: stuck.has(producer) ? backlogBeforeOutage : disrupted(send),
       about: { producer, value, topic, down, ms: microsToMs(world.now - beganUs) },
       atUs: world.now,
       partition: null,
       evidence: [sendEvidence(send)],
     });
   }
-  for (const name of down) arena.supervisor.release(world.machine(name));
 }
 
 /** A voter that returned with another disk is none any more, and the quorum spares fewer. */
@@ -97,24 +117,21 @@ function stuckProducers(
   return new Set(stuck.map(({ producer }) => producer));
 }
 
-/** Sends to a topic that is there, and whose replicas that are left satisfy min.insync.replicas. */
+/** Sends to a topic whose remaining replicas satisfy its current min.insync.replicas. */
 function owedSends(
-  { scenario, plan, history, cluster }: Experiment,
+  { view, model, cluster, guarantees }: Experiment,
   down: readonly string[],
 ): (send: Send) => boolean {
-  const { topics }: Guarantees = guaranteesOf(scenario, plan);
-  const gone = new Set(
-    history.operations.withServices.map(({ change }) =>
-      change?.does === 'delete' ? change.topic : null,
-    ),
-  );
   const brokersDown = down.filter((name) => cluster.roster.brokers.includes(name)).length;
-  const coordinators = topics.get(transactionsTopic)?.spares ?? 0;
-  return ({ topic, acks, transaction }) => {
-    const promised = topics.get(topic);
-    if (promised === undefined || gone.has(topic) || acks === 0) return false;
-    if (transaction !== null && coordinators < brokersDown) return false;
-    // After an unclean election an idempotent producer may miss what went before its next batch.
-    return promised.cleanElections && promised.spares >= brokersDown;
-  };
+  const spares = new Map<string, number>();
+  for (const { partition, replicas } of view.partitions.values()) {
+    const topic = topicOf(partition);
+    const spare = Math.max(0, replicas.length - model.settings.minInsyncReplicas(topic));
+    spares.set(topic, Math.min(spare, spares.get(topic) ?? spare));
+  }
+  const coordinators = guarantees.topics.get(transactionsTopic)?.spares ?? 0;
+  return ({ topic, acks, transaction }) =>
+    acks !== 0 &&
+    (transaction === null || coordinators >= brokersDown) &&
+    (spares.get(topic) ?? -1) >= brokersDown;
 }

@@ -1,6 +1,6 @@
 /**
- * Verifies the median latency of sends once the cluster has healed. It does not verify tail
- * latency.
+ * Verifies the median latency of sends once the cluster has healed. It does not verify single
+ * requests, which `waiting.ts` does.
  */
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

@@ -112,3 +112,27 @@ export const availabilityPromised = property({
     `no operation (${c.of}) completed for ${c.silentMs} ms although some were pending; the ` +
     `bound is ${c.withinMs} ms`,
 });
+
+export const wakesWaitingRequests = property({
+  name: 'wakes-waiting-requests',
+  headline: 'A broker does not wake a waiting request',
+  sentence:
+    'a Fetch kept waiting after its records were available, or an acks=all Produce after its ' +
+    'records were committed',
+  risk: 'the records that a Fetch or Produce request waits for arrive',
+  say: (c: { node: number; api: string; partition: string; ms: number }) =>
+    `node ${c.node} responded to a ${c.api} request ${c.ms} ms after its records in ` +
+    `${c.partition} were ${c.api === 'Fetch' ? 'available' : 'committed'}`,
+});
+
+export const respondsAtTimeout = property({
+  name: 'responds-at-timeout',
+  headline: "A broker does not keep to a request's timeout",
+  sentence:
+    'a Fetch, Produce or DeleteRecords request waited beyond its timeout, or a Produce or ' +
+    'DeleteRecords request timed out early',
+  risk: 'a request waits until its timeout',
+  say: (c: { node: number; api: string; ms: number; timeoutMs: number }) =>
+    `node ${c.node} ${c.ms < c.timeoutMs ? 'timed out' : 'had not responded to'} a ${c.api} ` +
+    `request after ${c.ms} ms; its timeout is ${c.timeoutMs} ms`,
+});

@@ -1,11 +1,14 @@
 /**
  * Verifies that no process floods an idle cluster with requests. It does not verify third-party
- * clients, or consumers once a topic has been deleted.
+ * clients.
  */
+
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { RpcEvent } from '../../../kafka/rpc/tap.ts';
 import type { Experiment } from '../../run/experiment.ts';
+import { topicGone } from './excuses.ts';
 import { quietAtRest } from './properties.ts';
 
 const quietMs = 3_000;
@@ -16,10 +19,13 @@ const usualWaitMs = 500;
 const mostTries = 3;
 
 export async function staysQuiet(experiment: Experiment): Promise<void> {
-  const { history, report, world } = experiment;
+  const { cluster, history, model, report, world } = experiment;
+  const isTopicGone = model.groups.deletedTopics.size > 0;
+  const excuseOf = (asked: Asked) => whyLoud(asked, cluster.roster.nodes, isTopicGone);
+  const isLoud = (): boolean => loud.some((one) => excuseOf(one) === null);
   atRisk(quietAtRest);
   let loud: readonly Asked[] = [];
-  for (let tries = 0; tries === 0 || (loud.length > 0 && tries < mostTries); tries++) {
+  for (let tries = 0; tries === 0 || (isLoud() && tries < mostTries); tries++) {
     const polled = history.polls.length;
     const endCount = countRequests(experiment);
     await experiment.runUntil(world.now + msToMicros(quietMs));
@@ -29,15 +35,37 @@ export async function staysQuiet(experiment: Experiment): Promise<void> {
       (one) => !behind.has(`${one.machine} ${one.api}`),
     );
   }
-  for (const { api, count, machine, most, peer } of loud) {
+  for (const asked of loud) {
+    const { api, count, machine, most, peer } = asked;
     const about = { machine, peer, api, count, most, ms: quietMs };
     const evidence = { is: 'request', atUs: world.now, machine, api, says: { count } } as const;
-    report(quietAtRest, { about, atUs: world.now, partition: null, evidence: [evidence] });
+    report(quietAtRest, {
+      about,
+      atUs: world.now,
+      partition: null,
+      evidence: [evidence],
+      excusedBy: excuseOf(asked),
+    });
   }
 }
 
+const topicApis: ReadonlySet<string> = new Set([
+  'Metadata',
+  'Fetch',
+  'ListOffsets',
+  'OffsetForLeaderEpoch',
+]);
+
+/** A client keeps asking for each partition of a deleted topic. */
+export const whyLoud = (
+  { machine, api }: Pick<Asked, 'machine' | 'api'>,
+  nodes: readonly string[],
+  isTopicGone: boolean,
+): Excuse | null =>
+  isTopicGone && !nodes.includes(machine) && topicApis.has(api) ? topicGone : null;
+
 function loudest(
-  { cluster, model, nodes: all, plan, world }: Experiment,
+  { cluster, nodes: all, plan, world }: Experiment,
   requests: ReadonlyMap<string, number>,
 ): Asked[] {
   const waits = all
@@ -48,9 +76,7 @@ function loudest(
       settings.controllerQuorumFetchTimeoutMs / 2,
     ]);
   const { clients, nodes } = cluster.roster;
-  // Who reads a topic that is gone goes on asking for it, for each partition by itself; and what
-  // others' clients do is theirs to answer for.
-  const isOwn = plan.workload.client === undefined && model.groups.deletedTopics.size === 0;
+  const isOwn = plan.workload.client === undefined;
   const own = isOwn ? clients.filter((name) => /^[pc]\d/.test(name)) : [];
   const { maxWaitMs = usualWaitMs } = plan.workload.fetch ?? {};
   return [

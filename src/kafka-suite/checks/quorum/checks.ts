@@ -8,7 +8,8 @@ import { voteStatements } from './votes.ts';
 export const leadership = invariant(
   'quorum/leadership',
   [p.askedBeforeElected, p.healthyControllerStays, p.leadsWithMajority],
-  (c) => quorumStatements({ voters: c.voters, fetchTimeoutMs: c.timeouts.quorumFetchMs }, c.report),
+  ({ voters, timeouts, momentOf, report }) =>
+    quorumStatements({ voters, momentOf, fetchTimeoutMs: timeouts.quorumFetchMs }, report),
 );
 export const votes = invariant(
   'quorum/votes',

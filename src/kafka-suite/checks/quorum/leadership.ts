@@ -2,14 +2,18 @@
  * Verifies that an election needs a majority of pre-votes, and that a leader without a majority
  * resigns. It does not verify how long an election takes.
  */
+
 import { type LeaderEpoch, type Micros, type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { beginQuorumEpochApi } from '../../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
 import { metadataTopicId } from '../../../kafka/raft/wire.ts';
+import type { Moment, MomentOf } from '../../model/node-time.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
+import { graceUs } from '../liveness/deadline.ts';
+import { processHeldUp } from '../liveness/excuses.ts';
 import {
   type Demand,
   demandEvidence,
@@ -23,6 +27,7 @@ export interface QuorumTiming {
   readonly voters: readonly NodeId[];
   /** `controller.quorum.fetch.timeout.ms`. */
   readonly fetchTimeoutMs: number;
+  readonly momentOf: MomentOf;
 }
 
 /** That a leader answers the fetches of a node. */
@@ -47,7 +52,7 @@ interface Tenure {
   /** When it first answered as controller though its time was over; null while it is not. */
   overdueUs: Micros | null;
   /** Its last sign of life as controller. */
-  signUs: Micros;
+  sign: Moment;
 }
 
 /**
@@ -87,7 +92,11 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         }
         if (role !== 'leader') tenures.delete(node);
         else if (tenures.get(node)?.epoch !== epoch) {
-          const began = { sinceUs: seen.atUs, signUs: seen.atUs, overdueUs: null };
+          const began = {
+            sinceUs: seen.atUs,
+            sign: timing.momentOf(node, seen.atUs),
+            overdueUs: null,
+          };
           tenures.set(node, { node, epoch, heard: new Map(), ...began });
         }
       },
@@ -196,25 +205,27 @@ function checkTenure(
     .map((voter) => tenure.heard.get(voter)?.lastUs ?? tenure.sinceUs)
     .sort((a, b) => b - a)[needed - 1]!;
   const timeoutUs = msToMicros(1.5 * timing.fetchTimeoutMs);
-  const silentUs = atUs - tenure.signUs;
-  tenure.signUs = atUs;
+  const before = tenure.sign;
+  tenure.sign = timing.momentOf(node, atUs);
   if (atUs - heardUs <= timeoutUs + delayUs) {
     tenure.overdueUs = null;
     return;
   }
   atRisk(leadsWithMajority);
-  // Silent for so long it may have been held up again, and has yet to look at its clock.
-  if (silentUs > timeoutUs) tenure.overdueUs = atUs;
-  tenure.overdueUs ??= atUs;
+  const overdueUs = tenure.overdueUs ?? atUs;
+  // A process that was held up again has yet to look at its clock.
+  const wasHeld = atUs - before.atUs > timeoutUs && tenure.sign.heldUs - before.heldUs > graceUs;
+  tenure.overdueUs = wasHeld ? atUs : overdueUs;
   // A fetch that had waited in its process counts from when that goes on, and nobody may be left to
   // have the answer.
-  if (atUs - tenure.overdueUs < timeoutUs + delayUs) return;
+  if (atUs - overdueUs < timeoutUs + delayUs) return;
   const { epoch } = tenure;
   report(leadsWithMajority, {
     about: { node, epoch, seconds: Math.floor((atUs - heardUs) / 1_000_000) },
     atUs,
     partition: null,
     evidence: [evidence(tenure)],
+    excusedBy: wasHeld ? processHeldUp : null,
   });
 }
 

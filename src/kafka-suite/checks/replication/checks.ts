@@ -5,6 +5,7 @@ import { singleVote } from '../quorum/properties.ts';
 import { copyingInvariant } from './copying.ts';
 import { eligibleInvariant } from './eligible.ts';
 import { isrInvariant } from './isr.ts';
+import { isrTimingInvariant } from './isr-timing.ts';
 import { leadersInvariant } from './leaders.ts';
 import { logsInvariant } from './logs.ts';
 import * as p from './properties.ts';
@@ -26,7 +27,7 @@ export const logs = invariant(
     p.monotonicHighWatermark,
     p.noTruncationBelowHighWatermark,
   ],
-  (c) => logsInvariant(c.logs, c.voters, c.guarantees, c.report),
+  logsInvariant,
 );
 export const copying = invariant(
   'replication/copying',
@@ -53,5 +54,10 @@ export const responses = invariant(
     p.showsCommitted,
     p.showsWhatIsDecided,
   ],
-  (c) => partitionStatements(c.logs, c.timeouts, c.report),
+  (c) => partitionStatements(c.logs, c.timeouts.replicaLagMs, c.report),
+);
+export const isrTiming = invariant(
+  'replication/isr-timing',
+  [p.isrShrinksInTime, p.caughtUpRejoins],
+  isrTimingInvariant,
 );

@@ -1,24 +1,26 @@
 /**
  * Verifies that a follower appends what its leader has at that offset, after the same batch, and
  * truncates nothing that its leader has. By induction, two logs with one batch in common then agree
- * on all earlier ones. It does not verify against a leader that has lost or deleted records in its
- * epoch.
+ * on all earlier ones. It does not verify records that were deleted or compacted.
  */
+
 import { type NodeId, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import { type BatchFact, type ReplicaLog, sameBatch } from '../../model/replica-log.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
+import { ifDamaged } from '../storage/excuses.ts';
+import { leaderLogChanged, leaderMovedOn } from './excuses.ts';
 import { copiesItsLeader, cutsWhatDiffers } from './properties.ts';
 
 /**
  * What a follower does with its log, compared with its leader's in that moment. `copies-its-leader`:
  * what it appends stands there in its leader's log, behind the same batch as here; by induction
  * two logs that have one batch in common agree in all before it (Raft's log matching), whatever is
- * committed. `cuts-what-differs`: it cuts off nothing that its leader has in the same place. A
- * leader that lost or deleted records since its epoch began says nothing about them.
+ * committed. `cuts-what-differs`: it cuts off nothing that its leader has in the same place.
  */
 export function copyingInvariant(logs: ClusterLogs, report: Report): Invariant {
   return {
@@ -52,21 +54,19 @@ function copies(replica: ReplicaLog, leader: NodeId, epoch: number): void {
 
 type OfLog = SeenOf<'batch-appended'> | SeenOf<'log-truncated'>;
 
-/**
- * The log of the replica's leader, while that holds all that it has had in their epoch, and from
- * where on its batches are as they were written.
- */
+/** The log of the replica's leader, and the offset from which its batches are as written. */
 function leaderOf(
   logs: ClusterLogs,
   { observation }: OfLog,
   replica: ReplicaLog,
-): { leader: ReplicaLog; from: Offset } | null {
+): { leader: ReplicaLog; from: Offset; excusedBy: Excuse | null } | null {
   if (replica.leader < 0) return null;
   const { replicas, compactedBelow } = logs.partition(observation.partition, observation.topicId);
   const leader = replicas.get(replica.leader);
-  if (leader === undefined || leader.wholeSince < 0) return null;
-  if (leader.wholeSince > replica.copiesIn) return null;
-  return { leader, from: Math.max(leader.start, compactedBelow) };
+  if (leader === undefined) return null;
+  const hasChanged = leader.wholeSince < 0 || leader.wholeSince > replica.copiesIn;
+  const excusedBy = hasChanged ? leaderLogChanged : null;
+  return { leader, from: Math.max(leader.start, compactedBelow), excusedBy };
 }
 
 const replicaOf = (logs: ClusterLogs, { observation }: OfLog): ReplicaLog =>
@@ -76,7 +76,7 @@ function checkCopy(logs: ClusterLogs, seen: SeenOf<'batch-appended'>, report: Re
   const replica = replicaOf(logs, seen);
   const followed = leaderOf(logs, seen, replica);
   if (followed === null) return;
-  const { leader, from } = followed;
+  const { leader, from, excusedBy } = followed;
   const { batches } = replica;
   const own = batches[batches.length - 1]!;
   if (own.baseOffset < from) return;
@@ -93,7 +93,7 @@ function checkCopy(logs: ClusterLogs, seen: SeenOf<'batch-appended'>, report: Re
     const about = { partition, node, leader: leader.node, offset: mine.baseOffset };
     const stands = [batchEvidence(node, mine), batchEvidence(leader.node, leaders ?? null)];
     const evidence = [seenEvidence(seen), ...stands] as const;
-    report(copiesItsLeader, { about, atUs: seen.atUs, partition, evidence });
+    report(copiesItsLeader, { about, atUs: seen.atUs, partition, evidence, excusedBy });
   }
 }
 
@@ -109,11 +109,11 @@ function checkCut(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, report: Repo
   const replica = replicaOf(logs, seen);
   const cut = replica.lastCut;
   const followed = leaderOf(logs, seen, replica);
-  if (followed === null || cut === null || replica.isDamaged) return;
+  if (followed === null || cut === null) return;
   const { leader, from } = followed;
-  // By a late answer of one that leads no more: what that one has now it may have got since.
-  if (leader.leadsIn !== replica.copiesIn) return;
-  atRisk(cutsWhatDiffers);
+  const movedOn = leader.leadsIn === replica.copiesIn ? null : leaderMovedOn;
+  const excusedBy = ifDamaged(replica) ?? followed.excusedBy ?? movedOn;
+  if (excusedBy === null) atRisk(cutsWhatDiffers);
   if (cut.baseOffset < from || !leader.holds(cut)) return;
   const { partition, node } = replica;
   report(cutsWhatDiffers, {
@@ -121,5 +121,6 @@ function checkCut(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, report: Repo
     atUs: seen.atUs,
     partition,
     evidence: [seenEvidence(seen), batchEvidence(leader.node, cut)],
+    excusedBy,
   });
 }

@@ -1,7 +1,9 @@
 /**
  * Verifies that every replica that can be elected cleanly holds all committed records, also during
- * a reassignment. It does not verify that a lagging replica leaves the ISR.
+ * a reassignment. It does not verify that a lagging replica leaves the ISR, which
+ * `isr-timing.ts` does.
  */
+
 import type { NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Lives } from '../../model/lives.ts';
@@ -9,6 +11,7 @@ import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { lossNotYetRegistered } from './excuses.ts';
 import { candidateCompleteness, isrSuperset, moveKeepsCopies } from './properties.ts';
 
 type Committed = SeenOf<'partition-committed'>;
@@ -90,11 +93,9 @@ function checkCandidates(
   const name = partition.partition;
   if (partition.isDeleted) return;
   const isBehind = (node: NodeId): boolean => partition.replica(node).end < partition.committed.end;
-  if (replicas.some(isBehind)) atRisk(candidateCompleteness);
+  if (replicas.some(isBehind)) atRisk(candidateCompleteness, partition);
   const lacks = (node: NodeId): boolean => {
     const replica = partition.replica(node);
-    // One that lost writes is taken out when it registers; until then it is not a live candidate.
-    if (replica.recovering && !lives.isCurrent(node)) return false;
     return (
       replica.end < partition.committed.end ||
       partition.firstDifference(replica, replica.end) !== null
@@ -102,8 +103,9 @@ function checkCandidates(
   };
   for (const node of seen === state ? [...isr, ...elr] : elr) {
     if (!lacks(node)) continue;
-    const { end } = partition.replica(node);
+    const { end, recovering } = partition.replica(node);
     report(candidateCompleteness, {
+      excusedBy: recovering && !lives.isCurrent(node) ? lossNotYetRegistered : null,
       about: { partition: name, node, end, committed: partition.committed.end },
       atUs: seen.atUs,
       partition: name,

@@ -1,11 +1,13 @@
 /**
  * Verifies that replicas agree below the high watermark, that enough of them hold it, and that no
  * new leader or truncation loses it. Each batch of each replica is examined once. It does not
- * verify uncommitted records, or a replica that has lost writes and not yet caught up.
+ * verify uncommitted records.
  */
+
 import { type LeaderEpoch, type NodeId, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
-import { type Guarantees, topicGuarantees } from '../../config/guarantees.ts';
+import { topicGuarantees } from '../../config/guarantees.ts';
+import { topicOf } from '../../model/incarnations.ts';
 import {
   type ClusterLogs,
   metadataPartition,
@@ -14,7 +16,10 @@ import {
 import type { ReplicaLog } from '../../model/replica-log.ts';
 import type { Seen, SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
+import type { CheckContext } from '../definition.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
+import { ifDamaged } from '../storage/excuses.ts';
+import { recordsAlreadyDeleted } from './excuses.ts';
 import {
   ackedByMinIsr,
   highWatermarkReplicated,
@@ -24,6 +29,7 @@ import {
   monotonicHighWatermark,
   noTruncationBelowHighWatermark,
 } from './properties.ts';
+import { shortfall } from './shortfall.ts';
 
 /**
  * What must hold between the replicas of a partition whenever a high watermark moves or a leader
@@ -31,19 +37,15 @@ import {
  * `acked-by-min-isr`, `monotonic-high-watermark`, `leader-completeness`, `no-truncation-below-hw`.
  * Each batch of each replica is looked at once.
  */
-export function logsInvariant(
-  logs: ClusterLogs,
-  voters: readonly NodeId[],
-  guarantees: Guarantees,
-  report: Report,
-): Invariant {
+export function logsInvariant(context: CheckContext): Invariant {
+  const { logs, voters, report } = context;
   const quorumLeaders = new Map<NodeId, boolean>();
   const metadata = (): PartitionLogs => logs.partition(metadataPartition, zeroUuid);
   return {
     on: {
       'high-watermark': (seen) => {
         const { partition, topicId } = seen.observation;
-        highWatermarkMoved(logs.partition(partition, topicId), seen, guarantees, report);
+        highWatermarkMoved(logs.partition(partition, topicId), seen, context);
       },
       'quorum-high-watermark': (seen) => {
         quorumHighWatermarkMoved(metadata(), seen, voters, report);
@@ -60,7 +62,6 @@ export function logsInvariant(
         quorumLeaders.set(node, leads);
       },
       'log-truncated': (seen) => {
-        atRisk(seen.observation.topicId === zeroUuid ? metadataLogMatching : logMatching);
         checkTruncation(logs, seen, report);
       },
     },
@@ -70,10 +71,10 @@ export function logsInvariant(
 function highWatermarkMoved(
   partition: PartitionLogs,
   seen: SeenOf<'high-watermark'>,
-  guarantees: Guarantees,
-  report: Report,
+  context: CheckContext,
 ): void {
   if (partition.isDeleted) return;
+  const { report } = context;
   const moved = seen.observation;
   const replica = partition.replica(moved.node);
   if (moved.role === 'leader') {
@@ -81,12 +82,12 @@ function highWatermarkMoved(
     // fall.
     const sameEpoch = replica.leadingEpoch === moved.leaderEpoch;
     replica.leadingEpoch = moved.leaderEpoch;
-    if (sameEpoch && moved.leaderEpoch > 0) atRisk(monotonicHighWatermark);
+    if (sameEpoch && moved.leaderEpoch > 0) atRisk(monotonicHighWatermark, partition);
     if (sameEpoch) checkNoFall(partition, replica, moved.highWatermark, seen, report);
     const isr = moved.maximalIsr ?? [];
     const before = partition.committed.end;
     partition.commit(replica, moved.highWatermark, moved.leaderEpoch);
-    if (partition.committed.end > before) checkMinimum(partition, seen, guarantees, report);
+    if (partition.committed.end > before) checkMinimum(partition, seen, context);
     const counted = { nodes: isr, needed: isr.length, epoch: moved.leaderEpoch };
     checkReplicated(partition, counted, moved.highWatermark, seen, report);
   } else replica.leadingEpoch = -1;
@@ -143,10 +144,14 @@ function checkReplicated(
   report: Report,
 ): void {
   if (endsBelow(partition, highWatermark)) atRisk(highWatermarkReplicated, partition);
-  let holding = 0;
-  for (const node of nodes) if (!lacks(partition, node, highWatermark, epoch)) holding++;
-  if (holding >= needed) return;
-  const lacking = nodes.filter((node) => lacks(partition, node, highWatermark, epoch));
+  const short = shortfall(partition, 'end', {
+    nodes,
+    needed,
+    offset: highWatermark,
+    leaderEpoch: epoch,
+  });
+  if (short === null) return;
+  const { lacking, excusedBy } = short;
   const ends = lacking.map((node) => partition.replica(node).end);
   const name = partition.partition;
   report(highWatermarkReplicated, {
@@ -154,56 +159,50 @@ function checkReplicated(
     atUs: seen.atUs,
     partition: name,
     evidence: [seenEvidence(seen)],
+    excusedBy,
   });
 }
 
-/**
- * One that lost writes is not held to what it had until it is back there; one that has given its
- * replica up had it when it was counted.
- */
-function lacks(
-  partition: PartitionLogs,
-  node: NodeId,
-  highWatermark: Offset,
-  epoch: LeaderEpoch,
-): boolean {
-  const { end, recovering } = partition.replica(node);
-  if (end >= highWatermark || recovering) return false;
-  return partition.givenUp(node, epoch).end < highWatermark;
+/** `min.insync.replicas` as it is in force. An increase counts once the leader has applied it. */
+function minimumOf(
+  logs: PartitionLogs,
+  { node, leaderEpoch }: SeenOf<'high-watermark'>['observation'],
+  { guarantees, settings, elections }: CheckContext,
+): number {
+  const { partition } = logs;
+  const inForce = Math.min(
+    settings.minInsyncReplicas(topicOf(partition)),
+    logs.replica(node).settings?.minInsyncReplicas ?? 1,
+    elections.replicasIn(partition, leaderEpoch),
+  );
+  return Math.max(inForce, topicGuarantees(guarantees, partition)?.copies ?? 1);
 }
 
 /** What was just committed is on as many replicas as the topic is configured to have it. */
 function checkMinimum(
   partition: PartitionLogs,
   seen: SeenOf<'high-watermark'>,
-  guarantees: Guarantees,
-  report: Report,
+  context: CheckContext,
 ): void {
-  const { node, highWatermark, leaderEpoch, maximalIsr } = seen.observation;
+  const { node, highWatermark: offset, leaderEpoch, maximalIsr } = seen.observation;
   const name = partition.partition;
-  const minimum = topicGuarantees(guarantees, name)?.copies ?? 1;
-  if (maximalIsr !== undefined && maximalIsr.length <= minimum) atRisk(ackedByMinIsr);
+  const minimum = minimumOf(partition, seen.observation, context);
+  if (maximalIsr !== undefined && maximalIsr.length <= minimum) atRisk(ackedByMinIsr, partition);
   let count = 0;
-  for (const replica of partition.replicas.values()) if (held(replica, highWatermark)) count++;
+  for (const { end } of partition.replicas.values()) if (end >= offset) count++;
   if (count >= minimum) return;
-  const nodes = new Set([...partition.replicas.keys(), ...partition.formerNodes]);
-  const holding = [...nodes].filter(
-    (each) =>
-      held(partition.replica(each), highWatermark) ||
-      partition.givenUp(each, leaderEpoch).end >= highWatermark,
-  );
-  if (holding.length >= minimum) return;
-  report(ackedByMinIsr, {
-    about: { partition: name, node, highWatermark, holding, minimum },
+  const nodes = [...new Set([...partition.replicas.keys(), ...partition.formerNodes])];
+  const short = shortfall(partition, 'end', { nodes, needed: minimum, offset, leaderEpoch });
+  if (short === null) return;
+  const holding = nodes.filter((each) => !short.lacking.includes(each));
+  context.report(ackedByMinIsr, {
+    about: { partition: name, node, highWatermark: offset, holding, minimum },
     atUs: seen.atUs,
     partition: name,
     evidence: [seenEvidence(seen)],
+    excusedBy: short.excusedBy,
   });
 }
-
-/** One that has just lost its power had it when it was counted. */
-const held = ({ end, endBeforeLoss }: ReplicaLog, highWatermark: Offset): boolean =>
-  Math.max(end, endBeforeLoss) >= highWatermark;
 
 function checkMatching(
   partition: PartitionLogs,
@@ -257,12 +256,12 @@ function checkTruncation(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, repor
   const { node, topicId, to, highWatermark } = seen.observation;
   const known = logs.partition(seen.observation.partition, topicId);
   const { partition, deletedBelow } = known;
-  // Where a batch is damaged the log goes on behind it no more, and is cut there.
-  if (known.replica(node).isDamaged) return;
-  if (highWatermark > 0) atRisk(noTruncationBelowHighWatermark);
-  // One that fell behind the start of its leader's log starts over there.
-  if (to >= highWatermark || deletedBelow >= highWatermark) return;
+  atRisk(topicId === zeroUuid ? metadataLogMatching : logMatching, known);
+  if (highWatermark > 0) atRisk(noTruncationBelowHighWatermark, known);
+  if (to >= highWatermark) return;
   report(noTruncationBelowHighWatermark, {
+    excusedBy:
+      deletedBelow >= highWatermark ? recordsAlreadyDeleted : ifDamaged(known.replica(node)),
     about: { partition, node, to, highWatermark },
     atUs: seen.atUs,
     partition,

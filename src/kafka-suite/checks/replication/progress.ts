@@ -79,6 +79,12 @@ export class Progress {
     known.isSetBack = false;
   }
 
+  /** A node starts to process a follower's fetch, which may have been queued for long. */
+  hears(follower: NodeId, atUs: Micros): void {
+    const known = this.#followers.get(follower);
+    if (known !== undefined) known.atUs = atUs;
+  }
+
   /** Its leader has answered a follower that has all below `offset`. */
   fetched(
     leader: NodeId,

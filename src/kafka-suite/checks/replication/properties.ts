@@ -288,3 +288,35 @@ export const highWatermarkMoves = property({
     `although offsets below ${c.held} have been replicated for ${c.ms} ms`,
   subject: lastCommitted,
 });
+
+export const isrShrinksInTime = property({
+  name: 'isr-shrinks-in-time',
+  headline: 'A leader removes a follower from the ISR too early or too late',
+  sentence:
+    'a leader removed a follower that had caught up within replica.lag.time.max.ms, or kept ' +
+    'one that had lagged for 1.5 times as long',
+  risk: 'a leader proposes to remove a follower from the ISR, or a member of it stops catching up',
+  say: (c: {
+    partition: string;
+    node: number;
+    follower: number;
+    removed: boolean;
+    ms: number;
+    lagMs: number;
+  }) =>
+    `leader ${c.node} of ${c.partition} ` +
+    (c.removed
+      ? `removes node ${c.follower} from the ISR ${c.ms} ms after it was caught up`
+      : `keeps node ${c.follower} in the ISR after it has lagged for ${c.ms} ms`) +
+    `; replica.lag.time.max.ms is ${c.lagMs}`,
+});
+
+export const caughtUpRejoins = property({
+  name: 'caught-up-rejoins',
+  headline: 'A follower that has caught up stays outside the ISR',
+  sentence: "a leader did not propose to add an unfenced follower that fetched at the leader's end",
+  risk: 'a leader proposes to add a follower to the ISR',
+  say: (c: { partition: string; node: number; follower: number; ms: number }) =>
+    `leader ${c.node} of ${c.partition} has not added node ${c.follower} to the ISR, although ` +
+    `it caught up ${c.ms} ms ago`,
+});

@@ -1,6 +1,6 @@
 /**
  * Verifies Produce, Fetch and ListOffsets responses against leader epochs, the high watermark and
- * open transactions. It does not verify how soon a waiting request is answered.
+ * open transactions. It does not verify how soon a request is answered, which `waiting.ts` does.
  */
 import {
   type LeaderEpoch,
@@ -58,12 +58,22 @@ interface Fetched {
  */
 export function partitionStatements(
   logs: ClusterLogs,
-  { replicaLagMs, queuedMs = 0 }: { readonly replicaLagMs: number; readonly queuedMs?: number },
+  replicaLagMs: (node: NodeId) => number,
   report: Report,
 ): Invariant {
   const served = new ServedPartitions(logs);
-  const lagUs = msToMicros(replicaLagMs);
   const sessions = new FetchSessions();
+  const eachAsked = (
+    { request }: Pick<Statement<typeof fetchApi>, 'request'>,
+    visit: (progress: Progress, follower: NodeId) => void,
+  ): void => {
+    const by = replicaOf(request);
+    if (by < 0) return;
+    for (const [topic, partitions] of sessions.asked(request)) {
+      const known = served.ofTopic(by, topic, topic);
+      for (const index of partitions.keys()) if (known?.[index]) visit(known[index].progress, by);
+    }
+  };
   return {
     on: {
       'leader-started': (seen) => served.hasRole(seen),
@@ -85,18 +95,8 @@ export function partitionStatements(
           served.find(observation).progress.cut(observation.node, observation.to);
       },
     },
-    demands: {
-      Fetch: ({ atUs, request }) => {
-        const by = replicaOf(request);
-        if (by < 0) return;
-        // Its leader may take it up that much later, also when who asked has died since.
-        const heardUs = atUs + msToMicros(queuedMs);
-        for (const [topic, partitions] of sessions.asked(request)) {
-          const known = served.ofTopic(by, topic, topic);
-          for (const index of partitions.keys()) known?.[index]?.progress.asks(by, heardUs);
-        }
-      },
-    },
+    demands: { Fetch: (demand) => eachAsked(demand, (one, by) => one.asks(by, demand.atUs)) },
+    receipts: { Fetch: (receipt) => eachAsked(receipt, (one, by) => one.hears(by, receipt.atUs)) },
     statements: {
       Fetch: (statement) => {
         const { request, answer, node } = statement;
@@ -107,7 +107,7 @@ export function partitionStatements(
           if (partition === undefined || told.errorCode !== 0 || partition.logs.isDeleted) return;
           const fetched = { asked, by, told };
           checkFetched(partition, statement, fetched, report);
-          checkProgress(partition, statement, fetched, lagUs, report);
+          checkProgress(partition, statement, fetched, msToMicros(replicaLagMs(node)), report);
         });
       },
       ListOffsets: (statement) => {
@@ -121,20 +121,27 @@ export function partitionStatements(
         }
       },
       Produce: (statement) => {
-        if (statement.request.acks !== -1) return;
-        for (const { topicId, name, partitionResponses } of statement.answer.responses) {
-          const partitions = served.ofTopic(statement.node, topicId, name);
-          for (const { index, errorCode, baseOffset } of partitionResponses) {
-            const logs = partitions?.[index]?.logs;
-            if (logs === undefined || errorCode !== 0) continue;
-            // An answer that was held up may be of the topic that had the name before.
-            const isClear = !name || logs.partition === logs.plainName;
-            if (isClear) checkProduced(logs, statement, baseOffset, report);
-          }
-        }
+        if (statement.request.acks === -1) checkAcknowledged(served, statement, report);
       },
     },
   };
+}
+
+function checkAcknowledged(
+  served: ServedPartitions,
+  statement: Statement<typeof produceApi>,
+  report: Report,
+): void {
+  for (const { topicId, name, partitionResponses } of statement.answer.responses) {
+    const partitions = served.ofTopic(statement.node, topicId, name);
+    for (const { index, errorCode, baseOffset } of partitionResponses) {
+      const logs = partitions?.[index]?.logs;
+      if (logs === undefined || errorCode !== 0) continue;
+      // A delayed response without a topic id may be about an earlier topic of that name.
+      const isClear = !name || logs.partition === logs.plainName;
+      if (isClear) checkProduced(logs, statement, baseOffset, report);
+    }
+  }
 }
 
 function checkFetched(
@@ -157,7 +164,7 @@ function checkFetched(
     });
   }
   const offset = by < 0 ? firstOffset(told.records) : -1;
-  if (offset >= 0) atRisk(showsCommitted);
+  if (offset >= 0) atRisk(showsCommitted, logs);
   const given = statement.request.isolationLevel === readCommitted ? offset + 1 : 0;
   checkDecided(logs, 'Fetch', statement, Math.max(told.lastStableOffset ?? -1, given), report);
   if (told.highWatermark <= committed.end && offset < committed.end) return;
@@ -181,7 +188,7 @@ function checkDecided(
   report: Report,
 ): void {
   if (firstOpen === null) return;
-  atRisk(showsWhatIsDecided);
+  atRisk(showsWhatIsDecided, { partition });
   if (upTo <= firstOpen) return;
   report(showsWhatIsDecided, {
     about: { partition, node: statement.node, upTo, firstOpen },
@@ -217,7 +224,10 @@ function checkProgress(
 }
 
 /** The follower that asks; −1 for a consumer. Each version has one of the fields. */
-function replicaOf({ replicaId, replicaState }: Statement<typeof fetchApi>['request']): NodeId {
+export function replicaOf({
+  replicaId,
+  replicaState,
+}: Statement<typeof fetchApi>['request']): NodeId {
   return Math.max(replicaId ?? -1, replicaState?.replicaId ?? -1);
 }
 
@@ -243,7 +253,7 @@ function checkListed(
     checkDecided(logs, 'ListOffsets', statement, offset, report);
   const isEnd = asked?.timestamp === latest && request.isolationLevel === 0;
   const least = isEnd ? logs.committedBefore(epochs.get(node) ?? -1) : -1;
-  if (least > 0) atRisk(listsWhatIsCommitted);
+  if (least > 0) atRisk(listsWhatIsCommitted, logs);
   const { committed, partition } = logs;
   if (offset >= least && offset <= committed.end) return;
   report(listsWhatIsCommitted, {
@@ -261,7 +271,7 @@ function checkProduced(
   report: Report,
 ): void {
   if (isDeleted) return;
-  atRisk(ackedWhenCommitted);
+  atRisk(ackedWhenCommitted, { partition });
   if (offset < committed.end) return;
   const { node, atUs } = statement;
   report(ackedWhenCommitted, {

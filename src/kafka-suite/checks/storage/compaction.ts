@@ -1,7 +1,8 @@
 /**
  * Verifies that compaction removes exactly what it may, by reading the files before and after. It
- * does not verify a damaged replica.
+ * does not verify a damaged replica, whose records cannot be read.
  */
+
 import type { Offset, ProducerId, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import * as batch from '../../../kafka/records/batch.ts';
@@ -12,6 +13,7 @@ import type { Seen, SeenOf } from '../../model/seen.ts';
 import { type CommittedRecord, recordFact } from '../../model/stored/committed-keys.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { compactionAlreadyStarted } from './excuses.ts';
 import { compactionComplete, compactionSafe } from './properties.ts';
 
 /** One compaction of one replica, as far as it has come. */
@@ -36,13 +38,21 @@ interface Pass {
  */
 export function compactionInvariant(logs: ClusterLogs, report: Report): Invariant {
   const passes = new WeakMap<ReplicaLog, Pass>();
+  /** Replicas whose cleanup policy has included `compact` since their last compaction began. */
+  const selectable = new WeakSet<ReplicaLog>();
   return {
     on: {
+      'settings-used': ({ observation: { node, partition, topicId, by } }) => {
+        if (by !== 'log') return;
+        const replica = logs.partition(partition, topicId).replica(node);
+        if (compacts(replica)) selectable.add(replica);
+      },
       'log-compacting': (seen) => {
         const { node, partition, topicId, to } = seen.observation;
         const known = logs.partition(partition, topicId);
         checkBound(known, seen, report);
         const replica = known.replica(node);
+        if (!compacts(replica)) reportPolicy(known, seen, selectable.delete(replica), report);
         replica.noteDamage(logs.storage.pastOf(node));
         if (!skips(known, replica)) learn(logs, known, replica);
         // What replaces a record may be among those that nobody has looked at yet.
@@ -61,6 +71,25 @@ export function compactionInvariant(logs: ClusterLogs, report: Report): Invarian
       },
     },
   };
+}
+
+const compacts = ({ settings }: ReplicaLog): boolean =>
+  settings?.cleanupPolicy.includes('compact') ?? true;
+
+function reportPolicy(
+  { partition }: PartitionLogs,
+  seen: SeenOf<'log-compacting'>,
+  wasSelectable: boolean,
+  report: Report,
+): void {
+  const { node, to } = seen.observation;
+  report(compactionSafe, {
+    about: { partition, node, offset: to - 1, problem: 'is in a topic that is not compacted' },
+    atUs: seen.atUs,
+    partition,
+    evidence: [seenEvidence(seen)],
+    excusedBy: wasSelectable ? compactionAlreadyStarted : null,
+  });
 }
 
 function checkBound(known: PartitionLogs, seen: SeenOf<'log-compacting'>, report: Report): void {
@@ -215,7 +244,7 @@ class Look {
     const { offset, value } = record;
     if (keys.isGone(offset) || !this.#pass.present.has(offset)) return;
     keys.goes(offset, this.#seen.atUs);
-    atRisk(compactionSafe);
+    atRisk(compactionSafe, this.#known);
     const { nowMs } = this.#seen.observation;
     const { from, ms } = this.#pass.lag;
     if (ms > 0 && offset >= from && nowMs - record.timestamp < ms)
@@ -227,7 +256,7 @@ class Look {
   }
 
   #checkLeft({ key, offset, value }: CommittedRecord, horizon: WallMs | null): void {
-    atRisk(compactionComplete);
+    atRisk(compactionComplete, this.#known);
     if (this.#known.keys.isAborted(offset)) this.#incomplete(offset, 'was never committed');
     else if ((this.#pass.newest.get(key) ?? -1) > offset)
       this.#incomplete(offset, 'is superseded by a later record with the same key');

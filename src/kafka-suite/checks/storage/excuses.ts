@@ -1,2 +1,23 @@
 /** The excuses of this subject's checks. */
-export {};
+import type { Excuse } from '../../../harness/check/excuse.ts';
+
+export const damagedDisk: Excuse = {
+  name: 'damaged-disk',
+  reason:
+    "The disk corrupted data or ignored a sync, so the replica's files may differ from what " +
+    'the broker wrote.',
+  scope:
+    'A replica that was on that disk, from the damage until its files are deleted or the disk ' +
+    'is replaced.',
+};
+
+export const compactionAlreadyStarted: Excuse = {
+  name: 'compaction-already-started',
+  reason:
+    'The cleaner may have selected the log before `compact` was removed from its cleanup ' +
+    'policy.',
+  scope: 'The first compaction of that replica after the change.',
+};
+
+export const ifDamaged = ({ isDamaged }: { readonly isDamaged: boolean }): Excuse | null =>
+  isDamaged ? damagedDisk : null;

@@ -1,7 +1,8 @@
 /**
  * Verifies a replica's files and state after a restart or truncation, by reading its disk. It does
- * not verify a disk that has corrupted its data, or a deleted topic.
+ * not verify a topic after its deletion.
  */
+
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
@@ -15,6 +16,7 @@ import type { SeenOf } from '../../model/seen.ts';
 import type { StoredLog } from '../../model/stored/storage.ts';
 import type { Invariant, Proof, Report } from '../contract.ts';
 import { batchEvidence, seenEvidence } from '../evidence.ts';
+import { ifDamaged } from './excuses.ts';
 import {
   epochsAsWritten,
   flushedSurvives,
@@ -41,8 +43,7 @@ type OfReplica = SeenOf<
  * What a replica has after its process or its machine went down: `flushed-survives` and
  * `high-watermark-restarts`; after a cut as well: `recovered-as-written`, `epochs-as-written`,
  * `producers-as-written`, `transactions-as-written`; and `read-as-written` for what it reads all the
- * time. The files are read from the disks themselves. A disk that has spoilt what it holds excuses
- * all, and so does the deletion of the topic.
+ * time. The files are read from the disks themselves.
  */
 export function recoveryInvariant(logs: ClusterLogs, report: Report): Invariant {
   const ofReplica =
@@ -79,7 +80,7 @@ function checkOpening(
 ): void {
   replica.checkpoint = seen;
   const { former, stored } = replica;
-  if (former === null || replica.isDamaged) return;
+  if (former === null) return;
   if (former.hasLost ? former.flushedEnd > former.start : former.end > former.start)
     atRisk(flushedSurvives);
   checkSurvival(replica, former, seen, report);
@@ -101,7 +102,6 @@ function checkCut(
   const { storage } = logs;
   const { node, partition: directory } = seen.observation;
   replica.noteDamage(storage.pastOf(node));
-  if (replica.isDamaged) return;
   const stored = storage.logOf(node, directory);
   if (stored === null) return;
   const wrong = wrongBytes(stored, replica.batches, replica);
@@ -124,6 +124,7 @@ function checkSurvival(
   report(flushedSurvives, {
     about,
     atUs: seen.atUs,
+    excusedBy: ifDamaged(replica),
     partition,
     evidence: [
       seenEvidence(seen),
@@ -162,7 +163,7 @@ function checkKnowledge(
   const { knowledge, topicId } = seen.observation;
   replica.forgetsUntilMs = Math.max(replica.forgetsUntilMs, knowledge.forgetsUntilMs);
   const evidence: Proof = [seenEvidence(seen)];
-  const common = { atUs: seen.atUs, partition, evidence };
+  const common = { atUs: seen.atUs, partition, evidence, excusedBy: ifDamaged(replica) };
   if (batches.length > 0) {
     atRisk(epochsAsWritten);
     atRisk(producersAsWritten);
@@ -198,11 +199,11 @@ function checkMark(
   const most = openedClean ? least : end;
   replica.storedHighWatermark = Math.min(storedHighWatermark, end);
   replica.highWatermark = highWatermark;
-  if (replica.isDamaged) return;
   if (least > start) atRisk(highWatermarkRestarts);
   if (highWatermark >= least && highWatermark <= most) return;
   report(highWatermarkRestarts, {
     about: { partition, node, highWatermark, least, most },
+    excusedBy: ifDamaged(replica),
     atUs: seen.atUs,
     partition,
     evidence: [seenEvidence(seen)],
@@ -221,8 +222,8 @@ function checkRead(
   atRisk(readAsWritten);
   if (standing?.baseOffset === found && standing.crc === crc) return;
   replica.noteDamage(storage.pastOf(node));
-  if (replica.isDamaged) return;
   report(readAsWritten, {
+    excusedBy: ifDamaged(replica),
     about: { partition, node, offset, found, standing: standing?.baseOffset ?? -1 },
     atUs: seen.atUs,
     partition,
@@ -231,12 +232,14 @@ function checkRead(
 }
 
 function reportBytes(
-  { node, partition }: ReplicaLog,
+  replica: ReplicaLog,
   seen: SeenOf<'log-opened'> | SeenOf<'log-truncated'>,
   { offset, problem, own, found }: WrongBytes,
   report: Report,
 ): void {
+  const { node, partition } = replica;
   report(recoveredAsWritten, {
+    excusedBy: ifDamaged(replica),
     about: { partition, node, offset, problem },
     atUs: seen.atUs,
     partition,

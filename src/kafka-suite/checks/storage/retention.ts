@@ -2,6 +2,7 @@
  * Verifies that a replica deletes only committed records that retention or a client allows it to.
  * It does not verify that it deletes them on time, which `liveness/keeps-house.ts` does.
  */
+
 import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';
@@ -11,6 +12,7 @@ import type { SeenOf } from '../../model/seen.ts';
 import type { OffsetRange, StoredBatch } from '../../model/stored/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { ifDamaged } from './excuses.ts';
 import { retentionSafe } from './properties.ts';
 
 type Moved = SeenOf<'log-start-moved'>;
@@ -44,13 +46,17 @@ export function retentionInvariant(logs: ClusterLogs, owed: Owed, report: Report
         const known = logs.partition(seen.observation.partition, topicId);
         // What is committed of a topic that goes is followed no longer.
         if (known.isDeleted) return;
-        if (start > 0) atRisk(retentionSafe);
-        const though = reasonToStay(logs, known, begins(known, start), seen, owed);
+        if (start > 0) atRisk(retentionSafe, known);
+        const range = begins(known, start);
+        const asked = owed.deletableBelow(known.plainName);
+        const certain = whyNeverDeletable(known, start, asked, owed.guarantees);
+        const though = certain ?? whyNotDue(logs, known, range, asked, seen);
         if (though === null) return;
         const { partition } = known;
         report(retentionSafe, {
           about: { partition, node, start, though },
           atUs: seen.atUs,
+          excusedBy: certain === null ? ifDamaged(known.replica(node)) : null,
           partition,
           evidence: [seenEvidence(seen)],
         });
@@ -59,23 +65,30 @@ export function retentionInvariant(logs: ClusterLogs, owed: Owed, report: Report
   };
 }
 
-/** In words; null where all of it may go. The files are still there. */
-function reasonToStay(
+/** Why the records below `to` must stay, whatever the files hold; null if nothing says so. */
+function whyNeverDeletable(
+  { committed, partition }: PartitionLogs,
+  to: Offset,
+  asked: Offset,
+  guarantees: Guarantees,
+): string | null {
+  if (to > committed.end) return `only offsets below ${committed.end} are committed`;
+  const keepsAll = to > asked && topicGuarantees(guarantees, partition)?.keepsAll === true;
+  return keepsAll ? 'its topic has unlimited retention' : null;
+}
+
+/** The same by the replica's current settings and its files, which are still there. */
+function whyNotDue(
   { storage }: ClusterLogs,
   known: PartitionLogs,
   { from, to }: OffsetRange,
+  asked: Offset,
   { observation: { node, nowMs } }: Moved,
-  { deletableBelow, guarantees }: Owed,
 ): string | null {
-  const { committed, partition, plainName } = known;
-  if (to > committed.end) return `only offsets below ${committed.end} are committed`;
-  const asked = deletableBelow(plainName);
-  if (to <= asked) return null;
-  if (topicGuarantees(guarantees, partition)?.keepsAll === true)
-    return 'its topic has unlimited retention';
+  const { plainName } = known;
   const replica = known.replica(node);
+  if (to <= asked || to <= from || replica.settings === null) return null;
   replica.noteDamage(storage.pastOf(node));
-  if (to <= from || replica.settings === null || replica.isDamaged) return null;
   const batches = storage.logOf(node, plainName)?.batches ?? [];
   return notDue(batches, { from: Math.max(from, asked), to }, replica.settings, nowMs);
 }

@@ -2,6 +2,7 @@
  * Verifies that what a replica counts as synced is durable. It does not verify what survives a
  * power loss, which `recovery.ts` does.
  */
+
 import type { LeaderEpoch, NodeId, Offset } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
@@ -15,6 +16,8 @@ import type { Seen, SeenOf } from '../../model/seen.ts';
 import type { OffsetRange } from '../../model/stored/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { shortfall } from '../replication/shortfall.ts';
+import { ifDamaged } from './excuses.ts';
 import { flushedIsDurable, flushesAsSet, syncedWhenAcknowledged } from './properties.ts';
 
 /**
@@ -41,10 +44,9 @@ export function syncedInvariant(
           seen.observation;
         if (role !== 'leader' || maximalIsr === undefined) return;
         checkInterval(logs.partition(partition, topicId), seen, report);
-        if (!isPromised(syncedWhenAcknowledged.pledge, guarantees, partition)) return;
         const given = { logs: logs.partition(partition, topicId), highWatermark, leaderEpoch };
-        if (given.logs.isDeleted) return;
-        atRisk(syncedWhenAcknowledged);
+        if (given.logs.isDeleted || !syncsEachAppend(given, maximalIsr, guarantees)) return;
+        atRisk(syncedWhenAcknowledged, given.logs);
         checkSynced(given, maximalIsr, maximalIsr.length, seen, report);
       },
       'quorum-high-watermark': (seen) => {
@@ -73,10 +75,10 @@ function checkDurable(
   const unsynced = logs.storage.unsyncedOf(replica.place, range);
   if (unsynced === null) return;
   replica.noteDamage(logs.storage.pastOf(node));
-  if (replica.isDamaged) return;
   const { partition } = known;
   report(flushedIsDurable, {
     about: { partition, node, flushed: replica.flushedEnd, ...unsynced },
+    excusedBy: ifDamaged(replica),
     atUs: seen.atUs,
     partition,
     evidence: [seenEvidence(seen)],
@@ -88,7 +90,7 @@ function checkInterval(known: PartitionLogs, seen: SeenOf<'high-watermark'>, rep
   const { flushedEnd, settings, settingsFrom, start } = known.replica(node);
   const flushMessages = settings?.flushMessages ?? Number.MAX_SAFE_INTEGER;
   if (flushMessages === Number.MAX_SAFE_INTEGER || known.isDeleted) return;
-  atRisk(flushesAsSet);
+  atRisk(flushesAsSet, known);
   const unsynced = highWatermark - Math.max(flushedEnd, settingsFrom, start);
   if (unsynced < flushMessages) return;
   const { partition } = known;
@@ -107,6 +109,22 @@ interface Given {
   readonly leaderEpoch: LeaderEpoch;
 }
 
+/**
+ * Whether `flush.messages=1` is in force for the newest committed record: in the whole trial, or on
+ * each counted replica since before that record. Elsewhere unsynced records are the normal case.
+ */
+function syncsEachAppend(
+  { logs, highWatermark }: Given,
+  nodes: readonly NodeId[],
+  guarantees: Guarantees,
+): boolean {
+  if (isPromised(syncedWhenAcknowledged.pledge, guarantees, logs.partition)) return true;
+  return nodes.every((node) => {
+    const replica = logs.replicas.get(node);
+    return replica?.settings?.flushMessages === 1 && highWatermark > replica.lazyEnd;
+  });
+}
+
 /** At least `needed` of `nodes` have synced all below. */
 function checkSynced(
   { logs, highWatermark, leaderEpoch }: Given,
@@ -115,23 +133,17 @@ function checkSynced(
   seen: Seen,
   report: Report,
 ): void {
-  let holding = 0;
-  const endOf = (node: NodeId): Offset => syncedEnd(logs, node, leaderEpoch);
-  for (const node of nodes) if (endOf(node) >= highWatermark) holding++;
-  if (holding >= needed) return;
+  const demand = { nodes, needed, offset: highWatermark, leaderEpoch };
+  const short = shortfall(logs, 'flushedEnd', demand);
+  if (short === null) return;
   const { partition } = logs;
-  const lacking = nodes.filter((node) => endOf(node) < highWatermark);
-  const synced = lacking.map(endOf);
+  const { lacking, excusedBy } = short;
+  const synced = lacking.map((node) => logs.replica(node).flushedEnd);
   report(syncedWhenAcknowledged, {
     about: { partition, node: seen.observation.node, highWatermark, lacking, synced },
     atUs: seen.atUs,
     partition,
     evidence: [seenEvidence(seen)],
+    excusedBy,
   });
-}
-
-/** One that has just lost its disk, or given its replica up, had it when it was counted. */
-function syncedEnd(logs: PartitionLogs, node: NodeId, leaderEpoch: LeaderEpoch): Offset {
-  const { flushedEnd, flushedBeforeLoss } = logs.replica(node);
-  return Math.max(flushedEnd, flushedBeforeLoss, logs.givenUp(node, leaderEpoch).flushedEnd);
 }

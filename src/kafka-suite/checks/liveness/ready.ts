@@ -1,0 +1,89 @@
+/** When a waiting request could have been answered, judged by its response. */
+import type { NodeId } from '../../../base/ids.ts';
+import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
+import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
+import * as batch from '../../../kafka/records/batch.ts';
+import type { Moment } from '../../model/node-time.ts';
+import type { OffsetTimes, ReplicaTimes } from '../../model/offset-times.ts';
+import { replicaOf } from '../replication/responses.ts';
+import type { Statement } from '../requests.ts';
+
+/** By `at`, the request had what it waited for. */
+export interface Ready {
+  readonly at: Moment;
+  readonly partition: string;
+}
+
+const readCommitted = 1;
+
+/** The first returned batch ends the wait, or the last change if the fetch has a `minBytes`. */
+export function fetchReady(
+  times: OffsetTimes,
+  { node, request, answer }: Statement<typeof fetchApi>,
+): Ready | null {
+  const { minBytes, isolationLevel } = request;
+  const isFollower = replicaOf(request) >= 0;
+  let ready: Ready | null = null;
+  let bytes = 0;
+  for (const { topicId, topic, partitions } of answer.responses) {
+    for (const { partitionIndex, records } of partitions) {
+      if (records == null || records.length < batch.batchHeaderSize) continue;
+      const replica = times.find(node, topicId, topic, partitionIndex);
+      if (replica === undefined) return null;
+      const timeline = isFollower ? replica.end : replica.highWatermark;
+      // The last stable offset is not known here. It moves only when something else changes.
+      const isStable = !isFollower && isolationLevel === readCommitted && replica.hasTransactions;
+      const offset = minBytes > 1 ? lastOffsetOf(records) : batch.lastOffset(records, 0);
+      const passed = timeline.passed(offset);
+      if (passed === undefined) return null;
+      const at =
+        (isStable || minBytes > 1) && replica.changed.atUs > passed.atUs ? replica.changed : passed;
+      bytes += records.length;
+      if (ready === null || at.atUs > ready.at.atUs === minBytes > 1)
+        ready = { at, partition: replica.logs.partition };
+    }
+  }
+  return bytes >= minBytes ? ready : null;
+}
+
+/** Of the last batch that has a complete header. */
+function lastOffsetOf(records: Uint8Array): number {
+  let last = -1;
+  for (let at = 0; at + batch.batchHeaderSize <= records.length; ) {
+    last = Math.max(last, batch.lastOffset(records, at));
+    at += Math.max(batch.batchHeaderSize, batch.sizeInBytes(records, at));
+  }
+  return last;
+}
+
+/** The last commit ends the wait. A transactional request also waits for its coordinator. */
+export function produceReady(
+  times: OffsetTimes,
+  { node, request, answer }: Statement<typeof produceApi>,
+): Ready | null {
+  if (request.acks !== -1 || request.transactionalId !== null) return null;
+  let ready: Ready | null = null;
+  for (const { topicId, name, partitionResponses } of answer.responses) {
+    for (const { index, errorCode: code, baseOffset } of partitionResponses) {
+      const replica = times.find(node, topicId, name, index);
+      const at = replica && committedAt(replica, node, code, baseOffset);
+      if (replica === undefined || at === undefined) return null;
+      if (ready === null || at.atUs > ready.at.atUs)
+        ready = { at, partition: replica.logs.partition };
+    }
+  }
+  return ready;
+}
+
+function committedAt(
+  { highWatermark, logs }: ReplicaTimes,
+  node: NodeId,
+  code: number,
+  baseOffset: number,
+): Moment | undefined {
+  if (code === errorCode.none) return highWatermark.passed(baseOffset);
+  // A timeout has no offset, but the records are committed if the whole log is.
+  if (code !== errorCode.requestTimedOut) return undefined;
+  return highWatermark.passed((logs.replicas.get(node)?.end ?? Infinity) - 1);
+}

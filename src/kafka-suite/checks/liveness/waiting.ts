@@ -1,0 +1,157 @@
+/**
+ * Verifies for each Fetch, Produce and DeleteRecords request that the broker responds as soon as its
+ * records are there, and otherwise at its timeout. It does not verify the time that a request spends
+ * in the network or in a queue, or fetches of the metadata log.
+ */
+import type { Micros, NodeId } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import { microsToMs, msToMicros } from '../../../base/time.ts';
+import type { Check } from '../../../harness/check/check.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
+import type { ProduceRequest } from '../../../kafka/protocol/apis/00-produce.ts';
+import type { FetchRequest } from '../../../kafka/protocol/apis/01-fetch.ts';
+import type { DeleteRecordsRequest } from '../../../kafka/protocol/apis/21-delete-records.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
+import { metadataTopicId } from '../../../kafka/raft/wire.ts';
+import type { KafkaEvents, RpcMessage } from '../../model/events.ts';
+import type { Moment } from '../../model/node-time.ts';
+import { OffsetTimes } from '../../model/offset-times.ts';
+import type { CheckContext } from '../definition.ts';
+import type { Statement } from '../requests.ts';
+import { graceUs, whyLate } from './deadline.ts';
+import { heldAtDelayPoint } from './excuses.ts';
+import { respondsAtTimeout, wakesWaitingRequests } from './properties.ts';
+import { fetchReady, produceReady, type Ready } from './ready.ts';
+
+interface Waiting {
+  readonly node: NodeId;
+  readonly api: string;
+  readonly correlationId: number | undefined;
+  readonly since: Moment;
+  readonly timeoutUs: Micros;
+}
+
+type Parts = readonly { readonly errorCode?: number }[];
+const hasTimeout = (parts: Parts): boolean =>
+  parts.some((part) => part.errorCode === errorCode.requestTimedOut);
+
+export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'on' | 'finish'> {
+  const times = new OffsetTimes(context.logs, context.momentOf);
+  const requests = new WaitingRequests(context);
+  return {
+    on: {
+      ...times.on,
+      'node started': ({ node }) => requests.forget(node),
+      'receive Fetch': (message) => {
+        const { topics, maxWaitMs } = message.request as FetchRequest;
+        if (topics[0]?.topicId !== metadataTopicId) requests.add(message, maxWaitMs);
+      },
+      'receive Produce': (message) => {
+        // A transactional request first waits for its coordinator, outside of its timeout.
+        const { acks, transactionalId, timeoutMs } = message.request as ProduceRequest;
+        if (acks !== 0 && transactionalId === null) requests.add(message, timeoutMs);
+      },
+      'receive DeleteRecords': (message) =>
+        requests.add(message, (message.request as DeleteRecordsRequest).timeoutMs),
+      'response Fetch': (message) =>
+        requests.complete(message, false, () => fetchReady(times, message as never)),
+      'response Produce': (message) => {
+        const statement = message as Statement as Parameters<typeof produceReady>[1];
+        // With acks=1, the loss of leadership is also reported as a timeout.
+        const timedOut =
+          statement.request.acks === -1 &&
+          statement.answer.responses.some((topic) => hasTimeout(topic.partitionResponses));
+        requests.complete(message, timedOut, () => produceReady(times, statement));
+      },
+      'response DeleteRecords': (message) => {
+        const { topics } = message.answer as { topics: readonly { partitions: Parts }[] };
+        const timedOut = topics.some((topic) => hasTimeout(topic.partitions));
+        requests.complete(message, timedOut, () => null);
+      },
+    },
+    finish: () => requests.finish(),
+  };
+}
+
+class WaitingRequests {
+  readonly #context: CheckContext;
+  /** By node and connection. A broker processes one request of a connection at a time. */
+  readonly #nodes = new Map<NodeId, Map<string, Waiting>>();
+
+  constructor(context: CheckContext) {
+    this.#context = context;
+  }
+
+  forget(node: NodeId): void {
+    this.#nodes.delete(node);
+  }
+
+  add({ node, api, peer, correlationId, atUs }: RpcMessage, timeoutMs: number): void {
+    if (node === undefined) return;
+    if (!this.#nodes.has(node)) this.#nodes.set(node, new Map());
+    const since = this.#context.momentOf(node, atUs);
+    const timeoutUs = msToMicros(Math.max(0, timeoutMs));
+    this.#nodes.get(node)!.set(peer, { node, api, correlationId, since, timeoutUs });
+  }
+
+  complete(message: RpcMessage, timedOut: boolean, readyOf: () => Ready | null): void {
+    const { node = -1, peer, correlationId, atUs } = message;
+    const ofNode = this.#nodes.get(node);
+    const waiting = ofNode?.get(peer);
+    if (waiting === undefined || waiting.correlationId !== correlationId) return;
+    ofNode!.delete(peer);
+    if (atUs === waiting.since.atUs) return;
+    const now = this.#context.momentOf(node, atUs);
+    this.#checkTimeout(waiting, now, timedOut);
+    const ready = readyOf();
+    if (ready !== null) this.#checkWoken(waiting, ready, now);
+  }
+
+  /** Requests that never got a response. */
+  finish(): void {
+    const { given, isLive } = this.#context.ending();
+    for (const [node, ofNode] of this.#nodes) {
+      if (!isLive(node)) continue;
+      const now = this.#context.momentOf(node, given.endUs);
+      for (const waiting of ofNode.values()) this.#checkTimeout(waiting, now, false);
+    }
+  }
+
+  #checkTimeout(waiting: Waiting, now: Moment, timedOut: boolean): void {
+    const { node, api, since, timeoutUs } = waiting;
+    const waitedUs = now.atUs - since.atUs;
+    if (timedOut || waitedUs >= timeoutUs) atRisk(respondsAtTimeout);
+    const byClockUs = now.clockUs - since.clockUs;
+    const isEarly = timedOut && byClockUs < timeoutUs;
+    if (!isEarly && waitedUs <= timeoutUs + graceUs) return;
+    const ms = microsToMs(isEarly ? byClockUs : waitedUs);
+    this.#context.report(respondsAtTimeout, {
+      about: { node, api, ms, timeoutMs: microsToMs(timeoutUs) },
+      atUs: now.atUs,
+      partition: null,
+      evidence: [{ is: 'answer', atUs: now.atUs, node, api, says: { waitedMs: ms } }],
+      excusedBy: isEarly ? null : this.#whyLate(api, since, now, timeoutUs + graceUs),
+    });
+  }
+
+  #checkWoken({ node, api, since }: Waiting, { at, partition }: Ready, now: Moment): void {
+    atRisk(wakesWaitingRequests);
+    const from = at.atUs > since.atUs ? at : since;
+    if (now.atUs - from.atUs <= graceUs) return;
+    const ms = microsToMs(now.atUs - from.atUs);
+    this.#context.report(wakesWaitingRequests, {
+      about: { node, api, partition, ms },
+      atUs: now.atUs,
+      partition,
+      evidence: [{ is: 'answer', atUs: now.atUs, node, api, says: { waitedMs: ms } }],
+      excusedBy: this.#whyLate(api, from, now, graceUs),
+    });
+  }
+
+  #whyLate(api: string, from: Moment, to: Moment, limitUs: Micros): Excuse | null {
+    const excuse = whyLate(from, to, limitUs);
+    if (excuse !== null || api !== 'Produce') return excuse;
+    const heldUs = msToMicros(this.#context.timeouts.heldAtPointMs?.('append-acknowledged') ?? 0);
+    return whyLate(from, to, limitUs + heldUs) && heldAtDelayPoint;
+  }
+}

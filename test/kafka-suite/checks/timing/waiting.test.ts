@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest';
+import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { buildBatch } from '../../../../src/kafka/records/builder.ts';
+import { appended, leaderMark, leads, topicId } from '../scenes.ts';
+import { opened, Stage } from '../stage.ts';
+
+const records = buildBatch({ records: [{ timestamp: 1, key: null, value: null, headers: [] }] });
+const leader = () => new Stage().shows(opened(1), leads(1, 0, 0));
+const commit = leaderMark(1, 0, 1, [1]);
+
+const fetch = (replicaId: number, minBytes = 1) => ({
+  ...{ replicaState: { replicaId, replicaEpoch: -1 }, maxWaitMs: 500, minBytes, isolationLevel: 0 },
+  topics: [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, currentLeaderEpoch: 0 }] }],
+});
+const fetched = (highWatermark: number, bytes: Uint8Array | null = records) => ({
+  responses: [
+    { topicId, partitions: [{ partitionIndex: 0, errorCode: 0, highWatermark, records: bytes }] },
+  ],
+});
+const produce = { acks: -1, transactionalId: null, timeoutMs: 1_000 };
+const produced = (code: number) => ({
+  responses: [
+    { topicId, partitionResponses: [{ index: 0, errorCode: code, baseOffset: code ? -1 : 0 }] },
+  ],
+});
+const timedOut = produced(errorCode.requestTimedOut);
+
+describe('wakes-waiting-requests', () => {
+  const consumer = (then: (stage: Stage) => Stage, request = fetch(-1)): string[] => {
+    const stage = leader()
+      .receives('Fetch', request)
+      .shows(appended(1, 0, 0));
+    return then(stage.wait(100).shows(commit)).responds('Fetch', request, fetched(1)).found;
+  };
+
+  it("a consumer's fetch ends when its records are committed", () => {
+    expect(consumer((stage) => stage)).toEqual([]);
+    expect(consumer((stage) => stage.wait(100))).toEqual(['wakes-waiting-requests']);
+  });
+
+  it('a fetch keeps waiting while it has less than minBytes', () => {
+    expect(consumer((stage) => stage.wait(400), fetch(-1, 10_000))).toEqual([]);
+    expect(consumer((stage) => stage.wait(400), fetch(-1, 10))).toEqual(['wakes-waiting-requests']);
+  });
+
+  it('a pause excuses as much time as it took', () => {
+    expect(consumer((stage) => stage.pause(100))).toEqual(['process-held-up']);
+    expect(consumer((stage) => stage.pause(100).wait(100))).toEqual(['wakes-waiting-requests']);
+  });
+
+  it("a follower's fetch ends when its records are appended", () => {
+    const later = (ms: number) => {
+      const stage = leader()
+        .receives('Fetch', fetch(2))
+        .wait(100)
+        .shows(appended(1, 0, 0));
+      return stage.wait(ms).responds('Fetch', fetch(2), fetched(0)).found;
+    };
+    expect([later(0), later(100)]).toEqual([[], ['wakes-waiting-requests']]);
+  });
+
+  const producer = (ms: number, answer: object, pointMs = 0): string[] => {
+    const stage = Object.assign(leader(), { pointMs }).receives('Produce', produce);
+    stage
+      .shows(appended(1, 0, 0))
+      .wait(100)
+      .shows(commit);
+    return stage.wait(ms).responds('Produce', produce, answer).found;
+  };
+
+  it('an acks=all produce ends when its records are committed', () => {
+    expect(producer(0, produced(0))).toEqual([]);
+    expect(producer(100, produced(0))).toEqual(['wakes-waiting-requests']);
+    expect(producer(900, timedOut)).toEqual(['wakes-waiting-requests']);
+  });
+
+  it('a delay point excuses its longest hold', () => {
+    expect(producer(100, produced(0), 100)).toEqual(['held-at-delay-point']);
+    expect(producer(200, produced(0), 100)).toEqual(['wakes-waiting-requests']);
+  });
+});
+
+describe('responds-at-timeout', () => {
+  const idle = (ms: number, rate = 1) =>
+    Object.assign(leader(), { rate }).receives('Fetch', fetch(-1)).wait(ms);
+  const empty = (stage: Stage) => stage.responds('Fetch', fetch(-1), fetched(0, null)).found;
+
+  it('a fetch without records ends at maxWaitMs', () => {
+    expect([empty(idle(500)), empty(idle(600))]).toEqual([[], ['responds-at-timeout']]);
+  });
+
+  it('a slow clock stretches the timeout by its rate', () => {
+    expect(empty(idle(1_000, 0.5))).toEqual(['slow-clock']);
+    expect(empty(idle(1_100, 0.5))).toEqual(['responds-at-timeout']);
+  });
+
+  it('a request must get a response, unless its process ends', () => {
+    expect(idle(600).ends().found).toEqual(['responds-at-timeout']);
+    const restarted = idle(600);
+    restarted.judge.started(1, 'killed');
+    expect(restarted.ends().found).toEqual([]);
+  });
+
+  it('a produce times out at its timeout, and not before', () => {
+    const later = (ms: number) => {
+      const stage = leader()
+        .receives('Produce', produce)
+        .shows(appended(1, 0, 0));
+      return stage.wait(ms).responds('Produce', produce, timedOut).found;
+    };
+    expect([900, 1_000, 1_100].map(later)).toEqual([
+      ['responds-at-timeout'],
+      [],
+      ['responds-at-timeout'],
+    ]);
+  });
+});
