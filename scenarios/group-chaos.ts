@@ -63,5 +63,5 @@ export default scenario({
       kinds: [...groupActivityNames],
     },
   },
-  faults: { random: { everyMs: 4_000, kinds: [...randomFaultKindNames] } },
+  faults: { random: { everyMs: 4_000, kinds: [...randomFaultKindNames, 'partition-error'] } },
 });

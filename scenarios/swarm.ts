@@ -11,6 +11,10 @@ export default scenario({
   limp: 'drawn',
   activities: { random: { everyMs: 2_000, kinds: [...activityKindNames] } },
   faults: {
-    random: { everyMs: 3_000, kinds: [...randomFaultKindNames], durationMs: [500, 8_000] },
+    random: {
+      everyMs: 3_000,
+      kinds: [...randomFaultKindNames, 'partition-error'],
+      durationMs: [500, 8_000],
+    },
   },
 });

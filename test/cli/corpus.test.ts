@@ -31,7 +31,7 @@ describe('a line of a corpus', () => {
     const remedy = 'fix or delete that line, or use another directory';
     expect(() => readCorpus(folder, ['chaos'])).toThrow('chaos.jsonl, line 2');
     expect(() => readCorpus(folder, ['chaos'])).toThrow(remedy);
-    const [line] = readFileSync(join(stockCorpus, 'swarm.jsonl'), 'utf8').split('\n');
+    const [, line] = readFileSync(join(stockCorpus, 'swarm.jsonl'), 'utf8').split('\n');
     writeFileSync(file, `${line}\n`);
     expect(() => readCorpus(folder, ['chaos'])).toThrow('"swarm" is a different scenario');
   });

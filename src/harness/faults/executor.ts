@@ -1,7 +1,7 @@
 /**
  * Carries out a plan: each fault strikes at its time or when its trigger is seen, ends after its
  * duration, and is reported with whom it struck and what it did. A fault whose needs are not met
- * when its time comes is withheld.
+ * when its time comes is withheld, unless `waitMs` lets it wait for them.
  */
 import { microsToMs, msToMicros } from '../../base/time.ts';
 import type { World } from '../../sim/world.ts';
@@ -10,13 +10,14 @@ import type { ActiveFault, Effect, Kind } from './kind.ts';
 import type { Placement } from './placement.ts';
 import type { FaultRules, TriggerSubjects } from './rules.ts';
 import { triggerNeverFired } from './trigger.ts';
+import { type Subjects, whenApplicable } from './wait.ts';
 
 /** The outcome of one fault of the plan. */
 export interface BaseFaultReport {
   /** Its index in the plan. */
   readonly id: number;
   readonly kind: string;
-  /** Virtual milliseconds since the trial began; −1 if its trigger never fired. */
+  /** Virtual milliseconds since the trial began; −1 if it was still waiting when chaos ended. */
   readonly at: number;
   /** As planned: a machine or a role. */
   readonly target: string;
@@ -79,6 +80,8 @@ export class FaultExecutor {
   readonly #world: World;
   readonly #strikes: Strike[] = [];
   readonly #inForce = new Set<Strike>();
+  /** Faults that are due and wait until they apply, by their index in the plan. */
+  readonly #waiting = new Map<number, { readonly fault: BaseFault; cancel(): void }>();
   #armed: Armed[] = [];
   #lastStruck: readonly string[] = [];
   #over = false;
@@ -100,7 +103,7 @@ export class FaultExecutor {
 
   /** Strikes at once, between two events, unless it is withheld. */
   strikeByHand(id: number, planned: BaseFault): void {
-    this.#strike(id, this.#rules.complete(planned));
+    this.#due(id, this.#rules.complete(planned));
   }
 
   /** Called with each event that can fire a trigger. */
@@ -116,7 +119,7 @@ export class FaultExecutor {
     this.#armed = this.#armed.filter((one) => one !== armed);
     const { id, fault, afterMs } = armed;
     const label = `fault ${this.#label(fault)}`;
-    this.#world.schedule(msToMicros(afterMs), label, () => this.#strike(id, fault, subjects));
+    this.#world.schedule(msToMicros(afterMs), label, () => this.#due(id, fault, subjects));
   }
 
   /** Ends whatever is still in force; from now on nothing strikes. */
@@ -128,6 +131,11 @@ export class FaultExecutor {
       this.#withhold(id, fault, -1, triggerNeverFired(when, event));
     }
     this.#armed = [];
+    for (const [id, { fault, cancel }] of this.#waiting) {
+      cancel();
+      this.#withhold(id, fault, -1, 'the chaos phase ended while it waited');
+    }
+    this.#waiting.clear();
     for (const strike of [...this.#inForce]) this.#end(strike);
   }
 
@@ -161,20 +169,29 @@ export class FaultExecutor {
 
   #begin(id: number, fault: BaseFault): void {
     if (fault.when === undefined) {
-      this.#strike(id, fault);
+      this.#due(id, fault);
       return;
     }
     const watch = this.#rules.watch(fault.when);
     this.#armed.push({ id, fault, afterMs: fault.when.afterMs, watch });
   }
 
-  #strike(id: number, fault: BaseFault, seen: TriggerSubjects = { seen: [] }): void {
+  #due(id: number, fault: BaseFault, seen: TriggerSubjects = { seen: [] }): void {
     if (this.#over) return;
+    const subjects = { lastStruck: this.#lastStruck, ...seen };
+    const cancel = whenApplicable(this.#rules, fault, subjects, () => {
+      this.#waiting.delete(id);
+      this.#strike(id, fault, subjects);
+    });
+    if (cancel !== null) this.#waiting.set(id, { fault, cancel });
+  }
+
+  #strike(id: number, fault: BaseFault, subjects: Subjects): void {
     const rules = this.#rules;
     const { context, budget } = rules;
     const { world } = context;
     const atMs = microsToMs(world.now);
-    const machines = rules.resolve(fault.target, { lastStruck: this.#lastStruck, ...seen });
+    const machines = rules.resolve(fault.target, subjects);
     const placed = machines.length === 0 ? nowhere : rules.place(fault, machines);
     const { counted, injected, affected, reason } = placed;
     const skip =

@@ -25,6 +25,11 @@ export const baseFields = {
   /** A machine (`b1`) or a role (`leader of orders-0`). */
   target: z.string().min(1).max(300),
   durationMs: time,
+  /**
+   * How long the fault may wait for a moment at which it applies: a running machine has the role,
+   * `needs` holds, and a request of its `api` arrives. Without it, the fault does not wait.
+   */
+  waitMs: z.int().min(0).max(600_000).optional(),
   /** Set on faults that were injected manually in `ordeal play`. */
   byHand: z.literal(true).optional(),
   /**

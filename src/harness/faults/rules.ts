@@ -28,13 +28,22 @@ export type TriggerSubjects = Pick<BaseStage, 'seen' | 'asked'>;
 export interface FaultRules {
   readonly context: BaseFaultContext;
   readonly budget: FaultBudget;
-  kindOf(fault: BaseFault): Pick<Kind, 'strike' | 'words'>;
+  kindOf(fault: BaseFault): Pick<Kind, 'strike' | 'words' | 'harm'>;
   /** Whether the scenario defines the kind. Results then include its messages. */
   isCustom(fault: BaseFault): boolean;
   /** Fills in the defaults of the fault's kind. */
   complete(fault: BaseFault): BaseFault;
   resolve(target: string, stage: Omit<BaseStage, 'roster'>): readonly string[];
   place(fault: BaseFault, machines: readonly string[]): Placement;
+  /**
+   * For a fault that acts on single requests: calls `inject` just before one of `machines` handles
+   * such a request. Returns a function that cancels this, or null for any other fault.
+   */
+  beforeRequest?(
+    fault: BaseFault,
+    machines: readonly string[],
+    inject: () => void,
+  ): (() => void) | null;
   /** Whether events of this kind can fire a trigger. */
   canTrigger(kind: string): boolean;
   /** The returned function gets each such event, and returns null until the trigger fires. */

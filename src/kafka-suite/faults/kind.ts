@@ -4,6 +4,7 @@ import type { BaseFault } from '../../harness/faults/fields.ts';
 import type { Kind, KindInput, SchemaOf } from '../../harness/faults/kind.ts';
 import { baseKind } from '../../harness/faults/kind.ts';
 import type { RandomStream } from '../../host/random.ts';
+import type { Request } from '../../kafka/rpc/contract.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { FaultContext } from './arena.ts';
 import type { CommonFields } from './fields.ts';
@@ -11,7 +12,9 @@ import { commonFields } from './fields.ts';
 
 interface KafkaTraits<Fault> {
   /** Set if the kind acts on single requests, selected by its field `api`. */
-  readonly onRequests?: 'holds' | 'loses' | 'scatters';
+  readonly onRequests?: 'holds' | 'loses' | 'scatters' | 'fails';
+  /** Whether it can act on this request of its `api`. Without it, the kind can act on any. */
+  selects?(request: Request): boolean;
   /** It needs brokers with more than one log directory. */
   readonly onSpareDirectories?: boolean;
   /** It corrupts stored data, which brokers detect only by scrubbing their logs. */

@@ -15,6 +15,7 @@ import { failedDirectory } from './kinds/failed-directory.ts';
 import { lateRequest } from './kinds/late-request.ts';
 import { lostAnswer, lostResponse } from './kinds/lost-response.ts';
 import { misdirectedWrite } from './kinds/misdirected-write.ts';
+import { partitionError } from './kinds/partition-error.ts';
 import { reconfigure } from './kinds/reconfigure.ts';
 import { replacedDisk } from './kinds/replaced-disk.ts';
 import { stragglers } from './kinds/stragglers.ts';
@@ -57,6 +58,7 @@ const kinds = [
   unreadableSector,
   failedDirectory,
   onKafka(general.ignoredSync),
+  partitionError,
 ] as const;
 
 const withAliases = [...kinds, onKafka(general.cutLink), lostAnswer] as const;
@@ -78,9 +80,9 @@ export const faultKinds: readonly AnyFaultKind[] = kinds;
 /** One name for each kind, spelled as the plans of built-in scenarios store it. */
 export const faultKindNames = kinds.map(({ name }) => storedName(name)) as readonly FaultKindName[];
 
-/** Those that a seed may draw. */
+/** The kinds that seeds can generate, except `partition-error`: scenarios opt in to that one. */
 export const drawnKindNames: readonly FaultKindName[] = faultKindNames.filter(
-  (_, at) => kinds[at]!.notDrawn === undefined,
+  (name, at) => kinds[at]!.notDrawn === undefined && name !== partitionError.name,
 );
 
 const byName = new Map<string, AnyFaultKind>(withAliases.map((kind) => [kind.name, kind]));

@@ -14,9 +14,16 @@ export interface Arrival {
 /** True where it has taken the request: it is then its business to have it handled. */
 export type Catcher = (arrival: Arrival) => boolean;
 
+interface Waiter {
+  selects(arrival: Arrival): boolean;
+  inject(): void;
+}
+
 /** Faults that strike single requests, between a node's listeners and its handlers. */
 export class RequestsUnderFault {
   readonly #catchers = new Map<string, Set<Catcher>>();
+  /** Faults that begin with the next request that they select, oldest first. */
+  readonly #waiting = new Set<Waiter>();
 
   /** Offers it each request of that machine, until what it returns is called. */
   catch(machine: string, catcher: Catcher): () => void {
@@ -24,15 +31,30 @@ export class RequestsUnderFault {
     return () => catchers.delete(catcher);
   }
 
+  /** A request starts at most one waiting fault, and only if no active fault takes it. */
+  wait(waiter: Waiter): () => void {
+    this.#waiting.add(waiter);
+    return () => this.#waiting.delete(waiter);
+  }
+
   /** For one process of a node. */
   interceptOf(host: Host): Intercept {
     const catchers = this.#of(host.machine);
     return (request, handle) => {
-      if (catchers.size > 0) {
-        for (const catcher of catchers) if (catcher({ request, host, handle })) return;
-      }
-      handle(request);
+      const isQuiet = catchers.size === 0 && this.#waiting.size === 0;
+      if (isQuiet || !this.#offer({ request, host, handle }, catchers)) handle(request);
     };
+  }
+
+  #offer(arrival: Arrival, catchers: ReadonlySet<Catcher>): boolean {
+    for (const catcher of catchers) if (catcher(arrival)) return true;
+    for (const waiter of this.#waiting) {
+      if (!waiter.selects(arrival)) continue;
+      const before = catchers.size;
+      waiter.inject();
+      return [...catchers].slice(before).some((catcher) => catcher(arrival));
+    }
+    return false;
   }
 
   #of(machine: string): Set<Catcher> {
@@ -57,9 +79,35 @@ export function catchRequestsOf(
   };
 }
 
+/** Whether one of these machines has received or, if it is a client, sent the request. */
+export function involves(
+  { host, request }: Arrival,
+  machines: readonly string[],
+  { nodes }: Roster,
+): boolean {
+  const sender = machineOfPeer(request.session.peer);
+  return machines.includes(host.machine) || (machines.includes(sender) && !nodes.includes(sender));
+}
+
+/** The same request with other ways to end it. */
+export function withEnds(
+  request: Request,
+  ends: Partial<Pick<Request, 'respond' | 'respondNothing' | 'disconnect'>>,
+): Request {
+  const { api, version, correlationId, body, session } = request;
+  return {
+    ...{ api, version, correlationId, body, session },
+    respond: request.respond.bind(request),
+    respondNothing: request.respondNothing.bind(request),
+    disconnect: request.disconnect.bind(request),
+    guard: request.guard.bind(request),
+    ...ends,
+  };
+}
+
 /** The same request; in place of its answer, whichever, `end` runs. Checkers still see that. */
 export function unanswered({ host, request }: Arrival, end: () => void = () => {}): Request {
-  const { api, version, correlationId, body, session } = request;
+  const { session } = request;
   const respond = (answer: unknown): void => {
     showAnswered(
       { machine: host.machine, peer: session.peer, tap: tapOf(host), isClosed: true },
@@ -68,16 +116,7 @@ export function unanswered({ host, request }: Arrival, end: () => void = () => {
     );
     end();
   };
-  const ends = { respond, respondNothing: end, disconnect: end };
-  return {
-    api,
-    version,
-    correlationId,
-    body,
-    session,
-    ...ends,
-    guard: request.guard.bind(request),
-  };
+  return withEnds(request, { respond, respondNothing: end, disconnect: end });
 }
 
 /** Has its process handle it, if that still lives. `isHungUp`: its connection was closed. */

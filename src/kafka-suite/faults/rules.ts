@@ -12,7 +12,7 @@ import type { AnyFaultKind } from './kind.ts';
 import { placeOnKafka } from './placement.ts';
 import type { Fault } from './registry.ts';
 import { completeFault, kindOf } from './registry.ts';
-import { machineOfPeer } from './requests.ts';
+import { type Arrival, involves, machineOfPeer } from './requests.ts';
 import type { Moment } from './sights.ts';
 import { formOf, resolveTarget } from './targets/registry.ts';
 import type { Trigger } from './trigger.ts';
@@ -34,6 +34,16 @@ export function kafkaFaultRules(
     complete: (fault) => completeFault(fault as Fault, custom),
     resolve: (target, stage) => resolveTarget(target, { ...stage, roster, view }),
     place: (fault, machines) => placeOnKafka(kindOf(fault, custom), fault, machines, roster),
+    beforeRequest(fault, machines, inject) {
+      const kind = kindOf(fault, custom);
+      const { api } = fault as { readonly api?: string };
+      if (kind.onRequests === undefined || api === undefined) return null;
+      const selects = (arrival: Arrival): boolean =>
+        arrival.request.api.name === api &&
+        involves(arrival, machines, roster) &&
+        (kind.selects?.(arrival.request) ?? true);
+      return context.requests.wait({ selects, inject });
+    },
     formOf: (target) => formOf(target, roster),
     canTrigger: (kind) =>
       isObservation(kind) || [...awaited].some((api) => kind === `response ${api}`),

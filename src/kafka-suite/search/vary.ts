@@ -15,14 +15,25 @@ const onePointsIn = 4;
 /** And one in so many what clients do. */
 const oneActivitiesIn = 3;
 
-const eventsNear: EventsNear = (trigger) =>
-  trigger === undefined
-    ? sightsOf('partitions', 'nodes')
-    : sightsOf(sightOf(trigger.seen as SightName).field);
+/**
+ * Which group and transaction events occur depends on the workload, so only those that the plan
+ * already waits for are offered. A response replaces a response: `trigger client` needs one.
+ */
+const eventsNear =
+  ({ faults }: Plan): EventsNear =>
+  (trigger) => {
+    if (trigger === undefined) return sightsOf('partitions', 'nodes');
+    const { field, kind } = sightOf(trigger.seen as SightName);
+    const canOccur = (name: SightName): boolean =>
+      field === 'partitions' || field === 'nodes' || faults.some(({ when }) => when?.seen === name);
+    return sightsOf(field).filter(
+      (name) => canOccur(name) && (kind !== 'answered' || sightOf(name).kind === kind),
+    );
+  };
 
 /** `other` has the same configuration, so its faults are within this plan's budget. */
 export function vary(plan: Plan, other: Plan, random: RandomStream): Plan {
-  const kept = varyFaults(plan, other, random, eventsNear) as Fault[];
+  const kept = varyFaults(plan, other, random, eventsNear(plan)) as Fault[];
   const isRedrawn = random.int(onePointsIn) === 0;
   const points = isRedrawn ? redrawPoints(plan.points, plan.workload, random) : plan.points;
   const varied: Plan = { ...plan, faults: kept, ...(points === undefined ? {} : { points }) };

@@ -81,6 +81,10 @@ const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
     effect: /made 1 sectors unreadable/,
   },
   'ignored-sync': { fault: strike('ignored-sync'), effect: /ignored [1-9]\d* syncs/ },
+  'partition-error': {
+    fault: strike('partition-error', { requests: 2 }),
+    effect: /failed one partition in 2 Produce requests/,
+  },
   'failed-directory': { fault: strike('failed-directory'), effect: /rejected [1-9]\d* calls/ },
 };
 

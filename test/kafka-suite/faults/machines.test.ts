@@ -85,6 +85,8 @@ interface Probe {
   readonly cutFrom: Set<string>;
   /** Requests from or to the machine that failed with a closed connection. */
   readonly disconnects: number;
+  /** Produce responses with NOT_LEADER_OR_FOLLOWER that it sent or received. */
+  readonly rejections: number;
 }
 
 class Done extends Error {}
@@ -121,7 +123,10 @@ async function run(...script: object[]) {
     }
   };
   experiment.running.listen!();
-  tap.listeners.add(({ failure, machine, peer }) => {
+  const rejected: string[] = [];
+  tap.listeners.add(({ failure, machine, peer, api, errors }) => {
+    if (api === 'Produce' && errors.includes('NOT_LEADER_OR_FOLLOWER') && nowMs >= beginMs)
+      rejected.push(machine);
     if (failure === 'disconnected' && nowMs >= beginMs)
       failures.push({ machine, peer: peer.split(':')[0]! });
   });
@@ -134,6 +139,7 @@ async function run(...script: object[]) {
       isInstance: name.startsWith('kv'),
       disk: world.machine(name).disk.effects,
       disconnects: failures.filter(({ machine, peer }) => machine === name || peer === name).length,
+      rejections: rejected.filter((machine) => machine === name).length,
     }) as Probe;
   return { reports: experiment.faults.reports(), probe };
 }
@@ -227,6 +233,10 @@ const table: Record<string, Row> = {
     on: { controller: onlyBrokers, client: onlyBrokers, service: onlyBrokers },
   },
   'ignored-sync': { shows: disk('syncsIgnored'), on: noDisk },
+  'partition-error': {
+    shows: ({ rejections }) => rejections > 0,
+    on: { controller: /is a dedicated controller and has no partitions/ },
+  },
 };
 
 const check = (faults: NonNullable<ScenarioInput['faults']>) => (): void =>

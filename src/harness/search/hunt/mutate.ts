@@ -19,6 +19,8 @@ export type EventsNear = (trigger: BaseTrigger | undefined) => readonly string[]
 /** Moves a fault by up to so much; half of the moves are small. */
 const farMs = 10_000;
 const nearMs = 200;
+/** Later occurrences of a rare event seldom come before the chaos phase ends. */
+const mostNth = 3;
 
 const variations: readonly Variation[] = [
   /** Moves one. */
@@ -40,7 +42,7 @@ const variations: readonly Variation[] = [
       const afterMs = random.int(drawOne([2, 20, 500], random));
       const near = eventsNear(fault.when);
       if (near.length === 0) return fault;
-      const when = { seen: drawOne(near, random), nth: 1 + random.int(8), afterMs };
+      const when = { seen: drawOne(near, random), nth: 1 + random.int(mostNth), afterMs };
       return { ...fault, when };
     }),
   /** Repeats one a little later. */

@@ -2,9 +2,9 @@
  * Drawn faults last about as long as a fail-over. What waits for longer (requests, deliveries,
  * transactions, retention) is put at risk only by a machine that stays away.
  */
-import { drawOne } from '../../base/draw.ts';
-import type { RandomStream } from '../../host/random.ts';
-import type { Fault } from '../faults/registry.ts';
+import { drawOne } from '../../../base/draw.ts';
+import type { RandomStream } from '../../../host/random.ts';
+import type { Fault } from '../../faults/registry.ts';
 
 const shortestMs = 10_000;
 const longestMs = 40_000;

@@ -3,13 +3,13 @@
  * over in milliseconds, and a fault at some time hardly ever meets one: so one client is upset, and
  * others strike at the steps that follow from that.
  */
-import { drawOne } from '../../base/draw.ts';
-import type { RandomStream } from '../../host/random.ts';
-import { type GroupProtocol, groupsOf, type HasGroups } from '../config/group.ts';
-import type { AnyFaultKind } from '../faults/kind.ts';
-import { type SightName, sightOf } from '../faults/sights.ts';
-import type { Trigger } from '../faults/trigger.ts';
-import type { Roster } from '../model/roster.ts';
+import { drawOne } from '../../../base/draw.ts';
+import type { RandomStream } from '../../../host/random.ts';
+import { type GroupProtocol, groupsOf, type HasGroups } from '../../config/group.ts';
+import type { AnyFaultKind } from '../../faults/kind.ts';
+import { type SightName, sightOf } from '../../faults/sights.ts';
+import type { Trigger } from '../../faults/trigger.ts';
+import type { Roster } from '../../model/roster.ts';
 
 export interface Dialogue {
   readonly clients: readonly string[];

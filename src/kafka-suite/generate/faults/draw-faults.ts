@@ -1,0 +1,39 @@
+/** All faults that a seed generates for `faults.random`. */
+import type { RandomSource } from '../../../host/random.ts';
+import type { Guarantees } from '../../config/guarantees.ts';
+import type { Scenario } from '../../config/scenario.ts';
+import { partitionError } from '../../faults/kinds/partition-error.ts';
+import { type Fault, kindOf } from '../../faults/registry.ts';
+import { withLongOutage } from './long-outage.ts';
+import { drawPartitionErrors } from './partition-errors.ts';
+import { Draw } from './patterns.ts';
+import { scheduleFaults } from './schedule.ts';
+
+export function drawFaults(
+  scenario: Scenario,
+  guarantees: Guarantees,
+  random: RandomSource,
+): readonly Fault[] {
+  const config = scenario.faults.random!;
+  const kinds = config.kinds.filter((name) => name !== partitionError.name);
+  const others = { ...scenario, faults: { ...scenario.faults, random: { ...config, kinds } } };
+  const faults = kinds.length === 0 ? [] : drawPatterns(others, guarantees, random);
+  if (kinds.length === config.kinds.length) return faults;
+  return [...faults, ...drawPartitionErrors(scenario, random.stream('partition-errors'))];
+}
+
+function drawPatterns(
+  scenario: Scenario,
+  guarantees: Guarantees,
+  random: RandomSource,
+): readonly Fault[] {
+  const faults = new Draw(scenario, guarantees, random.stream('faults')).all();
+  // Any other scenario sets the durations and targets of its faults itself.
+  if (!scenario.swarm) return faults;
+  const { kinds } = scenario.faults;
+  const { chaosMs } = scenario.phases;
+  const isOutage = (fault: Fault): boolean =>
+    fault.when === undefined && kindOf(fault, kinds).unseats === true;
+  const outlasting = withLongOutage(faults, isOutage, chaosMs, random.stream('long-outage'));
+  return scheduleFaults(outlasting, scenario);
+}
