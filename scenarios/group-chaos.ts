@@ -27,11 +27,21 @@ export default scenario({
     consumers: 1,
     requestTimeoutMs: 10_000,
     groups: [
-      { name: 'billing', protocol: 'classic', sessionTimeoutMs: 3_000, heartbeatIntervalMs: 300 },
+      {
+        name: 'billing',
+        protocol: 'classic',
+        sessionTimeoutMs: 3_000,
+        heartbeatIntervalMs: 300,
+        listenerMs: 500,
+        overlapCommits: true,
+        commitTimeoutMs: 2_000,
+      },
       {
         name: 'shipping',
         protocol: 'consumer',
         static: true,
+        listenerMs: 500,
+        overlapCommits: true,
         sessionTimeoutMs: 3_000,
         heartbeatIntervalMs: 300,
       },

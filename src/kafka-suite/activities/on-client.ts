@@ -11,8 +11,8 @@ export const onClient = (initial: 'p' | 'c', count: number, random: RandomStream
 export function onMember(
   groups: readonly GroupWorkload[],
   random: RandomStream,
-): { readonly by: string; readonly group: GroupWorkload } | null {
+): { readonly by: string; readonly group: GroupWorkload; readonly index: number } | null {
   if (groups.length === 0) return null;
-  const { machine, group } = drawOne(membersOf({ groups }), random);
-  return { by: machine, group };
+  const { machine, group, index } = drawOne(membersOf({ groups }), random);
+  return { by: machine, group, index };
 }

@@ -2,6 +2,7 @@
  * All kinds of activity, and activities as data: the schema of one in a plan comes from the kinds.
  * A new kind is a file in `kinds/` and two lines here.
  */
+
 import * as z from 'zod';
 import type { AnyActivityKind } from './activity.ts';
 import { addPartitions } from './kinds/add-partitions.ts';
@@ -16,6 +17,7 @@ import { deleteGroup } from './kinds/delete-group.ts';
 import { deleteOffsets } from './kinds/delete-offsets.ts';
 import { deleteRecords } from './kinds/delete-records.ts';
 import { deleteTopic } from './kinds/delete-topic.ts';
+import { disappear } from './kinds/disappear.ts';
 import { handOver } from './kinds/hand-over.ts';
 import { joinLate } from './kinds/join-late.ts';
 import { largeRecords } from './kinds/large-records.ts';
@@ -68,6 +70,7 @@ const kinds = [
   joinLate,
   resubscribe,
   stallProcessing,
+  disappear,
   resetOffsets,
   deleteOffsets,
   deleteGroup,

@@ -21,6 +21,12 @@ const invariants: readonly CheckDefinition[] = [
   groups.records,
   groups.offsets,
   groups.assignments,
+  groups.sessions,
+  groups.committers,
+  groups.fencing,
+  groups.rebalances,
+  groups.administration,
+  groups.fetchedOffsets,
   replication.leaders,
   replication.logs,
   storage.retention,
@@ -58,6 +64,9 @@ const checkers: readonly CheckDefinition[] = [
   delivery.offsets,
   delivery.order,
   groups.ownership,
+  groups.reading,
+  groups.zombies,
+  groups.members,
   delivery.polls,
   groups.processing,
   transactions.results,
@@ -85,11 +94,11 @@ export function createChecks(
 
 /** What a checker gets when a trial ends. */
 export function caseOf(
-  { logs, groups, deposed }: ClusterModel,
+  { logs, groups, deposed, served, deposedResponses }: ClusterModel,
   trial: Pick<Case, 'history' | 'guarantees' | 'endUs' | 'wasStruck'>,
 ): Case {
   return {
-    ...{ ...trial, groups, deposed },
+    ...{ ...trial, groups, deposed, served, deposedResponses },
     order: versionOrder(trial.history),
     shortened: logs.shortened,
     deletedBelow: (partition, atUs = Infinity) => logs.find(partition)?.deletedBelowAt(atUs) ?? 0,

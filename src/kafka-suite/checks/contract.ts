@@ -10,7 +10,9 @@ import type { About } from '../../harness/check/property.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { History } from '../history/history.ts';
 import type { DeposedLeaders } from '../model/deposed.ts';
+import type { DeposedResponses } from '../model/groups/deposed-responses.ts';
 import type { GroupLogs } from '../model/groups/group-logs.ts';
+import type { ServedGroups } from '../model/groups/served/served-groups.ts';
 import type { Handlers, Seen } from '../model/seen.ts';
 import type { VersionOrder } from '../model/version-order.ts';
 import type { Evidence } from './evidence.ts';
@@ -90,9 +92,16 @@ export interface Case {
   /** Whether a partition belongs to a topic that had been deleted by `atUs` (default: the end). */
   readonly isDeleted: (partition: string, atUs?: Micros) => boolean;
   readonly groups: GroupLogs;
+  readonly served: ServedGroups;
+  readonly deposedResponses: DeposedResponses;
   readonly deposed: DeposedLeaders;
-  /** Whether a fault affected a machine during that time. */
-  readonly wasStruck: (machine: string, fromUs: Micros, toUs: Micros) => boolean;
+  /** Whether a fault, of one of `kinds` if given, affected a machine during that time. */
+  readonly wasStruck: (
+    machine: string,
+    fromUs: Micros,
+    toUs: Micros,
+    kinds?: readonly string[],
+  ) => boolean;
   readonly endUs: Micros;
 }
 

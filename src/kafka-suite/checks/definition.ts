@@ -36,12 +36,14 @@ export interface Ending {
 }
 
 export interface CheckContext
-  extends Pick<ClusterModel, 'logs' | 'lives' | 'settings' | 'elections'> {
+  extends Pick<ClusterModel, 'logs' | 'lives' | 'settings' | 'elections' | 'groups' | 'served'> {
   readonly report: Report;
   readonly voters: readonly NodeId[];
   readonly guarantees: Guarantees;
   readonly timeouts: Timeouts;
   readonly momentOf: MomentOf;
+  /** Whether the workload uses the built-in client. */
+  readonly hasOwnClients: boolean;
   /** The offset below which clients have asked to delete a partition's records. */
   readonly deletableBelow: (partition: string) => Offset;
   readonly ending: () => Ending;
@@ -76,6 +78,15 @@ export const groupInvariant =
     };
     return [{ name, properties, on }];
   };
+
+/** A check of any events of the channel, including those of the model. */
+export const watcher =
+  (
+    name: string,
+    properties: Properties,
+    create: (context: CheckContext) => EventHandlers<KafkaEvents>,
+  ): CheckDefinition =>
+  (context) => [{ name, properties, on: create(context) }];
 
 /** A check of the history and the state at the end of a trial. */
 export const checker =

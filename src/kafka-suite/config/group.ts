@@ -49,6 +49,12 @@ export const groupSchema = z.strictObject({
   commitEveryMs: z.int().min(0).max(hourMs).default(1_000),
   /** The time to process the records of one poll. */
   processingMs: z.int().min(0).max(hourMs).default(20),
+  /** The time that each rebalance listener takes. Default: none. */
+  listenerMs: z.int().min(0).max(hourMs).optional(),
+  /** If true, a member that commits `after` does not wait for its previous commit. */
+  overlapCommits: z.boolean().optional(),
+  /** `default.api.timeout.ms`, after which a commit fails and is made again. Default: 10 s. */
+  commitTimeoutMs: z.int().min(10).max(hourMs).optional(),
   /** `max.poll.records`. */
   maxPollRecords: z.int().min(1).max(10_000).default(500),
   /** `session.timeout.ms`. With KIP-848 the broker's setting applies. */

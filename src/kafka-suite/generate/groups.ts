@@ -35,7 +35,25 @@ export function drawGroups(scenario: Scenario, random: RandomStream): Drawn | nu
   const settings = drawSettings(scenario, sessionTimeoutMs, random);
   const offsetsCommitTimeoutMs = isFast ? drawOne([500, 5_000], random) : 5_000;
   const groupConsumerAssignors = offering(groups, settings.groupConsumerAssignors ?? '');
-  return { groups, settings: { ...settings, groupConsumerAssignors, offsetsCommitTimeoutMs } };
+  return {
+    groups: groups.map((group) => withHardMoments(group, isFast, random)),
+    settings: { ...settings, groupConsumerAssignors, offsetsCommitTimeoutMs },
+  };
+}
+
+/** Slow listeners, and commits that overlap or time out. */
+function withHardMoments(
+  group: GroupWorkload,
+  isFast: boolean,
+  random: RandomStream,
+): GroupWorkload {
+  const listenerMs = Math.min(
+    drawOne([0, 0, 100, 700, 2_500], random),
+    Math.floor(group.maxPollIntervalMs / 4),
+  );
+  const overlapCommits = random.int(2) === 0;
+  const commitTimeoutMs = isFast ? drawOne([500, 2_000, 10_000], random) : 10_000;
+  return { ...group, listenerMs, overlapCommits, commitTimeoutMs };
 }
 
 /** Who wants an assignor that brokers do not have is in no group, and nothing comes of it. */

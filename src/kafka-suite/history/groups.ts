@@ -120,6 +120,8 @@ export class GroupHistory {
   readonly closes: Close[] = [];
   readonly processed: Processed[] = [];
   readonly results: Result[] = [];
+  /** When applications were in slow rebalance listeners. */
+  readonly listeners: { readonly stay: number; readonly fromUs: Micros; untilUs: Micros }[] = [];
 
   begin(
     from: Omit<Stay, 'id' | 'subscriptions' | 'endedUs' | 'ended'>,

@@ -11,7 +11,9 @@ import { DeposedLeaders } from './deposed.ts';
 import { Elections } from './elections.ts';
 import type { KafkaEvents } from './events.ts';
 import { observationsTo } from './events.ts';
+import { DeposedResponses } from './groups/deposed-responses.ts';
 import { GroupLogs } from './groups/group-logs.ts';
+import { type NodeFacts, ServedGroups } from './groups/served/served-groups.ts';
 import type { Incarnations } from './incarnations.ts';
 import { Lives } from './lives.ts';
 import { MetadataCopies } from './metadata-copies.ts';
@@ -28,12 +30,15 @@ export class ClusterModel {
   readonly groups: GroupLogs;
   readonly settings: CommittedSettings;
   readonly elections: Elections;
+  readonly served: ServedGroups;
+  readonly deposedResponses: DeposedResponses;
 
   /** It must subscribe before the checks, which expect it to know each event already. */
   constructor(
     events: Channel<KafkaEvents>,
     incarnations: Incarnations,
     storage: Storage,
+    nodes: NodeFacts,
     defaults: TopicSettings = defaultTopicSettings,
   ) {
     this.settings = new CommittedSettings(defaults);
@@ -47,6 +52,8 @@ export class ClusterModel {
         loaded: (...event) => events.emit('groups loading', event),
       },
     ]);
+    this.served = new ServedGroups(events, this.groups, nodes);
+    this.deposedResponses = new DeposedResponses(events, this.groups);
     const { logs, lives, copies, standing, deposed, groups, settings, elections } = this;
     for (const part of [logs, lives, copies, standing, deposed, groups, settings, elections])
       events.subscribe(observationsTo(part));

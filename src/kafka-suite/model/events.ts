@@ -1,9 +1,13 @@
 /** The events of a Kafka trial, by kind. Only the kinds of observations have no space. */
+
 import type { Micros, NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import type { Said } from '../../kafka/rpc/tap.ts';
 import type { ProcessEnd } from '../../sim/machine.ts';
 import type { GroupWatch } from './groups/group-logs.ts';
+import type { GroupResponse } from './groups/served/exchange.ts';
+import type { Removal } from './groups/served/removal.ts';
+import type { ServedGroup } from './groups/served/served-group.ts';
 import type { Handlers, Seen, SeenOf } from './seen.ts';
 
 /** A request or response. `node` is undefined where a client sends it. */
@@ -25,6 +29,9 @@ export type KafkaEvents = { readonly [Kind in Observation['kind']]: SeenOf<Kind>
   /** The model is about to apply a record of a group, or a coordinator's load. */
   readonly 'group record': Parameters<Required<GroupWatch>['record']>;
   readonly 'groups loading': Parameters<Required<GroupWatch>['loaded']>;
+  /** The model is about to apply a coordinator's response to a member. */
+  readonly 'group response': readonly [ServedGroup, GroupResponse];
+  readonly 'member removed': Removal;
 };
 
 export const isObservation = (kind: string): kind is Observation['kind'] => !kind.includes(' ');

@@ -16,6 +16,7 @@ import { ClusterModel } from '../model/cluster-model.ts';
 import { ClusterView } from '../model/cluster-view.ts';
 import type { KafkaEvents } from '../model/events.ts';
 import { observationsTo } from '../model/events.ts';
+import type { NodeFacts } from '../model/groups/served/served-groups.ts';
 import { Incarnations } from '../model/incarnations.ts';
 import type { Seen } from '../model/seen.ts';
 import { SimStorage } from '../model/stored/storage.ts';
@@ -61,12 +62,16 @@ export function clusterParts(
   const { topicDefaults } = nodeSettings(scenario.cluster.settings);
   const incarnations = new Incarnations();
   const storage = new SimStorage((node) => world.machine(roster.machineOf(node)).disk);
+  const facts: NodeFacts = {
+    localUs: (node, atUs) => world.machine(roster.machineOf(node)).clock.monotonicAt(atUs),
+    settingsOf: (node) => nodes.settingsOf(roster.machineOf(node)),
+  };
   return {
     ...{ cluster, nodes, view, incarnations, tap, clientRules },
     history: new History(incarnations),
     directory: new TopicDirectory(scenario.topics, resultTopics(plan.workload)),
     guarantees: guaranteesOf(scenario, plan),
-    model: new ClusterModel(events, incarnations, storage, topicDefaults),
+    model: new ClusterModel(events, incarnations, storage, facts, topicDefaults),
     arena: {
       ...{ ...controls, view, health, topology: roster, roster, wholeness: health },
       requests: nodes.requests,

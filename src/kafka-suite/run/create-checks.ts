@@ -23,6 +23,8 @@ export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
   const context: CheckContext = {
     ...{ report, guarantees, logs: model.logs, lives: model.lives, voters: cluster.voters },
     ...{ settings: model.settings, elections: model.elections, momentOf: momentsOf(trial) },
+    ...{ groups: model.groups, served: model.served },
+    hasOwnClients: plan.workload.client === undefined,
     deletableBelow: (partition) => history.operations.deletableBelow(partition),
     timeouts: {
       quorumFetchMs: settings.controllerQuorumFetchTimeoutMs,
@@ -62,8 +64,9 @@ function endingOf(trial: Setting): Ending {
 
 /** Whether a fault struck a machine at some time between. */
 function strikes(plan: Plan, faults: readonly FaultReport[]) {
-  return (name: string, fromUs: Micros, toUs: Micros): boolean =>
-    faults.some(({ at, id, struck }) => {
+  return (name: string, fromUs: Micros, toUs: Micros, kinds?: readonly string[]): boolean =>
+    faults.some(({ at, id, kind, struck }) => {
+      if (kinds?.includes(kind) === false) return false;
       const beganUs = msToMicros(at);
       const endedUs = beganUs + msToMicros(plan.faults[id]!.durationMs);
       const isIt = struck.some(({ machine }) => machine === name);

@@ -14,6 +14,8 @@ import { ofAllElse, ofGroups } from '../checks/admin/questions/registry.ts';
 import type { Proof } from '../checks/contract.ts';
 import { readFinally } from '../checks/delivery/read-finally.ts';
 import { groupsRest } from '../checks/groups/groups-rest.ts';
+import { watchClosing } from '../checks/groups/members/calm-members.ts';
+import { groupsCatchUp } from '../checks/groups/members/catch-up.ts';
 import { promisesOf, reportUnder } from '../checks/guaranteed.ts';
 import { Calm } from '../checks/liveness/calm.ts';
 import { lastArrivalUs } from '../checks/liveness/convergence.ts';
@@ -52,6 +54,7 @@ export class KafkaRunning implements Running {
   readonly isHopeless: Running['isHopeless'];
   readonly #options: KafkaOptions;
   readonly #calm: Calm;
+  #reportBacklogs = (): void => {};
   readonly #orders: Orders = {
     producersFinished: false,
     producersIdle: false,
@@ -130,8 +133,9 @@ export class KafkaRunning implements Running {
     await groupsRest(experiment);
   }
 
-  drain(): Promise<void> {
-    return watchServices(this.experiment);
+  async drain(): Promise<void> {
+    this.#reportBacklogs = await groupsCatchUp(this.experiment);
+    await watchServices(this.experiment);
   }
 
   async finish(): Promise<void> {
@@ -141,8 +145,11 @@ export class KafkaRunning implements Running {
     const isHealthy = this.whyUnhealthy() === null;
     if (isHealthy && history.groups.stays.length > 0)
       await lookAround(experiment, 'operator', ofGroups);
+    const checkClosing = watchClosing(experiment);
     await closeMembers(experiment);
+    checkClosing();
     const isRead = await readFinally(experiment);
+    this.#reportBacklogs();
     services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
     if (!isHealthy || !isRead) return;
     await lookAround(experiment, 'auditor', ofAllElse);

@@ -1,6 +1,6 @@
 /**
- * What a member that commits after processing has done and not committed yet. One commit is under
- * way at a time; what was lost or given up is not committed any more.
+ * What a member that commits after processing has done and not committed yet. A partition that
+ * was lost or given up is not committed any more.
  */
 import type { Micros } from '../../base/ids.ts';
 import type { Timer, Timers } from '../../host/timers.ts';
@@ -12,6 +12,8 @@ interface Parts {
   readonly timers: Timers;
   readonly now: () => Micros;
   readonly everyUs: Micros;
+  /** How many commits may be in flight at once. */
+  readonly mostInFlight: number;
   /** Resolves when it is known what became of it; true where it is certain that it happened. */
   readonly commit: (offsets: readonly OffsetToCommit[]) => Promise<boolean>;
 }
@@ -20,7 +22,7 @@ export class MemberCommits {
   readonly #parts: Parts;
   readonly #done = new Map<string, OffsetToCommit>();
   #dueUs: Micros;
-  #isUnderWay = false;
+  #inFlight = 0;
   #timer: Timer | null = null;
 
   constructor(parts: Parts) {
@@ -34,9 +36,10 @@ export class MemberCommits {
     this.#commitIfDue();
   }
 
-  /** Commits what is done of these, whatever else is under way. */
+  /** Makes the last commit of these partitions, whatever else is in flight. */
   async flush(partitions: readonly TopicPartition[]): Promise<void> {
     const offsets = partitions.flatMap((each) => this.#done.get(keyOf(each)) ?? []);
+    this.forget(partitions);
     if (offsets.length > 0) await this.#commit(offsets);
   }
 
@@ -50,8 +53,8 @@ export class MemberCommits {
   }
 
   #commitIfDue(): void {
-    const { timers, now, everyUs } = this.#parts;
-    if (this.#done.size === 0 || this.#isUnderWay || this.#timer !== null) return;
+    const { timers, now, everyUs, mostInFlight } = this.#parts;
+    if (this.#done.size === 0 || this.#inFlight >= mostInFlight || this.#timer !== null) return;
     const leftUs = this.#dueUs - now();
     if (leftUs > 0) {
       this.#timer = timers.after(leftUs, () => {
@@ -61,9 +64,9 @@ export class MemberCommits {
       return;
     }
     this.#dueUs = now() + everyUs;
-    this.#isUnderWay = true;
+    this.#inFlight++;
     void this.#commit([...this.#done.values()]).then((isDone) => {
-      this.#isUnderWay = false;
+      this.#inFlight--;
       // What was refused is due again in its time, not at once.
       if (!isDone) this.#dueUs = Math.max(this.#dueUs, now() + leastPauseUs);
       this.#commitIfDue();

@@ -132,6 +132,16 @@ export class MemberRecord {
     this.#end('closed');
   }
 
+  /** A slow listener begins. Returns what ends it. */
+  listens(): () => void {
+    const { history, now } = this.#role;
+    const span = { stay: this.stay.id, fromUs: now(), untilUs: Infinity };
+    history.groups.listeners.push(span);
+    return () => {
+      span.untilUs = now();
+    };
+  }
+
   failed(): void {
     this.#end('failed');
   }

@@ -11,8 +11,8 @@ import type { ProducerRecord } from '../../kafka/client/produce/producer-types.t
 import { offsetsBehind, Transformer } from '../../kafka/client/transact/transformer.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import type { Send } from '../history/history.ts';
-import type { GroupMemberRole } from './group-member.ts';
 import type { Handful, MemberRecord } from './member-record.ts';
+import type { GroupMemberRole } from './member-role.ts';
 import { TransactionRecord } from './transaction-record.ts';
 import { encodeValue } from './values.ts';
 

@@ -10,6 +10,7 @@ import type { LiveNode } from '../../../src/kafka-suite/checks/controller/at-res
 import type { CheckContext, Ending } from '../../../src/kafka-suite/checks/definition.ts';
 import { promisesOf, reportUnder } from '../../../src/kafka-suite/checks/guaranteed.ts';
 import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
+import { nodeSettings } from '../../../src/kafka-suite/config/settings.ts';
 import type { History } from '../../../src/kafka-suite/history/history.ts';
 import { ClusterModel } from '../../../src/kafka-suite/model/cluster-model.ts';
 import type { KafkaEvents } from '../../../src/kafka-suite/model/events.ts';
@@ -38,12 +39,17 @@ export class Judge {
     const { storage = noStorage, incarnations = new Incarnations() } = options;
     const { own = { properties: [], checkers: [], invariants: [] } } = options;
     this.#guarantees = guarantees;
-    this.#model = new ClusterModel(this.#events, incarnations, storage);
+    this.#model = new ClusterModel(this.#events, incarnations, storage, {
+      localUs: (_, atUs) => atUs,
+      settingsOf: () => nodeSettings({}),
+    });
     const context: CheckContext = {
       ...{ voters, guarantees, logs: this.#model.logs, lives: this.#model.lives },
       report: reportUnder(guarantees, this.#model, this.#judge.report),
       ...{ settings: this.#model.settings, elections: this.#model.elections },
       momentOf: options.momentOf ?? exactTime,
+      ...{ groups: this.#model.groups, served: this.#model.served },
+      hasOwnClients: true,
       deletableBelow: options.deletableBelow ?? (() => 0),
       timeouts: options.timeouts ?? {
         quorumFetchMs: 2_000,

@@ -14,6 +14,7 @@ import { topicOf } from '../../model/incarnations.ts';
 import { isOf, type SeenOf } from '../../model/seen.ts';
 import type { Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { topicReplaced } from './excuses.ts';
 import {
   balanced,
   exclusiveOwnership,
@@ -156,16 +157,27 @@ function judge(sharing: Sharing, deleted: ReadonlySet<string>, report: Report): 
     illegal(shares, deleted) ?? (assignor === 'cooperative-sticky' ? takenAtOnce(shares) : null);
   const place = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] as const };
   if (wrong !== null) report(legalAssignment, { about: { group, epoch, ...wrong }, ...place });
+  const ofDeleted = wrong === null && deleted.size > 0 ? illegal(shares, new Set()) : null;
+  if (ofDeleted !== null)
+    report(legalAssignment, {
+      about: { group, epoch, ...ofDeleted },
+      ...place,
+      excusedBy: topicReplaced,
+    });
   if (shares.length > 1) checkBalance(sharing, report);
   const isSticky = assignor === 'sticky' || assignor === 'uniform';
   const isWhole = assignor === 'cooperative-sticky' && holdsNothingBack(shares);
   // A topic of a name that was there before is another: nobody had anything of it.
   const isNew = shares.some(({ had }) => had.some((each) => deleted.has(topicOf(each))));
-  if (!(isSticky || isWhole) || isNew || !haveOneSubscription(shares)) return;
+  if (!(isSticky || isWhole) || !haveOneSubscription(shares)) return;
   const { kept, mightKeep } = stickiness(shares);
   if (mightKeep > 0) atRisk(sticky);
   if (kept < mightKeep)
-    report(sticky, { about: { group, epoch, assignor, kept, mightKeep }, ...place });
+    report(sticky, {
+      about: { group, epoch, assignor, kept, mightKeep },
+      ...place,
+      excusedBy: isNew ? topicReplaced : null,
+    });
 }
 
 /** What is to move is given to nobody until its former owner has given it up (KIP-429). */
@@ -202,7 +214,7 @@ function checkEpochs(before: SeenKept | null, seen: SeenKept, report: Report): v
   const was = before === null ? null : epochOf(before);
   const now = epochOf(seen);
   if (was === null || now === null || was.epoch < 0 || now.epoch < 0) return;
-  atRisk(memberEpochMonotonic);
+  atRisk(memberEpochMonotonic, { partition: seen.observation.coordinator });
   if (now.epoch >= was.epoch) return;
   const { coordinator, group } = seen.observation;
   report(memberEpochMonotonic, {
@@ -230,16 +242,18 @@ function checkHolders(
   report: Report,
 ): void {
   const { assigned, at, coordinator, group, memberId } = seen.observation;
-  const mine = new Set(assigned.filter((each) => !deleted.has(topicOf(each))));
+  const mine = new Set(assigned);
   for (const [other, known] of log.assigned) {
     if (other === memberId || known.observation.at > at) continue;
     const { assigned: theirs, revoking } = known.observation;
-    const partition = [...theirs, ...revoking].find((each) => mine.has(each));
+    const shared = [...theirs, ...revoking].filter((each) => mine.has(each));
+    const partition = shared.find((each) => !deleted.has(topicOf(each))) ?? shared[0];
     if (partition === undefined) continue;
     report(exclusiveOwnership, {
       about: { group, partition, first: other, second: memberId },
       atUs: seen.atUs,
       partition: coordinator,
+      excusedBy: deleted.has(topicOf(partition)) ? topicReplaced : null,
       evidence: [seenEvidence(known), seenEvidence(seen)],
     });
   }

@@ -1,12 +1,27 @@
 /** The checks of this subject, each with the properties that it reports. */
 
-import { checker, groupInvariant, invariant } from '../definition.ts';
+import {
+  type CheckDefinition,
+  checker,
+  groupInvariant,
+  invariant,
+  watcher,
+} from '../definition.ts';
 import { assignmentsWatch } from './assignments-watch.ts';
 import { checkCloses } from './closes.ts';
 import { checkCommits } from './commits.ts';
+import { administrationWatch } from './coordinator/administration.ts';
+import { fencingWatch } from './coordinator/fencing.ts';
+import { fetchedOffsetsWatch } from './coordinator/fetched-offsets.ts';
+import { rebalancesWatch } from './coordinator/rebalances.ts';
+import { sessionsWatch } from './coordinator/sessions.ts';
 import { checkDeletions } from './deletions.ts';
 import { checkGivenUp } from './given-up.ts';
 import { checkLoneCommits } from './lone-commits.ts';
+import { checkConduct } from './members/conduct.ts';
+import { checkZombies } from './members/zombies.ts';
+import { committersWatch } from './offsets/committers.ts';
+import { checkReading } from './offsets/reading.ts';
 import { offsetsWatch } from './offsets-watch.ts';
 import { checkOwnership } from './ownership.ts';
 import { checkProcessing } from './processing.ts';
@@ -35,10 +50,16 @@ export const responses = invariant(
   (c) => groupStatements(c.report),
 );
 export const closes = checker('groups/closes', [p.closeReturns], checkCloses);
-export const commits = checker(
-  'groups/commits',
-  [p.committedOffsetDurable, p.noCommitPastRead, p.noReprocessingPastCommit],
-  checkCommits,
+export const commits = checker('groups/commits', [p.committedOffsetDurable], checkCommits);
+export const reading = checker(
+  'groups/reading',
+  [p.noCommitPastRead, p.noReprocessingPastCommit],
+  checkReading,
+);
+export const committers = groupInvariant(
+  'groups/committers',
+  [p.onlyOwnerCommits],
+  committersWatch,
 );
 export const loneCommits = checker(
   'groups/lone-commits',
@@ -47,13 +68,35 @@ export const loneCommits = checker(
 );
 export const givenUp = checker('groups/given-up', [p.givesUpCommitted], checkGivenUp);
 export const deletions = checker('groups/deletions', [p.deletedGroupGone], checkDeletions);
-export const ownership = checker(
-  'groups/ownership',
-  [p.exclusiveOwnership, p.noSilentZombie],
-  checkOwnership,
-);
+export const ownership = checker('groups/ownership', [p.exclusiveOwnership], checkOwnership);
+export const zombies = checker('groups/zombies', [p.noSilentZombie], checkZombies);
+export const members: CheckDefinition = (context) =>
+  context.hasOwnClients
+    ? checker('groups/conduct', [p.commitsInOrder, p.stalledMemberYields], checkConduct)(context)
+    : [];
 export const processing = checker(
   'groups/processing',
   [p.processedAtLeastOnce, p.processedOnce],
   checkProcessing,
+);
+export const sessions = watcher('groups/sessions', [p.noEarlyEviction, p.evictedInTime], (c) =>
+  sessionsWatch(c.report),
+);
+export const fencing = watcher('groups/fencing', [p.staleMemberRejected, p.noFalseFencing], (c) =>
+  fencingWatch(c.report),
+);
+export const rebalances = watcher(
+  'groups/rebalances',
+  [p.rebalanceStarts, p.rebalanceEnds],
+  rebalancesWatch,
+);
+export const administration = watcher(
+  'groups/administration',
+  [p.liveGroupProtected, p.offsetRemovedForCause],
+  administrationWatch,
+);
+export const fetchedOffsets = watcher(
+  'groups/fetched-offsets',
+  [p.fetchReturnsCommitted],
+  fetchedOffsetsWatch,
 );

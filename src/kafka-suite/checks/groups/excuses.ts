@@ -33,3 +33,56 @@ export const topicReplaced: Excuse = {
     'Offsets and classic assignments name a topic, so after its deletion they can refer to the old or a new topic of that name.',
   scope: 'Partitions of topics with that name, from the moment at which the deletion is committed.',
 };
+
+export const memberRemoved: Excuse = {
+  name: 'member-removed',
+  reason:
+    'One of the owners had left, been replaced or missed a timeout, and did not know yet that it was no longer a member.',
+  scope: 'The partitions that this member held when it was removed, until it learns of that.',
+};
+
+export const staticMemberOverdue: Excuse = {
+  name: 'static-member-overdue',
+  reason: 'A static member that misses a rebalance stays in the group until its session ends.',
+  scope: 'Its partitions, while its application has been busy for `max.poll.interval.ms`.',
+};
+
+export const deposedCoordinator: Excuse = {
+  name: 'deposed-coordinator',
+  reason:
+    'A coordinator responded from memory before it knew of its successor, or before it had loaded.',
+  scope:
+    'The offsets that it loaded or returned, and the members that it accepted, while it was not the current coordinator.',
+};
+
+export const commitFailed: Excuse = {
+  name: 'commit-failed',
+  reason: 'The member tried to commit all that it had received, and that was not acknowledged.',
+  scope: 'The partitions of that commit, in that revocation.',
+};
+
+export const laterCommitWins: Excuse = {
+  name: 'later-commit-wins',
+  reason:
+    'An offset that is written while a transaction is open replaces the offset of that transaction.',
+  scope: 'That transaction and partition.',
+};
+
+export const clientFrozen: Excuse = {
+  name: 'client-frozen',
+  reason: 'The process was paused or its clock drifted, so its timers were late.',
+  scope: 'Timeouts of that client that overlap the fault.',
+};
+
+export const memberBusy: Excuse = {
+  name: 'member-busy',
+  reason: 'The owner was still processing a backlog.',
+  scope: 'The partitions of a member that has just received records that are at least 3 s old.',
+};
+
+export const coordinatorMoved: Excuse = {
+  name: 'coordinator-moved',
+  reason: 'The group moved to another coordinator, which can take longer than a short session.',
+  scope:
+    'Members of that group, for two sessions after the old coordinator has stopped or the new one has loaded.',
+};

@@ -1,14 +1,15 @@
 /**
  * Verifies that a member with auto-commit has committed all it was delivered when it gives up a
- * partition. It does not verify a member whose last commit failed or has an unknown outcome.
+ * partition. It does not verify partitions that a member loses.
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Commit, OwnershipChange, Stay } from '../../history/groups.ts';
 import type { Case, Checker } from '../contract.ts';
 import { memberEvidence } from '../evidence.ts';
+import { commitFailed, resetByPolicy } from './excuses.ts';
 import { givesUpCommitted } from './properties.ts';
-import { isOfOther } from './unclear.ts';
+import { whyAmbiguous } from './unclear.ts';
 
 /** What one member did with one partition since it was told that it owns it. */
 interface Work {
@@ -26,18 +27,22 @@ export const checkGivenUp: Checker = (given, report) => {
     if (!stay.commitsItself) continue;
     for (const partition of change.partitions) {
       const { behind, commit } = works.take(change, partition);
-      if (change.does !== 'revoked' || behind < 0 || isOfOther(given, partition)) continue;
-      // Who is out of range has no position to commit, and leaves nothing that could be repeated.
-      if (behind < given.deletedBelow(partition)) continue;
-      atRisk(givesUpCommitted);
-      const isSure = commit?.by.outcome === 'ok' && commit.by.completedUs <= change.atUs;
-      if (commit !== null && (!isSure || commit.offset >= behind)) continue;
+      if (change.does !== 'revoked' || behind < 0) continue;
       const { by, group } = stay;
       const { atUs } = change;
+      atRisk(givesUpCommitted, { group, partition });
+      const hasTried = commit !== null && commit.offset >= behind;
+      if (hasTried && commit.by.outcome === 'ok' && commit.by.completedUs <= atUs) continue;
+      // A member that is out of range has no position to commit.
+      const isOutOfRange = behind < given.deletedBelow(partition, atUs);
+      const excusedBy = hasTried
+        ? commitFailed
+        : isOutOfRange
+          ? resetByPolicy
+          : whyAmbiguous(given, partition, atUs);
       report(givesUpCommitted, {
-        about: { group, partition, by, committed: commit?.offset ?? -1, behind },
-        atUs,
-        partition,
+        about: { group, partition, by, committed: hasTried ? -1 : (commit?.offset ?? -1), behind },
+        ...{ atUs, partition, group, excusedBy },
         evidence: [memberEvidence(stay, 'read', { atUs, partition, offset: behind - 1 })],
       });
     }

@@ -1,7 +1,8 @@
 /**
  * Verifies that groups finish rebalancing once the cluster is healthy. It does not verify that they
- * then consume.
+ * then consume, which `catch-up.ts` does.
  */
+import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
 import { groupsOf } from '../../config/group.ts';
@@ -29,16 +30,7 @@ export async function groupsRest(experiment: Experiment): Promise<void> {
   };
   let left = obstacleNow();
   if (left !== null) atRisk(groupConverges);
-  const ages = groupsOf(experiment.plan.workload).map((group) => group.metadataMaxAgeMs);
-  const sessions = (experiment.plan.activities ?? []).map((one) =>
-    one.kind === 'alter-group' ? Number(one.configs['consumer.session.timeout.ms'] ?? 0) : 0,
-  );
-  const withinUs = restWithinUs(
-    history.groups,
-    model.groups,
-    Math.max(0, ...ages),
-    Math.max(0, ...sessions),
-  );
+  const withinUs = groupsWithinUs(experiment);
   const deadlineUs = world.now + withinUs;
   while (left !== null && world.now < deadlineUs) {
     await experiment.runUntil(Math.min(deadlineUs, world.now + stepUs));
@@ -52,4 +44,13 @@ export async function groupsRest(experiment: Experiment): Promise<void> {
     group: left.group,
     evidence: model.standing.proof(null),
   });
+}
+
+/** How long the groups of this trial may take to stabilize. */
+export function groupsWithinUs({ history, model, plan }: Experiment): Micros {
+  const ages = groupsOf(plan.workload).map((group) => group.metadataMaxAgeMs);
+  const sessions = (plan.activities ?? []).map((one) =>
+    one.kind === 'alter-group' ? Number(one.configs['consumer.session.timeout.ms'] ?? 0) : 0,
+  );
+  return restWithinUs(history.groups, model.groups, Math.max(0, ...ages), Math.max(0, ...sessions));
 }

@@ -4,11 +4,13 @@
  * that transaction was open.
  */
 import type { Offset } from '../../../base/ids.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Operation } from '../../history/operations.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { operationEvidence } from '../evidence.ts';
+import { laterCommitWins } from './excuses.ts';
 import { committedOffsetDurable } from './properties.ts';
-import { isOfOther } from './unclear.ts';
+import { whyAmbiguous } from './unclear.ts';
 
 type LoneCommit = {
   readonly group: string;
@@ -38,17 +40,20 @@ export const checkLoneCommits: Checker = (given, report) => {
 };
 
 function checkOne(given: Case, operation: Operation, partition: string, report: Report): void {
-  if (isOfOther(given, partition)) return;
   const { ends, group, offset } = commitOf(operation);
   const { completedUs, invokedUs } = operation;
   const log = given.groups.find(group);
   const since = log?.between(partition, invokedUs, ends === null ? completedUs : given.endUs) ?? [];
   const own = since.find((told) => told.offset === offset);
-  const say = (atUs: number, about: { owed: Offset; told: Offset; how: string }): void =>
+  const say = (
+    atUs: number,
+    about: { owed: Offset; told: Offset; how: string },
+    excuse: Excuse | null = null,
+  ): void =>
     report(committedOffsetDurable, {
       about: { group, partition, ...about },
-      atUs,
-      partition,
+      ...{ atUs, partition, group },
+      excusedBy: excuse ?? whyAmbiguous(given, partition, Math.max(atUs, since[0]?.atUs ?? 0)),
       evidence: [operationEvidence(operation)],
     });
   if (isAborted(commitOf(operation))) {
@@ -57,7 +62,9 @@ function checkOne(given: Case, operation: Operation, partition: string, report: 
     say(own.atUs, { owed, told: offset, how: 'an aborted transaction sets' });
     return;
   }
-  const mayGiveWay = ends === 'commit' && since.some((told) => told.offset >= 0);
-  if (own === undefined && !mayGiveWay)
-    say(completedUs, { owed: offset, told: -1, how: 'its coordinators replicated' });
+  if (own !== undefined) return;
+  // The other offset may be that of a transaction that was still open as well.
+  const gaveWay = ends === 'commit' && since.some((told) => told.offset >= 0);
+  const about = { owed: offset, told: -1, how: 'its coordinators replicated' };
+  say(completedUs, about, gaveWay ? laterCommitWins : null);
 }

@@ -15,6 +15,7 @@ import type { GroupLogs, GroupWatch } from '../../model/groups/group-logs.ts';
 import { isOf, type SeenOf } from '../../model/seen.ts';
 import type { Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
+import { deposedCoordinator } from './excuses.ts';
 import { committedOffsetDurable, noStaleCommit, offsetExpiresDue } from './properties.ts';
 
 type Committed = SeenOf<'offset-committed'>;
@@ -39,7 +40,7 @@ export function offsetsWatch(report: Report): GroupWatch {
       found.set(load, keys.add(`${group}/${partition}`));
       const known = log.offsets.get(partition);
       if (known === undefined) return;
-      atRisk(committedOffsetDurable);
+      atRisk(committedOffsetDurable, { group, partition: coordinator });
       if (known.observation.at > seen.observation.at) reportLost(known, seen, report);
     },
     loaded(logs, seen) {
@@ -65,13 +66,13 @@ function reportLost(
   how = `node ${seen.observation.node} loads`,
 ): void {
   const { group, partition, offset: owed, coordinator, leaderEpoch } = known.observation;
-  // Who learns late that it was elected cannot have what a later one has committed meanwhile.
-  if (seen.observation.leaderEpoch < leaderEpoch) return;
+  // A node that learns late of its election lacks what a later coordinator has committed.
+  const excusedBy = seen.observation.leaderEpoch < leaderEpoch ? deposedCoordinator : null;
   const told = isOf(seen, 'offset-committed') ? seen.observation.offset : -1;
   report(committedOffsetDurable, {
     about: { group, partition, owed, told, how },
     atUs: seen.atUs,
-    partition: coordinator,
+    ...{ partition: coordinator, group, excusedBy },
     evidence: [seenEvidence(known), seenEvidence(seen)],
   });
 }
@@ -144,7 +145,7 @@ function staleGeneration(log: GroupLog, { observation }: Committed): Stale | nul
   const by = log.generation;
   if (by === null || by.observation.at > at) return null;
   const { generation: current } = by.observation;
-  if (current > 1) atRisk(noStaleCommit);
+  if (current > 1) atRisk(noStaleCommit, { partition: log.coordinator });
   if (observation.generation >= current - (log.isHandedDown ? 1 : 0)) return null;
   return { why: 'a later generation had begun', current, by };
 }
@@ -154,7 +155,7 @@ function staleEpoch(log: GroupLog, seen: Committed, holdings: Holdings): Stale |
   const by = log.assigned.get(memberId) ?? null;
   if (by !== null && by.observation.at > judgedAt(seen.observation)) return null;
   const current = by?.observation.epoch ?? -1;
-  if (current > 1) atRisk(noStaleCommit);
+  if (current > 1) atRisk(noStaleCommit, { partition: log.coordinator });
   if (by !== null && current === -1) return { why: 'it had been evicted', current, by };
   if (by === null || signed >= current || current < 0) return null;
   const since = holdings.since(group, memberId, partition);

@@ -1,6 +1,9 @@
 /** Properties of consumer groups: ownership, committed offsets and processing. */
 import { fromLoss, property } from '../property.ts';
 
+export * from './coordinator/properties.ts';
+export * from './members/properties.ts';
+
 /** A coordinator that lost part of its partition's log knows less than was committed. */
 export const fromLostLog = [
   ...fromLoss,

@@ -36,7 +36,7 @@ export function recordsWatch(logs: ClusterLogs, report: Report): GroupWatch {
 }
 
 function checkLoaded(before: SeenKept, seen: SeenKept, report: Report): void {
-  atRisk(loadedAsWritten);
+  atRisk(loadedAsWritten, { partition: seen.observation.coordinator });
   const [written, loaded] = [contentOf(before), contentOf(seen)];
   if (written === loaded) return;
   const { at: offset, coordinator: partition, node } = seen.observation;

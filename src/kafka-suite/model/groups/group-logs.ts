@@ -1,4 +1,5 @@
 /** All groups as coordinators have shown them, and who has coordinated them. */
+import type { Micros } from '../../../base/ids.ts';
 import { topicOf } from '../incarnations.ts';
 import { type Handlers, isOf, type Seen, type SeenOf } from '../seen.ts';
 import { Coordinators } from './coordinators.ts';
@@ -32,6 +33,8 @@ export class GroupLogs {
    * which a coordinator calls one that is gone.
    */
   readonly deletedTopics = new Set<string>();
+  /** By name, when a topic of that name was first deleted. */
+  readonly deletedUs = new Map<string, Micros>();
   readonly #formerNames = new Map<string, string>();
   readonly #groups = new Map<string, GroupLog>();
   readonly #watches: readonly GroupWatch[];
@@ -57,10 +60,14 @@ export class GroupLogs {
 
   /** All else concerns no group; that a process opens logs tells that its former one is over. */
   readonly on: Handlers = Object.fromEntries(
-    ['log-opened', 'groups-loaded', 'groups-unloaded', 'topic-committed', ...kept].map((kind) => [
-      kind,
-      (seen: Seen) => this.#take(seen),
-    ]),
+    [
+      'log-opened',
+      'groups-loaded',
+      'groups-unloaded',
+      'topic-committed',
+      'partition-committed',
+      ...kept,
+    ].map((kind) => [kind, (seen: Seen) => this.#take(seen)]),
   );
 
   #take(seen: Seen): void {
@@ -69,6 +76,7 @@ export class GroupLogs {
     if (isOf(seen, 'topic-committed') && seen.observation.deleted) {
       const { topic, topicId } = seen.observation;
       this.deletedTopics.add(topic).add(topicId);
+      if (!this.deletedUs.has(topic)) this.deletedUs.set(topic, seen.atUs);
       this.#formerNames.set(topicId, topic);
     }
     if (!isKept(seen)) return;

@@ -1,0 +1,101 @@
+/**
+ * Verifies that a classic rebalance starts when a member leaves, ends when all members have joined,
+ * and ends in any case after its timeout. It does not verify KIP-848, where no request waits.
+ */
+import type { Micros } from '../../../../base/ids.ts';
+import { atRisk } from '../../../../base/mark.ts';
+import { microsToMs, msToMicros } from '../../../../base/time.ts';
+import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import { errorCode } from '../../../../kafka/protocol/errors.ts';
+import type { KafkaEvents } from '../../../model/events.ts';
+import type { GroupRequest, GroupResponse } from '../../../model/groups/served/exchange.ts';
+import type { JoinResponse } from '../../../model/groups/served/responses.ts';
+import type { ServedGroup } from '../../../model/groups/served/served-group.ts';
+import type { CheckContext } from '../../definition.ts';
+import { responseEvidence } from './evidence.ts';
+import { Overdue } from './overdue.ts';
+import { rebalanceEnds, rebalanceStarts } from './properties.ts';
+
+/** The last join completes a rebalance in the same event. */
+const atOnceUs: Micros = 500_000;
+
+export function rebalancesWatch({
+  report,
+  served: { nodes },
+}: CheckContext): EventHandlers<KafkaEvents> {
+  const overdue = new Overdue<GroupRequest>();
+  /** For a request that repeats one that was still waiting, the first of them. */
+  const firstOf = new WeakMap<GroupRequest, GroupRequest>();
+  const reportLate = (response: GroupResponse, waitedUs: Micros, what: string): void => {
+    const { group, node } = response.request;
+    report(rebalanceEnds, {
+      about: { node, group, waitedMs: microsToMs(waitedUs), what },
+      ...{ atUs: response.atUs, partition: null, evidence: [responseEvidence(response)] },
+    });
+  };
+  const checkWaiting = (served: ServedGroup, response: GroupResponse): void => {
+    const { groupInitialRebalanceDelayMs, offsetsCommitTimeoutMs } = nodes.settingsOf(served.node);
+    const { longestRebalanceMs } = served.identities;
+    const withinMs = longestRebalanceMs + groupInitialRebalanceDelayMs + offsetsCommitTimeoutMs;
+    const { localUs } = response.sent;
+    for (const one of served.waiting) {
+      const waiting = firstOf.get(one) ?? one;
+      const dueUs = waiting.received.localUs + msToMicros(withinMs);
+      if (localUs > dueUs && overdue.isCertain(waiting, dueUs, localUs))
+        reportLate(
+          response,
+          localUs - waiting.received.localUs,
+          `the ${waiting.api} timeout had passed`,
+        );
+    }
+  };
+  return {
+    'group response'([served, response]) {
+      const { code, request, atUs } = response;
+      if (request.api === 'JoinGroup' && code === errorCode.none) {
+        atRisk(rebalanceEnds);
+        const idleUs = idleAfterLastJoin(served, response);
+        if (idleUs > atOnceUs) reportLate(response, idleUs, 'all members had joined');
+      }
+      if (request.api === 'JoinGroup' && code === errorCode.rebalanceInProgress) {
+        const again = [...served.waiting].findLast((one) => isRepeatOf(request, one));
+        if (again !== undefined) firstOf.set(again, firstOf.get(request) ?? request);
+      }
+      if (request.api !== 'Heartbeat') return;
+      if (code === errorCode.none || code === errorCode.rebalanceInProgress)
+        checkWaiting(served, response);
+      const { generation, group, node, received } = request;
+      if (generation !== served.generation || (served.endedOrder ?? Infinity) > received.order)
+        return;
+      atRisk(rebalanceStarts);
+      if (code !== errorCode.none) return;
+      const evidence = [responseEvidence(response)] as const;
+      report(rebalanceStarts, {
+        about: { node, group, generation },
+        atUs,
+        partition: null,
+        evidence,
+      });
+    },
+  };
+}
+
+const isRepeatOf = ({ api, memberId, received }: GroupRequest, later: GroupRequest): boolean =>
+  later.api === api &&
+  memberId !== '' &&
+  later.memberId === memberId &&
+  later.received.order > received.order;
+
+/** How long the coordinator went on waiting although no member was missing; 0 if one may have been. */
+function idleAfterLastJoin(served: ServedGroup, { body, sent }: GroupResponse): Micros {
+  const { generationId, leader } = body as JoinResponse;
+  // A group that was empty waits for more members.
+  if (leader === '' || served.generation < 0 || generationId !== served.generation + 1) return 0;
+  const members = [...served.members.values()];
+  const joins = [...served.waiting].filter(({ api }) => api === 'JoinGroup');
+  const joined = new Set(joins.map(({ memberId }) => memberId));
+  if (members.length === 0 || !members.every(({ identity }) => joined.has(identity.memberId)))
+    return 0;
+  if (![...served.stored.keys()].every((id) => joined.has(id) || served.gone.has(id))) return 0;
+  return sent.localUs - Math.max(served.changedUs, ...served.pendingIds.values());
+}

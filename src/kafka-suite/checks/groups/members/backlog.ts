@@ -1,0 +1,102 @@
+/** The partitions that the owners in each group have not yet consumed up to a given time. */
+import type { Micros, Offset } from '../../../../base/ids.ts';
+import type { Excuse } from '../../../../harness/check/excuse.ts';
+import type { Guarantees } from '../../../config/guarantees.ts';
+import type { Stay } from '../../../history/groups.ts';
+import type { History, Send } from '../../../history/history.ts';
+import { type Belief, Beliefs } from '../../../model/groups/beliefs.ts';
+import type { Case } from '../../contract.ts';
+import { memberBusy, removedBeforeRead } from '../excuses.ts';
+import { whyAmbiguous } from '../unclear.ts';
+
+export interface Backlog {
+  readonly stay: Stay;
+  readonly partition: string;
+  /** How far its owner has come; -1 if it has not started. */
+  readonly reached: Offset;
+  /** The last record that it must consume. */
+  readonly target: Send;
+  readonly excusedBy: Excuse | null;
+}
+
+export interface BacklogFacts extends Pick<Case, 'groups' | 'deletedBelow' | 'isCompacted'> {
+  readonly history: History;
+  readonly guarantees: Guarantees;
+  /** By partition, the last record that groups must consume. */
+  readonly targets: ReadonlyMap<string, Send>;
+}
+
+/** A member whose records are older than this cannot keep up with its partitions. */
+const laggingUs: Micros = 3_000_000;
+
+export function backlogsOf(facts: BacklogFacts, nowUs: Micros): Backlog[] {
+  const beliefs = new Beliefs(facts.history.groups);
+  beliefs.advance();
+  return [...beliefs.all()].flatMap(([partition, belief]) => {
+    const { stay } = belief;
+    const target = facts.targets.get(partition);
+    const reached = target === undefined ? null : reachedBy(facts, partition, belief);
+    if (target === undefined || reached === null || reached > target.offset) return [];
+    const isRemoved =
+      Math.max(reached, 0) < facts.deletedBelow(partition, nowUs) ||
+      facts.isCompacted(partition, target.offset, nowUs);
+    const excusedBy =
+      whyAmbiguous(facts, partition, nowUs) ??
+      (isBusy(facts.history, stay, nowUs) ? memberBusy : null) ??
+      (isRemoved && !mustReadOn(facts, stay, partition, target, nowUs) ? removedBeforeRead : null);
+    return [{ stay, partition, reached, target, excusedBy }];
+  });
+}
+
+/** A member that resets to the earliest offset still gets the target, if that is retained. */
+function mustReadOn(
+  facts: BacklogFacts,
+  { group }: Stay,
+  partition: string,
+  { offset }: Send,
+  nowUs: Micros,
+): boolean {
+  if (facts.guarantees.groups.get(group)?.reset === 'latest') return false;
+  return (
+    offset >= facts.deletedBelow(partition, nowUs) && !facts.isCompacted(partition, offset, nowUs)
+  );
+}
+
+/** Null if the member has started at the end of the log and has received nothing since. */
+function reachedBy(
+  { guarantees, history }: BacklogFacts,
+  partition: string,
+  { since, stay }: Belief,
+): Offset | null {
+  const { commits, starts } = history.groups;
+  const isOwn = (one: { stay: number | null; partition: string; atUs: Micros }): boolean =>
+    one.stay === stay.id && one.partition === partition && one.atUs >= since.atUs;
+  const start = starts.findLast(isOwn);
+  const polled = history.polls.findLast(isOwn)?.offsets.at(-1);
+  const group = guarantees.groups.get(stay.group);
+  if (start?.committed === null && polled === undefined && group?.reset === 'latest') return null;
+  let reached = start?.position ?? -1;
+  // Such a member drops the records whose commit fails.
+  if (group?.commits === 'before' && polled !== undefined) return polled + 1;
+  for (const { invokedUs, offsets, outcome, stay: id } of commits) {
+    if (id !== stay.id || outcome !== 'ok' || invokedUs < since.atUs) continue;
+    for (const one of offsets)
+      if (one.partition === partition) reached = Math.max(reached, one.offset);
+  }
+  return reached;
+}
+
+function isBusy({ polls, sends }: History, stay: Stay, nowUs: Micros): boolean {
+  const poll = polls.findLast((one) => one.stay === stay.id);
+  if (poll === undefined || nowUs - poll.atUs > laggingUs) return false;
+  const sentUs = sends[poll.values[0] ?? -1]?.invokedUs ?? poll.atUs;
+  // Records that it receives again and again are no progress.
+  const isRepeat = polls.some(
+    (one) =>
+      one !== poll &&
+      one.stay === stay.id &&
+      one.partition === poll.partition &&
+      one.offsets[0] === poll.offsets[0],
+  );
+  return poll.atUs - sentUs >= laggingUs && !isRepeat;
+}

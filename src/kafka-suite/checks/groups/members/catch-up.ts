@@ -1,0 +1,76 @@
+/**
+ * Verifies that each group consumes and commits what was acknowledged before the cluster became
+ * healthy. It does not verify later records, or clients other than the built-in one.
+ */
+import { atRisk } from '../../../../base/mark.ts';
+import { microsToMs, secondsToMicros } from '../../../../base/time.ts';
+import type { Send } from '../../../history/history.ts';
+import type { Experiment } from '../../../run/experiment.ts';
+import { memberEvidence, sendEvidence } from '../../evidence.ts';
+import { liveStays } from '../converging.ts';
+import { groupsWithinUs } from '../groups-rest.ts';
+import { type BacklogFacts, backlogsOf } from './backlog.ts';
+import { groupKeepsConsuming } from './properties.ts';
+
+const stepUs = secondsToMicros(0.5);
+
+/** Waits for the groups. Call the result after the final read, which shows what the logs hold. */
+export async function groupsCatchUp(experiment: Experiment): Promise<() => void> {
+  const { history, plan, report, times, world } = experiment;
+  const isChecked = plan.workload.client === undefined && times.calmUs <= world.now;
+  if (!isChecked || history.groups.stays.length === 0) return () => {};
+  const facts = factsOf(experiment);
+  for (const [group] of liveStays(history.groups))
+    for (const partition of facts.targets.keys()) atRisk(groupKeepsConsuming, { group, partition });
+  const withinUs = groupsWithinUs(experiment);
+  const deadlineUs = world.now + withinUs;
+  let left = backlogsOf(facts, world.now);
+  while (left.some(({ excusedBy }) => excusedBy === null) && world.now < deadlineUs) {
+    await experiment.runUntil(world.now + stepUs);
+    left = backlogsOf(facts, world.now);
+  }
+  const atUs = world.now;
+  return () => {
+    for (const { excusedBy, partition, reached, stay, target } of left) {
+      // An acknowledged record that the log has lost is another property's concern.
+      if (excusedBy === null && !wasRead(experiment, target)) continue;
+      const { by, group } = stay;
+      const offset = Math.max(reached, 0);
+      report(groupKeepsConsuming, {
+        about: { group, by, partition, offset, withinMs: microsToMs(withinUs) },
+        ...{ atUs, partition, group, excusedBy },
+        evidence: [memberEvidence(stay, 'owns', { atUs, partition }), sendEvidence(target)],
+      });
+    }
+  };
+}
+
+function factsOf({
+  guarantees,
+  history,
+  model: { groups, logs },
+  times,
+}: Experiment): BacklogFacts {
+  const targets = new Map<string, Send>();
+  for (const send of history.sends) {
+    const { completedUs, offset, outcome, partition } = send;
+    if (outcome !== 'ok' || partition === null || completedUs > times.calmUs) continue;
+    if (offset <= (targets.get(partition)?.offset ?? -1)) continue;
+    const log = logs.find(partition);
+    if (log !== undefined && offset < (log.firstOpen ?? log.committed.end))
+      targets.set(partition, send);
+  }
+  return {
+    ...{ groups, guarantees, history, targets },
+    deletedBelow: (partition) => logs.find(partition)?.deletedBelow ?? 0,
+    isCompacted: (partition, offset) => logs.find(partition)?.keys.isGone(offset) ?? false,
+  };
+}
+
+const wasRead = ({ history }: Experiment, { offset, partition, value }: Send): boolean =>
+  history.polls.some(
+    (poll) =>
+      poll.phase === 'final' &&
+      poll.partition === partition &&
+      poll.values[poll.offsets.indexOf(offset)] === value,
+  );

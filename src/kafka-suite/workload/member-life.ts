@@ -1,0 +1,238 @@
+/** The poll loop of one consumer object, with its listeners and commits. */
+import type { Micros } from '../../base/ids.ts';
+import { msToMicros } from '../../base/time.ts';
+import type { Host } from '../../host/host.ts';
+import type { KafkaClient } from '../../kafka/client/client.ts';
+import type { GroupConsumer } from '../../kafka/client/group/group-consumer.ts';
+import type { GroupConsumerOptions } from '../../kafka/client/group/group-types.ts';
+import type { OffsetToCommit } from '../../kafka/client/group/offset-requests.ts';
+import type { GroupMember, GroupProtocol, GroupWorkload } from '../config/group.ts';
+import { MemberCommits, offsetBehind } from './member-commits.ts';
+import { type Handful, MemberRecord } from './member-record.ts';
+import type { Deployment, GroupMemberRole, Selection } from './member-role.ts';
+import { type Results, resultsOf } from './results.ts';
+
+/** The longest that one commit or another request to the coordinator takes, by default. */
+const apiTimeoutMs = 10_000;
+
+/** One consumer object: from its making to its close, or to its failure. */
+export class Life {
+  readonly #host: Host;
+  readonly #group: GroupWorkload;
+  readonly #record: MemberRecord;
+  readonly #consumer: GroupConsumer;
+  readonly #commits: MemberCommits;
+  readonly #workMs: () => number;
+  readonly #now: () => Micros;
+  /** Null where the application writes nothing of what it reads. */
+  readonly #results: Results | null;
+  #wake: (() => void) | null = null;
+  #leaves = false;
+  #failed = false;
+  #losses = 0;
+  /** Done when nothing of the application runs any more. */
+  #running: Promise<void> = Promise.resolve();
+
+  constructor(
+    host: Host,
+    role: GroupMemberRole,
+    client: KafkaClient,
+    deployment: Deployment,
+    workMs: () => number,
+  ) {
+    const { member, history, now, consumer } = role;
+    this.#host = host;
+    this.#group = member.group;
+    this.#workMs = workMs;
+    this.#now = now;
+    const { protocol, selection } = deployment;
+    const topicId = (topic: string) => client.metadata.topic(topic)?.id;
+    const nextSession = (): number => deployment.sessions++;
+    this.#record = new MemberRecord(
+      { history, now, consumer, nextSession, topicId },
+      history.groups.begin(
+        {
+          group: member.group.name,
+          by: member.machine,
+          ...identityOf(member, protocol),
+          commitsItself: member.group.commits === 'auto',
+          sessionTimeoutUs: msToMicros(member.group.sessionTimeoutMs),
+          maxPollIntervalUs: msToMicros(member.group.maxPollIntervalMs),
+          createdUs: now(),
+        },
+        { atUs: now(), ...selection },
+      ),
+    );
+    this.#commits = new MemberCommits({
+      timers: host.timers,
+      now,
+      everyUs: msToMicros(member.group.commitEveryMs),
+      mostInFlight: member.group.overlapCommits === true ? 4 : 1,
+      commit: (offsets) => this.#commit(offsets),
+    });
+    this.#consumer = client.groupConsumer({
+      ...optionsOf(member, protocol),
+      isolation: role.isolation,
+      ...(role.rack === null ? {} : { clientRack: role.rack }),
+      ...this.#record.listeners(),
+      onAssigned: (partitions) => {
+        this.#record.owns('assigned', partitions);
+        return this.#linger();
+      },
+      onRevoked: (partitions) => this.#revoked(partitions),
+      onLost: (partitions) => {
+        this.#losses++;
+        this.#commits.forget(partitions);
+        this.#record.owns('lost', partitions);
+      },
+      onError: (error, topic) => {
+        host.log('warn', `${member.group.name}: ${error.message}`);
+        if (topic === '') this.#fail();
+      },
+    });
+    this.#record.consumer = this.#consumer;
+    const parts = { host, role, client, consumer: this.#consumer, record: this.#record };
+    this.#results = member.group.results === undefined ? null : resultsOf(parts);
+    this.#select(selection);
+  }
+
+  subscribe(selection: Selection): void {
+    if (this.#leaves) return;
+    this.#record.stay.subscriptions.push({ atUs: this.#now(), ...selection });
+    this.#select(selection);
+  }
+
+  /** Polls and processes until it leaves; true where its membership has failed. */
+  async run(): Promise<boolean> {
+    this.#running = this.#work();
+    await this.#running;
+    if (!this.#failed) return false;
+    this.#record.failed();
+    this.#results?.close();
+    this.#consumer.abort();
+    return true;
+  }
+
+  /** Ends what the application is about, and closes its consumer. */
+  async leave(): Promise<void> {
+    this.#leaves = true;
+    this.#wake?.();
+    await this.#running;
+    this.#results?.close();
+    if (!this.#failed) await this.#record.close(this.#consumer, this.#group.closeTimeoutMs);
+    this.#commits.close();
+  }
+
+  /** Stops once the records in hand are processed, without leaving the group. */
+  abandon(): void {
+    if (!this.#leaves) this.#fail();
+  }
+
+  async #work(): Promise<void> {
+    while (!this.#leaves) {
+      if (this.#results?.transform !== undefined) {
+        if (!(await this.#results.transform())) await this.#waitForRecords();
+        continue;
+      }
+      const handfuls = this.#record.polled(this.#consumer.poll());
+      if (handfuls.length === 0) await this.#waitForRecords();
+      else await this.#process(handfuls);
+    }
+  }
+
+  async #process(handfuls: readonly Handful[]): Promise<void> {
+    const { commits } = this.#group;
+    const isBefore = commits === 'before';
+    // What may not be committed may be another's by now: it is left alone.
+    if (isBefore && !(await this.#commit(handfuls.map(offsetBehind)))) return;
+    await this.#pass(this.#workMs());
+    if (this.#results !== null && !(await this.#results.write(handfuls))) return;
+    this.#record.processed(handfuls);
+    const own = handfuls.filter((each) => this.#record.has(each));
+    if (commits === 'after') this.#commits.note(own);
+  }
+
+  async #revoked(partitions: Parameters<MemberCommits['flush']>[0]): Promise<void> {
+    const losses = this.#losses;
+    const lingering = this.#linger();
+    if (lingering !== undefined) await lingering;
+    // The partitions may have been lost and assigned again meanwhile.
+    if (losses !== this.#losses) return;
+    await this.#commits.flush(partitions);
+    if (losses !== this.#losses) return;
+    this.#commits.forget(partitions);
+    const left = partitions.filter((each) => this.#record.has(each));
+    if (left.length > 0) this.#record.owns('revoked', left);
+  }
+
+  /** Spends the time of a slow listener; undefined if listeners take none. */
+  #linger(): Promise<void> | undefined {
+    const { listenerMs = 0 } = this.#group;
+    if (listenerMs === 0) return undefined;
+    return this.#pass(listenerMs).then(this.#record.listens());
+  }
+
+  #commit(offsets: readonly OffsetToCommit[]): Promise<boolean> {
+    return this.#consumer.commit(offsets).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  #select({ topics, pattern }: Selection): void {
+    if (pattern === null) this.#consumer.subscribe(topics);
+    else this.#consumer.subscribePattern(pattern);
+  }
+
+  #fail(): void {
+    this.#failed = true;
+    this.#leaves = true;
+    this.#wake?.();
+  }
+
+  #waitForRecords(): Promise<void> {
+    if (this.#leaves) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+      this.#consumer.waitForRecords(resolve);
+    });
+  }
+
+  #pass(ms: number): Promise<void> {
+    if (ms === 0) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#host.timers.after(msToMicros(ms), resolve);
+    });
+  }
+}
+
+/** As what it is known to its group. */
+function identityOf({ group, index }: GroupMember, protocol: GroupProtocol) {
+  const { assignors, remoteAssignor } = group;
+  const remote = remoteAssignor === undefined ? [] : [remoteAssignor];
+  return {
+    protocol,
+    assignors: protocol === 'classic' ? assignors : remote,
+    instanceId: group.static ? `${group.name}-${index}` : null,
+  };
+}
+
+function optionsOf(member: GroupMember, protocol: GroupProtocol): GroupConsumerOptions {
+  const { group } = member;
+  const { instanceId } = identityOf(member, protocol);
+  return {
+    groupId: group.name,
+    groupProtocol: protocol,
+    ...(instanceId === null ? {} : { groupInstanceId: instanceId }),
+    assignors: group.assignors,
+    ...(group.remoteAssignor === undefined ? {} : { remoteAssignor: group.remoteAssignor }),
+    sessionTimeoutMs: group.sessionTimeoutMs,
+    heartbeatIntervalMs: group.heartbeatIntervalMs,
+    maxPollIntervalMs: group.maxPollIntervalMs,
+    maxPollRecords: group.maxPollRecords,
+    autoOffsetReset: group.autoOffsetReset,
+    enableAutoCommit: group.commits === 'auto',
+    autoCommitIntervalMs: Math.max(1, group.commitEveryMs),
+    defaultApiTimeoutMs: group.commitTimeoutMs ?? apiTimeoutMs,
+  };
+}
