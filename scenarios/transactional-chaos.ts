@@ -10,7 +10,8 @@ export default scenario({
   cluster: { settings: { transactionStateLogNumPartitions: 2 } },
   workload: {
     recordsPerSecond: 60,
-    transactions: { records: 4, timeoutMs: 5_000 },
+    transactions: {
+ records: 4, timeoutMs: 5_000, disruptions: { everyMs: 6_000, kinds: ['stall', 'zombie', 'empty'] } },
     requestTimeoutMs: 5_000,
     deliveryTimeoutMs: 20_000,
   },

@@ -111,8 +111,9 @@ export type LogObservation =
       readonly lastOffset: Offset;
       readonly leaderEpoch: LeaderEpoch;
       readonly crc: number;
-      /** Both only of a batch of a transaction. */
+      /** These three are set only for a batch of a transaction. */
       readonly producerId?: ProducerId;
+      readonly producerEpoch?: ProducerEpoch;
       readonly inTransaction?: PartInTransaction;
     })
   /** The batch just appended at `offset` ends a transaction. */

@@ -87,6 +87,11 @@ export class Machine {
     return this.#node.powered ? 'dead' : 'off';
   }
 
+  /** Virtual time as its process sees it, which a blocking disk call moves on within an event. */
+  get localNow(): number {
+    return this.#owner?.localNow() ?? this.#world.kernel.now;
+  }
+
   /** Whether a clean shutdown was requested and has not finished. */
   get isStopping(): boolean {
     return this.#isStopping;

@@ -43,6 +43,8 @@ const invariants: readonly CheckDefinition[] = [
   delivery.producers,
   groups.responses,
   transactions.responses,
+  transactions.protocol,
+  transactions.visibility,
   quorum.leadership,
   quorum.votes,
   replication.isrTiming,

@@ -1,9 +1,10 @@
 /** How the checks of a subject are declared, and what they get from a trial. */
 
-import type { Micros, NodeId, Offset } from '../../base/ids.ts';
+import type { Micros, NodeId, Offset, WallMs } from '../../base/ids.ts';
 import type { EventHandlers, Subscriber } from '../../harness/check/channel.ts';
 import type { Check } from '../../harness/check/check.ts';
 import type { KafkaPoint } from '../../kafka/points.ts';
+import type { NodeSettings } from '../../kafka/config.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { ClusterModel } from '../model/cluster-model.ts';
 import type { KafkaEvents } from '../model/events.ts';
@@ -35,6 +36,15 @@ export interface Ending {
   readonly struckUntil: ReadonlyMap<NodeId, Micros>;
 }
 
+/** What a check may know about a running node's machine. */
+export interface NodeProbe {
+  /** Bounds of its wall clock within the current event. They differ while a disk call blocks. */
+  wallMs(node: NodeId): { readonly min: WallMs; readonly max: WallMs };
+  settings(node: NodeId): NodeSettings;
+  /** Whether a fault affected it during that time. */
+  wasStruck(node: NodeId, fromUs: Micros, toUs: Micros): boolean;
+}
+
 export interface CheckContext
   extends Pick<ClusterModel, 'logs' | 'lives' | 'settings' | 'elections' | 'groups' | 'served'> {
   readonly report: Report;
@@ -44,6 +54,7 @@ export interface CheckContext
   readonly momentOf: MomentOf;
   /** Whether the workload uses the built-in client. */
   readonly hasOwnClients: boolean;
+  readonly nodes: NodeProbe;
   /** The offset below which clients have asked to delete a partition's records. */
   readonly deletableBelow: (partition: string) => Offset;
   readonly ending: () => Ending;

@@ -179,7 +179,6 @@ export function readsFromStart(
 
 function whyResultsVary(group: GroupGuarantees, guarantees: Guarantees): string | null {
   if (group.commits !== 'with-results') return 'commit outside the transaction';
-  if (group.resultsGo === true) return 'retention of the results';
   if (!guarantees.readsCommitted) return 'isolation.level=read_uncommitted';
   return whyOffsetsGo(guarantees);
 }

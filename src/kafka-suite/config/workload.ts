@@ -34,6 +34,20 @@ const shapeFields = {
   backdatedMs: z.int().min(0).max(hourMs).optional(),
 };
 
+const disruptionsSchema = z.strictObject({
+  /** The mean time between two of them. */
+  everyMs: z.int().min(100).max(hourMs).default(5_000),
+  /**
+   * `stall`: waits in an open transaction, for less or more than its timeout. `zombie`: writes and
+   * commits after a successor has started. `abandon`: leaves a transaction open, and continues
+   * under a new transactional id. `empty`: ends a transaction without records.
+   */
+  kinds: z
+    .array(z.enum(['stall', 'zombie', 'abandon', 'empty']))
+    .min(1)
+    .max(16),
+});
+
 /** How a producer writes in transactions: each of so many records, at the steady rate. */
 export const transactionsSchema = z.strictObject({
   /** Records per transaction. */
@@ -44,6 +58,8 @@ export const transactionsSchema = z.strictObject({
   timeoutMs: z.int().min(100).max(900_000).default(10_000),
   /** The newest transaction protocol that the producer supports (KIP-890). */
   protocol: z.union([z.literal(1), z.literal(2)]).default(2),
+  /** Makes the producer misbehave now and then, until healing begins. */
+  disruptions: disruptionsSchema.optional(),
 });
 
 const bytes = z.int().min(1).max(2_147_483_647);

@@ -16,7 +16,7 @@ import { drawPoints, type PlannedPoint } from './points.ts';
 import { drawProducers } from './producers.ts';
 import { drawServiceFaults } from './service-faults.ts';
 import { drawConfiguration, isFastNetwork } from './swarm.ts';
-import { withTransactions } from './transactions.ts';
+import { withDisruptions, withTransactions } from './transactions.ts';
 
 /** Draws all that the seed decides before the trial begins, from streams of their own. */
 export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
@@ -73,8 +73,9 @@ function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
     { ...scenario, ...configuration, cluster, workload },
     random.stream('groups'),
   );
+  const transactional = withTransactions(grouped, random.stream('transactions'));
   const cleaned = withCleanup(
-    withTransactions(grouped, random.stream('transactions')),
+    withDisruptions(transactional, random.stream('disruptions')),
     random.stream('cleanup'),
   );
   const drawn = withLimits(cleaned, random.stream('limits'));

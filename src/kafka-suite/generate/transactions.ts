@@ -128,3 +128,24 @@ function drawSettings({ cluster, topics }: Scenario, isNewest: boolean, random: 
     transactionAbortTimedOutTransactionCleanupIntervalMs: drawOne([500, 5_000], random),
   };
 }
+
+/** An abandoned transaction blocks read_committed consumers for its whole timeout. */
+const longestAbandonedMs = 3_000;
+
+/** Makes most transactional producers stall, outlive their successors or abandon transactions. */
+export function withDisruptions(scenario: Scenario, random: RandomStream): Scenario {
+  const { network, workload } = scenario;
+  // On a slow network a producer completes only a few transactions anyway.
+  if (workload.each === undefined || !isFastNetwork(network)) return scenario;
+  const each = workload.each.map((own) => {
+    if (!own.transactions || random.int(4) === 0) return own;
+    const { timeoutMs } = own.transactions;
+    const kinds = (['stall', 'zombie', 'abandon', 'empty'] as const).filter(
+      (kind) => random.int(4) > 0 && (kind !== 'abandon' || timeoutMs <= longestAbandonedMs),
+    );
+    if (kinds.length === 0) return own;
+    const everyMs = Math.max(timeoutMs, drawOne([2_000, 5_000], random));
+    return { ...own, transactions: { ...own.transactions, disruptions: { everyMs, kinds } } };
+  });
+  return { ...scenario, workload: { ...workload, each } };
+}

@@ -4,7 +4,7 @@
  * acknowledged before it is committed.
  */
 import { assert } from '../../base/assert.ts';
-import type { Micros } from '../../base/ids.ts';
+import type { Micros, Offset } from '../../base/ids.ts';
 import type { Outcome } from './outcome.ts';
 
 export interface Transaction {
@@ -20,13 +20,27 @@ export interface Transaction {
   outcome: Outcome;
   /** Values of its sends, in order. */
   readonly values: number[];
+  /**
+   * By value, where a leader acknowledged it, committed or not. Null if the response has no topic id
+   * and several topics have had that name.
+   */
+  readonly places: Map<number, { readonly partition: string; readonly offset: Offset } | null>;
   error: string | null;
+  /** How long its producer retries a retriable error; absent if that is not known. */
+  readonly retriesForUs?: Micros;
 }
+
+export type TransactionStart = Pick<
+  Transaction,
+  'transactionalId' | 'by' | 'beganUs' | 'retriesForUs'
+>;
 
 export class Transactions {
   readonly all: Transaction[] = [];
+  /** By machine, the call that keeps its producer from beginning the next transaction. */
+  readonly waiting = new Map<string, string>();
 
-  begin(from: Pick<Transaction, 'transactionalId' | 'by' | 'beganUs'>): Transaction {
+  begin(from: TransactionStart): Transaction {
     const transaction: Transaction = {
       id: this.all.length,
       ...from,
@@ -34,6 +48,7 @@ export class Transactions {
       endedUs: -1,
       outcome: 'pending',
       values: [],
+      places: new Map(),
       error: null,
     };
     this.all.push(transaction);
@@ -54,6 +69,7 @@ export class Transactions {
 
   /** The process ended before it was told of these: nobody knows. */
   abandon(by: string, atUs: Micros): readonly Transaction[] {
+    this.waiting.delete(by);
     const left = this.all.filter((one) => one.by === by && one.outcome === 'pending');
     for (const one of left) this.end(one, 'info', atUs, 'its client died');
     return left;

@@ -11,6 +11,8 @@ export class OpenTransactions {
   readonly #firstOffsets = new Map<ProducerId, Offset>();
   /** The highest at which any replica has had one. */
   readonly #markers = new Map<ProducerId, Offset>();
+  /** The transactions with a committed marker, in the order of their markers. */
+  readonly #ended: { readonly first: Offset; readonly marker: Offset }[] = [];
 
   /** To any replica. */
   appended({ baseOffset, inTransaction = null, producerId = -1 }: BatchFact): void {
@@ -21,8 +23,20 @@ export class OpenTransactions {
   /** In the order of offsets. */
   committed({ baseOffset, inTransaction = null, producerId = -1 }: BatchFact): void {
     if (inTransaction === null) return;
-    if (inTransaction !== 'records') this.#firstOffsets.delete(producerId);
-    else if (!this.#firstOffsets.has(producerId)) this.#firstOffsets.set(producerId, baseOffset);
+    const first = this.#firstOffsets.get(producerId);
+    if (inTransaction === 'records') this.#firstOffsets.set(producerId, first ?? baseOffset);
+    else if (first !== undefined) {
+      this.#firstOffsets.delete(producerId);
+      this.#ended.push({ first, marker: baseOffset });
+    }
+  }
+
+  /** The last stable offset of a replica that has this high watermark. */
+  stableAt(highWatermark: Offset): Offset {
+    let stable = Math.min(highWatermark, ...this.#firstOffsets.values());
+    for (let at = this.#ended.length - 1; at >= 0 && this.#ended[at]!.marker >= highWatermark; at--)
+      stable = Math.min(stable, this.#ended[at]!.first);
+    return stable;
   }
 
   /**

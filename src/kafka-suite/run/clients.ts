@@ -49,6 +49,7 @@ export async function startClients(experiment: Experiment, orders: Orders): Prom
       topics,
       finished,
       idle,
+      isHealing: () => orders.administrationFinished,
       beganUs,
       active: share(name),
     };

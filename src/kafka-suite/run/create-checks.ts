@@ -5,7 +5,7 @@ import { msToMicros } from '../../base/time.ts';
 import type { Check } from '../../harness/check/check.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { caseOf, createChecks } from '../checks/all.ts';
-import type { CheckContext, Ending } from '../checks/definition.ts';
+import type { CheckContext, Ending, NodeProbe } from '../checks/definition.ts';
 import type { Calm } from '../checks/liveness/calm.ts';
 import { whyUnhealthy } from '../checks/liveness/recovery.ts';
 import type { Plan } from '../config/plan.ts';
@@ -34,6 +34,7 @@ export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
       heldAtPointMs: (point) =>
         world.points.held.has(point) ? longestHoldAt(point, plan.points) : 0,
     },
+    nodes: probeOf(trial),
     ending: () => (ending ??= endingOf(trial)),
   };
   return createChecks(context, scenario.judge, calm.checks());
@@ -45,6 +46,20 @@ function momentsOf({ world, cluster }: Setting): MomentOf {
     if (!machines.has(node)) machines.set(node, world.machine(cluster.roster.machineOf(node)));
     const { monotonicUs, heldUs, clock } = machines.get(node)!;
     return { atUs, clockUs: monotonicUs, heldUs, slowestRate: clock.slowestRate };
+  };
+}
+
+function probeOf(trial: Setting): NodeProbe {
+  const { world, nodes, cluster } = trial;
+  const nameOf = (node: NodeId): string => cluster.roster.machineOf(node);
+  return {
+    wallMs(node) {
+      const { clock, localNow } = world.machine(nameOf(node));
+      return { min: clock.wallAt(world.now), max: clock.wallAt(localNow) };
+    },
+    settings: (node) => nodes.settingsOf(nameOf(node)),
+    wasStruck: (node, fromUs, toUs) =>
+      strikes(trial.plan, trial.faultReports())(nameOf(node), fromUs, toUs),
   };
 }
 

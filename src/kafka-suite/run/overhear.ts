@@ -21,7 +21,7 @@ export function overhear({ cluster, events, tap, world }: Setting): void {
     for (const { name: api } of apiByKey.values()) {
       const kind = `${step} ${api}` as RpcKind;
       if (!events.hasSubscribers(kind)) continue;
-      readers.set(api, ({ machine, peer, request, answer, isClosed, correlationId }) => {
+      readers.set(api, ({ machine, peer, request, answer, isClosed, correlationId, version }) => {
         // A process that has exited runs to the end of the event, but nobody hears it.
         if (step !== 'timeout' && world.machine(machine).state !== 'running') return;
         const [atUs, node] = [world.now, nodes.get(machine)];
@@ -35,6 +35,7 @@ export function overhear({ cluster, events, tap, world }: Setting): void {
           answer,
           isClosed,
           correlationId,
+          version,
         };
         events.emit(kind, message as RpcMessage);
       });

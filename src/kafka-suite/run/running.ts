@@ -23,6 +23,7 @@ import { keepsHouse } from '../checks/liveness/keeps-house.ts';
 import { limp } from '../checks/liveness/limp.ts';
 import { watchFailOver, whyUnhealthy } from '../checks/liveness/recovery.ts';
 import { staysQuiet } from '../checks/liveness/stays-quiet.ts';
+import { transactionsFinish } from '../checks/transactions/progress.ts';
 import type { Plan } from '../config/plan.ts';
 import { checkApplies, checkPlan } from '../config/relations/check-plan.ts';
 import type { Scenario } from '../config/scenario.ts';
@@ -155,6 +156,7 @@ export class KafkaRunning implements Running {
     await lookAround(experiment, 'auditor', ofAllElse);
     await keepsHouse(experiment);
     await staysQuiet(experiment);
+    await transactionsFinish(experiment);
   }
 
   summarize(): Summary {

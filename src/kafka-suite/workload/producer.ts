@@ -37,6 +37,8 @@ export interface ProducerRole {
   readonly finished: () => boolean;
   /** True while none are to be sent. */
   readonly idle: () => boolean;
+  /** True from the moment when healing begins. */
+  readonly isHealing: () => boolean;
   /** When chaos begins, virtual. */
   readonly beganUs: Micros;
   /** Null where the plan has no activities. */
@@ -134,19 +136,21 @@ class Writer {
   }
 
   #transact(transactions: TransactionWorkload): Transacting {
-    const { history, index, now } = this.#role;
-    const transactionalId = `p${index}`;
+    const { history, index, isHealing, now, workload } = this.#role;
     const { protocol: transactionProtocol, timeoutMs: transactionTimeoutMs } = transactions;
     const maxBlockMs = longestCallMs;
-    const own = { transactionalId, transactionTimeoutMs, transactionProtocol };
+    const own = { transactionTimeoutMs, transactionProtocol };
     const options = { ...this.#options(), ...own, maxBlockMs };
     return new Transacting({
       host: this.#host,
       history,
       now,
-      by: transactionalId,
+      by: `p${index}`,
+      isHealing,
+      retriesForUs: msToMicros(Math.min(maxBlockMs, workload.deliveryTimeoutMs)),
       workload: transactions,
-      newProducer: () => this.#client.transactionalProducer(options),
+      newProducer: (transactionalId) =>
+        this.#client.transactionalProducer({ ...options, transactionalId }),
     });
   }
 

@@ -2,12 +2,12 @@
  * One transaction as the history has it: its sends are invoked as they are made, and all have the
  * outcome of the transaction. None is acknowledged before it is committed.
  */
-import type { Micros } from '../../base/ids.ts';
+import { type Micros, zeroUuid } from '../../base/ids.ts';
 import type { ClientError } from '../../kafka/client/errors.ts';
 import type { Receipt } from '../../kafka/client/produce/producer-types.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import type { History, Send } from '../history/history.ts';
-import type { Transaction } from '../history/transactions.ts';
+import type { Transaction, TransactionStart } from '../history/transactions.ts';
 
 interface Written {
   readonly send: Send;
@@ -20,7 +20,7 @@ export class TransactionRecord {
   readonly #history: History;
   readonly #written: Written[] = [];
 
-  constructor(history: History, from: Pick<Transaction, 'transactionalId' | 'by' | 'beganUs'>) {
+  constructor(history: History, from: TransactionStart) {
     this.#history = history;
     this.transaction = history.transactions.begin(from);
   }
@@ -33,12 +33,25 @@ export class TransactionRecord {
   /** The record that was written as number `at` stands there. */
   stands(at: number, receipt: Receipt): void {
     const written = this.#written[at];
-    if (written !== undefined) written.receipt = receipt;
+    if (written === undefined) return;
+    written.receipt = receipt;
+    const { topic, topicId, offset } = receipt;
+    const { incarnations } = this.#history;
+    const partition =
+      topicId === zeroUuid
+        ? incarnations.onlyOf(topic, receipt.partition)
+        : incarnations.nameOf(topic, receipt.partition, topicId);
+    this.transaction.places.set(written.send.value, partition === null ? null : { partition, offset });
   }
 
   /** Its end is asked for. */
   ends(atUs: Micros): void {
     this.transaction.endingUs = atUs;
+  }
+
+  /** Its commit or abort was rejected. Only a commit that may have arrived can make it count. */
+  failed(error: ClientError, wasCommit: boolean, atUs: Micros): void {
+    this.ended(wasCommit && error.outcome === 'unknown' ? 'info' : 'fail', atUs, error);
   }
 
   /** `fail`: certainly aborted. Nothing happens where the process has died since. */

@@ -50,6 +50,7 @@ export class LogObserver {
       leaderEpoch,
       crc,
       producerId,
+      producerEpoch: batch.producerEpoch(records, position),
       inTransaction,
     });
     if (inTransaction !== 'records') this.#marker(records, position, baseOffset);

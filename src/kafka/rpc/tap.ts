@@ -93,6 +93,8 @@ export interface Said extends Omit<End, 'tap'> {
   readonly isClosed?: boolean;
   /** Set where a server shows it. */
   readonly correlationId?: number;
+  /** Set where a server takes the request up. */
+  readonly version?: number | undefined;
 }
 
 type Readers = Map<string, (said: Said) => void>;
@@ -116,7 +118,7 @@ export function showSent(end: End, api: { readonly name: string }, request: unkn
 
 /** Its handler gets it now, however long a fault held it. Its answer is shown with this body. */
 export function showTakenUp(host: Host, request: Request): void {
-  const { api, body, correlationId, session } = request;
+  const { api, body, correlationId, session, version } = request;
   const { peer } = session;
   tapOf(host)?.takenUp.get(api.name)?.({
     machine: host.machine,
@@ -124,6 +126,7 @@ export function showTakenUp(host: Host, request: Request): void {
     request: body,
     answer: null,
     correlationId,
+    version,
   });
 }
 

@@ -20,7 +20,7 @@ import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/s
 import type { ProcessEnd } from '../../../src/sim/machine.ts';
 
 export interface JudgeOptions
-  extends Partial<Pick<CheckContext, 'timeouts' | 'deletableBelow' | 'momentOf'>> {
+  extends Partial<Pick<CheckContext, 'timeouts' | 'deletableBelow' | 'momentOf' | 'nodes'>> {
   readonly storage?: Storage;
   readonly incarnations?: Incarnations;
   readonly own?: OwnJudging;
@@ -55,6 +55,11 @@ export class Judge {
         quorumFetchMs: 2_000,
         replicaLagMs: () => 30_000,
         brokerSessionMs: () => 9_000,
+      },
+      nodes: options.nodes ?? {
+        wallMs: () => ({ min: 0, max: 0 }),
+        settings: () => nodeSettings({}),
+        wasStruck: () => false,
       },
       ending: () => this.#ending as Ending,
     };

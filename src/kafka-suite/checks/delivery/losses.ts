@@ -9,6 +9,7 @@ import type { Place, VersionOrder } from '../../model/version-order.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { type Evidence, placeEvidence, readEvidence, sendEvidence } from '../evidence.ts';
 import { failedRead, lostWrite, unseen } from './properties.ts';
+import { whyUnread } from './removals.ts';
 
 /**
  * `lost-write`: an acknowledged value lies below the highest offset read and was never read.
@@ -16,7 +17,7 @@ import { failedRead, lostWrite, unseen } from './properties.ts';
  * (G1a): a value was read whose send had certainly failed, or that nobody sent.
  */
 export const checkLosses: Checker = (given, report) => {
-  const { history, order, isDeleted } = given;
+  const { history, order } = given;
   for (const send of history.sends) {
     const place = order.placeOf[send.value];
     // What is read of aborted transactions is told as such.
@@ -25,7 +26,7 @@ export const checkLosses: Checker = (given, report) => {
     const isRead = place !== undefined && !isElsewhere(send, place, order);
     if (place !== undefined && send.outcome === 'fail')
       reportFailedRead(send.value, place, send, report);
-    else if (!isRead && send.outcome === 'ok' && send.offset >= 0 && !isDeleted(send.partition!))
+    else if (!isRead && send.outcome === 'ok' && send.offset >= 0)
       reportUnread(send, given, report);
   }
   for (let value = history.sends.length; value < order.placeOf.length; value++) {
@@ -42,13 +43,12 @@ function isElsewhere(send: Send, place: Place, { partitions }: VersionOrder): bo
 }
 
 function reportUnread(send: Send, given: Case, report: Report): void {
-  const { order, deletedBelow, isCompacted, endUs } = given;
+  const { order, endUs } = given;
   const partition = send.partition!;
   const seen = order.partitions.get(partition);
   const highest = seen?.highestRead ?? -1;
   const standing = seen?.byOffset.get(send.offset);
   const { value, offset } = send;
-  if (offset < deletedBelow(partition) || isCompacted(partition, offset)) return;
   const acks = String(send.acks);
   const evidence: [Evidence, ...Evidence[]] = [
     sendEvidence(send),
@@ -60,6 +60,7 @@ function reportUnread(send: Send, given: Case, report: Report): void {
     atUs: endUs,
     partition,
     producer: send.producer,
+    excusedBy: whyUnread(given, partition, offset),
     evidence,
   });
 }

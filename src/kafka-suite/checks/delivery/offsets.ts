@@ -3,11 +3,13 @@
  * order, which `order.ts` does.
  */
 import { atRisk } from '../../../base/mark.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Send } from '../../history/history.ts';
 import { areNamesakes, isSuccessor } from '../../model/incarnations.ts';
 import type { Place } from '../../model/version-order.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { placeEvidence, readEvidence, sendEvidence } from '../evidence.ts';
+import { producerStateDeleted, retriedInNewTopic } from './excuses.ts';
 import { consistentRead, deletedReturns, duplicate, inconsistentOffsets } from './properties.ts';
 
 /**
@@ -42,7 +44,8 @@ function checkAcknowledgedOffsets({ history, order, epochsOf }: Case, report: Re
     const place = order.placeOf[value];
     if (place === undefined) continue;
     const partition = send.partition!;
-    if (epochsOf(partition) > 1) atRisk(inconsistentOffsets);
+    if (epochsOf(partition) > 1)
+      atRisk(inconsistentOffsets, { partition, producer: send.producer });
     const standing = order.partitions.get(partition)?.byOffset.get(offset);
     if (standing === undefined || standing.value === value) continue;
     report(inconsistentOffsets, {
@@ -59,20 +62,13 @@ function checkAcknowledgedOffsets({ history, order, epochsOf }: Case, report: Re
   }
 }
 
-/**
- * A replica that is made anew knows no producer whose records were deleted: a retry of one of these
- * it takes for new.
- */
-function checkDuplicates({ deletedBelow, history, order }: Case, report: Report): void {
+function checkDuplicates(given: Case, report: Report): void {
+  const { history, order } = given;
   for (const { value, place } of order.furtherPlaces) {
     const send: Send | undefined = history.sends[value];
     const first = order.placeOf[value]!;
-    if (areNamesakes(first.partition, place.partition)) {
-      checkReturn(value, send, [first, place], report);
-      continue;
-    }
-    const lower = Math.min(first.offset, place.offset);
-    if (first.partition === place.partition && lower < deletedBelow(first.partition)) continue;
+    const isInNamesake = areNamesakes(first.partition, place.partition);
+    if (isInNamesake && reportReturn(value, send, [first, place], report)) continue;
     report(duplicate, {
       about: {
         value,
@@ -84,6 +80,7 @@ function checkDuplicates({ deletedBelow, history, order }: Case, report: Report)
       atUs: place.atUs,
       partition: place.partition,
       ...(send === undefined ? {} : { producer: send.producer }),
+      excusedBy: isInNamesake ? retriedInNewTopic : whyForgotten(given, first, place),
       evidence: [
         placeEvidence(value, first),
         placeEvidence(value, place),
@@ -91,6 +88,12 @@ function checkDuplicates({ deletedBelow, history, order }: Case, report: Report)
       ],
     });
   }
+}
+
+function whyForgotten({ deletedBelow }: Case, a: Place, b: Place): Excuse | null {
+  const [lower, higher] = a.offset < b.offset ? [a, b] : [b, a];
+  const wasDeleted = lower.offset < deletedBelow(lower.partition, higher.atUs);
+  return a.partition === b.partition && wasDeleted ? producerStateDeleted : null;
 }
 
 /** Something was acknowledged in a topic that is gone, and a later one of its name was read. */
@@ -102,20 +105,17 @@ function mayReturn({ history, order, isDeleted }: Case): boolean {
   return [...left].some((gone) => read.some((later) => isSuccessor(later, gone)));
 }
 
-/**
- * In two topics of one name, made one after the other. A send that was not answered is repeated, to
- * whichever is there; what was acknowledged in one may never be in a later one.
- */
-function checkReturn(
+/** Reports a value in a later topic than the one that acknowledged it. Returns whether it did. */
+function reportReturn(
   value: number,
   send: Send | undefined,
   places: readonly Place[],
   report: Report,
-): void {
-  if (send === undefined || send.outcome !== 'ok' || send.partition === null) return;
+): boolean {
+  if (send === undefined || send.outcome !== 'ok' || send.partition === null) return false;
   const acknowledged = send.partition;
-  for (const place of places) {
-    if (!isSuccessor(place.partition, acknowledged)) continue;
+  const later = places.filter(({ partition }) => isSuccessor(partition, acknowledged));
+  for (const place of later) {
     report(deletedReturns, {
       about: { value, acknowledged, found: place.partition, offset: place.offset },
       atUs: place.atUs,
@@ -123,4 +123,5 @@ function checkReturn(
       evidence: [sendEvidence(send), placeEvidence(value, place)],
     });
   }
+  return later.length > 0;
 }

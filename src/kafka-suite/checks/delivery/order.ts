@@ -27,7 +27,8 @@ function checkSends({ history }: Case, report: Report): void {
     const line = `${producer}/${send.incarnation}/${partition}`;
     const before = latest.get(line);
     latest.set(line, send);
-    if (before !== undefined && send.invokedUs < before.completedUs) atRisk(nonmonotonicSend);
+    if (before !== undefined && send.invokedUs < before.completedUs)
+      atRisk(nonmonotonicSend, { partition, producer });
     if (before === undefined || before.offset < send.offset) continue;
     report(nonmonotonicSend, {
       about: {
@@ -61,7 +62,8 @@ function checkRecords({ history, order }: Case, report: Report): void {
       if (met.has(send.value) || (before !== undefined && isElsewhere)) continue;
       met.add(send.value);
       latest.set(line, send);
-      if (before !== undefined && wereTogether(before, send)) atRisk(recordOrder);
+      if (before !== undefined && wereTogether(before, send))
+        atRisk(recordOrder, { partition, producer: send.producer });
       if (before === undefined || before.value < send.value) continue;
       const { producer, key, value } = send;
       report(recordOrder, {

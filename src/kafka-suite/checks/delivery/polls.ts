@@ -4,11 +4,13 @@
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Poll } from '../../history/history.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { type Evidence, readEvidence } from '../evidence.ts';
-import { readsOnFrom } from './left-behind.ts';
+import { positionOutOfRange, topicDeleted } from './excuses.ts';
 import { nonmonotonicPoll, pollSkip } from './properties.ts';
+import { whyGone } from './removals.ts';
 
 /**
  * `nonmonotonic-poll`: within one session of a consumer a record's offset is not above the one
@@ -25,18 +27,12 @@ export const checkPolls: Checker = (given, report) => {
     const line = lineOf(poll);
     let before = positions.get(line) ?? -1;
     if (before >= 0 && given.epochsOf(poll.partition) > 1) {
-      atRisk(pollSkip);
-      atRisk(nonmonotonicPoll);
+      atRisk(pollSkip, { partition: poll.partition });
+      atRisk(nonmonotonicPoll, { partition: poll.partition });
     }
-    // Who was left behind by a deletion begins where the log of the next leader does, maybe before.
-    const isLeftBehind = before + 1 < given.deletedBelow(poll.partition);
-    // Who has met the topic that took its name, and is told of it again by a broker that knows no
-    // better, reads it from where it was in the other.
-    if (given.isDeleted(poll.partition)) before = -1;
     for (let i = 0; i < poll.offsets.length; i++) {
       const offset = poll.offsets[i]!;
-      if (before >= 0 && offset <= before && !(i === 0 && isLeftBehind))
-        reportStepBack(poll, i, before, report);
+      if (before >= 0 && offset <= before) reportStepBack(given, poll, i, before, report);
       else if (before >= 0 && offset > before + 1) checkGap(given, poll, i, before, report);
       before = offset;
     }
@@ -51,30 +47,50 @@ const lineOf = ({ phase, consumer, session }: Poll): number =>
 const nthRead = ({ partition, consumer, atUs, offsets, values }: Poll, nth: number): Evidence =>
   readEvidence(partition, offsets[nth]!, { value: values[nth]!, consumer, atUs });
 
-function reportStepBack(poll: Poll, nth: number, before: Offset, report: Report): void {
+/** Whether the record after `before` had been deleted when the poll returned. */
+const isOutOfRange = ({ deletedBelow }: Case, poll: Poll, before: Offset): boolean =>
+  before + 1 < deletedBelow(poll.partition, poll.atUs);
+
+/** A consumer that met a new topic of the name can be sent back to the old one, at its new position. */
+const whyElsewhere = ({ isDeleted }: Case, poll: Poll, nth: number): Excuse | null =>
+  nth === 0 && isDeleted(poll.partition, poll.atUs) ? topicDeleted : null;
+
+function reportStepBack(given: Case, poll: Poll, nth: number, before: Offset, report: Report) {
   const { consumer, partition, atUs } = poll;
+  // The next leader's log can start earlier than that of the leader which rejected the position.
+  const wasReset = nth === 0 && isOutOfRange(given, poll, before);
   report(nonmonotonicPoll, {
     about: { consumer, partition, before, next: poll.offsets[nth]! },
     atUs,
     partition,
+    excusedBy: wasReset ? positionOutOfRange : whyElsewhere(given, poll, nth),
     evidence: [nthRead(poll, nth)],
   });
 }
 
+/** Reports the first skipped record without an excuse, or else the last one that has one. */
 function checkGap(given: Case, poll: Poll, nth: number, before: Offset, report: Report): void {
-  const { consumer, partition, atUs } = poll;
+  const { consumer, partition, atUs, stay } = poll;
   const next = poll.offsets[nth]!;
-  const { order, isCompacted } = given;
-  const known = order.partitions.get(partition)!.byOffset;
-  for (let skipped = readsOnFrom(given, poll, before + 1); skipped < next; skipped++) {
-    const seen = known.get(skipped);
-    if (seen === undefined || isCompacted(partition, skipped)) continue;
-    report(pollSkip, {
-      about: { consumer, partition, before, next, skipped },
-      atUs,
-      partition,
-      evidence: [readEvidence(partition, skipped, seen), nthRead(poll, nth)],
-    });
-    return;
+  const known = given.order.partitions.get(partition)!.byOffset;
+  const group = given.history.groups.stays[stay ?? -1]?.group ?? '';
+  const resetsToEnd = given.guarantees.groups.get(group)?.reset === 'latest';
+  const ofJump =
+    resetsToEnd && isOutOfRange(given, poll, before)
+      ? positionOutOfRange
+      : whyElsewhere(given, poll, nth);
+  let skipped = -1;
+  let excusedBy: Excuse | null = null;
+  for (let offset = before + 1; offset < next; offset++) {
+    if (!known.has(offset)) continue;
+    skipped = offset;
+    excusedBy = ofJump ?? whyGone(given, partition, offset, atUs);
+    if (excusedBy === null) break;
   }
+  if (skipped < 0) return;
+  report(pollSkip, {
+    about: { consumer, partition, before, next, skipped },
+    ...{ atUs, partition, excusedBy },
+    evidence: [readEvidence(partition, skipped, known.get(skipped)!), nthRead(poll, nth)],
+  });
 }

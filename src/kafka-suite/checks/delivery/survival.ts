@@ -8,6 +8,7 @@ import type { History, Send } from '../../history/history.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
 import type { Report } from '../contract.ts';
 import { batchEvidence, sendEvidence } from '../evidence.ts';
+import { recordRemoved, topicDeleted } from './excuses.ts';
 import { ackedNotLost, lostWrite, unseen } from './properties.ts';
 
 /** As many as a reader takes in. */
@@ -27,11 +28,10 @@ export function checkSurvival(
   for (const send of history.sends) {
     if (send.outcome !== 'ok' || send.offset < 0) continue;
     const partition = send.partition!;
-    if (logs.incarnations.isDeleted(partition)) continue;
     const known = logs.find(partition);
-    if (known !== undefined && send.offset < known.deletedBelow) continue;
-    if (known?.keys.isGone(send.offset) === true) continue;
     if (known !== undefined && survives(known, send, isLive)) continue;
+    const isRemoved = send.offset < (known?.deletedBelow ?? 0) || known?.keys.isGone(send.offset);
+    const removal = isRemoved ? recordRemoved : null;
     const committed = known?.committed.batchAt(send.offset) ?? null;
     const replicas = [...(known?.replicas.values() ?? [])].filter(({ node }) => isLive(node));
     report(ackedNotLost, {
@@ -39,6 +39,7 @@ export function checkSurvival(
       atUs: endUs,
       partition,
       producer: send.producer,
+      excusedBy: logs.incarnations.isDeleted(partition) ? topicDeleted : removal,
       evidence: [
         sendEvidence(send),
         ...(committed === null ? [] : [batchEvidence(null, committed)]),
@@ -61,14 +62,13 @@ export function putAtRisk(
     const nodes = [...(logs.find(partition)?.replicas.keys() ?? [])];
     return Math.max(-1, ...nodes.map((node) => struckUntil.get(node) ?? -1));
   };
-  for (const { outcome, offset, partition, completedUs } of sends) {
+  for (const { outcome, offset, partition, producer, completedUs } of sends) {
     if (outcome !== 'ok' || offset < 0 || logs.incarnations.isDeleted(partition!)) continue;
     const last = lastOf.get(partition!) ?? lastStruck(partition!);
     lastOf.set(partition!, last);
     if (last <= completedUs) continue;
-    atRisk(ackedNotLost);
-    atRisk(lostWrite);
-    atRisk(unseen);
+    for (const property of [ackedNotLost, lostWrite, unseen])
+      atRisk(property, { partition: partition!, producer });
   }
 }
 

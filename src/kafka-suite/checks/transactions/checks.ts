@@ -1,12 +1,14 @@
 /** The checks of this subject, each with the properties that it reports. */
 
-import { checker, invariant } from '../definition.ts';
+import { type CheckDefinition, checker, invariant } from '../definition.ts';
 import { answersWhatIsKept } from '../groups/properties.ts';
 import * as p from './properties.ts';
+import { protocolHandlers } from './protocol.ts';
 import { transactionStatements } from './responses.ts';
 import { checkResults } from './results.ts';
 import { transactionSteps } from './transaction-steps.ts';
 import { checkTransactions } from './transactions.ts';
+import { lastStableOffsets, transactionalOffsets } from './visibility.ts';
 
 export const steps = invariant('transactions/transaction-steps', [p.transactionGoesOn], (c) =>
   transactionSteps(c.report),
@@ -16,6 +18,26 @@ export const responses = invariant(
   [answersWhatIsKept, p.completeWhenMarked, p.stableOffsets],
   (c) => transactionStatements(c.report),
 );
+const ofProtocol = [
+  p.changeHasCause,
+  p.errorHasCause,
+  p.expiresOnTime,
+  p.markerAsDecided,
+  p.successIsTrue,
+  p.timesOutOnTime,
+  p.writesInTransaction,
+];
+export const protocol: CheckDefinition = (context) =>
+  protocolHandlers(context).map((on) => ({
+    name: 'transactions/protocol',
+    properties: ofProtocol,
+    on,
+  }));
+export const visibility = invariant(
+  'transactions/visibility',
+  [p.lsoAdvances, p.offsetsWithCommit],
+  (c) => [lastStableOffsets(c.logs, c.report), transactionalOffsets(c.logs, c.report)],
+);
 export const results = checker('transactions/results', [p.exactlyOnce], checkResults);
 export const isolation = checker(
   'transactions/transactions',
@@ -23,6 +45,7 @@ export const isolation = checker(
     p.abortedRead,
     p.lastStableOffsetProgresses,
     p.precommittedRead,
+    p.retriesErrors,
     p.tornTransaction,
     p.writeCycle,
   ],

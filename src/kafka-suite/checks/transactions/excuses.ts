@@ -1,2 +1,9 @@
-/** The excuses of this subject's checks. */
-export {};
+/** The excuses of the checks of transactions. */
+import type { Excuse } from '../../../harness/check/excuse.ts';
+
+export const markerTopicDeleted: Excuse = {
+  name: 'marker-topic-deleted',
+  reason: 'A coordinator writes no marker to a partition whose topic was deleted.',
+  scope:
+    "Partitions of a topic that was deleted, or not yet recreated in the coordinator's metadata, while the transaction was open.",
+};

@@ -103,3 +103,182 @@ export const completeWhenMarked = property({
     `${c.transactionalId} is complete, but ${c.partition} has no marker for producer ` +
     `${c.producer}`,
 });
+
+export const changeHasCause = property({
+  name: 'transaction-change-has-cause',
+  headline: 'A transaction changes without a cause',
+  sentence:
+    'a coordinator opened, ended or fenced a transaction without a matching request, or gave it ' +
+    'the wrong epoch',
+  risk: 'the state of a transactional id changes',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: { transactionalId: string; before: string; now: string; problem: string }) =>
+    `${c.transactionalId} went from ${c.before} to ${c.now}, but ${c.problem}`,
+});
+
+type OffSchedule = { transactionalId: string; is: string; ms: number };
+
+export const timesOutOnTime = property({
+  name: 'transaction-times-out-on-time',
+  headline: 'A transaction times out early or late',
+  sentence:
+    'a coordinator aborted a transaction before its timeout, or left it open for more than a ' +
+    'cleanup interval after it',
+  risk: 'a transaction times out',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: OffSchedule) =>
+    c.is === 'early'
+      ? `the transaction of ${c.transactionalId} was aborted ${c.ms} ms before its timeout`
+      : `the transaction of ${c.transactionalId} is still open ${c.ms} ms after its timeout`,
+});
+
+export const expiresOnTime = property({
+  name: 'transactional-id-expires-on-time',
+  headline: 'A transactional id expires early or late',
+  sentence:
+    'a coordinator forgot a transactional id before `transactional.id.expiration.ms`, or kept it ' +
+    'for more than a cleanup interval after that',
+  risk: 'a transactional id expires',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: OffSchedule) =>
+    c.is === 'early'
+      ? `${c.transactionalId} was forgotten ${c.ms} ms before it expired`
+      : `${c.transactionalId} is still known ${c.ms} ms after it expired`,
+});
+
+type Response = {
+  api: string;
+  node: number;
+  transactionalId: string;
+  action: string;
+  producerId: number;
+  producerEpoch: number;
+  error: string;
+  state: string;
+};
+
+const formatResponse = (c: Response): string =>
+  `node ${c.node} returned ${c.error} for ${c.api} (${c.action}) of producer ${c.producerId} in ` +
+  `epoch ${c.producerEpoch}, although ${c.transactionalId} is ${c.state}`;
+
+export const successIsTrue = property({
+  name: 'transaction-request-applied',
+  headline: 'A transaction request succeeds without its effect',
+  sentence:
+    'a coordinator accepted a request of a fenced producer, or returned success before the ' +
+    "request's effect was replicated",
+  risk: 'a request to a transaction coordinator succeeds',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: formatResponse,
+});
+
+export const errorHasCause = property({
+  name: 'transaction-error-has-cause',
+  headline: 'A transactional producer is rejected without a cause',
+  sentence:
+    'a transactional producer was fenced or got an error that the state of its transaction does ' +
+    'not explain',
+  risk: 'a request of a transactional producer is rejected',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: formatResponse,
+});
+
+export const markerAsDecided = property({
+  name: 'marker-matches-decision',
+  headline: 'A marker differs from the decision',
+  sentence:
+    'a coordinator sent a marker whose outcome, epochs or protocol differ from the replicated ' +
+    'decision',
+  risk: 'a coordinator sends a marker',
+  say: (c: {
+    node: number;
+    outcome: string;
+    producerId: number;
+    producerEpoch: number;
+    coordinatorEpoch: number;
+    protocol: number;
+    state: string;
+  }) =>
+    `node ${c.node} sent a marker (${c.outcome}, protocol ${c.protocol}) for producer ` +
+    `${c.producerId} in epoch ${c.producerEpoch}, but its decision in coordinator epoch ` +
+    `${c.coordinatorEpoch} is ${c.state}`,
+});
+
+export const writesInTransaction = property({
+  name: 'appends-in-open-transaction',
+  headline: 'A leader appends outside the open transaction',
+  sentence:
+    'a leader appended records of a fenced or ended transaction, or a marker that ends a later ' +
+    'transaction',
+  risk: 'a leader appends a transactional batch or a marker',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: {
+    node: number;
+    partition: string;
+    offset: number;
+    producerId: number;
+    producerEpoch: number;
+    problem: string;
+  }) =>
+    `node ${c.node} appended offset ${c.offset} of ${c.partition} for producer ${c.producerId} ` +
+    `in epoch ${c.producerEpoch}, but ${c.problem}`,
+});
+
+export const lsoAdvances = property({
+  name: 'lso-advances',
+  headline: 'The last stable offset stays behind',
+  sentence: 'a broker returned a last stable offset below the oldest undecided transaction',
+  risk: 'a fetch returns a last stable offset below the high watermark',
+  pledge: 'committed-stays',
+  follows: fromLoss,
+  say: (c: { node: number; partition: string; lastStableOffset: number; expected: number }) =>
+    `node ${c.node} returned ${c.lastStableOffset} as the last stable offset of ${c.partition}, ` +
+    `although all transactions below ${c.expected} have replicated markers`,
+});
+
+export const offsetsWithCommit = property({
+  name: 'offsets-commit-with-transaction',
+  headline: 'Offsets take effect without their transaction',
+  sentence: 'an offset took effect although its transaction was open or aborted',
+  risk: 'an offset that was sent in a transaction takes effect',
+  pledge: 'groups-stay',
+  follows: fromLostLog,
+  say: (c: { group: string; partition: string; offset: number; outcome: string }) =>
+    `offset ${c.offset} of ${c.partition} took effect for group ${c.group}, although its ` +
+    `transaction is ${c.outcome}`,
+});
+
+export const preparedCompletes = property({
+  name: 'prepared-transaction-completes',
+  headline: 'A decided transaction never completes',
+  sentence: 'after healing, a transaction stayed in PrepareCommit or PrepareAbort',
+  risk: 'a transactional id exists at the end of a trial',
+  pledge: 'committed-stays',
+  say: (c: { transactionalId: string; status: string; ms: number }) =>
+    `${c.transactionalId} is still in ${c.status} after ${c.ms} ms on a healthy cluster`,
+});
+
+export const producerProgresses = property({
+  name: 'transactional-producer-progresses',
+  headline: 'A transactional producer is stuck',
+  sentence: 'after healing, a producer could not initialize, or its commit or abort never returned',
+  risk: 'a producer uses transactions',
+  follows: ['prepared-transaction-completes'],
+  say: (c: { by: string; call: string; ms: number }) =>
+    `${c.by} still waits for ${c.call} after ${c.ms} ms on a healthy cluster`,
+});
+
+export const retriesErrors = property({
+  name: 'transaction-retries-errors',
+  headline: 'A transaction fails on a retriable error',
+  sentence: "a transaction failed on a coordinator's retriable error long before its deadline",
+  risk: 'a transaction fails with an error',
+  say: (c: { transaction: string; error: string; ms: number }) =>
+    `transaction ${c.transaction} failed with ${c.error} after only ${c.ms} ms`,
+});

@@ -2,7 +2,7 @@
  * Verifies that markers and stable offsets agree with the coordinator's log. It does not verify
  * what consumers read, which `transactions.ts` does.
  */
-import type { Offset } from '../../../base/ids.ts';
+import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
 import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
@@ -13,6 +13,8 @@ import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
 import { answersWhatIsKept } from '../groups/properties.ts';
 import { type Statement, statementEvidence } from '../requests.ts';
+import { DeletedTopics } from './deleted-topics.ts';
+import { markerTopicDeleted } from './excuses.ts';
 import { completeWhenMarked, stableOffsets } from './properties.ts';
 
 export const transactionStatements = (report: Report): Invariant[] => [
@@ -33,7 +35,8 @@ interface Marked {
 function markers(report: Report): Invariant {
   const partitions = new Map<string, Marked>();
   const prepared = new Map<string, SeenOf<'transaction'>>();
-  const deleted = new Set<string>();
+  const deleted = new DeletedTopics();
+  const openedUs = new Map<string, Micros>();
   const isMarked = (partition: string, producer: string): boolean => {
     const marked = partitions.get(partition);
     return (marked?.markers.get(producer) ?? Infinity) < (marked?.highWatermark ?? 0);
@@ -51,27 +54,26 @@ function markers(report: Report): Invariant {
         if (marked !== undefined)
           marked.highWatermark = Math.max(highWatermark, marked.highWatermark);
       },
-      'topic-committed'({ observation }) {
-        if (observation.deleted) deleted.add(observation.topic);
-      },
+      'topic-committed': (seen) => deleted.observe(seen),
       transaction(seen) {
-        const { status, transactionalId } = seen.observation;
+        const { node, status, transactionalId } = seen.observation;
+        if (status === 'Ongoing' && !openedUs.has(transactionalId))
+          openedUs.set(transactionalId, seen.atUs);
         const before = prepared.get(transactionalId);
         if (status.startsWith('Prepare')) prepared.set(transactionalId, seen);
         else prepared.delete(transactionalId);
         if (before === undefined || !status.startsWith('Complete')) return;
-        checkComplete(
-          before,
-          seen,
-          (one, producer) => deleted.has(topicOf(one)) || isMarked(one, producer),
-          report,
-        );
+        const sinceUs = openedUs.get(transactionalId) ?? 0;
+        if (seen.observation.leaderEpoch >= before.observation.leaderEpoch)
+          openedUs.delete(transactionalId);
+        const wasAbsent = (topic: string): boolean => deleted.wasAbsent(topic, node, sinceUs);
+        checkComplete(before, seen, isMarked, wasAbsent, report);
       },
     },
     statements: {
       WriteTxnMarkers(said) {
         for (const { partition, producer } of acknowledged(said)) {
-          atRisk(answersWhatIsKept);
+          atRisk(answersWhatIsKept, { partition });
           if (isMarked(partition, producer)) continue;
           const what = `the marker of producer ${producer} in ${partition}`;
           report(answersWhatIsKept, {
@@ -89,7 +91,8 @@ function markers(report: Report): Invariant {
 function checkComplete(
   prepared: SeenOf<'transaction'>,
   seen: SeenOf<'transaction'>,
-  isSettled: (partition: string, producer: string) => boolean,
+  isMarked: (partition: string, producer: string) => boolean,
+  wasAbsent: (topic: string) => boolean,
   report: Report,
 ): void {
   const { coordinator, leaderEpoch, partitions, producerEpoch, producerId, transactionalId } =
@@ -98,12 +101,13 @@ function checkComplete(
   if (seen.observation.leaderEpoch < leaderEpoch) return;
   const producer = `${producerId}/${producerEpoch}`;
   for (const partition of partitions) {
-    atRisk(completeWhenMarked);
-    if (isSettled(partition, producer)) continue;
+    atRisk(completeWhenMarked, { partition: coordinator });
+    if (isMarked(partition, producer)) continue;
     report(completeWhenMarked, {
       about: { transactionalId, partition, producer },
       atUs: seen.atUs,
       partition: coordinator,
+      excusedBy: wasAbsent(topicOf(partition)) ? markerTopicDeleted : null,
       evidence: [seenEvidence(prepared), seenEvidence(seen)],
     });
   }

@@ -1,89 +1,129 @@
 /**
  * Verifies that each record below a group's committed offset has exactly one committed result. It
- * does not verify effects outside Kafka.
+ * does not verify effects outside Kafka, or records from before a group's first position.
  */
-import type { Offset } from '../../../base/ids.ts';
+import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
-import type { Place } from '../../model/version-order.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Case, Checker, Report } from '../contract.ts';
-import { type Evidence, memberEvidence, placeEvidence, readEvidence } from '../evidence.ts';
-import { isUnclear } from '../groups/unclear.ts';
+import { memberEvidence, placeEvidence, readEvidence } from '../evidence.ts';
+import { resetByPolicy } from '../groups/excuses.ts';
+import { movedOffsetsOf } from '../groups/moved-offsets.ts';
+import { whyAmbiguous } from '../groups/unclear.ts';
 import { exactlyOnce } from './properties.ts';
+import { whyMissing } from './transactions.ts';
 
+/** An acknowledged commit that was higher than all before it. */
+interface Rise {
+  readonly offset: Offset;
+  readonly invokedUs: Micros;
+  readonly atUs: Micros;
+  readonly by: string;
+}
+
+/** What happened to one input partition in one group. */
 interface Line {
   readonly group: string;
   readonly partition: string;
-  /** Values of results that were read, by the offset of what they are of. */
+  /** The values of the results that were sent, by the offset of their input. */
   readonly results: Map<Offset, number[]>;
-  /** What is known to be committed. */
-  committed: { readonly offset: Offset; readonly atUs: number; readonly by: string } | null;
+  readonly rises: Rise[];
 }
 
 export const checkResults: Checker = (given, report) => {
   const { groups, transactions } = given.history;
   if (groups.results.length === 0) return;
-  if (transactions.all.some(({ outcome }) => outcome !== 'ok')) atRisk(exactlyOnce);
+  const hasFailed = transactions.all.some(({ outcome }) => outcome !== 'ok');
   for (const line of linesOf(given).values()) {
-    if (!isUnclear(given, line.partition)) checkLine(line, given, report);
+    const { group, partition } = line;
+    const starts = groups.starts.filter(
+      (one) => one.partition === partition && groups.stays[one.stay]!.group === group,
+    );
+    if (hasFailed || starts.length > 1) atRisk(exactlyOnce, { group, partition });
+    checkRepeated(line, given, report);
+    checkSkipped(line, given, report);
   }
 };
 
-function linesOf({ history, order }: Case): ReadonlyMap<string, Line> {
+function linesOf({ history }: Case): ReadonlyMap<string, Line> {
   const { commits, results, stays } = history.groups;
   const lines = new Map<string, Line>();
   for (const { offset, partition, stay, value } of results) {
     const { group } = stays[stay]!;
     const key = `${group}/${partition}`;
-    let line = lines.get(key);
-    if (line === undefined) {
-      line = { group, partition, results: new Map(), committed: null };
-      lines.set(key, line);
-    }
-    if (order.placeOf[value] === undefined) continue;
-    const known = line.results.get(offset);
-    if (known === undefined) line.results.set(offset, [value]);
-    else known.push(value);
+    const line: Line = lines.get(key) ?? { group, partition, results: new Map(), rises: [] };
+    lines.set(key, line);
+    line.results.set(offset, [...(line.results.get(offset) ?? []), value]);
   }
-  for (const { completedUs: atUs, offsets, outcome, stay } of commits) {
+  for (const { invokedUs, completedUs: atUs, offsets, outcome, stay } of commits) {
     if (outcome !== 'ok') continue;
     const { by, group } = stays[stay]!;
     for (const { offset, partition } of offsets) {
-      const line = lines.get(`${group}/${partition}`);
-      if (line === undefined || offset <= (line.committed?.offset ?? -1)) continue;
-      line.committed = { offset, atUs, by };
+      const rises = lines.get(`${group}/${partition}`)?.rises;
+      if (offset > (rises?.at(-1)?.offset ?? -1)) rises?.push({ offset, invokedUs, atUs, by });
     }
   }
   return lines;
 }
 
-function checkLine(line: Line, given: Case, report: Report): void {
-  const { order } = given;
-  const { committed, group, partition, results } = line;
-  const tell = (offset: Offset, count: number, evidence: [Evidence, ...Evidence[]]): void => {
-    const atUs = committed?.atUs ?? given.endUs;
-    const about = { group, partition, offset, results: count };
-    report(exactlyOnce, { about, atUs, partition, group, evidence });
-  };
+function checkRepeated({ group, partition, results }: Line, given: Case, report: Report): void {
+  const { history, order } = given;
   for (const [offset, values] of results) {
-    if (values.length < 2) continue;
-    const [first, ...others] = values.map((value) => ({
-      ...placeEvidence(value, order.placeOf[value] as Place),
+    const read = values.filter((value) => order.placeOf[value] !== undefined);
+    const evidenceOf = (value: number) => ({
+      ...placeEvidence(value, order.placeOf[value]!),
       resultOf: `offset ${offset} of ${partition}`,
-    }));
-    tell(offset, values.length, [first!, ...others]);
+    });
+    for (let repeat = 1; repeat < read.length; repeat++) {
+      const value = read[repeat]!;
+      const { outcome, completedUs } = history.sends[value]!;
+      const atUs = outcome === 'ok' ? completedUs : order.placeOf[value]!.atUs;
+      report(exactlyOnce, {
+        ...{ about: { group, partition, offset, results: read.length }, atUs, partition, group },
+        evidence: [evidenceOf(read[0]!), ...read.slice(1).map(evidenceOf)],
+        excusedBy:
+          whyAmbiguous(given, partition, atUs) ??
+          movedOffsetsOf(given).whyRepeated({ group, partition, offset }, atUs, repeat),
+      });
+    }
   }
-  const fromStart = given.guarantees.groups.get(group)?.reset === 'earliest';
-  const read = order.partitions.get(partition)?.byOffset;
-  if (committed === null || read === undefined || !fromStart) return;
-  for (let offset = given.deletedBelow(partition); offset < committed.offset; offset++) {
-    const seen = read.get(offset);
-    if (seen === undefined || results.has(offset) || given.isCompacted(partition, offset)) continue;
-    const { atUs, by } = committed;
-    const commit = { atUs, partition, offset: committed.offset };
-    tell(offset, 0, [
-      readEvidence(partition, offset, seen),
-      memberEvidence({ group, by }, 'committed', commit),
-    ]);
-    return;
+}
+
+function checkSkipped(line: Line, given: Case, report: Report): void {
+  const { group, partition, results, rises } = line;
+  const { order, guarantees } = given;
+  const inputs = order.partitions.get(partition)?.byOffset;
+  if (inputs === undefined) return;
+  let offset = guarantees.groups.get(group)?.reset === 'earliest' ? 0 : (rises[0]?.offset ?? 0);
+  for (const [index, { offset: committed, atUs, by }] of rises.entries()) {
+    for (; offset < committed; offset++) {
+      const input = inputs.get(offset);
+      const sent = results.get(offset) ?? [];
+      if (input === undefined || sent.some((value) => order.placeOf[value] !== undefined)) continue;
+      report(exactlyOnce, {
+        ...{ about: { group, partition, offset, results: 0 }, atUs, partition, group },
+        evidence: [
+          readEvidence(partition, offset, input),
+          memberEvidence({ group, by }, 'committed', { atUs, partition, offset: committed }),
+        ],
+        excusedBy:
+          whyAmbiguous(given, partition, atUs) ??
+          sent.map((value) => whyMissing(given, value)).find(Boolean) ??
+          movedOffsetsOf(given).whySkipped({ group, partition, offset }, atUs) ??
+          whyRestartedAtEnd(given, line, index),
+      });
+    }
   }
+}
+
+/** With `auto.offset.reset=latest`, a group skips to the end if its offset is removed. */
+function whyRestartedAtEnd(given: Case, line: Line, index: number): Excuse | null {
+  const { group, partition, rises } = line;
+  if (given.guarantees.groups.get(group)?.reset !== 'latest') return null;
+  const [fromUs, toUs] = [rises[index - 1]?.invokedUs ?? 0, rises[index]!.atUs];
+  const log = [...given.groups.all].find((one) => one.group === group);
+  const wasRemoved = [...(log?.changes(partition) ?? [])].some(
+    ([{ offset, atUs }]) => offset < 0 && atUs >= fromUs && atUs <= toUs,
+  );
+  return wasRemoved ? resetByPolicy : null;
 }

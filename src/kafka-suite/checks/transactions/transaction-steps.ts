@@ -25,7 +25,7 @@ export function transactionSteps(report: Report): Invariant {
         if (leaderEpoch < (before?.observation.leaderEpoch ?? -1)) return;
         newest.set(transactionalId, seen);
         if (before === undefined) return;
-        if (before.observation.leaderEpoch < leaderEpoch) atRisk(transactionGoesOn);
+        if (before.observation.leaderEpoch < leaderEpoch) atRisk(transactionGoesOn, { partition });
         if (follows(before.observation, seen.observation)) return;
         report(transactionGoesOn, {
           about: {

@@ -1,18 +1,22 @@
 /**
  * Verifies that consumers read no aborted or uncommitted value, that a transaction is atomic, and
  * that a later transaction does not precede an earlier one. It does not verify the order of
- * concurrent transactions, which Kafka may interleave, or records that were deleted.
+ * concurrent transactions, which Kafka may interleave.
  */
-import { atRisk } from '../../../base/mark.ts';
-import type { Send } from '../../history/history.ts';
+import { atRisk, type RiskPlace } from '../../../base/mark.ts';
+import { microsToMs } from '../../../base/time.ts';
+import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { Transaction } from '../../history/transactions.ts';
 import type { Place } from '../../model/version-order.ts';
 import type { Case, Checker, Report } from '../contract.ts';
+import { topicDeleted } from '../delivery/excuses.ts';
+import { whyUnread } from '../delivery/removals.ts';
 import { placeEvidence, sendEvidence } from '../evidence.ts';
 import {
   abortedRead,
   lastStableOffsetProgresses,
   precommittedRead,
+  retriesErrors,
   tornTransaction,
   writeCycle,
 } from './properties.ts';
@@ -20,21 +24,28 @@ import {
 export const checkTransactions: Checker = (given, report) => {
   const { all } = given.history.transactions;
   if (all.length === 0) return;
-  const isLeft = all.some(({ outcome }) => outcome === 'info' || outcome === 'pending');
-  if (isLeft) atRisk(lastStableOffsetProgresses);
+  const left = all.find(({ endingUs, outcome }) => outcome === 'info' || endingUs < 0);
+  if (left !== undefined) atRisk(lastStableOffsetProgresses, placeOf(left));
   for (const transaction of all) {
     checkReads(transaction, given, report);
     checkWhole(transaction, given, report);
+    checkRetries(transaction, given, report);
   }
   checkWrites(given, report);
 };
 
 const nameOf = ({ id, transactionalId }: Transaction): string => `${transactionalId}, ${id}`;
 
+/** The partition of its first acknowledged record. */
+function placeOf({ places }: Transaction): RiskPlace {
+  const [first] = places.values();
+  return first ? { partition: first.partition } : {};
+}
+
 function checkReads(transaction: Transaction, { history, order }: Case, report: Report): void {
   const { endingUs, outcome, values } = transaction;
-  if (outcome === 'fail' && values.length > 0) atRisk(abortedRead);
-  if (values.length > 0) atRisk(precommittedRead);
+  if (outcome === 'fail' && values.length > 0) atRisk(abortedRead, placeOf(transaction));
+  if (values.length > 0) atRisk(precommittedRead, placeOf(transaction));
   for (const value of values) {
     const place = order.placeOf[value];
     const isEarly = place !== undefined && (endingUs < 0 || place.atUs < endingUs);
@@ -49,37 +60,55 @@ function checkReads(transaction: Transaction, { history, order }: Case, report: 
   }
 }
 
-/** Nothing is owed of topics that are gone, and of what retention has taken. */
 function checkWhole(transaction: Transaction, given: Case, report: Report): void {
   const { history, order } = given;
   const { outcome, values } = transaction;
-  // Aborted ones are told as such, and committed ones by what was acknowledged.
+  // `aborted-read` covers a transaction that certainly failed.
   if (outcome === 'fail') return;
-  if (values.length > 1) atRisk(tornTransaction);
+  if (values.length > 1) atRisk(tornTransaction, placeOf(transaction));
   const read = values.find((value) => order.placeOf[value] !== undefined);
   if (read === undefined) return;
-  const missing = values.find((value) => order.placeOf[value] === undefined);
-  if (missing === undefined || mayBeGone(history.sends[missing]!, given)) return;
   const place = order.placeOf[read] as Place;
-  report(tornTransaction, {
-    about: { transaction: nameOf(transaction), read, missing },
-    atUs: place.atUs,
-    partition: place.partition,
-    evidence: [placeEvidence(read, place), sendEvidence(history.sends[missing]!)],
-  });
+  for (const missing of values.filter((value) => order.placeOf[value] === undefined)) {
+    const excusedBy = whyMissing(given, missing);
+    report(tornTransaction, {
+      about: { transaction: nameOf(transaction), read, missing },
+      ...{ atUs: place.atUs, partition: place.partition, excusedBy },
+      evidence: [placeEvidence(read, place), sendEvidence(history.sends[missing]!)],
+    });
+    if (excusedBy === null) return;
+  }
 }
 
-/** It was compacted, or its topic was deleted, or has lost its oldest records. */
-function mayBeGone({ offset, partition, topic }: Send, given: Case): boolean {
-  const { deletedBelow, guarantees, isCompacted, isDeleted } = given;
-  if (offset >= 0 && partition !== null)
-    return (
-      isDeleted(partition) || offset < deletedBelow(partition) || isCompacted(partition, offset)
-    );
-  // Nobody knows where one stands that was never acknowledged. Whichever topic of its name was
-  // deleted, the first was.
-  if (isDeleted(`${topic}-0`) || guarantees.topics.get(topic)?.isCompacted === true) return true;
-  return given.shortened.has(topic);
+/** Explains why nobody read a value that may be committed. One without an offset is not. */
+export function whyMissing(given: Case, value: number): Excuse | null {
+  const { sends, transactions } = given.history;
+  const { outcome, transaction, partition, offset } = sends[value]!;
+  if (outcome === 'fail') return null;
+  if (partition !== null && offset >= 0) return whyUnread(given, partition, offset);
+  const place = transactions.all[transaction ?? -1]?.places.get(value);
+  if (place === null) return topicDeleted;
+  return place === undefined ? null : whyUnread(given, place.partition, place.offset);
+}
+
+const retriable: readonly (string | null)[] = [
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'COORDINATOR_NOT_AVAILABLE',
+  'NOT_COORDINATOR',
+  'CONCURRENT_TRANSACTIONS',
+];
+
+function checkRetries(transaction: Transaction, { history }: Case, report: Report): void {
+  const { beganUs, endedUs: atUs, error, retriesForUs, values } = transaction;
+  if (retriesForUs === undefined || error === null || values.length === 0) return;
+  atRisk(retriesErrors);
+  // A fast clock and the last backoff can each take a part of the time.
+  if (!retriable.includes(error) || atUs - beganUs > retriesForUs / 3) return;
+  const ms = Math.round(microsToMs(atUs - beganUs));
+  report(retriesErrors, {
+    ...{ about: { transaction: nameOf(transaction), error, ms }, atUs, partition: null },
+    evidence: [sendEvidence(history.sends[values[0]!]!)],
+  });
 }
 
 /** Along each partition: nobody stands behind one that began after it had ended. */
@@ -97,7 +126,7 @@ function checkWrites({ history, order }: Case, report: Report): void {
       const { value } = byOffset.get(offset)!;
       const transaction = all[history.sends[value]?.transaction ?? -1];
       if (transaction === undefined) continue;
-      if (earliest !== null) atRisk(writeCycle);
+      if (earliest !== null) atRisk(writeCycle, { partition });
       if (earliest !== null && earliest.endedUs < transaction.beganUs) {
         const about = { partition, first: earliest.value, second: value };
         report(writeCycle, {

@@ -1,0 +1,95 @@
+/**
+ * Verifies that a coordinator aborts a timed-out transaction, and removes an expired id, within
+ * one cleanup interval. It does not verify that while the coordinator has a fault or too few
+ * in-sync replicas: the interval starts again afterwards.
+ */
+import type { Micros, NodeId } from '../../../../base/ids.ts';
+import { atRisk } from '../../../../base/mark.ts';
+import { microsToMs, msToMicros } from '../../../../base/time.ts';
+import type { CheckContext } from '../../definition.ts';
+import { seenEvidence } from '../../evidence.ts';
+import { expiresOnTime, timesOutOnTime } from '../properties.ts';
+import type { Leadership, Leaderships } from './leaderships.ts';
+import { isPrepared, type State } from './state.ts';
+
+/** The least time between two samples of a node, and the time that it has to run a due timer. */
+const stepUs = msToMicros(50);
+
+interface Overdue {
+  readonly state: State;
+  sinceUs: Micros;
+  /** Whether the previous sample was past the deadline already. */
+  isLate: boolean;
+}
+
+export class Deadlines {
+  readonly #context: CheckContext;
+  readonly #leaderships: Leaderships;
+  readonly #overdue = new WeakMap<Leadership, Map<string, Overdue>>();
+  readonly #suspended = new WeakSet<Leadership>();
+  readonly #sampledUs = new Map<NodeId, Micros>();
+
+  constructor(context: CheckContext, leaderships: Leaderships) {
+    this.#context = context;
+    this.#leaderships = leaderships;
+  }
+
+  /** A log directory of the node has failed, so its current leaderships may be unable to write. */
+  suspend(node: NodeId): void {
+    for (const leadership of this.#leaderships.of(node).values()) this.#suspended.add(leadership);
+  }
+
+  /** Call it when the node shows that its broker is running. */
+  sample(node: NodeId, atUs: Micros): void {
+    if (atUs - (this.#sampledUs.get(node) ?? 0) < stepUs) return;
+    this.#sampledUs.set(node, atUs);
+    for (const leadership of this.#leaderships.of(node).values()) {
+      if (leadership.states.size === 0 || this.#suspended.has(leadership)) continue;
+      const overdue = this.#overdue.get(leadership) ?? new Map<string, Overdue>();
+      this.#overdue.set(leadership, overdue);
+      for (const [id, state] of leadership.states) {
+        const known = overdue.get(id);
+        if (this.#overdueMs(node, state) <= 0) overdue.delete(id);
+        else if (known?.state === state) this.#check(leadership, known, atUs);
+        else overdue.set(id, { state, sinceUs: atUs, isLate: false });
+      }
+    }
+  }
+
+  /** By the node's own wall clock. */
+  #overdueMs(node: NodeId, state: State): number {
+    if (state.status === 'Dead' || isPrepared(state)) return 0;
+    const { nodes } = this.#context;
+    const dueMs =
+      state.status === 'Ongoing'
+        ? state.startedMs.max + state.timeoutMs.max
+        : state.updatedMs.max + nodes.settings(node).transactionalIdExpirationMs;
+    return nodes.wallMs(node).min - dueMs;
+  }
+
+  #check(leadership: Leadership, overdue: Overdue, atUs: Micros): void {
+    const { nodes, report } = this.#context;
+    const { node, partition, isrSinceUs, isrSize, unapplied } = leadership;
+    const { state, sinceUs } = overdue;
+    const settings = nodes.settings(node);
+    const isOpen = state.status === 'Ongoing';
+    const intervalMs = isOpen
+      ? settings.transactionAbortTimedOutTransactionCleanupIntervalMs
+      : settings.transactionRemoveExpiredTransactionCleanupIntervalMs;
+    const wasLate = overdue.isLate;
+    overdue.isLate = atUs - Math.max(sinceUs, isrSinceUs) > msToMicros(intervalMs) + stepUs;
+    // An append that is not applied yet may be the one that is due.
+    if (!wasLate || !overdue.isLate || unapplied > 0) return;
+    overdue.sinceUs = atUs;
+    const topic = this.#context.logs.find(partition)?.replicas.get(node)?.settings;
+    if (isrSize < (topic?.minInsyncReplicas ?? 1) || nodes.wasStruck(node, sinceUs, atUs)) return;
+    const property = isOpen ? timesOutOnTime : expiresOnTime;
+    const { transactionalId } = state.seen.observation;
+    const ms = Math.round(Math.max(this.#overdueMs(node, state), microsToMs(atUs - sinceUs)));
+    atRisk(property, { partition });
+    report(property, {
+      ...{ about: { transactionalId, is: 'late', ms }, atUs, partition },
+      evidence: [seenEvidence(state.seen)],
+    });
+  }
+}

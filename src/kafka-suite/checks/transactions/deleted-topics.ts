@@ -1,0 +1,28 @@
+/** Whether a coordinator could take a topic for deleted during a transaction. */
+import type { Micros, NodeId } from '../../../base/ids.ts';
+import type { SeenOf } from '../../model/seen.ts';
+
+type Change = SeenOf<'topic-committed'>;
+
+export class DeletedTopics {
+  readonly #everDeleted = new Set<string>();
+  /** By topic, the creation or deletion with the highest metadata offset. */
+  readonly #newest = new Map<string, Change>();
+  /** By node and topic, the last one that the node applied. */
+  readonly #applied = new Map<string, Change>();
+
+  observe(change: Change): void {
+    const { topic, node, offset, deleted } = change.observation;
+    if (deleted) this.#everDeleted.add(topic);
+    if (offset > (this.#newest.get(topic)?.observation.offset ?? -1))
+      this.#newest.set(topic, change);
+    this.#applied.set(`${node} ${topic}`, change);
+  }
+
+  wasAbsent(topic: string, node: NodeId, sinceUs: Micros): boolean {
+    if (!this.#everDeleted.has(topic)) return false;
+    return [this.#newest.get(topic), this.#applied.get(`${node} ${topic}`)].some(
+      (last) => last === undefined || last.observation.deleted || last.atUs >= sinceUs,
+    );
+  }
+}
