@@ -11,7 +11,10 @@ export default scenario({
   workload: {
     recordsPerSecond: 60,
     transactions: {
- records: 4, timeoutMs: 5_000, disruptions: { everyMs: 6_000, kinds: ['stall', 'zombie', 'empty'] } },
+      records: 4,
+      timeoutMs: 5_000,
+      disruptions: { everyMs: 6_000, kinds: ['stall', 'zombie', 'empty'] },
+    },
     requestTimeoutMs: 5_000,
     deliveryTimeoutMs: 20_000,
   },

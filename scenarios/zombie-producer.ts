@@ -16,7 +16,12 @@ export default scenario({
   workload: {
     consumers: 1,
     recordsPerSecond: 60,
-    transactions: { records: 8, abortPerMille: 0, timeoutMs: 1_000, disruptions: { everyMs: 4_000, kinds: ['stall', 'zombie', 'abandon'] } },
+    transactions: {
+      records: 8,
+      abortPerMille: 0,
+      timeoutMs: 1_000,
+      disruptions: { everyMs: 4_000, kinds: ['stall', 'zombie', 'abandon'] },
+    },
     requestTimeoutMs: 3_000,
     deliveryTimeoutMs: 15_000,
   },

@@ -4,6 +4,7 @@
  */
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { finishedReader } from '../checks/services/excuses.ts';
 import { behindOf, isFinished, reportStuck, type Targets } from '../checks/services/progress.ts';
 import { nameOfReader, type Reader } from '../checks/services/readers.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
@@ -74,7 +75,7 @@ export class CatchUp {
     if (behind.length === 0) return false;
     if (isFinished(context, reader, this.#targets)) {
       const message = `${name} read ${behind[0]!.record.write.topic} to its end once, and then stopped`;
-      context.findings.warnings.add('finished-reader', reader.service, message);
+      context.findings.warnings.add(finishedReader, reader.service, message);
     } else if (this.#hasTime(reader.service)) {
       return true;
     } else {

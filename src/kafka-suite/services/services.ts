@@ -8,7 +8,7 @@ import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { checkCommits } from '../checks/services/commits.ts';
 import { checkLag } from '../checks/services/lag.ts';
-import { behindOf, type Targets } from '../checks/services/progress.ts';
+import { behindOf, noteReplacedGroups, type Targets } from '../checks/services/progress.ts';
 import {
   serviceEndsTransactions,
   serviceRuns,
@@ -68,7 +68,7 @@ export class Services {
   }
 
   get readers(): Reader[] {
-    return readersOf(this.context, this.completed);
+    return readersOf(this.context, this.completed).filter(({ isReplaced }) => !isReplaced);
   }
 
   /**
@@ -174,6 +174,7 @@ export class Services {
       (['unread', 'unprocessed'].includes(cause) && this.stuck.has(service)) ||
       (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
     checkCommits(context);
+    noteReplacedGroups(context, readersOf(context, this.completed), logs);
     for (const flow of this.flows) flow.conclude(logs, isBlocked);
     const services = new Map(
       [...instances].flatMap(([name, all]) => all.map((one) => [one, name])),

@@ -4,6 +4,8 @@
  * happened explains it. `warning`: worth a look.
  */
 
+import type { Excuse } from '../../harness/check/excuse.ts';
+
 export interface Warning {
   readonly rule: string;
   readonly kind: 'allowed' | 'excused' | 'warning';
@@ -22,11 +24,6 @@ const kinds = {
   'lost-at-most-once': 'allowed',
   'duplicate-at-least-once': 'allowed',
   'dead-lettered': 'allowed',
-  'exit-during-fault': 'excused',
-  'killed-during-fault': 'excused',
-  'transaction-interrupted': 'excused',
-  'finished-reader': 'excused',
-  'input-after-cutoff': 'excused',
   'unexplained-exit': 'warning',
   'error-at-shutdown': 'warning',
   'uncommitted-offsets': 'warning',
@@ -41,11 +38,12 @@ export class Warnings {
   readonly #cases = new Map<string, Warning>();
 
   /** Cases with the same rule, subject and `detail` are counted together. */
-  add(rule: WarningRule, subject: string, message: string, count = 1, detail = ''): void {
+  add(why: WarningRule | Excuse, subject: string, message: string, count = 1, detail = ''): void {
+    const rule = typeof why === 'string' ? why : why.name;
     const key = JSON.stringify([rule, subject, detail]);
     const first = this.#cases.get(key) ?? {
       rule,
-      kind: kinds[rule],
+      kind: typeof why === 'string' ? kinds[why] : 'excused',
       subject,
       detail,
       count: 0,

@@ -41,7 +41,10 @@ export class TransactionRecord {
       topicId === zeroUuid
         ? incarnations.onlyOf(topic, receipt.partition)
         : incarnations.nameOf(topic, receipt.partition, topicId);
-    this.transaction.places.set(written.send.value, partition === null ? null : { partition, offset });
+    this.transaction.places.set(
+      written.send.value,
+      partition === null ? null : { partition, offset },
+    );
   }
 
   /** Its end is asked for. */

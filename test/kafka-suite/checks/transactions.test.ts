@@ -85,6 +85,7 @@ describe('readers of committed records', () => {
     const from = { producer: 0, incarnation: 0, key: null, acks: 'all', invokedUs: 1 } as const;
     for (const topic of ['orders', 'deleted'])
       ledger.history.invokeSend({ ...from, topic }, transaction);
+    transaction.places.set(1, { partition: 'deleted-0', offset: 0 });
     ledger.end(transaction, 'info');
     ledger.read([[0, 0]]);
     const judgedWhere = (deleted: boolean, start = 0) => {
@@ -119,7 +120,8 @@ describe('readers of committed records', () => {
 });
 
 describe('a group that writes results', () => {
-  const results = (counts: readonly number[], committed: number): string[] => {
+  /** `lost`: a result of this input is acknowledged and never read. `deletedBelow` is of the results. */
+  const results = (counts: readonly number[], committed: number, { lost = -1, deletedBelow = 0 } = {}): string[] => {
     const scene = new Scene();
     for (const offset of counts.keys()) scene.acked(offset);
     scene.read(counts.map((_, offset) => [offset, offset] as [number, number]));
@@ -144,6 +146,11 @@ describe('a group that writes results', () => {
         at += 1;
       }
     }
+    if (lost >= 0) {
+      const send = scene.send();
+      scene.history.acknowledge(send, 1, 'results-0', 0);
+      groups.results.push({ stay: stay.id, value: send.value, partition, offset: lost });
+    }
     const offsets = [{ partition, offset: committed }];
     const signature = { memberId: 'm', epoch: 1 };
     const commit = groups.invokeCommit({ stay: stay.id, invokedUs: 1, signature, offsets }, true);
@@ -151,11 +158,24 @@ describe('a group that writes results', () => {
     const kept = { offsetsMove: false, offsetsExpire: false } as const;
     const g = { commits: 'with-results', reset: 'earliest', ...kept } as const;
     const promised = guarantees({ groups: new Map([['g', g]]) });
-    return propertiesOf(judgeClients(scene, promised)).filter((name) => name === 'exactly-once');
+    const judge = new Judge([1], promised);
+    for (let offset = 0; offset < at; offset++) judge.observe(appended(1, offset, 0), 0);
+    const log = { node: 1, partition: 'results-0', topicId: 'results' };
+    judge.observe({ ...appended(1, 0, 0), ...log } as Observation, 0);
+    judge.observe({ kind: 'log-start-moved', ...log, start: deletedBelow, nowMs: 0 }, 0);
+    const violations = judge.conclude(scene.history, () => true, 1_000_000);
+    const found = violations.flatMap(({ property, brokeWith }) => [property, ...brokeWith]);
+    return [...new Set(found)].filter((name) => name === 'exactly-once');
   };
 
   it('has one result for each record that it has committed', () => {
     expect(results([1, 1, 0], 2)).toEqual([]);
+  });
+
+  it('is excused only for a result that retention has removed', () => {
+    expect(results([1, 0], 2, { lost: 1, deletedBelow: 1 })).toEqual([]);
+    expect(results([1, 0], 2, { lost: 1 })).toEqual(['exactly-once']);
+    expect(results([1, 0, 0], 3, { lost: 1, deletedBelow: 1 })).toEqual(['exactly-once']);
   });
 
   it('exactly-once: a record has two results, or none though it is committed', () => {

@@ -67,7 +67,22 @@ describe('service-makes-progress', () => {
   it('does not wait for the random group of an earlier process', async () => {
     let starts = 0;
     const random = (host, told) => billing(undefined, { groupId: `g${starts++}` })(host, told);
-    expect(await run(random, crashAfter('commit'))).toMatchObject(passes);
+    expect(await run(random, crashAfter('commit'))).toMatchObject({
+      ...passes,
+      warned: ['group-replaced'],
+    });
+  });
+
+  it('waits for an earlier group if the new one reads another topic', async () => {
+    let starts = 0;
+    const moving = (host, told) => {
+      const later = program((api) => api.consume({ topic: 'payments', groupId: 'g1' }, () => {}));
+      return (starts++ === 0 ? billing(undefined, { groupId: 'g0' }) : later)(host, told);
+    };
+    expect(await run(moving, crashAfter('commit'))).toMatchObject({
+      verdict: 'fail',
+      about: { reader: 'group g0' },
+    });
   });
 
   it('also holds a consumer without a group to the end', async () => {

@@ -102,6 +102,15 @@ describe('service-commits-delivered', () => {
     });
   });
 
+  it('fails the same change by a service that reads the partition', async () => {
+    const meddling = billing(async ({ n, partition }, { client }) => {
+      const offsets = [{ topic: 'orders', partition, offset: 5_000 }];
+      if (n === 3) await client.groupAdmin().alterConsumerGroupOffsets('other', offsets);
+      return false;
+    });
+    expect((await run(meddling)).found).toEqual(['service-commits-delivered beyond-delivered']);
+  });
+
   it('lets a tool that reads nothing set the offsets of a group', async () => {
     const tool = program(async ({ client, told }) => {
       await client
@@ -110,7 +119,7 @@ describe('service-commits-delivered', () => {
       told.report('done');
     });
     const outcome = await run(billing(), { machines: { tool: { program: tool } }, expect: paid() });
-    expect(outcome).toMatchObject(passes);
+    expect(outcome).toMatchObject({ ...passes, warned: ['offset-set-by-tool'] });
     expect(outcome.history.observed.of('commit').some(({ group }) => group === 'other')).toBe(true);
   });
 });

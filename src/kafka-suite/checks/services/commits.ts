@@ -1,8 +1,6 @@
 /**
  * Verifies that a service commits no offset beyond the records that it was delivered, or beyond an
  * offset that a broker told it to start from. It does not verify that the records were handled.
- *
- * A service that never fetches a partition is an admin tool there, and may set any offset.
  */
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
@@ -10,6 +8,7 @@ import type { CommitEvent, DeliveryEvent } from '../../history/observed.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import { isStored } from '../../services/story/record-trail.ts';
 import { Story } from '../../services/story/story.ts';
+import { offsetSetByTool } from './excuses.ts';
 import { serviceCommitsDelivered } from './properties.ts';
 
 export function checkCommits(context: ServiceContext): void {
@@ -41,10 +40,15 @@ export function checkCommits(context: ServiceContext): void {
       lastDeliveries.set(key, event);
       continue;
     }
-    if (!isStored(event) || !fetched.has(key) || reported.has(service)) continue;
-    atRisk(serviceCommitsDelivered);
+    if (!isStored(event) || reported.has(service)) continue;
+    if (fetched.has(key)) atRisk(serviceCommitsDelivered);
     const end = limits.get(key) ?? 0;
     if (event.offset <= end) continue;
+    if (!fetched.has(key)) {
+      const message = `${event.machine} set offset ${event.offset} of ${event.partition}, which it does not read`;
+      context.findings.warnings.add(offsetSetByTool, service, message);
+      continue;
+    }
     reported.add(service);
     report(context, { service, end, commit: event, delivery: lastDeliveries.get(key) });
   }

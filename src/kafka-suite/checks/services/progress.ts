@@ -2,9 +2,6 @@
  * Verifies that every reader reaches the end of its partitions once faults and load have ended. It
  * does not verify that a record was handled, least of all for a client that fetches ahead and
  * never commits: a `flow` does that.
- *
- * Excuse `finished-reader`: a consumer that read what a topic held when it joined, stopped within
- * 30 s of that, and whose process went on with other work. Services load their state that way.
  */
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
@@ -14,6 +11,7 @@ import type { ServiceProcess } from '../../services/observe/processes.ts';
 import type { LoggedRecord, PartitionLog } from '../../services/observe/topic-logs.ts';
 import { RecordTrail } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
+import { groupReplaced } from './excuses.ts';
 import { serviceMakesProgress } from './properties.ts';
 import { lastReadUs, nameOfReader, ownerOf, positionOf, type Reader } from './readers.ts';
 
@@ -45,6 +43,19 @@ export function behindOf(context: ServiceContext, reader: Reader, targets: Targe
   });
 }
 
+/** Counts the groups that stayed behind because a new group took their place. */
+export function noteReplacedGroups(
+  context: ServiceContext,
+  readers: readonly Reader[],
+  targets: Targets,
+): void {
+  for (const reader of readers) {
+    if (!reader.isReplaced || behindOf(context, reader, targets).length === 0) continue;
+    const message = `${nameOfReader(reader)} stopped reading when a later process joined a new group`;
+    context.findings.warnings.add(groupReplaced, reader.service, message);
+  }
+}
+
 export function isFinished(context: ServiceContext, reader: Reader, targets: Targets): boolean {
   const { group, partitions, processes } = reader;
   const running = processes.filter(({ end }) => end === null);
@@ -55,11 +66,15 @@ export function isFinished(context: ServiceContext, reader: Reader, targets: Tar
     const wentOn =
       one.workedUs > stoppedUs + silentUs ||
       others.some((partition) => one.positionOf(partition)!.atUs > stoppedUs);
-    // A fault can keep its LeaveGroup request from arriving.
+    // A fault on its own machine or in the cluster can keep its LeaveGroup request from arriving.
+    const isOnPath = (machine: string): boolean =>
+      machine === one.machine || context.observer.processes.on(machine).length === 0;
     const hasLeft =
       group === null ||
       one.groups.get(group)!.leftUs !== null ||
-      context.disturbances(stoppedUs - silentUs, stoppedUs + silentUs).length > 0;
+      context
+        .disturbances(stoppedUs - silentUs, stoppedUs + silentUs)
+        .some(({ machines }) => machines.some(isOnPath));
     const isSilent = stoppedUs >= 0 && context.now() - stoppedUs > silentUs;
     if (!isSilent || !wentOn || !hasLeft) return false;
     const deliveries = context.history.observed

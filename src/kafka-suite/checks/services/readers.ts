@@ -18,6 +18,8 @@ export interface Reader {
   /** Every process that has been part of it, oldest first. */
   readonly processes: readonly ServiceProcess[];
   readonly partitions: readonly string[];
+  /** A later process of its machine reads the same topics in a new group. */
+  readonly isReplaced?: boolean;
 }
 
 export const nameOfReader = ({ group, processes }: Reader): string =>
@@ -37,15 +39,14 @@ export function readersOf(context: ServiceContext, completed: ReadonlySet<string
     const before = alone.get(one.machine)?.processes ?? [];
     alone.set(one.machine, { processes: [...before, one], partitions: new Set(own) });
   }
-  const groups = [...members]
-    .filter(([group, all]) => !isReplaced(group, all, members))
-    .map(([group, all]): Reader => {
-      const running = all.filter(({ end }) => end === null);
-      const current = running.length > 0 ? running : all.slice(-1);
-      const names = new Set(current.flatMap((one) => [...one.groups.get(group)!.topics]));
-      const partitions = [...names].flatMap((topic) => topics.partitionsOf(topic));
-      return { service: all.at(-1)!.service, group, processes: all, partitions };
-    });
+  const groups = [...members].map(([group, all]): Reader => {
+    const running = all.filter(({ end }) => end === null);
+    const current = running.length > 0 ? running : all.slice(-1);
+    const names = new Set(current.flatMap((one) => [...one.groups.get(group)!.topics]));
+    const partitions = [...names].flatMap((topic) => topics.partitionsOf(topic));
+    const reader = { service: all.at(-1)!.service, group, processes: all, partitions };
+    return { ...reader, isReplaced: isReplaced(group, all, members) };
+  });
   const others = [...alone.values()].map(({ processes: all, partitions }): Reader => {
     return { service: all[0]!.service, group: null, processes: all, partitions: [...partitions] };
   });

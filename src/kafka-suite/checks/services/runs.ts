@@ -1,9 +1,6 @@
 /**
  * Verifies that a service runs: it does not keep exiting without a cause, and it does something.
  * It does not verify what the service does.
- *
- * Excuse `exit-during-fault`: an exit with an error is explained by a fault on a broker or a
- * service if the process had started by 15 s after that fault's end, and exits within 90 s of it.
  */
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
@@ -12,6 +9,7 @@ import type { Disturbance, ServiceContext } from '../../services/context.ts';
 import type { ServiceProcess } from '../../services/observe/processes.ts';
 import { RecordTrail } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
+import { exitDuringFault } from './excuses.ts';
 import { serviceRuns } from './properties.ts';
 
 /** Leaders are elected, and coordinators load, within this time after a fault. */
@@ -52,7 +50,7 @@ export class RunsCheck {
     const fault = explainingFault(this.#context, exited);
     if (fault !== undefined) {
       const cause = `${fault.kind} of ${fault.machines.join(', ')}`;
-      warnings.add('exit-during-fault', service, `${machine} exited after ${cause}: ${error}`);
+      warnings.add(exitDuringFault, service, `${machine} exited after ${cause}: ${error}`);
       return false;
     }
     this.#unexplained.push(exited);

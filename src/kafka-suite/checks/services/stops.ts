@@ -1,14 +1,12 @@
 /**
  * Verifies that a process exits within its grace period after SIGTERM. It does not verify the exit
  * code, or what the process finishes before it exits.
- *
- * Excuse `killed-during-fault`: during chaos, another fault was in effect in the grace period or in
- * the minute before it. The final SIGTERM, on a healthy cluster, has no excuse.
  */
 import { secondsToMicros } from '../../../base/time.ts';
 import type { Disturbance, ServiceContext } from '../../services/context.ts';
 import type { ServiceProcess } from '../../services/observe/processes.ts';
 import { Story } from '../../services/story/story.ts';
+import { killedDuringFault } from './excuses.ts';
 import { serviceStops } from './properties.ts';
 
 /** A client may still wait for a request that a fault of this age left without a response. */
@@ -33,7 +31,7 @@ export function reportNotStopped(
   if (other !== undefined) {
     const cause = `${other.kind} of ${other.machines.join(', ')}`;
     const message = `${machine} did not exit after SIGTERM, during or after ${cause}`;
-    context.findings.warnings.add('killed-during-fault', service, message);
+    context.findings.warnings.add(killedDuringFault, service, message);
     return;
   }
   const story = new Story(context);

@@ -1,9 +1,6 @@
 /**
  * Verifies that a service ends the transactions that it begins. It does not verify what a
  * transaction contains.
- *
- * Excuse `transaction-interrupted`: the process was killed, stopped or made to exit by a fault, or
- * the transaction timed out while a fault was in effect.
  */
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
@@ -11,6 +8,7 @@ import type { ServiceContext } from '../../services/context.ts';
 import type { ObservedTransaction } from '../../services/observe/transactions.ts';
 import { isSameProcess } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
+import { transactionInterrupted } from './excuses.ts';
 import { serviceEndsTransactions } from './properties.ts';
 import { explainingFault } from './runs.ts';
 
@@ -38,7 +36,7 @@ export function checkUnended(context: ServiceContext, transaction: ObservedTrans
     const message =
       `${machine} was interrupted in transaction ${transactionalId}, which blocks read_committed ` +
       `consumers for up to transaction.timeout.ms (${timeoutMs})`;
-    context.findings.warnings.add('transaction-interrupted', service, message);
+    context.findings.warnings.add(transactionInterrupted, service, message);
     return false;
   }
   const story = new Story(context);

@@ -2,11 +2,9 @@
  * Verifies one flow: each input has the outputs that `delivery` requires, in the declared order,
  * and no output lacks an input. Only committed records count. It does not verify what an output
  * says beyond its id.
- *
- * Excuse `input-after-cutoff`: an input that was written after the services were last given time to
- * catch up. Only a producer that never stops writes such inputs.
  */
 import { atRisk } from '../../../base/mark.ts';
+import { inputAfterCutoff } from '../../checks/services/excuses.ts';
 import type { Targets } from '../../checks/services/progress.ts';
 import {
   flowAtLeastOnce,
@@ -119,7 +117,7 @@ export class FlowCheck {
     const late = missingIds(this.#flow, inputs, outputs, dead).length - missing.length;
     if (late > 0) {
       const message = `inputs written while the services were stopping did not reach ${to}`;
-      findings.warnings.add('input-after-cutoff', name, message, late);
+      findings.warnings.add(inputAfterCutoff, name, message, late);
     }
     if (this.#flow.delivery !== 'at-most-once' && this.#required.length > 0)
       atRisk(flowAtLeastOnce);

@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { scenario } from '../../../../src/index.ts';
+import { transactionRules } from '../../../../src/kafka/client/transact/transaction-rules.ts';
+import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { kafkaTransactionRules } from '../../../../src/kafka/transaction/rules.ts';
+import type { KafkaOptions } from '../../../../src/kafka-suite/run/experiment.ts';
+import { runTrial } from '../../../../src/kafka-suite/run/trial.ts';
+
+type Kind = 'stall' | 'zombie' | 'abandon' | 'empty';
+
+async function run(kind: Kind | null, options: KafkaOptions = {}, protocol: 1 | 2 = 2) {
+  const disruptions = kind === null ? {} : { disruptions: { everyMs: 500, kinds: [kind] } };
+  const transactions = { records: 3, abortPerMille: 0, timeoutMs: 500, protocol, ...disruptions };
+  const settings = {
+    transactionStateLogNumPartitions: 1,
+    transactionAbortTimedOutTransactionCleanupIntervalMs: 100,
+  };
+  const given = scenario({
+    name: 'transactions',
+    cluster: { settings },
+    topics: [{ name: 'orders', partitions: 1 }],
+    workload: { producers: 1, consumers: 1, recordsPerSecond: 20, transactions },
+    phases: { chaosMs: 8_000, calmMs: 1_000 },
+  });
+  const { result, history } = await runTrial(given, '1', options);
+  const found = result.violations.flatMap(({ property, brokeWith }) => [property, ...brokeWith]);
+  return { found, exercised: result.exercised!, all: history.transactions.all };
+}
+
+describe('the disruptions of a transactional producer', () => {
+  it('stall: some transactions commit late, and others time out', async () => {
+    const { found, all, exercised } = await run('stall');
+    const stalled = all.filter(({ beganUs, endingUs }) => endingUs - beganUs > 250_000);
+    expect(found).toEqual([]);
+    expect(new Set(stalled.map(({ outcome }) => outcome))).toEqual(new Set(['ok', 'fail']));
+    expect(exercised['transaction-times-out-on-time']!.times).toBeGreaterThan(0);
+  });
+
+  it.each([1, 2] as const)('zombie: the old producer is fenced in protocol %i', async (protocol) => {
+    const { found, all } = await run('zombie', {}, protocol);
+    expect(found).toEqual([]);
+    expect(all.filter(({ error }) => /FENCED|EPOCH/.test(error ?? '')).length).toBeGreaterThan(3);
+  });
+
+  it('abandon: only the timeout ends the transaction', async () => {
+    const { found, all, exercised } = await run('abandon');
+    expect(found).toEqual([]);
+    expect(all.at(-1)!.transactionalId).toMatch(/^p1\.\d+$/);
+    expect(exercised['transaction-times-out-on-time']!.times).toBeGreaterThan(3);
+  });
+
+  it('empty: a transaction without records commits', async () => {
+    const { found, all } = await run('empty');
+    expect(found).toEqual([]);
+    expect(all.some(({ values, outcome }) => values.length === 0 && outcome === 'ok')).toBe(true);
+  });
+});
+
+it('fails a coordinator that never completes, and the producer that waits for it', async () => {
+  // It writes each marker once, and never hears that it is written.
+  const transaction = { ...kafkaTransactionRules, settlesMarker: () => false };
+  const { found } = await run(null, { rules: { transaction } });
+  expect(found).toContain('prepared-transaction-completes');
+  expect(found).toContain('transactional-producer-progresses');
+});
+
+it('fails a producer that does not retry CONCURRENT_TRANSACTIONS', async () => {
+  const judgeTransactionError = (code: number) =>
+    code === errorCode.concurrentTransactions
+      ? 'abortable'
+      : transactionRules.judgeTransactionError(code);
+  const { found } = await run(null, { clientRules: { judgeTransactionError } }, 1);
+  expect(found).toContain('transaction-retries-errors');
+});
