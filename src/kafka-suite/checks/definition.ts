@@ -3,8 +3,8 @@
 import type { Micros, NodeId, Offset, WallMs } from '../../base/ids.ts';
 import type { EventHandlers, Subscriber } from '../../harness/check/channel.ts';
 import type { Check } from '../../harness/check/check.ts';
-import type { KafkaPoint } from '../../kafka/points.ts';
 import type { NodeSettings } from '../../kafka/config.ts';
+import type { KafkaPoint } from '../../kafka/points.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import type { ClusterModel } from '../model/cluster-model.ts';
 import type { KafkaEvents } from '../model/events.ts';

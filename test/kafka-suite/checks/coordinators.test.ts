@@ -166,7 +166,9 @@ describe('the steps of a transactional id', () => {
     { kind: 'marker-appended', ...marker },
     leaderMark(1, 0, 1, [1]),
   ];
-  const broken = (...all: Observation[]) => propertiesOf(judgeCluster(all));
+  // These scenes have no requests.
+  const broken = (...all: Observation[]) =>
+    propertiesOf(judgeCluster(all)).filter((name) => name !== 'transaction-change-has-cause');
   const [open, prepared] = [state('Ongoing'), state('PrepareCommit')];
 
   it('follow each other, and the last one the markers', () => {

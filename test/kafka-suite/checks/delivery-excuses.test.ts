@@ -21,7 +21,8 @@ function judged(scene: Scene, event?: Observation, atUs = earlyUs) {
   for (const offset of [0, 1, 2]) judge.observe(appended(1, offset, 0), 0);
   if (event !== undefined) judge.observe(event, atUs);
   const found = propertiesOf(judge.conclude(scene.history, () => true, 1_000_000));
-  return { found, rules: judge.rules };
+  // No settings of this scene allow a deletion.
+  return { found: found.filter((name) => name !== 'retention-safe'), rules: judge.rules };
 }
 
 /** Values 0 to 2 are acknowledged at those offsets. Each further consumer polls these offsets. */
@@ -36,7 +37,10 @@ function polling(...consumers: number[][]): Scene {
 describe('the excuse record-removed', () => {
   it('covers a skipped record only if it was deleted before the poll', () => {
     const scene = polling([0, 1, 2], [0, 2]);
-    expect(judged(scene, startsAt(2))).toEqual({ found: [], rules: expect.arrayContaining(['record-removed']) });
+    expect(judged(scene, startsAt(2))).toEqual({
+      found: [],
+      rules: expect.arrayContaining(['record-removed']),
+    });
     expect(judged(scene, startsAt(2), lateUs).found).toEqual(['poll-skip']);
   });
 

@@ -121,7 +121,11 @@ describe('readers of committed records', () => {
 
 describe('a group that writes results', () => {
   /** `lost`: a result of this input is acknowledged and never read. `deletedBelow` is of the results. */
-  const results = (counts: readonly number[], committed: number, { lost = -1, deletedBelow = 0 } = {}): string[] => {
+  const results = (
+    counts: readonly number[],
+    committed: number,
+    { lost = -1, deletedBelow = 0 } = {},
+  ): string[] => {
     const scene = new Scene();
     for (const offset of counts.keys()) scene.acked(offset);
     scene.read(counts.map((_, offset) => [offset, offset] as [number, number]));

@@ -33,7 +33,11 @@ it('an observer hears of all that happens to a log, and of nothing else', () => 
   begin(7);
   const marker = buildEndMarker(7, 2, { type: 'abort', coordinatorEpoch: 0, timestamp: startMs });
   const ended = { kind: 'marker-appended', offset: 1, producerId: 7, producerEpoch: 2 };
-  hears(write(marker), { ...appended(marker, 1), producerId: 7, inTransaction: 'abort' }, ended);
+  hears(
+    write(marker),
+    { ...appended(marker, 1), producerId: 7, producerEpoch: 2, inTransaction: 'abort' },
+    ended,
+  );
   begin(8);
   const control = batchOf(['c'], { control: true });
   hears(write(control), { kind: 'segment-rolled', baseOffset: 3 }, appended(control, 3));

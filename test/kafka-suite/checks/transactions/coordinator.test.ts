@@ -141,13 +141,16 @@ describe('transaction-error-has-cause', () => {
 
   it.each<[string, (script: Script) => void]>([
     ['fences the current epoch', (script) => script.add(0)(producerFenced)],
-    ['fences a retried commit', (script) => script.commit().end(0, true)({ errorCode: producerFenced })],
+    [
+      'fences a retried commit',
+      (script) => script.commit().end(0, true)({ errorCode: producerFenced }),
+    ],
     ['is busy with nothing', (script) => script.add(0)(concurrentTransactions)],
     ['rejects a valid commit', (script) => script.end(0, true)({ errorCode: invalidTxnState })],
     ['denies an open partition', (script) => script.add(0, true)(errorCode.transactionAbortable)],
     ['forgets the producer id', (script) => script.add(0)(errorCode.invalidProducerIdMapping)],
   ])('fails a coordinator that %s', (_, run) => {
-    const script = new Script().open();
+    const script = new Script().open().wait(100);
     run(script);
     expect(script.found).toEqual(['transaction-error-has-cause']);
   });

@@ -124,7 +124,7 @@ export class Script {
   }
 
   fetched(responses: readonly object[]): void {
-    const request = { topics: [], replicaId: -1 };
+    const request = { topics: [], replicaId: -1, replicaState: { replicaId: -1 } };
     const answer = { sessionId: 1, responses };
     const message = { node: this.#node, atUs: this.nowMs * 1000, request, answer };
     this.judge.statements.get('Fetch')(message);

@@ -8,7 +8,12 @@ import { runTrial } from '../../../../src/kafka-suite/run/trial.ts';
 
 type Kind = 'stall' | 'zombie' | 'abandon' | 'empty';
 
-async function run(kind: Kind | null, options: KafkaOptions = {}, protocol: 1 | 2 = 2) {
+async function run(
+  kind: Kind | null,
+  options: KafkaOptions = {},
+  protocol: 1 | 2 = 2,
+  recordsPerSecond = 20,
+) {
   const disruptions = kind === null ? {} : { disruptions: { everyMs: 500, kinds: [kind] } };
   const transactions = { records: 3, abortPerMille: 0, timeoutMs: 500, protocol, ...disruptions };
   const settings = {
@@ -17,10 +22,11 @@ async function run(kind: Kind | null, options: KafkaOptions = {}, protocol: 1 | 
   };
   const given = scenario({
     name: 'transactions',
+    description: 'One transactional producer without faults.',
     cluster: { settings },
-    topics: [{ name: 'orders', partitions: 1 }],
-    workload: { producers: 1, consumers: 1, recordsPerSecond: 20, transactions },
-    phases: { chaosMs: 8_000, calmMs: 1_000 },
+    topics: [{ name: 'orders', partitions: 3 }],
+    workload: { producers: 1, consumers: 1, recordsPerSecond, transactions },
+    phases: { warmUpMs: 500, chaosMs: 160_000 / recordsPerSecond, calmMs: 500 },
   });
   const { result, history } = await runTrial(given, '1', options);
   const found = result.violations.flatMap(({ property, brokeWith }) => [property, ...brokeWith]);
@@ -36,11 +42,14 @@ describe('the disruptions of a transactional producer', () => {
     expect(exercised['transaction-times-out-on-time']!.times).toBeGreaterThan(0);
   });
 
-  it.each([1, 2] as const)('zombie: the old producer is fenced in protocol %i', async (protocol) => {
-    const { found, all } = await run('zombie', {}, protocol);
-    expect(found).toEqual([]);
-    expect(all.filter(({ error }) => /FENCED|EPOCH/.test(error ?? '')).length).toBeGreaterThan(3);
-  });
+  it.each([1, 2] as const)(
+    'zombie: the old producer is fenced in protocol %i',
+    async (protocol) => {
+      const { found, all } = await run('zombie', {}, protocol);
+      expect(found).toEqual([]);
+      expect(all.filter(({ error }) => /FENCED|EPOCH/.test(error ?? '')).length).toBeGreaterThan(3);
+    },
+  );
 
   it('abandon: only the timeout ends the transaction', async () => {
     const { found, all, exercised } = await run('abandon');
@@ -69,6 +78,6 @@ it('fails a producer that does not retry CONCURRENT_TRANSACTIONS', async () => {
     code === errorCode.concurrentTransactions
       ? 'abortable'
       : transactionRules.judgeTransactionError(code);
-  const { found } = await run(null, { clientRules: { judgeTransactionError } }, 1);
+  const { found } = await run(null, { clientRules: { judgeTransactionError } }, 1, 500);
   expect(found).toContain('transaction-retries-errors');
 });
