@@ -21,8 +21,8 @@ export interface Transaction {
   /** Values of its sends, in order. */
   readonly values: number[];
   /**
-   * By value, where a leader acknowledged it, committed or not. Null if the response has no topic id
-   * and several topics have had that name.
+   * By value, where a leader acknowledged it, committed or not. Null if the response has no topic
+   * id and several topics have had that name.
    */
   readonly places: Map<number, { readonly partition: string; readonly offset: Offset } | null>;
   error: string | null;

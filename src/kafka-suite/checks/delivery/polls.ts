@@ -51,7 +51,7 @@ const nthRead = ({ partition, consumer, atUs, offsets, values }: Poll, nth: numb
 const isOutOfRange = ({ deletedBelow }: Case, poll: Poll, before: Offset): boolean =>
   before + 1 < deletedBelow(poll.partition, poll.atUs);
 
-/** A consumer that met a new topic of the name can be sent back to the old one, at its new position. */
+/** A stale broker can send a consumer back to a deleted topic, at its position in the new one. */
 const whyElsewhere = ({ isDeleted }: Case, poll: Poll, nth: number): Excuse | null =>
   nth === 0 && isDeleted(poll.partition, poll.atUs) ? topicDeleted : null;
 

@@ -52,7 +52,6 @@ export class Leaderships {
     },
     'follower-started': ({ observation }) => this.#end(observation),
     'log-deleted': ({ observation }) => this.#end(observation),
-    'log-opened': ({ observation }) => this.#end(observation),
     'batch-appended': ({ atUs, observation: { node, partition } }) => {
       const leadership = this.#current.get(node)?.get(partition);
       if (leadership === undefined) return;

@@ -30,8 +30,17 @@ interface Id {
   readonly abandoned: Set<Exchange>;
 }
 
-/** After these errors the request's record may be in the log. */
-const doubtful: readonly number[] = [errorCode.coordinatorNotAvailable, errorCode.notCoordinator];
+/** After any other result, the request's record may be in the log and not applied yet. */
+const final: readonly number[] = [
+  errorCode.none,
+  errorCode.concurrentTransactions,
+  errorCode.coordinatorLoadInProgress,
+  errorCode.producerFenced,
+  errorCode.invalidProducerEpoch,
+  errorCode.invalidProducerIdMapping,
+  errorCode.invalidTxnState,
+  errorCode.transactionAbortable,
+];
 
 export class CoordinatorModel {
   readonly #leaderships: Leaderships;
@@ -61,7 +70,7 @@ export class CoordinatorModel {
       one.results = resultsIn(message, index);
       one.wasWriting ||= this.#leaderships.hasAppendedSince(node, atUs);
       const { open, abandoned } = this.#id(transactionalId);
-      if (one.results.some(({ code }) => doubtful.includes(code))) abandoned.add(one);
+      if (one.results.some(({ code }) => !final.includes(code))) abandoned.add(one);
       else open.delete(one);
     }
     return exchanges;
