@@ -1,7 +1,9 @@
 /** Histories of one group, written line by line, and what its coordinators show of it. */
 
 import type { GroupObservation, MemberShare, Observation } from '../../../src/kafka/observation.ts';
+import type { Case } from '../../../src/kafka-suite/checks/contract.ts';
 import type { StatedApi, Statement } from '../../../src/kafka-suite/checks/requests.ts';
+import type { GroupGuarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import type { OwnershipChange, Stay } from '../../../src/kafka-suite/history/groups.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { Judge } from './judge.ts';
@@ -46,10 +48,92 @@ export const parts = (...indexes: number[]): string[] => indexes.map((each) => `
 
 export class GroupScene {
   readonly history = new History();
-  readonly judge = new Judge([1, 2, 3], guarantees());
+  readonly judge: Judge;
+  /** The kind of fault that affects every client throughout. */
+  fault: string | null = null;
   leaderEpoch = 0;
   #nowUs = 0;
   #at = 0;
+
+  constructor(promised: Partial<GroupGuarantees> = {}) {
+    const given = { commits: 'after', reset: 'earliest', ...promised } as GroupGuarantees;
+    const groups = new Map(Object.keys(promised).length > 0 ? [[group, given]] : []);
+    this.judge = new Judge([1, 2, 3], guarantees({ groups }));
+  }
+
+  /** The node that has loaded last. */
+  get node(): number {
+    return 1 + (this.leaderEpoch % 3);
+  }
+
+  /** A node receives a request about the group. Returns a function that sends the response. */
+  receives(api: string, fields: object, node = this.node): (answer?: object) => this {
+    const request = { groupId: group, groupInstanceId: null, ...fields };
+    this.judge.receipts.get(api)({ atUs: this.#tick(), node, request });
+    return (answer = {}) => {
+      const said = { request, answer: { errorCode: 0, ...answer } };
+      this.judge.statements.get(api)({ atUs: this.#tick(), node, ...said });
+      return this;
+    };
+  }
+
+  /** A node responds to OffsetFetch for orders-0. */
+  returns(committedOffset: number, node = this.node, others: object = {}): this {
+    const partitions = [{ partitionIndex: 0, committedOffset, ...others }];
+    return this.receives('OffsetFetch', {}, node)({ topics: [{ name: 'orders', partitions }] });
+  }
+
+  /** A commit for orders-0 arrives, and is replicated and acknowledged unless it has an error. */
+  commitRequest(
+    offset: number,
+    by: { memberId?: string; generation?: number } = {},
+    errorCode = 0,
+  ): this {
+    const one = { partitionIndex: 0, committedOffset: offset, committedLeaderEpoch: -1 };
+    const respond = this.receives('OffsetCommit', {
+      memberId: by.memberId ?? '',
+      generationIdOrMemberEpoch: by.generation ?? -1,
+      topics: [{ name: 'orders', partitions: [one] }],
+    });
+    if (errorCode === 0) this.offset(offset, by);
+    return respond({ topics: [{ partitions: [{ errorCode }] }] });
+  }
+
+  /** An administrator's operation on the group, during which `during` happens. */
+  administers(kind: string, outcome: 'ok' | 'fail', during: () => void = () => {}): this {
+    const { operations } = this.history;
+    const invoked = { kind, by: 'a1', about: { group }, change: null, invokedUs: this.#tick() };
+    const operation = operations.invoke(invoked);
+    if (kind === 'delete-group') this.receives('DeleteGroups', { groupsNames: [group] });
+    during();
+    operations.complete(operation, outcome, this.#tick());
+    return this;
+  }
+
+  /** Retention deletes the records of orders-0 below `start`. */
+  retains(start: number): this {
+    const { topicId } = appended(1, 0, 0) as { topicId: string };
+    const moved = { kind: 'log-start-moved', node: 1, partition: 'orders-0', topicId, start };
+    this.judge.observe({ ...moved, nowMs: 0 } as Observation, this.#tick());
+    return this;
+  }
+
+  /** Receives and processes these records. */
+  processes(stay: Stay, ...offsets: readonly number[]): void {
+    this.reads(stay, ...offsets);
+    this.history.groups.process({
+      stay: stay.id,
+      atUs: this.#tick(),
+      partition: 'orders-0',
+      offsets,
+    });
+  }
+
+  /** The violated properties, and the excuses that were used. */
+  outcome(): string[] {
+    // The scene has no segments or high watermark that would justify `retains`.
+    return [...this.broken().filter((name) => name !== 'retention-safe'), ...this.judge.rules];
+  }
 
   get nowUs(): number {
     return this.#nowUs;
@@ -224,7 +308,11 @@ export class GroupScene {
       offsets: this.history.sends.map(({ offset }) => offset),
       values: this.history.sends.map(({ value }) => value),
     });
-    return propertiesOf(this.judge.conclude(this.history, () => true, this.#tick()));
+    const wasStruck: Case['wasStruck'] = (_, __, ___, kinds) =>
+      this.fault !== null && (kinds?.includes(this.fault) ?? true);
+    return propertiesOf(
+      this.judge.conclude(this.history, () => true, this.#tick(), new Map(), wasStruck),
+    );
   }
 
   #tick(): number {
@@ -233,8 +321,7 @@ export class GroupScene {
   }
 
   #observe(observation: GroupObservation): void {
-    const { leaderEpoch } = this;
-    const node = 1 + (leaderEpoch % 3);
+    const { leaderEpoch, node } = this;
     const seen = { ...observation, node, coordinator, leaderEpoch } as GroupObservation;
     this.judge.observe(seen, this.#tick());
   }

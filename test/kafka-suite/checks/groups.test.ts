@@ -43,7 +43,7 @@ describe('what a group has committed', () => {
     const signature = { memberId: 'a', epoch: 1 };
     const invoked = { stay: scene.stay('m1').id, invokedUs: scene.nowUs, signature, offsets };
     const commit = groups.invokeCommit(invoked, true);
-    scene.offset(-1);
+    scene.administers('delete-group', 'ok', () => scene.offset(-1));
     groups.complete(commit, 'ok', scene.nowUs);
     expect(scene.broken()).toEqual([]);
   });
@@ -91,6 +91,7 @@ describe('what a group has committed', () => {
         change: null,
         invokedUs: scene.pass(1).nowUs,
       });
+      scene.receives('DeleteGroups', { groupsNames: ['billing'] });
       const removal = { why: 'asked' } as const;
       if (isTakenAway) scene.told({ ...scene.offsetTold(-1), removal } as never);
       operations.complete(deletion, 'ok', scene.pass(1).nowUs);
@@ -217,7 +218,7 @@ describe('what a member reads', () => {
     const stay = scene.stay('m1', null, true);
     scene.owns(stay, 'a');
     scene.reads(stay, 0, 1, 2);
-    scene.judge.logs.find('orders-0')!.deletedBelow = 4;
+    scene.retains(4);
     scene.owns(stay, 'a', 'revoked');
     expect(scene.broken()).not.toContain('gives-up-committed');
   });
@@ -271,11 +272,19 @@ describe('who owns a partition', () => {
       scene.told({ ...member, memberId: 'a', epoch: -1 });
       scene.told({ ...member, memberId: 'b', epoch: 2, assigned: parts(0) });
       scene.told({ ...member, memberId: 'a', epoch: 3 });
+      const fields = {
+        memberId: 'a',
+        memberEpoch: 1,
+        rebalanceTimeoutMs: -1,
+        subscribedTopicNames: null,
+      };
+      if (former === 'answers on')
+        scene.receives('ConsumerGroupHeartbeat', fields, 2)({ memberEpoch: 1 });
       scene.owns(scene.stay('m2'), 'b');
       scene.owns(scene.stay('m1'), 'a');
-      return scene.broken();
+      return scene.outcome();
     };
-    expect(toldBy('answers on')).toEqual([]);
+    expect(toldBy('answers on')).toEqual(['deposed-coordinator']);
     expect(toldBy('has let go')).toEqual(['exclusive-ownership']);
   });
 
@@ -290,10 +299,10 @@ describe('who owns a partition', () => {
       scene.history.groups.process(before);
       scene.pass(ms);
       scene.owns(scene.stay('m2'), 'b');
-      return scene.broken();
+      return scene.outcome();
     };
-    expect(busyFor(10_000, 'billing-1')).toEqual([]);
-    expect(busyFor(9_900, 'billing-1')).toEqual([]);
+    expect(busyFor(10_000, 'billing-1')).toEqual(['static-member-overdue']);
+    expect(busyFor(9_900, 'billing-1')).toEqual(['static-member-overdue']);
     expect(busyFor(10_000, null)).toEqual(['exclusive-ownership']);
     expect(busyFor(5_000, 'billing-1')).toEqual(['exclusive-ownership']);
   });

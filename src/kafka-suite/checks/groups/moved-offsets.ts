@@ -86,9 +86,11 @@ export class MovedOffsets {
   }
 
   /** The log start can also move back, if a new leader has deleted less. */
-  #addReset({ stay: { group }, partition, atUs, from, to, commit }: Move): void {
-    const { deletedBelow, guarantees } = this.#given;
+  #addReset({ stay: { group }, partition, atUs, from, to, commit, start }: Move): void {
+    const { deletedBelow, groups, guarantees } = this.#given;
     if (from >= deletedBelow(partition, atUs)) return;
+    // The first start of a group skips nothing: its guarantee begins there.
+    if (from < 0 && !groups.find(group)?.between(partition, 0, start!.atUs).length) return;
     const jump = { atUs, excuse: resetByPolicy };
     if (to > from && guarantees.groups.get(group)?.reset === 'latest')
       this.#add(group, partition, { ...jump, direction: 'skips', low: from, high: to });

@@ -53,8 +53,11 @@ export function movesOf({ groups, polls }: History): Move[] {
   };
   for (const commit of commits) {
     advanceTo(commit.invokedUs);
-    for (const { offset, partition } of commit.offsets)
-      add(commit.stay, partition, { atUs: commit.invokedUs, to: offset, commit });
+    for (const { offset, partition } of commit.offsets) {
+      const cursor = add(commit.stay, partition, { atUs: commit.invokedUs, to: offset, commit });
+      // The commit shows where the reset policy has placed the member.
+      if (cursor?.next === -1) Object.assign(cursor, { next: offset, start: null });
+    }
   }
   advanceTo(Infinity);
   return moves;

@@ -1,0 +1,190 @@
+/** What a coordinator promises its members. Sessions last 10 s, and rebalances 30 s. */
+import { describe, expect, it } from 'vitest';
+import { encodeSubscription } from '../../../src/kafka/client/group/consumer-protocol.ts';
+import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import { expiredAge, GroupScene, parts, share } from './group-scenes.ts';
+
+const { illegalGeneration, rebalanceInProgress, unknownMemberId } = errorCode;
+const metadata = encodeSubscription({
+  topics: ['orders'],
+  userData: null,
+  ownedPartitions: [],
+  generation: -1,
+  rack: null,
+});
+
+class Classic extends GroupScene {
+  /** `a` and `b` are in generation 1, and `a` owns orders-0. */
+  constructor() {
+    super({ commits: 'after' });
+    this.loads([]).offset(1, { memberId: 'x' });
+    this.rebalances(1, 'a', 'b');
+  }
+
+  joins(memberId: string) {
+    const timeouts = { sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 30_000 };
+    const protocols = [{ name: 'range', metadata }];
+    const respond = this.receives('JoinGroup', {
+      memberId,
+      ...timeouts,
+      protocolType: 'consumer',
+      protocols,
+    });
+    return (generationId: number, ...all: string[]) => {
+      const members = memberId === all[0] ? all.map((id) => ({ memberId: id })) : [];
+      respond({ generationId, memberId, leader: all[0], members });
+    };
+  }
+
+  rebalances(generationId: number, ...ids: string[]): this {
+    for (const respond of ids.map((id) => this.joins(id))) respond(generationId, ...ids);
+    this.generation(generationId, 'range', ...ids.map((id, at) => share(id, parts(at))));
+    for (const memberId of ids) this.receives('SyncGroup', { memberId, generationId })();
+    return this;
+  }
+
+  beats(memberId: string, code = 0, generationId = 1): this {
+    return this.receives('Heartbeat', { memberId, generationId })({ errorCode: code });
+  }
+
+  /** The members send a heartbeat every second. */
+  lasts(seconds: number, ids: string[], code = 0): this {
+    for (let second = 0; second < seconds; second++) {
+      this.pass(1_000);
+      for (const id of ids) this.beats(id, code);
+    }
+    return this;
+  }
+
+  leave(memberId: string): this {
+    return this.receives('LeaveGroup', { members: [{ memberId }] })();
+  }
+}
+
+describe('no-early-eviction', () => {
+  it('allows an eviction only after a whole session without a heartbeat', () => {
+    const evicts = (seconds: number) =>
+      new Classic()
+        .lasts(15, ['a', 'b'])
+        .lasts(seconds, ['b'])
+        .beats('a', unknownMemberId)
+        .broken();
+    expect(evicts(10)).toEqual([]);
+    expect(evicts(9)).toEqual(['no-early-eviction']);
+  });
+
+  it('allows it after a whole rebalance timeout without a join', () => {
+    const evicts = (seconds: number) =>
+      new Classic().lasts(seconds, ['a', 'b'], rebalanceInProgress).rebalances(2, 'b').broken();
+    expect(evicts(30)).toEqual([]);
+    expect(evicts(29)).toEqual(['no-early-eviction']);
+  });
+
+  it('does not let a wrong eviction excuse a second owner', () => {
+    const twoOwners = (silentMs: number): string[] => {
+      const scene = new Classic();
+      scene.owns(scene.stay('m1'), 'a');
+      scene.pass(silentMs).rebalances(2, 'b').owns(scene.stay('m2'), 'b');
+      return scene.outcome();
+    };
+    expect(twoOwners(10_000)).toEqual(['member-removed']);
+    expect(twoOwners(5_000)).toEqual(['exclusive-ownership', 'no-early-eviction']);
+  });
+});
+
+describe('evicted-in-time', () => {
+  it('fails if the generation of a silent member goes on', () => {
+    expect(new Classic().lasts(9, ['b']).broken()).toEqual([]);
+    expect(new Classic().lasts(14, ['b']).broken()).toEqual(['evicted-in-time']);
+  });
+
+  it('lets a coordinator that resumes handle requests before its timers', () => {
+    expect(new Classic().pass(60_000).beats('b').beats('b').beats('b').broken()).toEqual([]);
+  });
+
+  it('ignores a coordinator that accepts heartbeats while it loads', () => {
+    expect(new Classic().unloads().lasts(14, ['b']).broken()).toEqual([]);
+  });
+});
+
+it('stale-member-rejected: an old generation, and a member that has left', () => {
+  const rebalanced = () => new Classic().rebalances(2, 'a', 'b');
+  expect(rebalanced().beats('a', illegalGeneration).broken()).toEqual([]);
+  expect(rebalanced().beats('a').broken()).toEqual(['stale-member-rejected']);
+  const commits = (code: number) =>
+    new Classic().leave('a').commitRequest(3, { memberId: 'a', generation: 1 }, code).broken();
+  expect(commits(unknownMemberId)).toEqual([]);
+  expect(commits(0)).toEqual(['stale-member-rejected']);
+});
+
+it('no-false-fencing: the current generation is rejected', () => {
+  expect(new Classic().beats('a', illegalGeneration).broken()).toEqual(['no-false-fencing']);
+});
+
+it('rebalance-starts: the others hear that a member has left', () => {
+  expect(new Classic().leave('a').beats('b', rebalanceInProgress).broken()).toEqual([]);
+  expect(new Classic().leave('a').beats('b').broken()).toEqual(['rebalance-starts']);
+});
+
+describe('rebalance-ends', () => {
+  it('when all members have joined', () => {
+    const endsAfter = (ms: number): string[] => {
+      const scene = new Classic();
+      const responders = [scene.joins('a'), scene.pass(5_000).joins('b')];
+      scene.pass(ms);
+      for (const respond of responders) respond(2, 'a', 'b');
+      return scene.broken();
+    };
+    expect([endsAfter(0), endsAfter(2_000)]).toEqual([[], ['rebalance-ends']]);
+  });
+
+  it('after its timeout', () => {
+    const waits = (seconds: number): string[] => {
+      const scene = new Classic();
+      scene.joins('a');
+      return scene.lasts(seconds, ['b'], rebalanceInProgress).broken();
+    };
+    expect([waits(30), waits(45)]).toEqual([[], ['rebalance-ends']]);
+  });
+});
+
+it('live-group-protected: no reset or expiry while a member is alive', () => {
+  expect(new Classic().commitRequest(9).broken()).toEqual(['live-group-protected']);
+  expect(new Classic().leave('a').leave('b').commitRequest(9).broken()).toEqual([]);
+  const scene = new Classic();
+  scene.told({ ...scene.offsetTold(-1), removal: { why: 'expired', age: expiredAge } } as never);
+  expect(scene.broken()).toEqual(['live-group-protected']);
+});
+
+it.each(['asked', 'topic-deleted'])('offset-removed-for-cause: %s, but not so', (why) => {
+  const scene = new GroupScene();
+  scene.told({ ...scene.offsetTold(-1), removal: { why } } as never);
+  expect(scene.broken()).toEqual(['offset-removed-for-cause']);
+});
+
+it('fetch-returns-committed: the newest offset, with its leader epoch', () => {
+  const committed = () => new GroupScene().loads([]).commitRequest(2).commitRequest(5);
+  const wrong = ['fetch-returns-committed'];
+  expect(committed().returns(5).broken()).toEqual([]);
+  expect(committed().returns(2).broken()).toEqual(wrong);
+  expect(committed().returns(5, 2, { committedLeaderEpoch: 4 }).broken()).toEqual(wrong);
+});
+
+it('only-owner-commits: the generation is current, but the partition is not its own', () => {
+  const by = (memberId: string) =>
+    new Classic().commitRequest(3, { memberId, generation: 1 }).broken();
+  expect([by('a'), by('b')]).toEqual([[], ['only-owner-commits']]);
+});
+
+it('commits-in-order: a later commit is acknowledged first', () => {
+  const scene = new GroupScene();
+  const { groups } = scene.history;
+  const stay = scene.stay('m1');
+  const offsets = [{ partition: 'orders-0', offset: 1 }];
+  const signature = { memberId: 'a', epoch: 1 };
+  const first = groups.invokeCommit({ stay: stay.id, invokedUs: 0, signature, offsets });
+  scene.commits(stay, 2);
+  scene.offset(1);
+  groups.complete(first, 'ok', scene.nowUs);
+  expect(scene.broken()).toEqual(['commits-in-order']);
+});

@@ -1,0 +1,209 @@
+/** Each excuse of the group checks, where it applies and in the nearest case where it must not. */
+import { describe, expect, it } from 'vitest';
+import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import { watchClosing } from '../../../src/kafka-suite/checks/groups/members/calm-members.ts';
+import { expiredAge, GroupScene, parts, share } from './group-scenes.ts';
+
+const skipped = 'processed-at-least-once';
+
+/** A group that has processed and committed the first two of six records. */
+function started(promised: ConstructorParameters<typeof GroupScene>[0]): GroupScene {
+  const scene = new GroupScene(promised);
+  scene.records(6);
+  takesOver(scene, null, 0, 1);
+  return scene;
+}
+
+function takesOver(scene: GroupScene, committed: number | null, ...offsets: number[]): void {
+  const stay = scene.stay('m1');
+  scene.begins(stay, committed);
+  scene.processes(stay, ...offsets);
+  scene.commits(stay, offsets.at(-1)! + 1);
+}
+
+describe('offsets-moved', () => {
+  const resets = (outcome: 'ok' | 'fail', to: number, ...read: number[]): string[] => {
+    const scene = started({ commits: 'after' });
+    scene.administers('reset-offsets', outcome, () => outcome === 'ok' && scene.offset(to));
+    takesOver(scene, read[0]!, ...read);
+    return scene.outcome();
+  };
+
+  it('excuses the records that an accepted reset skips, and no others', () => {
+    expect(resets('ok', 4, 4, 5)).toEqual(['offsets-moved']);
+    expect(resets('ok', 4, 5)).toEqual([skipped, 'offsets-moved']);
+    expect(resets('fail', 4, 4, 5)).toEqual([skipped]);
+  });
+
+  it('does not excuse a reset that nobody asked for', () => {
+    const scene = started({ commits: 'after' });
+    scene.offset(4);
+    takesOver(scene, 4, 4, 5);
+    expect(scene.outcome()).toEqual([skipped]);
+  });
+
+  it('excuses one repetition for each reset', () => {
+    const repeats = (times: number): string[] => {
+      const scene = started({ commits: 'before' });
+      scene.administers('reset-offsets', 'ok', () => scene.offset(1));
+      for (let time = 0; time < times; time++) takesOver(scene, 1, 1);
+      return scene.outcome();
+    };
+    expect(repeats(1)).toEqual(['offsets-moved']);
+    expect(repeats(2)).toEqual(['processed-once', 'offsets-moved']);
+  });
+});
+
+it('offsets-expired excuses repetitions after an expiry, not before it', () => {
+  const repeats = (expires: 'before' | 'after'): string[] => {
+    const scene = started({ commits: 'before', offsetsExpire: true });
+    const removal = { why: 'expired', age: expiredAge };
+    const expire = () => scene.told({ ...scene.offsetTold(-1), removal } as never);
+    if (expires === 'before') expire();
+    takesOver(scene, null, 0, 1);
+    if (expires === 'after') expire();
+    return scene.outcome();
+  };
+  expect(repeats('before')).toEqual(['offsets-expired']);
+  expect(repeats('after')).toEqual(['processed-once']);
+});
+
+it('removed-before-read excuses no record that retention removes later', () => {
+  const skips = (removes: 'before' | 'after'): string[] => {
+    const scene = started({ commits: 'after' });
+    if (removes === 'before') scene.retains(4);
+    takesOver(scene, 2, 4, 5);
+    if (removes === 'after') scene.retains(4);
+    return scene.outcome();
+  };
+  expect(skips('before')).toEqual(['removed-before-read']);
+  expect(skips('after').sort()).toEqual(['no-reprocessing-past-commit', skipped]);
+});
+
+it('reset-by-policy excuses a jump to the end only from below the log start', () => {
+  const jumps = (reset: 'earliest' | 'latest', start: number): string[] => {
+    const scene = started({ reset }).retains(start);
+    takesOver(scene, 2, 5);
+    return scene.outcome();
+  };
+  expect(jumps('latest', 3)).toEqual(['removed-before-read', 'reset-by-policy']);
+  expect(jumps('latest', 2)).toContain(skipped);
+  expect(jumps('earliest', 3)).toContain(skipped);
+});
+
+it('topic-replaced excuses nothing from before the deletion', () => {
+  const twoOwners = (deletes: 'before' | 'after'): string[] => {
+    const scene = new GroupScene();
+    scene.generation(1, 'range', share('a', parts(0)), share('b', []));
+    scene.owns(scene.stay('m1'), 'a');
+    if (deletes === 'before') scene.deletes('orders', 'id');
+    scene.owns(scene.stay('m2'), 'b');
+    if (deletes === 'after') scene.deletes('orders', 'id');
+    return scene.outcome();
+  };
+  expect(twoOwners('before')).toEqual(['topic-replaced']);
+  expect(twoOwners('after')).toEqual(['exclusive-ownership']);
+});
+
+describe('deposed-coordinator', () => {
+  const moved = (): GroupScene => {
+    const scene = new GroupScene().loads([]).commitRequest(2);
+    return scene.loads([[0, scene.offsetTold(2)]]).commitRequest(5);
+  };
+
+  it('excuses only the offset that the deposed coordinator returned', () => {
+    const startsAt = (offset: number, isReturned: boolean): string[] => {
+      const scene = moved();
+      const stay = scene.stay('m1');
+      scene.owns(stay, 'a');
+      if (isReturned) scene.returns(2, 2);
+      scene.begins(stay, offset);
+      return scene.outcome();
+    };
+    expect(startsAt(2, true)).toEqual(['deposed-coordinator']);
+    expect(startsAt(2, false)).toEqual(['committed-offset-durable']);
+    expect(startsAt(1, true)).toEqual(['committed-offset-durable']);
+  });
+
+  it('excuses a deletion only if the deposed coordinator did not know the group', () => {
+    const deletes = (node: number): string[] => {
+      const scene = moved();
+      const results = [{ groupId: 'billing', errorCode: errorCode.groupIdNotFound }];
+      const respond = () => scene.receives('DeleteGroups', { groupsNames: [] }, node)({ results });
+      return scene.administers('delete-group', 'ok', respond).outcome();
+    };
+    expect(deletes(2)).toEqual(['deposed-coordinator']);
+    expect(deletes(3)).toEqual(['deleted-group-gone']);
+  });
+});
+
+it('commit-failed needs an attempt to commit all that was received', () => {
+  const givesUp = (offset: number): string[] => {
+    const scene = new GroupScene();
+    const { groups } = scene.history;
+    scene.records(3);
+    const stay = scene.stay('m1', null, true);
+    scene.owns(stay, 'a');
+    scene.reads(stay, 0, 1, 2);
+    const offsets = [{ partition: 'orders-0', offset }];
+    const invoked = {
+      stay: stay.id,
+      invokedUs: scene.nowUs,
+      signature: { memberId: 'a', epoch: 1 },
+    };
+    groups.complete(groups.invokeCommit({ ...invoked, offsets }), 'fail', scene.nowUs);
+    scene.owns(stay, 'a', 'revoked');
+    return scene.outcome();
+  };
+  expect(givesUp(3)).toEqual(['commit-failed']);
+  expect(givesUp(2)).toEqual(['gives-up-committed']);
+});
+
+it('later-commit-wins excuses only a transaction', () => {
+  const loses = (ends: 'commit' | null): string[] => {
+    const scene = new GroupScene();
+    const { operations } = scene.history;
+    const about = { group: 'billing', topic: 'orders', partitions: 1, offset: 7, ends };
+    const operation = operations.invoke({
+      kind: 'commit-alone',
+      by: 'c1',
+      about,
+      change: null,
+      invokedUs: 0,
+    });
+    scene.offset(9);
+    operations.complete(operation, 'ok', scene.nowUs);
+    return scene.outcome();
+  };
+  expect(loses('commit')).toEqual(['later-commit-wins']);
+  expect(loses(null)).toEqual(['committed-offset-durable']);
+});
+
+it('client-frozen excuses a late close after a pause, not after a partition', () => {
+  const closesLate = (fault: string): string[] => {
+    const scene = Object.assign(new GroupScene(), { fault });
+    scene.history.groups.invokeClose({ stay: scene.stay('m1').id, invokedUs: 0, withinUs: 1_000 });
+    return scene.pass(1_000).outcome();
+  };
+  expect(closesLate('pause')).toEqual(['client-frozen']);
+  expect(closesLate('isolate')).toEqual(['close-returns']);
+});
+
+it('coordinator-moved excuses a lost session for two sessions', () => {
+  const losesAfter = (ms: number): unknown[] => {
+    const scene = new GroupScene().loads([]);
+    scene.offset(1);
+    const stay = scene.stay('m1');
+    scene.pass(20_000).unloads().pass(ms).owns(stay, 'a', 'lost');
+    const found: unknown[] = [];
+    watchClosing({
+      ...{ history: scene.history, model: scene.judge.model, world: { now: scene.nowUs } },
+      ...{ plan: { workload: {} }, times: { calmUs: 0 } },
+      scenario: { network: { latencyUs: 100, jitterUs: 100, tailPpm: 0 } },
+      report: ({ name }, { excusedBy }) => found.push(excusedBy?.name ?? name),
+    } as never);
+    return found;
+  };
+  expect(losesAfter(15_000)).toEqual(['coordinator-moved']);
+  expect(losesAfter(25_000)).toEqual(['member-keeps-session']);
+});

@@ -1,0 +1,101 @@
+/** Whole trials without faults find a coordinator or a member that breaks no safety property. */
+import { afterEach, expect, it, vi } from 'vitest';
+import { CoordinatorLink } from '../../../src/kafka/client/group/coordinator-link.ts';
+import { Vigil } from '../../../src/kafka/client/group/member/vigil.ts';
+import { StartingPoints } from '../../../src/kafka/client/group/starting-points.ts';
+import { ClassicGroup } from '../../../src/kafka/group/classic/group.ts';
+import { ConsumerCore } from '../../../src/kafka/group/consumer/core.ts';
+import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const leaves = { kind: 'leave-group', by: 'm2', atMs: 500, durationMs: 1_000 };
+
+/** The violated properties and the excuses of one short trial. */
+async function outcome(group: object = {}, script: object[] = [leaves]): Promise<string[]> {
+  const timeouts = { sessionTimeoutMs: 2_000, heartbeatIntervalMs: 300, maxPollIntervalMs: 3_000 };
+  const settings = {
+    ...{ groupMinSessionTimeoutMs: 1_000, groupInitialRebalanceDelayMs: 100 },
+    ...{ groupConsumerSessionTimeoutMs: 2_000, groupConsumerHeartbeatIntervalMs: 300 },
+    offsetsTopicNumPartitions: 1,
+  };
+  const given = scenario({
+    name: 'wrong-groups',
+    description: 'One group of two members, without faults.',
+    cluster: { settings },
+    topics: [{ name: 'orders', partitions: 2 }],
+    workload: {
+      producers: 1,
+      consumers: 0,
+      recordsPerSecond: 10,
+      groups: [{ name: 'billing', members: 2, ...timeouts, ...group }],
+    },
+    phases: { chaosMs: 8_000 },
+    activities: { script },
+  } as never);
+  const { violations, anomalies = [] } = (await runTrial(given, '1')).result;
+  const excuses = anomalies.filter(({ kind }) => kind === 'excused').map(({ rule }) => rule);
+  return [...new Set([...violations.map(({ property }) => property), ...excuses])];
+}
+
+it.each(['classic', 'consumer'])(
+  'passes with a member that never returns: %s',
+  async (protocol) => {
+    const disappears = { kind: 'disappear', by: 'm2', atMs: 3_000 };
+    const hard = { protocol, listenerMs: 400, overlapCommits: true, commitEveryMs: 0 };
+    expect(await outcome(hard, [leaves, disappears])).toEqual([]);
+  },
+);
+
+it('finds a member that reads no new partition after its first revocation', async () => {
+  const { find, remove } = StartingPoints.prototype;
+  const revoked = new WeakSet();
+  vi.spyOn(StartingPoints.prototype, 'remove').mockImplementation(function (partitions) {
+    revoked.add(this);
+    remove.call(this, partitions);
+  });
+  vi.spyOn(StartingPoints.prototype, 'find').mockImplementation(function (partitions) {
+    if (!revoked.has(this)) find.call(this, partitions);
+  });
+  expect(await outcome()).toEqual(['group-keeps-consuming']);
+});
+
+it('excuses a member that is only slow', async () => {
+  expect(await outcome({ maxPollRecords: 1, processingMs: 1_000 })).toEqual(['member-busy']);
+});
+
+it('finds a classic coordinator whose heartbeats do not renew the session', async () => {
+  const { step } = ClassicGroup.prototype;
+  vi.spyOn(ClassicGroup.prototype, 'step').mockImplementation(function (input, now) {
+    const effects = step.call(this, input, now);
+    return input.kind === 'heartbeat' ? effects.filter(({ kind }) => kind !== 'timer') : effects;
+  });
+  expect(await outcome({ commitEveryMs: 5_000 })).toContain('no-early-eviction');
+});
+
+it('finds the same with KIP-848', async () => {
+  const { renewSession } = ConsumerCore.prototype;
+  vi.spyOn(ConsumerCore.prototype, 'renewSession').mockImplementation(function (id, ms) {
+    if (!this.runs(`session ${id}`)) renewSession.call(this, id, ms);
+  });
+  expect(await outcome({ protocol: 'consumer' })).toContain('no-early-eviction');
+});
+
+it('finds a member that closes without leaving', async () => {
+  const { send } = CoordinatorLink.prototype;
+  vi.spyOn(CoordinatorLink.prototype, 'send').mockImplementation(
+    function (api, body, options, done) {
+      if (api.name === 'LeaveGroup') done(null, 'not-sent');
+      else send.call(this, api, body, options, done);
+    },
+  );
+  expect(await outcome({}, [])).toEqual(['leaves-on-close']);
+});
+
+it('finds a member that ignores max.poll.interval.ms', async () => {
+  const stalls = [{ kind: 'stall-processing', by: 'm1', atMs: 3_000, durationMs: 4_500 }];
+  expect(await outcome({}, stalls)).toEqual([]);
+  vi.spyOn(Vigil.prototype, 'pollDeadlineUs', 'get').mockReturnValue(Infinity);
+  expect(await outcome({}, stalls)).toEqual(['stalled-member-yields']);
+});
