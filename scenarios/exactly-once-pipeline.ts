@@ -22,6 +22,8 @@ export default scenario({
         results: 'results',
         commits: 'with-results',
         maxPollRecords: 10,
+        transactionTimeoutMs: 3_000,
+        transactionStallEveryMs: 10_000,
       },
     ],
   },

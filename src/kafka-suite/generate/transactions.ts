@@ -8,6 +8,7 @@ import type { RandomStream } from '../../host/random.ts';
 import { type GroupWorkload, groupsOf } from '../config/group.ts';
 import { type Scenario, topicSchema } from '../config/scenario.ts';
 import {
+  hasTransactions,
   mostBackWithResults,
   mostBackWithTransactions,
   type Workload,
@@ -132,12 +133,15 @@ function drawSettings({ cluster, topics }: Scenario, isNewest: boolean, random: 
 /** An abandoned transaction blocks read_committed consumers for its whole timeout. */
 const longestAbandonedMs = 3_000;
 
-/** Makes most transactional producers stall, outlive their successors or abandon transactions. */
+/**
+ * Makes most transactional clients stall, outlive their successors or abandon transactions. In a
+ * quarter of the seeds, unused transactional ids expire within the trial.
+ */
 export function withDisruptions(scenario: Scenario, random: RandomStream): Scenario {
-  const { network, workload } = scenario;
+  const { cluster, network, workload } = scenario;
   // On a slow network a producer completes only a few transactions anyway.
-  if (workload.each === undefined || !isFastNetwork(network)) return scenario;
-  const each = workload.each.map((own) => {
+  if (!hasTransactions(workload) || !isFastNetwork(network)) return scenario;
+  const each = (workload.each ?? []).map((own) => {
     if (!own.transactions || random.int(4) === 0) return own;
     const { timeoutMs } = own.transactions;
     const kinds = (['stall', 'zombie', 'abandon', 'empty'] as const).filter(
@@ -147,5 +151,15 @@ export function withDisruptions(scenario: Scenario, random: RandomStream): Scena
     const everyMs = Math.max(timeoutMs, drawOne([2_000, 5_000], random));
     return { ...own, transactions: { ...own.transactions, disruptions: { everyMs, kinds } } };
   });
-  return { ...scenario, workload: { ...workload, each } };
+  const groups = workload.groups?.map((group) => {
+    if (group.commits !== 'with-results' || random.int(3) === 0) return group;
+    return { ...group, transactionStallEveryMs: Math.max(5_000, 3 * group.transactionTimeoutMs) };
+  });
+  const expiry = { transactionalIdExpirationMs: drawOne([2_000, 5_000], random) };
+  const settings = { ...cluster.settings, ...(random.int(4) === 0 ? expiry : {}) };
+  return {
+    ...scenario,
+    cluster: { ...cluster, settings },
+    workload: { ...workload, each, ...(groups === undefined ? {} : { groups }) },
+  };
 }

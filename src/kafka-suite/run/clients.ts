@@ -36,6 +36,7 @@ export async function startClients(experiment: Experiment, orders: Orders): Prom
   const share = sharesOf(experiment);
   const foreign = await ForeignClients.of(experiment);
   const finished = () => orders.producersFinished;
+  const isHealing = () => orders.administrationFinished;
   const idle = () => orders.producersIdle;
   const beganUs = chaosBegins(experiment);
   for (let index = 1; index <= plan.workload.producers; index++) {
@@ -49,7 +50,7 @@ export async function startClients(experiment: Experiment, orders: Orders): Prom
       topics,
       finished,
       idle,
-      isHealing: () => orders.administrationFinished,
+      isHealing,
       beganUs,
       active: share(name),
     };
@@ -68,7 +69,7 @@ export async function startClients(experiment: Experiment, orders: Orders): Prom
     const program = consumerProgram({ ...common, index, rack, isolation, fetch, topics, active });
     arena.supervisor.run(world.addMachine(name), program);
   }
-  startMembers(experiment, share, foreign);
+  startMembers(experiment, share, foreign, isHealing);
   const administration = share(administratorName);
   if (administration !== null) startOperator(experiment, administration, orders);
 }
@@ -82,6 +83,7 @@ function startMembers(
   experiment: Experiment,
   share: (name: string) => ActivityShare | null,
   foreign: ForeignClients | null,
+  isHealing: () => boolean,
 ): void {
   const { cluster, plan, scenario, history, world, arena, clientRules } = experiment;
   const { bootstrap } = cluster;
@@ -102,6 +104,7 @@ function startMembers(
         versionsBack: Math.min(plan.workload.versionsBack, mostBackWithIds),
         history,
         now: () => world.now,
+        isHealing,
         active: share(member.machine),
       });
     const machine = world.addMachine(member.machine);

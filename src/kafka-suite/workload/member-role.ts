@@ -24,6 +24,8 @@ export interface GroupMemberRole {
   readonly versionsBack: number;
   readonly history: History;
   readonly now: () => Micros;
+  /** True from the moment when healing begins. */
+  readonly isHealing: () => boolean;
   /** Null where the plan has no activities. */
   readonly active: ActivityShare | null;
 }

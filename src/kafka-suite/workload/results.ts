@@ -11,6 +11,7 @@ import type { ProducerRecord } from '../../kafka/client/produce/producer-types.t
 import { offsetsBehind, Transformer } from '../../kafka/client/transact/transformer.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import type { Send } from '../history/history.ts';
+import { Disruptions } from './disruptions.ts';
 import type { Handful, MemberRecord } from './member-record.ts';
 import type { GroupMemberRole } from './member-role.ts';
 import { TransactionRecord } from './transaction-record.ts';
@@ -96,6 +97,13 @@ function failureOf(error: ClientError) {
   return [outcome, { error: error.message, cause }] as const;
 }
 
+function stallsOf({ host, role }: ResultParts): () => Promise<void> | undefined {
+  const { transactionStallEveryMs: everyMs, transactionTimeoutMs } = role.member.group;
+  if (everyMs === undefined) return () => undefined;
+  const stalls = new Disruptions(host, { everyMs, kinds: ['stall'] }, role.isHealing);
+  return () => (stalls.take() === null ? undefined : stalls.stall(transactionTimeoutMs));
+}
+
 function together(parts: ResultParts): Results {
   const { client, consumer, host, record, role } = parts;
   const { history, member, now } = role;
@@ -112,6 +120,7 @@ function together(parts: ResultParts): Results {
       const bounds = { requestTimeoutMs: 5000, deliveryTimeoutMs: 20_000, maxBlockMs };
       return client.transactionalProducer({ transactionalId, transactionTimeoutMs, ...bounds });
     },
+    beforeCommit: stallsOf(parts),
     onSent: (receipt, at) => open?.stands(at, receipt),
     transform: (records) => {
       const transaction = new TransactionRecord(history, {

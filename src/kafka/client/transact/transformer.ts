@@ -25,6 +25,8 @@ export interface TransformerOptions {
   readonly maxRecords?: number;
   /** Where each result stands, in the order of `transform`; it counts once `step` resolves. */
   readonly onSent?: (receipt: Receipt, at: number) => void;
+  /** Called after the offsets are sent. The commit waits for the promise, if there is one. */
+  readonly beforeCommit?: () => Promise<void> | undefined;
 }
 
 export class Transformer {
@@ -58,6 +60,8 @@ export class Transformer {
         });
       }
       await producer.sendOffsets(offsetsBehind(records), { groupId, member });
+      const held = this.#options.beforeCommit?.();
+      if (held !== undefined) await held;
       await producer.commitTransaction();
       this.#again.clear();
       return records.length;

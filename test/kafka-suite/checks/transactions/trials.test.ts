@@ -81,3 +81,34 @@ it('fails a producer that does not retry CONCURRENT_TRANSACTIONS', async () => {
   const { found } = await run(null, { clientRules: { judgeTransactionError } }, 1, 500);
   expect(found).toContain('transaction-retries-errors');
 });
+
+describe('transactionStallEveryMs', () => {
+  const pipeline = (commits: 'with-results' | 'after') =>
+    scenario({
+      name: 'pipeline',
+      description: 'A member stalls between its offsets and its commit.',
+      cluster: { settings: { offsetsTopicNumPartitions: 1, transactionStateLogNumPartitions: 1 } },
+      topics: ['orders', 'results'].map((name) => ({ name, partitions: 1 })),
+      workload: {
+        ...{ producers: 1, consumers: 0, recordsPerSecond: 10 },
+        groups: [
+          {
+            ...{ name: 'g', members: 1, topics: ['orders'], results: 'results', commits },
+            ...{ transactionTimeoutMs: 1_000, transactionStallEveryMs: 1_000 },
+          },
+        ],
+      },
+      phases: { chaosMs: 8_000, calmMs: 500 },
+    });
+
+  it('delays commits of a pipeline, which still has one result for each record', async () => {
+    const { result, history } = await runTrial(pipeline('with-results'), '1');
+    const durationsUs = history.transactions.all.map((one) => one.endedUs - one.beganUs);
+    expect(result.verdict).toBe('pass');
+    expect(durationsUs.filter((us) => us > 300_000).length).toBeGreaterThan(2);
+  });
+
+  it('is rejected for a group without transactions', () => {
+    expect(() => pipeline('after')).toThrow(/transactionStallEveryMs: needs commits/);
+  });
+});
