@@ -25,6 +25,7 @@ function judged(history: History): string[] {
     fromUs: () => calmUs,
     whyDisrupted: (name: string) => (name === 'orders' ? null : topicGone),
     hadExpired: (id: string) => id === 'p2',
+    hadDeletedTopic: () => false,
     allowedBy: null,
     transactionTimeoutUs: () => 1e6,
   };

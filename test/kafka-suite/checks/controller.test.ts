@@ -68,6 +68,11 @@ class Controller {
     });
   }
 
+  elsewhereUnfenced(broker: number): this {
+    const who = { broker, brokerEpoch: 9, incarnationId: zeroUuid, inControlledShutdown: false };
+    return this.#shows({ kind: 'broker-committed', node: 2, offset: 99, fenced: false, ...who });
+  }
+
   takesUp(api: string, request: object): this {
     this.#judge.receipts.get(api)!({ atUs: this.#atUs, node: 1, request } as Receipt);
     return this;
@@ -113,6 +118,11 @@ describe('fenced-by-session', () => {
 
   it('each controller begins all sessions anew', () => {
     expect(new Controller().goesOn(0, 800).leads(2).goesOn(1_000, 2_000).broken).toEqual([]);
+  });
+
+  it('a deposed controller has no session for a broker that its successor has unfenced', () => {
+    const fenced = new Controller().goesOn(0, 1_000).appends().commits(3, true);
+    expect(fenced.elsewhereUnfenced(3).goesOn(1_200, 5_000).broken).toEqual([]);
   });
 
   it('a broker that is unregistered has no session', () => {

@@ -36,6 +36,8 @@ type Heartbeat = Statement<typeof brokerHeartbeatApi>;
 export function controllerStatements(context: CheckContext): Invariant {
   const { logs, lives, timeouts, momentOf, report } = context;
   const tenures = new Map<NodeId, Tenure>();
+  /** By node, the offset of the last registration record that it has applied. */
+  const applied = new Map<NodeId, Offset>();
   const applies = (seen: Applied): void => tenures.get(seen.observation.node)?.applies(seen);
   return {
     on: {
@@ -43,12 +45,18 @@ export function controllerStatements(context: CheckContext): Invariant {
         if (role !== 'leader') tenures.delete(node);
         else if (tenures.get(node)?.epoch !== epoch) {
           const sessionUs = msToMicros(timeouts.brokerSessionMs(node));
-          tenures.set(node, new Tenure(epoch, { logs, lives, sessionUs, momentOf, report }));
+          tenures.set(
+            node,
+            new Tenure(epoch, { logs, lives, applied, sessionUs, momentOf, report }),
+          );
         }
       },
       'partition-committed': applies,
       'topic-committed': applies,
-      'broker-committed': applies,
+      'broker-committed': (seen) => {
+        applied.set(seen.observation.node, seen.observation.offset);
+        applies(seen);
+      },
     },
     receipts: {
       BrokerHeartbeat: (receipt) => tenures.get(receipt.node)?.hears(receipt),
@@ -65,6 +73,7 @@ type Applied = SeenOf<'partition-committed' | 'topic-committed' | 'broker-commit
 interface Given {
   readonly logs: ClusterLogs;
   readonly lives: Lives;
+  readonly applied: ReadonlyMap<NodeId, Offset>;
   readonly sessionUs: Micros;
   readonly momentOf: MomentOf;
   readonly report: Report;
@@ -167,10 +176,12 @@ class Tenure {
     const silentUs = taken.atUs - since.atUs;
     const limitUs = this.#given.sessionUs + graceUs;
     if (silentUs <= limitUs || isReported) return;
-    const excusedBy = whyLate(since, taken, limitUs);
-    session.isReported = excusedBy === null;
     const { atUs, node } = heartbeat;
     const registered = this.#given.lives.registered(broker)!;
+    // A deposed controller has no session for a broker that its successor has unfenced.
+    if (registered.observation.offset > (this.#given.applied.get(node) ?? -1)) return;
+    const excusedBy = whyLate(since, taken, limitUs);
+    session.isReported = excusedBy === null;
     const evidence = [seenEvidence(registered), evidenceOf(heartbeat)] as const;
     this.#wrong({ node, broker, fenced: false }, silentUs, { atUs, evidence, excusedBy });
   }

@@ -13,6 +13,7 @@ import {
   fencedByPredecessor,
   groupMovedOn,
   joinedEarlierBatch,
+  topicGone,
   transactionalIdExpired,
   transactionOutlastedTimeout,
 } from './excuses.ts';
@@ -40,11 +41,20 @@ const ofMembership: ReadonlySet<string> = new Set([
   'GROUP_ID_NOT_FOUND',
 ]);
 
+/** How the commit of an offset in a deleted topic fails. */
+const ofInputs: ReadonlySet<string> = new Set([
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'UNKNOWN_TOPIC_ID',
+  'timeout',
+]);
+
 export interface Calm {
   /** From when on all was well; Infinity where that never came. */
   fromUs(): Micros;
   /** What had happened to a topic by then that can make sends fail. */
   whyDisrupted(topic: string, atUs: Micros): Excuse | null;
+  /** Whether any topic had been deleted by then. A group member may have read from it. */
+  hadDeletedTopic(atUs: Micros): boolean;
   /** Whether a coordinator had expired the transactional id by then. */
   hadExpired(transactionalId: string, atUs: Micros): boolean;
   /** The client setting under which sends can fail on a healthy cluster; null if there is none. */
@@ -123,6 +133,7 @@ function whyFailed(
   const cause = error ?? '';
   if (isFirst && fencings.has(cause)) return fencedByPredecessor;
   if (by.startsWith('m') && ofMembership.has(cause)) return groupMovedOn;
+  if (by.startsWith('m') && ofInputs.has(cause) && calm.hadDeletedTopic(endedUs)) return topicGone;
   const mayHaveExpired = cause === 'INVALID_PRODUCER_ID_MAPPING' && transactionalIdsExpire;
   if (mayHaveExpired && calm.hadExpired(transactionalId, endedUs)) return transactionalIdExpired;
   return endedUs - beganUs >= calm.transactionTimeoutUs() ? transactionOutlastedTimeout : null;

@@ -53,11 +53,14 @@ export class Calm {
 
   checks(): CheckDefinition[] {
     const { scenario, times, cluster, world } = this.#trial;
+    const { logs } = this.#trial.model;
     const calmUs = (): Micros => Math.max(times.calmUs, this.#aftermathUs);
     const served = calmSendsChecker({
       fromUs: () => Math.max(calmUs(), this.#lateFencingUs),
       allowedBy: allowsForNetwork(scenario) ? null : 'client timeouts too short for the network',
       whyDisrupted: (topic, atUs) => whyDisrupted(this.#trial, topic, atUs),
+      hadDeletedTopic: (atUs) =>
+        [...logs.all].some(({ partition }) => logs.incarnations.isDeleted(partition, atUs)),
       hadExpired: (id, atUs) => (this.#expiredUs.get(id) ?? Infinity) <= atUs,
       // One coordinator notes its beginning, and the next may look at that by another clock.
       transactionTimeoutUs: () =>

@@ -30,8 +30,8 @@ export const topicGone: Excuse = {
   name: 'topic-gone',
   reason: 'The topic, or a partition that it once had, was deleted.',
   scope:
-    "Sends to that topic after its deletion, and the built-in clients' requests for its " +
-    'metadata and records.',
+    "Sends and members' transactional commits after the deletion, and the built-in clients' " +
+    'requests for metadata and records.',
 };
 
 export const producerStateLost: Excuse = {

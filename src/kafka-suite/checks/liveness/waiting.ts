@@ -1,7 +1,7 @@
 /**
- * Verifies for each Fetch, Produce and DeleteRecords request that the broker responds as soon as its
- * records are there, and otherwise at its timeout. It does not verify the time that a request spends
- * in the network or in a queue, or fetches of the metadata log.
+ * Verifies for each Fetch, Produce and DeleteRecords request that the broker responds as soon as
+ * its records are there, and otherwise at its timeout. It does not verify the time that a request
+ * spends in the network or in a queue, or fetches of the metadata log.
  */
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

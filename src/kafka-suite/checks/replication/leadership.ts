@@ -1,4 +1,7 @@
-/** One leader of a partition in one epoch: what it must know of its followers, and do about it. */
+/**
+ * Verifies the ISR proposals of one leader of a partition in one epoch, for `isr-timing.ts`. It
+ * does not verify a leader while one of its proposals is pending.
+ */
 import type { Micros, NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
