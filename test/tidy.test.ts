@@ -247,3 +247,33 @@ function hasLongCycle(path: readonly string[], files: readonly string[]): boolea
     return files.includes(next) && !path.includes(next) && hasLongCycle([...path, next], files);
   });
 }
+
+describe('excuses', () => {
+  const textsIn = (folder: string): [path: string, text: string][] =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.ts'))
+      .map((path) => [path, readFileSync(join(root, folder, path), 'utf8')]);
+
+  it('have unique names, are named in a test, and are used by a check', async () => {
+    const { excuses } = await import('../src/kafka-suite/checks/excuses.ts');
+    const names = excuses.map(({ name }) => name);
+    expect(names.filter((name, at) => names.indexOf(name) !== at)).toEqual([]);
+    const tests = textsIn('test').filter(([path]) => path.endsWith('.test.ts'));
+    expect(names.filter((name) => !tests.some(([, text]) => text.includes(`'${name}'`)))).toEqual(
+      [],
+    );
+    const source = textsIn('src/kafka-suite')
+      .map(([, text]) => text)
+      .join('\n');
+    // The linter rejects an unused import, so a second mention is a use.
+    const isUsed = (name: string): boolean => {
+      const [, constant] =
+        new RegExp(`const (\\w+)[^=]*= \\{\\s+name: '${name}',\\s+reason`).exec(source) ?? [];
+      return (
+        (source.match(new RegExp(`\\b${constant}\\b`, 'g')) ?? []).length > 1 &&
+        constant !== undefined
+      );
+    };
+    expect(names.filter((name) => !isUsed(name))).toEqual([]);
+  });
+});

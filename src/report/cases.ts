@@ -1,5 +1,7 @@
 /** A sweep as test cases, for the formats that know only those: JUnit and CTRF. */
+
 import type { RunRecord } from '../kafka-suite/run/result.ts';
+import { lossNote } from './anomalies.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
 import { withoutSecrets } from './printable.ts';
 import { type Reproduce, runKey, type SweepEnd } from './reporter.ts';
@@ -15,6 +17,8 @@ export interface TestCase {
   /** Why it did not pass, the most important first. */
   readonly findings: readonly Finding[];
   readonly reproduce: string | null;
+  /** The allowed losses of a trial. */
+  readonly note?: string | null;
 }
 
 interface Finding {
@@ -38,6 +42,7 @@ export function casesOf(end: SweepEnd, reproduce: Reproduce): TestCase[] {
       wallMs: record.wallMs,
       status,
       findings,
+      note: record.expected === null ? lossNote([record]) : null,
       reproduce: status === 'passed' ? null : reproduce(record),
     };
   });

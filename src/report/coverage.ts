@@ -1,19 +1,27 @@
 /** What a sweep has reached, as tables for a terminal. */
 
 import type { CoverageSum, Row, SortSum } from '../harness/search/coverage/tally.ts';
+import { anomalyTable, exercisedHeader, exercisedRows } from './anomalies.ts';
+import type { Checked } from './checked.ts';
 import { counted, grouped, table } from './format.ts';
 import { propertyLabel } from './text/words.ts';
 
-/** Ends with a line feed; one table for each sort that anything is known of. */
-export function coverageTables({ trials, sorts }: CoverageSum): string {
+/** Ends with a line feed; one table for each sort that has members, and one of anomalies. */
+export function coverageTables({ trials, sorts }: CoverageSum, checked?: Checked): string {
   const told = sorts.filter(({ reached, missing }) => reached.length + missing.length > 0);
   const heading = `coverage of ${counted(trials, 'trial')}`;
-  return [heading, ...told.map(sortInTables)].join('\n\n').concat('\n');
+  const tables = told.flatMap((sum) => {
+    if (sum.sort !== 'risk' || checked === undefined) return sortInTables(sum);
+    const rows = exercisedRows(checked);
+    const exercised = rows.length === 0 ? undefined : table(exercisedHeader, rows);
+    return [sortInTables(sum, exercised), anomalyTable(checked)].filter((text) => text !== '');
+  });
+  return [heading, ...tables].join('\n\n').concat('\n');
 }
 
-function sortInTables(sum: SortSum): string {
+function sortInTables(sum: SortSum, ownTable?: string): string {
   const { sort, title, shows, reached, missing, excused } = withLabels(sum);
-  const rows = sort === 'fault' ? faultTable(title, reached) : plainTable(title, reached);
+  const rows = ownTable ?? (sort === 'fault' ? faultTable : plainTable)(title, reached);
   const never = missing.map(({ name, means }) => `  ${name}${means === '' ? '' : `: ${means}`}`);
   const known = reached.length + missing.length + excused.length;
   const parts: string[] = [];
@@ -39,7 +47,7 @@ export function withLabels(sum: SortSum): SortSum {
 }
 
 const neverWords = (sort: SortSum['sort']): string =>
-  sort === 'risk' ? 'never exercised, so not tested' : 'never reached';
+  sort === 'risk' ? 'never exercised while guaranteed, so not tested' : 'never reached';
 
 const plainTable = (title: string, rows: readonly Row[]): string =>
   table(

@@ -39,14 +39,14 @@ export function ctrfReporter(reproduce: Reproduce): Reporter {
   };
 }
 
-function testOf({ suite, name, wallMs, status, findings, reproduce }: TestCase): object {
+function testOf({ suite, name, wallMs, status, findings, reproduce, note }: TestCase): object {
   const test = {
     name: `${suite} ${name}`,
     status: statuses[status],
     duration: wallMs,
     suite: [suite],
   };
-  if (status === 'passed') return test;
+  if (status === 'passed') return note ? { ...test, message: note } : test;
   const trace = findings.flatMap(({ evidence }) => evidence);
   if (reproduce !== null) trace.push(`reproduce: ${reproduce}`);
   const message = findings.map((one) => one.message).join('\n');

@@ -1,4 +1,5 @@
 import type { RunRecord } from '../kafka-suite/run/result.ts';
+import { checkedOf } from './checked.ts';
 import { outcomeOf, problemsOf } from './outcome.ts';
 import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
 import {
@@ -44,6 +45,7 @@ export function jsonReporter(reproduce: Reproduce): Reporter {
         ...sweep,
         outcome: outcomeOf(end),
         problems: problemsOf(end),
+        checked: checkedOf(end),
         ...(differences === null ? {} : { differences }),
         ...(coverage === null ? {} : { coverage }),
       };

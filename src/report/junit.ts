@@ -24,9 +24,11 @@ export function junitReporter(reproduce: Reproduce): Reporter {
   };
 }
 
-function testCase({ suite, name, wallMs, status, findings, reproduce }: TestCase): string {
+function testCase({ suite, name, wallMs, status, findings, reproduce, note }: TestCase): string {
   const names = `classname="${encoded(suite)}" name="${encoded(name)}"`;
   const head = `  <testcase ${names} time="${seconds(wallMs)}"`;
+  if (status === 'passed' && note)
+    return `${head}>\n    <system-out>${encoded(note)}</system-out>\n  </testcase>\n`;
   if (status === 'passed') return `${head}/>\n`;
   const lines = findings.flatMap(({ message, evidence }) => [message, ...evidence]);
   if (reproduce !== null) lines.push(`reproduce: ${reproduce}`);

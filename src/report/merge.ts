@@ -3,6 +3,7 @@
 import type { CoverageSum, Row, SortSum } from '../harness/search/coverage/tally.ts';
 import type { RunRecord } from '../kafka-suite/run/result.ts';
 import type { Blob } from './blob.ts';
+import { CheckedSum, checkedOf } from './checked.ts';
 import {
   type DistinctFailure,
   type Replayed,
@@ -41,6 +42,7 @@ export function merged(
       replayed: mergedReplays(ends.flatMap(({ replayed }) => replayed)),
       idle: idle(records),
       coverage: mergedCoverage(ends.flatMap(({ coverage }) => coverage ?? [])),
+      checked: ends.reduce((sum, end) => sum.add(checkedOf(end)), new CheckedSum()).total,
       wallMs: Math.max(...stopped) - startedMs,
       outputDirectory: ends[0]!.outputDirectory,
       cut: ends.find(({ cut }) => cut !== null)?.cut ?? null,

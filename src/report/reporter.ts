@@ -5,6 +5,7 @@
 
 import type { CoverageSum } from '../harness/search/coverage/tally.ts';
 import type { RunRecord } from '../kafka-suite/run/result.ts';
+import type { Checked } from './checked.ts';
 
 export interface SweepStart {
   readonly version: string;
@@ -103,6 +104,8 @@ export interface SweepEnd {
   readonly idle: readonly string[];
   /** What was reached; null when nobody asked. */
   readonly coverage: CoverageSum | null;
+  /** The sum over all trials. Without it, `checkedOf` sums the records. */
+  readonly checked?: Checked | undefined;
   readonly wallMs: number;
   readonly outputDirectory: string;
   /** Why there are fewer records than the start promised; null when all ran. */

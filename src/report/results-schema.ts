@@ -39,6 +39,30 @@ const violation = z.looseObject({
   brokeWith: z.array(z.string()).describe('properties that were violated as a consequence'),
 });
 
+const exercised = z.looseObject({
+  times: count.describe('how often the property could have been violated'),
+  guaranteed: count.describe('how many of those times it was also guaranteed'),
+});
+
+const anomalies = z.looseObject({
+  property: z.string(),
+  kind: z.enum(['allowed', 'excused']),
+  rule: z.string().describe('the setting that allows them, or the name of the excuse'),
+  count,
+  first: z.looseObject({ at: z.number(), about: z.record(z.string(), fact), message: z.string() }),
+});
+
+/** The sums of a sweep. */
+export const checkedSchema = z.looseObject({
+  exercised: z.record(
+    z.string(),
+    exercised.extend({
+      trials: count.describe('trials that exercised it while it was guaranteed'),
+    }),
+  ),
+  anomalies: z.array(anomalies.extend({ trials: count, scenario: z.string(), seed: z.string() })),
+});
+
 const run = z.looseObject({
   scenario: z.string(),
   seed: z.string(),
@@ -60,6 +84,22 @@ const run = z.looseObject({
     ),
   violations: z.array(violation),
   expected: z.string().nullable().describe('the property that the scenario expects to be violated'),
+  exercised: z
+    .record(z.string(), exercised)
+    .optional()
+    .describe(
+      'by property; omitted from later passing runs of a long sweep, unless --keep all is set',
+    ),
+  anomalies: z
+    .array(anomalies)
+    .optional()
+    .describe(
+      'what checks saw but allowed or excused; only allowed losses where `exercised` is omitted',
+    ),
+  failedChecks: z
+    .array(z.looseObject({ check: z.string(), properties: z.array(z.string()), error: z.string() }))
+    .optional()
+    .describe('checks that threw; their properties are inconclusive'),
   processes: z
     .array(z.looseObject({ machine: z.string(), started: count, output: z.array(z.string()) }))
     .optional()
@@ -134,6 +174,7 @@ export const resultsSchema = z
       .array(z.looseObject({ scenario: z.string(), seed: z.string(), message: z.string() }))
       .optional()
       .describe('runs that --verify found to be nondeterministic'),
+    checked: checkedSchema.optional().describe('`exercised` and `anomalies`, summed over all runs'),
     coverage: z.looseObject({ trials: count }).optional(),
   })
   .describe('Results of an Ordeal sweep');

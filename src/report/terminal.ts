@@ -1,4 +1,5 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
+
 import { microsToMs } from '../base/time.ts';
 import type {
   RunRecord,
@@ -6,6 +7,8 @@ import type {
   TrialResult,
   ViolationReport,
 } from '../kafka-suite/run/result.ts';
+import { anomalyLine, lossNote } from './anomalies.ts';
+import { checkedOf } from './checked.ts';
 import { coverageTables } from './coverage.ts';
 import { atSecond, counted, duration, grouped, inShort, table } from './format.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
@@ -59,12 +62,15 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       );
     },
     end(end) {
-      const coverage = end.coverage === null ? '' : `${coverageTables(end.coverage)}\n`;
+      const checked = checkedOf(end);
+      const coverage = end.coverage === null ? '' : `${coverageTables(end.coverage, checked)}\n`;
+      const anomalies =
+        coverage === '' ? anomalyLine(checked, end.records, '--coverage lists them') : '';
       const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
       const summary = end.records.length === 0 ? '' : `${summaryTable(end.records)}\n\n`;
       const warnings = warningLines(end.records);
       const services = `${serviceTable(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
-      return `\n${summary}${services}${coverage}${failures}${closing(end, planned)}`;
+      return `\n${summary}${services}${coverage}${failures}${anomalies}${closing(end, planned)}`;
     },
   };
 }
@@ -144,8 +150,8 @@ function mark(record: TrialResult): string {
 }
 
 function passLine(record: RunRecord): string {
-  const broke =
-    record.expected === null ? '' : `, expected violation: ${propertyLabel(record.expected)}`;
+  const note = passNote([record]);
+  const broke = note === null ? '' : `, ${note}`;
   return `✓ ${record.scenario}  seed ${record.seed}  ${record.digest}  ${duration(record.wallMs)}${broke}`;
 }
 
@@ -225,8 +231,14 @@ function verdictOf(runs: readonly RunRecord[]): string {
   const inconclusive = runs.filter((run) => run.verdict === 'inconclusive').length;
   if (failed > 0) return `FAIL ${failed} of ${runs.length}`;
   if (inconclusive > 0) return `inconclusive ${inconclusive} of ${runs.length}`;
-  const expected = runs[0]!.expected;
-  return expected === null ? 'pass' : `pass (expected violation: ${propertyLabel(expected)})`;
+  const note = passNote(runs);
+  return note === null ? 'pass' : `pass (${note})`;
+}
+
+/** What passing runs of one scenario say beside their verdict. */
+function passNote(runs: readonly RunRecord[]): string | null {
+  const { expected } = runs[0]!;
+  return expected === null ? lossNote(runs) : `expected violation: ${propertyLabel(expected)}`;
 }
 
 /** Two runs of a seed that were not the same. */

@@ -66,9 +66,9 @@ it('a sweep tells what it reached and what not, the same with any number of work
 it('the terminal has a table for each sort, and names properties never at risk', async () => {
   const { stdout } = await run('--runs', '1', '-j', '1', '--coverage');
   expect(stdout).toContain('coverage of 1 trial\n');
-  expect(stdout).toMatch(/^never exercised, so not tested:$/m);
+  expect(stdout).toMatch(/^never exercised while guaranteed, so not tested:$/m);
   expect(stdout).toMatch(/^ {2}leader-completeness: a leader starts while another replica/m);
-  expect(stdout).toMatch(/^consistent-read +\d+ +1$/m);
+  expect(stdout).toMatch(/^consistent-read +(\d+) +\1 +1$/m);
   expect(stdout).toMatch(/^ {2}pigs fly$/m);
 });
 

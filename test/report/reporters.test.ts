@@ -156,6 +156,7 @@ describe('the JSON reporter', () => {
   it('writes one document of runs, with a reason where there is one', () => {
     const { reason: _, ...run } = failed;
     expect(documentOf(null)).toEqual({
+      checked: { exercised: {}, anomalies: [] },
       version: '1.2.3',
       formatVersion: 3,
       commit: 'abc1234',

@@ -1,10 +1,12 @@
 /** `ordeal hunt`: searches for plans that fail, and keeps one of each distinct failure. */
+
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Hunt } from '../../harness/search/hunt/hunt.ts';
 import { mostHuntSeed } from '../../harness/search/hunt/hunt.ts';
 import { tallyFor } from '../../kafka-suite/search/coverage/sorts.ts';
+import { CheckedSum } from '../../report/checked.ts';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
 import { describeFailure, failureTable } from '../../report/terminal.ts';
@@ -57,6 +59,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     const scenarios: DescribedScenario[] = [];
     for (const name of asked) scenarios.push(await describe(workers, name));
     const tally = flags.coverage === true ? tallyFor(scenarios) : null;
+    const checked = new CheckedSum();
     const byName = new Map(scenarios.map((one) => [one.name, one]));
     quarry.known = new Map(scenarios.map(({ name, asked }) => [name, asked]));
     const { trials: most, wallMs } = budget;
@@ -73,6 +76,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
       onRound(round, search) {
         for (const found of round) {
           tally?.add(found.reached);
+          checked.addTrial(found.record);
           progress.clear();
           quarry.take(found, search);
           progress.add(found.record, quarry.failures);
@@ -90,7 +94,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     const settling = { workers, scenarios: byName, interrupted: interrupt.signal, tookMs };
     process.stdout.write(await distinct(quarry, settling, flags));
     if (flags.corpus !== undefined) keepCorpus(flags.corpus, quarry);
-    if (tally !== null) process.stdout.write(`\n${coverageTables(tally.sum())}`);
+    if (tally !== null) process.stdout.write(`\n${coverageTables(tally.sum(), checked.total)}`);
   } catch (error) {
     if (!interrupt.signal.aborted) throw error;
   } finally {

@@ -1,8 +1,11 @@
 /** `ordeal replay`: one seed again, with its plan if one is given, and with the full trace. */
+
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { anomalyLine, verdictInWords } from '../../report/anomalies.ts';
+import { checkedOf } from '../../report/checked.ts';
 import { atSecond } from '../../report/format.ts';
 import { serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
@@ -180,12 +183,14 @@ function told(record: RunRecord, reproduce: string): string {
   );
   const failed = record.violations.length > 0 || record.reason !== null;
   const failure = failed ? describeFailure(record, reproduce) : '';
-  const { scenario, seed, verdict, digest } = record;
+  const { scenario, seed, digest } = record;
   const sum = digest === '' ? '' : `, digest ${digest}`;
   // The story of a service has the faults that matter, and must fit the first screen.
   const isOfService = record.violations.some((one) => stepsOf(one).length > 0);
   const services = `${serviceTable([record])}${warningLines([record])}`;
-  return `${isOfService ? '' : faults.join('')}${failure}${services}${scenario} seed ${seed}: ${verdict}${sum}\n`;
+  const records = [record];
+  const anomalies = anomalyLine(checkedOf({ records }), records, 'result.json lists them');
+  return `${isOfService ? '' : faults.join('')}${failure}${services}${anomalies}${scenario} seed ${seed}: ${verdictInWords(record)}${sum}\n`;
 }
 
 function codeFor({ record: { verdict }, unsaved, internal }: JobResult): number {

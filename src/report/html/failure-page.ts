@@ -2,10 +2,12 @@
  * The page of one violation. Its first screen is plain HTML, told without a script: what broke, how
  * it came about, the proof, and how to see it again. Below it the script shows the whole trial.
  */
+
 import { microsToMs } from '../../base/time.ts';
 import type { Explanation } from '../../harness/search/explain/explanation.ts';
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
 import type { RunRecord, ViolationReport } from '../../kafka-suite/run/result.ts';
+import { checkedOf } from '../checked.ts';
 import { explanationInWords } from '../explanation.ts';
 import { counted } from '../format.ts';
 import { stepsOf } from '../services.ts';
@@ -19,6 +21,7 @@ import {
   timeOf,
   violationInWords,
 } from '../text/words.ts';
+import { checkedSection } from './checked.ts';
 import { course } from './course.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { dataElement, html, Markup } from './markup.ts';
@@ -59,6 +62,7 @@ ${windowNote(page)}
 <section id="explorer" aria-label="The whole trial" aria-busy="true">
   <noscript><p>The timeline of the trial needs JavaScript.</p></noscript>
 </section>
+${checkedSection(checkedOf({ records: [record] }))}
 </main>
 <footer><p>${page.madeBy} · digest ${record.digest}</p></footer>
 ${dataElement('page-data', { ...focusOf(page), window: page.window })}

@@ -5,6 +5,8 @@
 
 import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { lossNote } from '../anomalies.ts';
+import { checkedOf } from '../checked.ts';
 import { withLabels } from '../coverage.ts';
 import { counted, duration, grouped } from '../format.ts';
 import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';
@@ -18,6 +20,7 @@ import {
 } from '../reporter.ts';
 import { smallestInWords } from '../terminal.ts';
 import { headlineOf, propertyLabel, violationInWords } from '../text/words.ts';
+import { checkedSection, head } from './checked.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { html, Markup } from './markup.ts';
 
@@ -59,6 +62,7 @@ ${speed} times as fast as real time.</p></section>
 ${problems(end)}
 ${bugs(end, links)}
 ${scenarios(records)}
+${checkedSection(checkedOf(end))}
 ${faultMap(records)}
 ${coverage === null ? null : marks(coverage)}
 </main>
@@ -94,9 +98,6 @@ function problems(end: SweepEnd): Markup | null {
   return html`<section aria-labelledby="problems"><h2 id="problems">Problems</h2>
 <ul>${lines.map((line) => html`<li>${line}</li>`)}</ul></section>`;
 }
-
-const head = (...titles: readonly string[]): Markup =>
-  html`<thead><tr>${titles.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>`;
 
 /** A line for each distinct failure, and last for each scenario that must break something. */
 function bugs({ records, failures }: SweepEnd, links: Links): Markup | null {
@@ -177,7 +178,8 @@ function scenarios(records: readonly RunRecord[]): Markup {
         1,
         sum((run) => run.wallMs),
       );
-    return html`<tr><th scope="row">${name}</th><td>${passed} of ${runs.length} passed</td>
+    const lost = lossNote(runs);
+    return html`<tr><th scope="row">${name}</th><td>${passed} of ${runs.length} passed${lost && ` (${lost})`}</td>
 <td class="cells">${cells}</td><td>${grouped(speed)} ×</td></tr>`;
   });
   return html`<section aria-labelledby="scenarios"><h2 id="scenarios">Scenarios</h2><div class="scrolls"><table>

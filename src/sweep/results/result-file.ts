@@ -2,6 +2,7 @@
  * Writes a trial's `result.json`. Reads it and a sweep's `results.json`, in the format of any
  * release. Old files are converted in memory and never rewritten.
  */
+
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
@@ -9,6 +10,7 @@ import { resultVersion, withTexts } from '../../report/json.ts';
 import { givenProblems } from '../../report/outcome.ts';
 import { printable } from '../../report/printable.ts';
 import type { SweepEnd, SweepProblem } from '../../report/reporter.ts';
+import { checkedSchema } from '../../report/results-schema.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
@@ -50,6 +52,7 @@ const sweepSchema = z.object({
   problems: listOf<SweepProblem>().transform(givenProblems),
   idle: z.array(z.string()).default([]),
   differences: z.custom<SweepEnd['differences']>().default(null),
+  checked: checkedSchema.optional(),
   coverage: z.custom<SweepEnd['coverage']>().default(null),
 });
 

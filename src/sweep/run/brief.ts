@@ -1,20 +1,57 @@
+import { isAllowedLoss } from '../../report/anomalies.ts';
+import { CheckedSum } from '../../report/checked.ts';
 import type { JobResult } from '../workers/job.ts';
 
-/** Faults and violations of passing runs that a sweep keeps in memory. */
+/** Faults and violations of passing runs that a sweep keeps in memory, and as many counts. */
 const mostEntries = 100_000;
 
 /**
  * Returns a function that gives what a sweep keeps of each result. Past `most` entries, a passing
- * run keeps only its counts and one case of each expected violation.
+ * run keeps only its totals, its allowed losses and one case of each expected violation.
  */
 export function shortener(most = mostEntries): (result: JobResult) => JobResult {
   let entries = 0;
+  let counts = 0;
+  const withoutCounts = countsRemover();
   return (result) => {
-    const { verdict, faults, violations } = result.record;
+    const { verdict, faults, violations, exercised = {}, anomalies = [] } = result.record;
     if (verdict !== 'pass') return result;
     entries += faults.length + violations.length;
-    return entries > most ? brief(result) : result;
+    counts += Object.keys(exercised).length + anomalies.length;
+    const kept = entries > most ? brief(result) : result;
+    return counts > most ? withoutCounts(kept) : kept;
   };
+}
+
+/** One result in so many carries the counts of all of them, which keeps the journal small. */
+export const countsBatch = 100;
+
+function countsRemover(): (result: JobResult) => JobResult {
+  let sum = new CheckedSum();
+  let trials = 0;
+  return (result) => {
+    sum.addTrial(result.record);
+    const counts = ++trials % countsBatch === 0 ? sum.total : null;
+    if (counts !== null) sum = new CheckedSum();
+    const { exercised: _, anomalies = [], ...record } = result.record;
+    return { ...result, record: { ...record, anomalies: anomalies.filter(isAllowedLoss) }, counts };
+  };
+}
+
+/** The results of a journal without those whose counts it lacks. These run again. */
+export function withAllCounts(results: readonly JobResult[]): JobResult[] {
+  const last = results.findLastIndex(({ counts }) => counts != null);
+  return results.filter(({ counts }, at) => counts !== null || at < last);
+}
+
+/** The sum over results that `withAllCounts` has returned. */
+export function countsOf(results: readonly JobResult[]): CheckedSum {
+  const sum = new CheckedSum();
+  for (const { record, counts } of results) {
+    if (counts === undefined) sum.addTrial(record);
+    else if (counts !== null) sum.add(counts);
+  }
+  return sum;
 }
 
 function brief(result: JobResult): JobResult {

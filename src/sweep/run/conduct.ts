@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Tally } from '../../harness/search/coverage/tally.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { tallyFor } from '../../kafka-suite/search/coverage/sorts.ts';
+import type { CheckedSum } from '../../report/checked.ts';
 import { outcomeOf } from '../../report/outcome.ts';
 import type {
   Difference,
@@ -30,7 +31,7 @@ import type { DescribedScenario } from '../workers/described.ts';
 import type { JobResult } from '../workers/job.ts';
 import { runSweep } from '../workers/sweep.ts';
 import type { Workers } from '../workers/workers.ts';
-import { shortener } from './brief.ts';
+import { countsOf, shortener } from './brief.ts';
 import { identityOf } from './identity.ts';
 import { idleKinds } from './idle.ts';
 import { countOf, type Extent, idOfJob, jobsOf } from './jobs.ts';
@@ -87,6 +88,7 @@ export async function conduct(prepared: Prepared): Promise<number> {
     replayed,
     idle: idleKinds(records),
     coverage: sum.tally?.sum() ?? null,
+    checked: sum.checked.total,
     wallMs: performance.now() - begun,
     outputDirectory: directory,
     cut: cutOf(prepared, sum),
@@ -106,6 +108,7 @@ class Sum {
   readonly records: RunRecord[] = [];
   readonly differences: Difference[] = [];
   readonly failures = new Failures();
+  readonly checked: CheckedSum;
   readonly tally: Tally | null;
   /** Runs whose files are there. */
   readonly #kept = new Set<string>();
@@ -113,6 +116,7 @@ class Sum {
 
   constructor(tally: Tally | null, results: readonly JobResult[]) {
     this.tally = tally;
+    this.checked = countsOf(results);
     for (const result of results) this.add(result);
   }
 
@@ -154,6 +158,7 @@ async function runAll(prepared: Prepared, { sum, reports, journal }: Telling): P
       onResult(whole: JobResult) {
         const result = keeps === 'all' ? whole : brief(whole);
         sum.add(result);
+        sum.checked.addTrial(whole.record);
         journal.add(result);
         progress.clear();
         troubles.add(result);

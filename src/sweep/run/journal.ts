@@ -2,6 +2,7 @@
  * What a sweep has done so far, a line for each trial, so that `--resume` goes on from there, also
  * after the process was killed. It goes when the sweep is whole.
  */
+
 import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
@@ -11,6 +12,7 @@ import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited, readStart } from '../files/read-limited.ts';
 import type { JobResult } from '../workers/job.ts';
+import { withAllCounts } from './brief.ts';
 import { recordSchema } from './record-schema.ts';
 import type { ExtentFlags } from './settings.ts';
 
@@ -65,7 +67,13 @@ export function readJournal(directory: string): Unfinished {
   const { version, commit, names, flags } = header.data;
   // A seed means the same run only within one version.
   const code = version === packageVersion() ? header.data.code : {};
-  return { commit, names, flags: flags as ExtentFlags, code, results: results as JobResult[] };
+  return {
+    commit,
+    names,
+    flags: flags as ExtentFlags,
+    code,
+    results: withAllCounts(results as JobResult[]),
+  };
 }
 
 function parsed(line: string): unknown {

@@ -8,6 +8,7 @@ import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { failureOf, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
+import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
 import { Dissent } from '../bugs/dissent.ts';
 import { UsageError } from '../exit.ts';
@@ -76,6 +77,11 @@ export interface SearchResult {
 }
 
 export interface JobResult {
+  /**
+   * Set once a long sweep removes the counts from `record`: their sum since the last result that had
+   * one, or null if a later result has it.
+   */
+  readonly counts?: Checked | null;
   readonly record: RunRecord;
   /** What came of the second run of `--verify`, made in another process. */
   readonly difference: Difference | null;

@@ -29,11 +29,12 @@ describe('a trial', () => {
     expect(second.history.sends).toEqual(first.history.sends);
   });
 
-  it('gives another digest for another seed', async () => {
-    const digests = await Promise.all(
-      ['1', '2', '3'].map(async (seed) => (await runTrial(short, seed)).result.digest),
-    );
-    expect(new Set(digests).size).toBe(3);
+  it('gives another digest for another seed, and counts separately beside other trials', async () => {
+    const resultOf = async (seed: string) => (await runTrial(short, seed)).result;
+    const [first, second] = await Promise.all(['1', '2'].map(resultOf));
+    expect(first!.digest).not.toBe(second!.digest);
+    expect(first!.exercised).not.toEqual(second!.exercised);
+    expect(await resultOf('1')).toEqual(first);
   });
 
   it('is not changed by being traced', async () => {

@@ -1,0 +1,108 @@
+/** Allowed and excused anomalies as text, from a note in a verdict to full tables. */
+import type { Anomalies } from '../harness/check/ledger.ts';
+import * as delivery from '../kafka-suite/checks/delivery/properties.ts';
+import { excuses } from '../kafka-suite/checks/excuses.ts';
+import * as services from '../kafka-suite/checks/services/properties.ts';
+import type { TrialResult } from '../kafka-suite/run/result.ts';
+import type { AnomalySum, Checked } from './checked.ts';
+import { counted, grouped, table } from './format.ts';
+import { printable } from './printable.ts';
+import { propertyLabel } from './text/words.ts';
+
+/** The first list is what replicas lack, and the second what consumers miss: the same writes. */
+const lossProperties: readonly (readonly string[])[] = [
+  [delivery.ackedNotLost.name],
+  [delivery.lostWrite.name, delivery.unseen.name],
+  [services.serviceWritesSurvive.name],
+];
+
+export const isAllowedLoss = ({ kind, property }: Anomalies): boolean =>
+  kind === 'allowed' && lossProperties.some((names) => names.includes(property));
+
+const sumOf = (all: readonly { readonly count: number }[]): number =>
+  all.reduce((sum, { count }) => sum + count, 0);
+
+/** `12 acknowledged writes lost, allowed by acks=1`; null if no allowed loss happened. */
+export function lossNote(runs: readonly TrialResult[]): string | null {
+  const rules = new Set<string>();
+  let lost = 0;
+  for (const { anomalies = [], warnings = [] } of runs) {
+    const losses = anomalies.filter(isAllowedLoss);
+    const [stored, read, ofServices] = lossProperties.map((names) =>
+      sumOf(losses.filter(({ property }) => names.includes(property))),
+    );
+    const warned = warnings.filter(({ rule }) => rule === 'lost-by-setting');
+    lost += Math.max(stored!, read!) + Math.max(ofServices!, sumOf(warned));
+    for (const { rule } of losses) rules.add(rule);
+    for (const { detail } of warned) if (detail) rules.add(detail);
+  }
+  if (lost === 0) return null;
+  // Under acks=0 nothing is acknowledged.
+  const writes = counted(lost, rules.has('acks=0') ? 'write' : 'acknowledged write');
+  return printable(`${writes} lost, allowed by ${[...rules].sort().join(' and ')}`);
+}
+
+/** The verdict of one trial, with its allowed losses if it passed. */
+export function verdictInWords(run: TrialResult): string {
+  const note = run.verdict === 'pass' && run.expected === null ? lossNote([run]) : null;
+  return note === null ? run.verdict : `pass (${note})`;
+}
+
+const ofServices: ReadonlySet<string> = new Set(
+  Object.values(services).flatMap((one) => ('name' in one ? one.name : [])),
+);
+
+/**
+ * One line that counts the other anomalies; empty if there are none. `where` says where they are
+ * listed. If every trial runs services, it counts only the anomalies of those.
+ */
+export function anomalyLine(
+  { anomalies }: Checked,
+  runs: readonly TrialResult[],
+  where: string,
+): string {
+  const isOfServices = runs.every(({ processes }) => processes !== undefined);
+  const shown = anomalies.filter(
+    (one) => !isAllowedLoss(one) && (!isOfServices || ofServices.has(one.property)),
+  );
+  const counts = (['allowed', 'excused'] as const).flatMap((kind) => {
+    const count = sumOf(shown.filter((one) => one.kind === kind));
+    return count === 0 ? [] : `${grouped(count)} ${kind}`;
+  });
+  return counts.length === 0 ? '' : `anomalies: ${counts.join(', ')} (${where})\n`;
+}
+
+const reasons: ReadonlyMap<string, string> = new Map(excuses.map((one) => [one.name, one.reason]));
+
+/** Why it is not a violation. A custom excuse has only its name here. */
+export const reasonOf = ({ kind, rule }: Anomalies): string =>
+  kind === 'allowed' ? `Allowed by ${rule}.` : (reasons.get(rule) ?? 'A custom excuse.');
+
+export const exampleOf = ({ scenario, seed, first }: AnomalySum): string =>
+  `${scenario} seed ${seed}: ${first.message}`;
+
+export const exercisedHeader = ['properties exercised', 'times', 'guaranteed', 'trials guaranteed'];
+
+export const exercisedRows = ({ exercised }: Checked): string[][] =>
+  Object.entries(exercised)
+    .map(([name, { times, guaranteed, trials }]) => [
+      propertyLabel(name),
+      ...[times, guaranteed, trials].map(grouped),
+    ])
+    .sort(([a], [b]) => (a! < b! ? -1 : 1));
+
+/** A table of all anomalies, then the reason for each excuse; empty if there are none. */
+export function anomalyTable({ anomalies }: Checked): string {
+  if (anomalies.length === 0) return '';
+  const rows = anomalies.map((one) => [
+    propertyLabel(one.property),
+    printable(`${one.kind}: ${one.rule}`),
+    grouped(one.count),
+    grouped(one.trials),
+    `${one.scenario} ${one.seed}`,
+  ]);
+  const excused = anomalies.filter(({ kind }) => kind === 'excused');
+  const why = new Set(excused.map((one) => printable(`  ${one.rule}: ${reasonOf(one)}`)));
+  const header = ['anomalies', 'why not a violation', 'cases', 'trials', 'first seed'];
+  return [table(header, rows), ...[...why].sort()].join('\n');
+}
