@@ -126,6 +126,26 @@ it('rebalance-starts: the others hear that a member has left', () => {
   expect(new Classic().leave('a').beats('b').broken()).toEqual(['rebalance-starts']);
 });
 
+it('no-needless-rebalance: only after a join, a leave or a timeout', () => {
+  const stable = () => new Classic().rebalances(2, 'a', 'b');
+  const told = (scene: Classic) => scene.beats('b', rebalanceInProgress, 2).broken();
+  expect(told(stable())).toEqual(['no-needless-rebalance']);
+  expect(told(stable().pass(10_000))).toEqual([]);
+  const joined = stable();
+  joined.joins('c');
+  expect(told(joined)).toEqual([]);
+});
+
+it('stale-member-rejected: a commit between the join and the assignment', () => {
+  const commits = (isOvertaken: boolean): string[] => {
+    const scene = new Classic();
+    for (const respond of [scene.joins('a'), scene.joins('b')]) respond(2, 'a', 'b');
+    if (isOvertaken) scene.joins('c');
+    return scene.commitRequest(3, { memberId: 'a', generation: 2 }).broken();
+  };
+  expect([commits(false), commits(true)]).toEqual([['stale-member-rejected'], []]);
+});
+
 describe('rebalance-ends', () => {
   it('when all members have joined', () => {
     const endsAfter = (ms: number): string[] => {

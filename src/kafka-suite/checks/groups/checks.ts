@@ -87,7 +87,7 @@ export const fencing = watcher('groups/fencing', [p.staleMemberRejected, p.noFal
 );
 export const rebalances = watcher(
   'groups/rebalances',
-  [p.rebalanceStarts, p.rebalanceEnds],
+  [p.noNeedlessRebalance, p.rebalanceStarts, p.rebalanceEnds],
   rebalancesWatch,
 );
 export const administration = watcher(

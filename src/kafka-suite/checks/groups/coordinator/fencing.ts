@@ -38,6 +38,7 @@ function whyStale(served: ServedGroup, { request }: GroupResponse): string | nul
   if (gone !== undefined && gone.order < received.order && rejoinedOrder <= gone.joinedOrder)
     return 'it had been removed';
   if (api === 'JoinGroup' || api === 'ConsumerGroupHeartbeat' || generation < 0) return null;
+  if (api === 'OffsetCommit' && request.isBeforeAssignment) return 'it had no assignment yet';
   const current = isCommit(api) ? groupGeneration : Math.max(groupGeneration, memberGeneration);
   return generation < current ? `generation ${current} had begun` : null;
 }

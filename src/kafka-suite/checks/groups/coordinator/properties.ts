@@ -55,6 +55,16 @@ export const rebalanceStarts = property({
     'one of its members has left',
 });
 
+export const noNeedlessRebalance = property({
+  name: 'no-needless-rebalance',
+  headline: 'A group rebalances without a reason',
+  sentence: 'a classic group rebalanced although at most a static member had returned unchanged',
+  risk: 'a member of a classic group that nothing has disturbed sends a heartbeat',
+  say: (c: OnNode & { generation: number }) =>
+    `node ${c.node} ends generation ${c.generation} of group ${c.group}, although no member ` +
+    'joined, left or timed out',
+});
+
 export const rebalanceEnds = property({
   name: 'rebalance-ends',
   headline: 'A rebalance takes too long',

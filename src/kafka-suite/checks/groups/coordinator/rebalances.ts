@@ -1,7 +1,8 @@
 /**
- * Verifies that a classic rebalance starts when a member leaves, ends when all members have joined,
- * and ends in any case after its timeout. It does not verify KIP-848, where no request waits.
+ * Verifies that a classic rebalance starts when a member leaves and not without a reason, and that
+ * it ends when all members have joined or its timeout is over. It does not verify KIP-848.
  */
+
 import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
@@ -11,10 +12,11 @@ import type { KafkaEvents } from '../../../model/events.ts';
 import type { GroupRequest, GroupResponse } from '../../../model/groups/served/exchange.ts';
 import type { JoinResponse } from '../../../model/groups/served/responses.ts';
 import type { ServedGroup } from '../../../model/groups/served/served-group.ts';
+import type { Report } from '../../contract.ts';
 import type { CheckContext } from '../../definition.ts';
 import { responseEvidence } from './evidence.ts';
 import { Overdue } from './overdue.ts';
-import { rebalanceEnds, rebalanceStarts } from './properties.ts';
+import { noNeedlessRebalance, rebalanceEnds, rebalanceStarts } from './properties.ts';
 
 /** The last join completes a rebalance in the same event. */
 const atOnceUs: Micros = 500_000;
@@ -51,7 +53,7 @@ export function rebalancesWatch({
   };
   return {
     'group response'([served, response]) {
-      const { code, request, atUs } = response;
+      const { code, request } = response;
       if (request.api === 'JoinGroup' && code === errorCode.none) {
         atRisk(rebalanceEnds);
         const idleUs = idleAfterLastJoin(served, response);
@@ -64,20 +66,26 @@ export function rebalancesWatch({
       if (request.api !== 'Heartbeat') return;
       if (code === errorCode.none || code === errorCode.rebalanceInProgress)
         checkWaiting(served, response);
-      const { generation, group, node, received } = request;
-      if (generation !== served.generation || (served.endedOrder ?? Infinity) > received.order)
-        return;
-      atRisk(rebalanceStarts);
-      if (code !== errorCode.none) return;
-      const evidence = [responseEvidence(response)] as const;
-      report(rebalanceStarts, {
-        about: { node, group, generation },
-        atUs,
-        partition: null,
-        evidence,
-      });
+      checkStart(served, response, report);
     },
   };
+}
+
+function checkStart(served: ServedGroup, response: GroupResponse, report: Report): void {
+  const { atUs, code, request, sent } = response;
+  const { generation, group, groupGeneration, node, received } = request;
+  if (generation !== served.generation || generation !== groupGeneration) return;
+  const finding = () => {
+    const evidence = [responseEvidence(response)] as const;
+    return { about: { node, group, generation }, atUs, partition: null, evidence };
+  };
+  if ((served.endedOrder ?? Infinity) < received.order) {
+    atRisk(rebalanceStarts);
+    if (code === errorCode.none) report(rebalanceStarts, finding());
+  } else if (served.isCalm(sent.localUs)) {
+    atRisk(noNeedlessRebalance);
+    if (code === errorCode.rebalanceInProgress) report(noNeedlessRebalance, finding());
+  }
 }
 
 const isRepeatOf = ({ api, memberId, received }: GroupRequest, later: GroupRequest): boolean =>

@@ -40,6 +40,8 @@ export interface GroupRequest extends Sender {
   readonly groupGeneration: number;
   /** The generation or epoch that it had last announced to this member; -1 if unknown. */
   readonly memberGeneration: number;
+  /** Whether its generation was certainly still waiting for the leader's assignment. */
+  readonly isBeforeAssignment: boolean;
   /** Whether the member sent another heartbeat that may have changed its epoch since. */
   readonly followsUnanswered: boolean;
 }

@@ -92,7 +92,10 @@ function termsOf(api: GroupRequest['api'], body: unknown): Terms {
   return { rebalanceMs, sessionMs, topics: topicsOf(join) };
 }
 
-function topicsOf({ protocolType, protocols: [first] }: JoinGroupRequest): readonly string[] {
+export function topicsOf({
+  protocolType,
+  protocols: [first],
+}: JoinGroupRequest): readonly string[] {
   if (protocolType !== 'consumer' || first === undefined) return [];
   try {
     return decodeSubscription(first.metadata).topics;

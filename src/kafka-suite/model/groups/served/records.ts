@@ -32,6 +32,7 @@ export function applyRecord(served: ServedGroup, seen: SeenKept, now: Moment): S
       return [];
     }
     case 'group-generation': {
+      served.record = observation;
       const present = new Set(observation.members);
       const absent = [...stored].filter(([id, generation]) => generation >= 0 && !present.has(id));
       for (const memberId of present) store(memberId, observation.generation);

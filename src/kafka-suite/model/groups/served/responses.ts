@@ -1,4 +1,5 @@
-/** Applies what a request or its response shows about the members of a group. */
+/** Applies what a response shows about the members of a group. */
+
 import { msToMicros } from '../../../../base/time.ts';
 import type {
   JoinGroupRequest,
@@ -7,8 +8,9 @@ import type {
 import type { leaveGroupApi } from '../../../../kafka/protocol/apis/13-leave-group.ts';
 import type { consumerGroupHeartbeatApi } from '../../../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
-import type { RequestOf, ResponseInput } from '../../../../kafka/protocol/schema.ts';
-import type { GroupRequest, GroupResponse } from './exchange.ts';
+import type { ResponseInput } from '../../../../kafka/protocol/schema.ts';
+import type { GroupResponse } from './exchange.ts';
+import { leaving } from './requests.ts';
 import type { ServedGroup, ServedMember } from './served-group.ts';
 
 export type JoinResponse = ResponseInput<typeof joinGroupApi>;
@@ -16,42 +18,12 @@ export type JoinResponse = ResponseInput<typeof joinGroupApi>;
 /** Called when a response shows that the coordinator has removed a member by itself. */
 export type OnRemoved = (member: ServedMember) => void;
 
-export function applyRequest(served: ServedGroup, request: GroupRequest): void {
-  const { api, generation, instanceId, memberId, received } = request;
-  const { identities } = served;
-  const member = served.members.get(memberId);
-  if (member !== undefined) member.heardUs = received.localUs;
-  if (api === 'JoinGroup' || api === 'SyncGroup') served.waiting.add(request);
-  if (api === 'JoinGroup' || api === 'LeaveGroup') served.changedUs = received.localUs;
-  if (api === 'JoinGroup' || api === 'ConsumerGroupHeartbeat')
-    identities.describe(request, memberId);
-  if (api === 'JoinGroup') served.pendingIds.delete(memberId);
-  if (api === 'JoinGroup' && memberId === '' && instanceId !== null)
-    identities.claim(instanceId, received.order);
-  if (api === 'ConsumerGroupHeartbeat') {
-    const identity = identities.get(memberId);
-    served.unanswered.set(memberId, request);
-    if (identity !== undefined && generation === 0) identity.rejoinedOrder = received.order;
-    if (identity !== undefined && generation < 0) identity.leftOrder = received.order;
-  }
-  if (api !== 'LeaveGroup') return;
-  for (const one of leaving(request)) {
-    const identity = identities.get(one.memberId);
-    if (identity !== undefined) identity.leftOrder = received.order;
-    if (one.groupInstanceId) identities.claim(one.groupInstanceId, received.order);
-  }
-}
-
-function leaving({ body, memberId }: GroupRequest) {
-  const { members } = body as RequestOf<typeof leaveGroupApi>;
-  return members.length > 0 ? members : [{ memberId, groupInstanceId: null }];
-}
-
 export function applyResponse(served: ServedGroup, response: GroupResponse, onRemoved: OnRemoved) {
   const { code, request, sent } = response;
   const { api, received } = request;
   const member = served.members.get(request.memberId);
   if (member !== undefined) member.heardUs = sent.localUs;
+  if (api === 'SyncGroup' && code !== errorCode.none) served.isUndisturbed = false;
   const isGone = code === errorCode.unknownMemberId || code === errorCode.fencedInstanceId;
   if (isGone && member !== undefined && member.admittedOrder < received.order) {
     onRemoved(member);
@@ -96,17 +68,23 @@ function joined(served: ServedGroup, response: GroupResponse, onRemoved: OnRemov
   // A group whose broker assigns has no leader, and each member has its own epoch.
   const announced = leader === '' ? -1 : generation;
   if (announced !== served.generation) {
+    // The first generation that is seen may be one that began earlier.
+    served.isUndisturbed = served.generation >= 0 && announced > served.generation;
     served.generation = announced;
     served.endedOrder = null;
     for (const one of served.members.values()) one.heardUs = sent.localUs;
   }
   if (members.length === 0) return;
   const present = new Set(members.map((one) => one.memberId));
+  const { isUndisturbed } = served;
   for (const one of [...served.members.values()]) {
     if (present.has(one.identity.memberId)) continue;
     onRemoved(one);
     served.remove(one, sent, one.identity.instanceId === null);
   }
+  // This generation is already the consequence of those removals.
+  served.isUndisturbed =
+    isUndisturbed && members.every((one) => served.identities.get(one.memberId));
 }
 
 function admitted(served: ServedGroup, { request, sent }: GroupResponse, memberId: string) {
@@ -141,6 +119,7 @@ function reconciled(served: ServedGroup, { body, request, sent }: GroupResponse)
   const id = memberId ?? request.memberId;
   const { received } = request;
   served.generation = -1;
+  served.isUndisturbed = false;
   if (memberEpoch < 0) return;
   served.identities.describe(request, id);
   const identity = served.identities.get(id);

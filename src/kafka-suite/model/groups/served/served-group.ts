@@ -2,8 +2,10 @@
  * One group on one coordinator since it loaded, as its requests, responses and records show it. The
  * coordinator's timers cannot be seen, so each has an earliest and a latest possible start.
  */
+
 import type { Micros, NodeId, Offset } from '../../../../base/ids.ts';
 import { msToMicros } from '../../../../base/time.ts';
+import type { SeenOf } from '../../seen.ts';
 import type { GroupRequest, Moment } from './exchange.ts';
 import { type Identities, type Identity, type Range, widened } from './identities.ts';
 
@@ -53,6 +55,10 @@ export class ServedGroup {
   generation = -1;
   /** Since when `generation` is over, because a member left. */
   endedOrder: number | null = null;
+  /** Whether no request since the start of `generation` was a reason to rebalance. */
+  isUndisturbed = false;
+  /** Its last replicated classic generation. */
+  record: SeenOf<'group-generation'>['observation'] | null = null;
   /** When a member last joined, left or was removed. */
   changedUs: Micros;
 
@@ -81,9 +87,11 @@ export class ServedGroup {
   }
 
   /** `isFinal`: the coordinator must not accept this member again unless it rejoins. */
-  remove({ identity: { memberId, joinedOrder } }: ServedMember, now: Moment, isFinal = true): void {
+  remove({ identity }: ServedMember, now: Moment, isFinal = true): void {
+    const { memberId, joinedOrder } = identity;
     this.members.delete(memberId);
     this.changedUs = now.localUs;
+    if (!this.identities.isClaimed(identity)) this.isUndisturbed = false;
     if (isFinal) this.gone.set(memberId, { order: now.order, joinedOrder });
   }
 
@@ -91,11 +99,21 @@ export class ServedGroup {
     return identity.session ?? widened(this.identities.alteredSession, this.#sessionMs);
   }
 
+  /** Whether `generation` must still be in force: it is undisturbed, and no timeout can be over. */
+  isCalm(localUs: Micros): boolean {
+    const members = [...this.members.values()];
+    return this.isUndisturbed && members.every((one) => this.#timeoutOf(one, localUs) === null);
+  }
+
   /** Null if the member has the right to stay. */
   causeOfRemoval(member: ServedMember, localUs: Micros): RemovalCause | null {
-    const { identity, renewedUs, settledUs } = member;
+    const { identity } = member;
     if (identity.leftOrder > identity.joinedOrder) return 'left';
-    if (this.identities.isClaimed(identity)) return 'replaced';
+    return this.identities.isClaimed(identity) ? 'replaced' : this.#timeoutOf(member, localUs);
+  }
+
+  #timeoutOf(member: ServedMember, localUs: Micros): RemovalCause | null {
+    const { identity, renewedUs, settledUs } = member;
     if (localUs - renewedUs >= msToMicros(this.sessionOf(member).leastMs)) return 'session timeout';
     const isLate = localUs - settledUs >= msToMicros(identity.rebalance.leastMs);
     return isLate ? 'rebalance timeout' : null;

@@ -18,7 +18,8 @@ import { codeOf, memberApis, senderOf } from './exchange.ts';
 import { Identities, type Identity, widened } from './identities.ts';
 import { applyRecord } from './records.ts';
 import { type Removal, removalOf } from './removal.ts';
-import { applyRequest, applyResponse } from './responses.ts';
+import { applyRequest } from './requests.ts';
+import { applyResponse } from './responses.ts';
 import { ServedGroup } from './served-group.ts';
 
 /** The clock and the settings of each running node. */
@@ -98,6 +99,10 @@ export class ServedGroups {
       ...{ ...sender, api, node: node!, received, body },
       groupGeneration: served.generation,
       memberGeneration: served.members.get(sender.memberId)?.generation ?? -1,
+      isBeforeAssignment:
+        sender.generation === served.generation &&
+        served.record?.generation !== served.generation &&
+        served.isCalm(received.localUs),
       followsUnanswered: served.unanswered.has(sender.memberId),
     };
     this.#requests.set(body as object, [served, request]);
