@@ -11,7 +11,7 @@ import * as transactions from './transactions/properties.ts';
 
 export type Place = Promisee & { readonly partition?: string | null };
 export type Pledged = { readonly name: string; readonly pledge: Pledge };
-export type Course = Pick<ClusterModel, 'elections' | 'settings' | 'deposed'>;
+export type Course = Pick<ClusterModel, 'elections' | 'settings' | 'deposed' | 'logs'>;
 
 const unclean = 'unclean.leader.election.enable=true';
 const allCopiesFailed = 'the failure of every in-sync replica';
@@ -73,7 +73,14 @@ export const risksUncleanElection = (property: Pledged, place: Place, course: Co
       course.settings.allowsUncleanElection(topicOf(partition)),
   );
 
-/** Whether a record that only the leader had at `sinceUs` may be gone. */
-export const lostLeaderSince = (partition: string, sinceUs: Micros, course: Course): boolean =>
-  course.elections.changedSince(partition, sinceUs) ||
-  course.deposed.lostLeaderSince(partition, sinceUs);
+/** Whether a record that only the leader had at `sinceUs` may be gone. Null is any partition. */
+export function lostLeaderSince(
+  partition: string | null,
+  sinceUs: Micros,
+  { logs, elections, deposed }: Course,
+): boolean {
+  const partitions = partition === null ? [...logs.all].map((one) => one.partition) : [partition];
+  return partitions.some(
+    (one) => elections.changedSince(one, sinceUs) || deposed.lostLeaderSince(one, sinceUs),
+  );
+}

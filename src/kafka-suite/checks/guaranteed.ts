@@ -1,4 +1,5 @@
 /** Applies the guarantees in force to what the checks exercise and find. */
+
 import type { Micros } from '../../base/ids.ts';
 import type { RiskPlace } from '../../base/mark.ts';
 import type { BaseReport } from '../../harness/check/check.ts';
@@ -10,10 +11,11 @@ import type { Course, Place, Pledged } from './given-up.ts';
 import { lostLeaderSince, risksUncleanElection, whyGivenUp } from './given-up.ts';
 import { subjectOfViolation } from './property.ts';
 import { properties } from './registry.ts';
+import { syncedWhenAcknowledged } from './storage/properties.ts';
 
-/** Whether no setting and no event can give the property up. Its check decides on `flush.messages`. */
+/** Whether nothing can give the property up. The check of syncs follows `flush.messages` itself. */
 const isUnconditional = ({ name, pledge = 'always' }: Pledged, { asked }: Guarantees): boolean =>
-  pledge === 'always' || pledge === 'synced-first' || asked === name;
+  pledge === 'always' || asked === name || name === syncedWhenAcknowledged.name;
 
 /** The producer's `acks` setting, if the property needs `acks=all` and does not have it. */
 function weakAcks({ pledge }: Pledged, { producer }: Place, guarantees: Guarantees): string | null {
@@ -43,8 +45,7 @@ export function reportUnder(guarantees: Guarantees, course: Course, report: Base
     if (isUnconditional(property, guarantees)) return null;
     const { partition } = finding;
     const acks = weakAcks(property, finding, guarantees);
-    const isAcks =
-      acks !== null && partition !== null && lostLeaderSince(partition, sentUs(finding), course);
+    const isAcks = acks !== null && lostLeaderSince(partition, sentUs(finding), course);
     return (
       whyNotPromised(property.pledge, withoutFailures, partition, finding) ??
       whyGivenUp(property, finding, latestUs(finding), guarantees, course) ??

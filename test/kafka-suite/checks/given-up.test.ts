@@ -1,8 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { partitionOfKey } from '../../../src/kafka/coordinator/partition-of-key.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
+import type { Checker } from '../../../src/kafka-suite/checks/contract.ts';
+import { property } from '../../../src/kafka-suite/checks/property.ts';
 import { leaderCompleteness } from '../../../src/kafka-suite/checks/replication/properties.ts';
-import { appended, committed, flushed, guarantees, leaderMark, leads, Scene } from './scenes.ts';
+import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
+import { History } from '../../../src/kafka-suite/history/history.ts';
+import { Judge } from './judge.ts';
+import {
+  appended,
+  committed,
+  flushed,
+  guarantees,
+  leaderMark,
+  leads,
+  propertiesOf,
+  Scene,
+} from './scenes.ts';
 import { Stage, sets, uses } from './stage.ts';
 
 const unclean = 'unclean.leader.election.enable';
@@ -113,4 +127,21 @@ describe("a guarantee that an administrator's change gives", () => {
     expect(led().shows(flushing, append, flushed(1, 1), commit).found).toEqual([]);
     expect(led().shows(flushing, append, commit).found).toEqual(['synced-when-acknowledged']);
   });
+});
+
+it('a custom property of the whole cluster keeps the conditions of its guarantee', () => {
+  const found = (appliesWhen: Pledge, ...observations: Observation[]): string[] => {
+    const own = property({ name: 'own', sentence: 'it broke', appliesWhen, say: () => 'it broke' });
+    const check: Checker = (_, report) =>
+      report(own, { about: {}, atUs: 1, partition: null, evidence: [{ is: 'text', text: '' }] });
+    const judge = new Judge([1], guarantees({ acks: 1 }), {
+      own: { properties: [own], checkers: [check], invariants: [] },
+    });
+    for (const one of observations) judge.observe(one, 0);
+    return [...propertiesOf(judge.conclude(new History(), () => true, 1)), ...judge.rules];
+  };
+  const first = elected(1, 1, 'none');
+  expect(found('synced-first')).toEqual(['flush.messages>1']);
+  expect(found('acknowledged-stays', first)).toEqual(['own']);
+  expect(found('acknowledged-stays', first, elected(2, 2, 'clean'))).toEqual(['acks=1']);
 });
