@@ -39,6 +39,15 @@ describe('appends-in-open-transaction', () => {
     expect(write(script, [records, ['abort', 0], records]).found).toEqual(found);
   });
 
+  it('passes the marker of the next transaction after a downgrade to protocol 1', () => {
+    const script = new Script().open().commit();
+    script.write('CompleteCommit', 1);
+    script.open(1).end(1, true, 4);
+    script.write('PrepareCommit', 1);
+    write(script, [records, commit, ['records', 1], commit]);
+    expect(script.found).not.toContain(found[0]);
+  });
+
   it('fails a repeated marker that ends the next transaction', () => {
     const script = new Script().open().commit();
     script.write('CompleteCommit', 1);
@@ -68,7 +77,7 @@ describe('marker-matches-decision', () => {
 it('fails a group coordinator that fences the current epoch', () => {
   const fence = (script: Script): string[] => {
     const topics = [{ partitions: [{ errorCode: errorCode.invalidProducerEpoch }] }];
-    script.receive('TxnOffsetCommit', { ...producer, producerEpoch: 0 }, 5)({ topics });
+    script.receive('TxnOffsetCommit', { ...producer, producerEpoch: 0, topics: [] }, 5)({ topics });
     return script.found;
   };
   expect(fence(new Script().open())).toEqual(['transaction-error-has-cause']);

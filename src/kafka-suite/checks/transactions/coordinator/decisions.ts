@@ -37,6 +37,8 @@ export class Decisions {
     this.#prepared.set(`${keyOf(state)}/${observation.leaderEpoch}`, state);
     if (status === 'PrepareCommit' && state.protocol === 2)
       this.#secondProtocolCommits.add(keyOf(state));
+    // After a downgrade, a transaction of protocol 1 ends in the same epoch.
+    else if (state.protocol !== 2) this.#secondProtocolCommits.delete(keyOf(state));
   }
 
   responded({ request, results }: Exchange, atUs: Micros): void {
