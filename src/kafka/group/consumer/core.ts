@@ -170,7 +170,9 @@ export class ConsumerCore {
     const { timer } = pending;
     if (timer === null || code === errorCode.none || this.hasEnded) return;
     const [, memberId] = readTimer(timer);
-    if (this.state.subscriptions.has(memberId)) this.timer(timer, retryFencingMs);
+    // A member that has joined again in the meantime has a timer of its own.
+    if (this.state.subscriptions.has(memberId) && !this.runs(timer))
+      this.timer(timer, retryFencingMs);
   }
 
   /** Null: who waits for an append is told when it is done; the rest is over. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
-import { Lab } from './lab.ts';
+import { Lab, sessionTimeoutMs } from './lab.ts';
 import { Process } from './process.ts';
 
 it('a member hears nothing of an assignment that was not committed in time, until it is', () => {
@@ -28,4 +28,19 @@ it('a member hears nothing of an assignment that was not committed in time, unti
   expect(codes).toEqual([errorCode.coordinatorNotAvailable, errorCode.none]);
   hear();
   expect(a.ownedNames).toHaveLength(4);
+});
+
+it('keeps a member that joined again while its eviction was not committed in time', () => {
+  const lab = new Lab();
+  const member = new Process(lab, 'a');
+  const request = member.request();
+  const join = (): void => lab.step({ kind: 'heartbeat', request, respond() {} });
+  join();
+  lab.holdsAppends = true;
+  lab.elapse(sessionTimeoutMs);
+  expect(lab.group.memberCount).toBe(0);
+  join();
+  lab.step({ kind: 'appended', id: lab.appends[0]!.id, errorCode: errorCode.requestTimedOut });
+  lab.elapse(sessionTimeoutMs - 1);
+  expect(lab.group.memberCount).toBe(1);
 });
