@@ -52,6 +52,8 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
   #memberId: string;
   #epoch = 0;
   #selection: TopicSelection | null = null;
+  /** The last one that was not null. A member keeps its session while it revokes before leaving. */
+  #lastSelection: TopicSelection | null = null;
   /**
    * A heartbeat that was given up may still be taken up, and what is answered to it nobody hears.
    * Only who tells all is told its assignment again.
@@ -87,6 +89,7 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     if (this.#state.is === 'failed' || sameSelection(selection, this.#selection)) return;
     if (this.#selection === null) this.vigil.polled(this.world.nowUs());
     this.#selection = selection;
+    this.#lastSelection = selection ?? this.#lastSelection;
     this.wake();
   }
 
@@ -127,11 +130,11 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
 
   /** At once where the coordinator does not know all yet. */
   get #heartbeatDueUs(): Micros {
-    if (this.#out !== null || this.#selection === null) return notTimed;
+    if (this.#out !== null || (this.#selection === null && this.held.length === 0)) return notTimed;
     if (this.#state.is === 'out' && !this.vigil.pollExpired) return this.retryAtUs;
     if (this.#state.is !== 'in') return notTimed;
     const { told, heartbeatAtUs } = this.#state;
-    const hasNews = told?.selection !== this.#selection || told.owned !== this.held;
+    const hasNews = told?.selection !== this.#lastSelection || told.owned !== this.held;
     return hasNews ? this.retryAtUs : Math.max(heartbeatAtUs, this.retryAtUs);
   }
 
@@ -181,7 +184,7 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
   }
 
   #heartbeat(nowUs: Micros): void {
-    const selection = this.#selection as TopicSelection;
+    const selection = this.#lastSelection as TopicSelection;
     const joins = this.#state.is === 'out';
     const told = this.#state.is === 'in' ? this.#state.told : null;
     const all = told === null || this.#hasStraggler;
