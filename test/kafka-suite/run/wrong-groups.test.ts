@@ -49,7 +49,9 @@ it.each(['classic', 'consumer'])(
 );
 
 it('keeps the session of a KIP-848 member whose listener outlasts it while it closes', async () => {
-  expect(await outcome({ protocol: 'consumer', listenerMs: 2_500 }, [])).toEqual([]);
+  expect(
+    await outcome({ protocol: 'consumer', listenerMs: 2_500, maxPollIntervalMs: 9_000 }, []),
+  ).toEqual([]);
 });
 
 it('finds a member that reads no new partition after its first revocation', async () => {
