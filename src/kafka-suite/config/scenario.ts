@@ -24,8 +24,8 @@ import { flowSchema } from '../services/flow/flow.ts';
 import { loadSchema } from '../services/load/load.ts';
 import { machinesSchema } from '../services/own-machines.ts';
 import { randomOrNone, withSmallSegments } from './aliases.ts';
+import { settingsInputSchema } from './dotted-settings.ts';
 import { promiseSchema } from './promises.ts';
-import { settingsSchema } from './settings.ts';
 import { sometimesSchema } from './sometimes.ts';
 import { type Workload, workloadSchema } from './workload.ts';
 
@@ -43,8 +43,8 @@ export const clusterSchema = z.strictObject({
   logDirectories: z.int().min(1).max(8).default(1),
   /** Rack names, assigned to the brokers in turn. */
   racks: z.array(z.string().min(1).max(100)).max(9).default([]),
-  /** Broker and controller settings. */
-  settings: settingsSchema.prefault({}),
+  /** Broker and controller settings, in camel case or by Kafka's dotted names. */
+  settings: settingsInputSchema.prefault({}),
 });
 
 export const topicSchema = z.strictObject({

@@ -52,7 +52,7 @@ export function scenarioPage(sources: Sources): string {
       ]),
     ),
     '## Node settings',
-    "`cluster.settings` uses Kafka's names in camel case and Kafka 4's defaults. [Settings](settings.md) describes them.",
+    "`cluster.settings` uses Kafka's names, dotted or in camel case, and Kafka 4's defaults. [Settings](settings.md) describes them.",
     table(
       ['field', 'values'],
       fieldsOf(settingsSchema).map(({ name, type }) => [code(name), type]),
