@@ -9,6 +9,7 @@ import { packageVersion } from '../sweep/about.ts';
 import { exitCode, UsageError } from '../sweep/exit.ts';
 import { reporterNames } from '../sweep/results/reporter-names.ts';
 import type { RunFlags } from '../sweep/run/settings.ts';
+import type { AuditFlags } from './commands/audit.ts';
 import type { BugsFlags } from './commands/bugs.ts';
 import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';
@@ -43,6 +44,7 @@ export function program(done: Done): Command {
   addExplain(ordeal, done);
   addTrace(ordeal, done);
   addSearches(ordeal, done);
+  addAudit(ordeal, done);
   addCluster(ordeal, done);
   addWorker(ordeal, done);
   return ordeal;
@@ -322,6 +324,45 @@ function addSearches(ordeal: Command, done: Done): void {
     .action(async (ids: string[], flags: BugsFlags) => {
       const { bugs } = await import('./commands/bugs.ts');
       done(await bugs(ids, flags));
+    });
+}
+
+function addAudit(ordeal: Command, done: Done): void {
+  ordeal
+    .command('audit')
+    .description('test which guarantees a Kafka configuration keeps under which faults')
+    .argument(
+      '[file...]',
+      'properties files, files of KAFKA_* variables, or kafka-topics --describe output',
+    )
+    .option('--set <name=value>', 'override a setting; can be repeated', collect)
+    .addOption(single('--topic <name>', 'which of the described topics to audit'))
+    .option(
+      '--require <cells>',
+      'exit with 1 if one of these cells breaks, or 2 if it is untested: all, <guarantee>, ' +
+        '<guarantee>:<fault> or all:<fault>, separated by commas',
+      collect,
+    )
+    .option(
+      '--guarantees <list>',
+      'only these of no-loss, order, no-duplicates, offsets-durable, at-least-once, available',
+      collect,
+    )
+    .option(
+      '--faults <list>',
+      'only these of broker-crash, isolated-leader, power-loss-broker, power-loss-rack, ' +
+        'power-loss-all, lost-disk, consumer-crash, consumer-pause',
+      collect,
+    )
+    .addOption(single('--rounds <count>', 'trials for each situation of a fault').default('2'))
+    .option('--json', 'print the result as JSON')
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
+    .addOption(outputDir())
+    .action(async (files: string[], flags: AuditFlags) => {
+      const { audit } = await import('./commands/audit.ts');
+      done(await audit(files, flags));
     });
 }
 

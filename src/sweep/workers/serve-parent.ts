@@ -1,5 +1,6 @@
 /** The worker's side: does what the parent asks, one task at a time, until the parent goes away. */
 
+import { auditJob } from '../audit/trial-job.ts';
 import { UsageError } from '../exit.ts';
 import { probe } from '../explain/probe.ts';
 import { attempt, examine } from '../shrink/attempt.ts';
@@ -20,6 +21,7 @@ const tasks: Tasks = {
   examine,
   attempt,
   probe,
+  audit: auditJob,
   play,
   discover,
   repeat,

@@ -2,6 +2,7 @@
 
 import type { Outcome } from '../../harness/search/explain/needs.ts';
 import type { Difference } from '../../report/reporter.ts';
+import type { AuditJob, AuditTrial } from '../audit/trial-job.ts';
 import type { Probe } from '../explain/probe.ts';
 import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
 import type { DebugJob } from './debug-trial.ts';
@@ -24,6 +25,8 @@ export interface Tasks {
   attempt(attempt: Attempt, watch: Watch): Promise<Attempted | null>;
   /** A changed plan, or another future, of a failure that is explained. */
   probe(probe: Probe, watch: Watch): Promise<Outcome>;
+  /** One trial of an audit. */
+  audit(job: AuditJob, watch: Watch): Promise<AuditTrial>;
   /** Goes on with the trial that somebody plays. */
   play(move: PlayMove): Promise<PlayNews>;
   /** Runs a service to find its topics. */

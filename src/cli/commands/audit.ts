@@ -1,0 +1,70 @@
+/** `ordeal audit`: which guarantees a Kafka configuration keeps under which faults. */
+import { join } from 'node:path';
+import { auditPage } from '../../report/audit/page.ts';
+import type { AuditResult } from '../../report/audit/result.ts';
+import { auditText } from '../../report/audit/terminal.ts';
+import { counted } from '../../report/format.ts';
+import { runAudit } from '../../sweep/audit/audit.ts';
+import { parseSets, readInput } from '../../sweep/audit/files/read.ts';
+import { auditFolder, saveFiles } from '../../sweep/audit/replay-files.ts';
+import { Runner } from '../../sweep/audit/runner.ts';
+import { keyOf, type SelectionFlags, selectionOf } from '../../sweep/audit/selection.ts';
+import { exitCode, UsageError } from '../../sweep/exit.ts';
+import { interruption } from '../../sweep/interruption.ts';
+import { parseCount } from '../../sweep/seeds.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
+import { workersOf } from './hunt.ts';
+
+export interface AuditFlags extends SelectionFlags {
+  readonly set?: readonly string[];
+  readonly topic?: string;
+  readonly rounds: string;
+  readonly json?: boolean;
+  readonly workers?: string;
+  readonly outputDir?: string;
+}
+
+const mostRounds = 100;
+
+export async function audit(files: readonly string[], flags: AuditFlags): Promise<number> {
+  if (files.length === 0 && flags.set === undefined)
+    throw new UsageError(
+      'audit: give configuration files or --set, as in: ordeal audit server.properties',
+    );
+  const rounds = parseCount(flags.rounds, '--rounds');
+  if (rounds > mostRounds) throw new UsageError(`--rounds: use at most ${mostRounds}`);
+  const outputDirectory = flags.outputDir ?? null;
+  const inputs = [...files.map(readInput), parseSets(flags.set ?? [])];
+  const options = { ...selectionOf(flags), inputs, topic: flags.topic, rounds, outputDirectory };
+  const folder = auditFolder(outputDirectory);
+  saveFiles(folder, {});
+  const workers = new Workers(workersOf(flags.workers), { atOnce: 0 });
+  const interrupt = interruption();
+  interrupt.signal.addEventListener('abort', () => workers.kill());
+  try {
+    const runner = new Runner(workers, (count) => showProgress(counted(count, 'trial')));
+    const result = await runAudit(runner, options);
+    showProgress('');
+    const json = `${JSON.stringify(result, null, 2)}\n`;
+    saveFiles(folder, { 'audit.json': json, 'audit.html': auditPage(result) });
+    const text = `${auditText(result)}report: ${join(folder, 'audit.html')}\n`;
+    process.stdout.write(flags.json === true ? json : text);
+    return codeOf(result);
+  } catch (error) {
+    if (interrupt.signal.aborted) return exitCode.interrupted;
+    throw error;
+  } finally {
+    workers.kill();
+    interrupt.release();
+  }
+}
+
+function showProgress(text: string): void {
+  if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
+}
+
+function codeOf({ required, cells }: AuditResult): number {
+  const unmet = cells.filter((cell) => required?.unmet.includes(keyOf(cell)));
+  if (unmet.some(({ status }) => status === 'breaks')) return exitCode.violated;
+  return unmet.length > 0 ? exitCode.inconclusive : exitCode.ok;
+}

@@ -1,0 +1,66 @@
+/** The columns of the matrix. */
+import {
+  afterLag,
+  lastInSync,
+  leader,
+  longOutage,
+  ofConsumer,
+  ofCoordinator,
+  ofOneBroker,
+  ofRack,
+  power,
+  type Situation,
+} from './situations.ts';
+
+export interface AuditedFault {
+  readonly id: string;
+  readonly title: string;
+  readonly situations: readonly Situation[];
+}
+
+export const auditedFaults: readonly AuditedFault[] = [
+  {
+    id: 'broker-crash',
+    title: 'broker crash',
+    situations: [...ofOneBroker({ kind: 'crash' }), lastInSync],
+  },
+  {
+    id: 'isolated-leader',
+    title: 'isolated leader',
+    situations: [
+      ...ofOneBroker({ kind: 'isolate', from: 'nodes' }),
+      longOutage({ kind: 'isolate', from: 'everybody' }, leader, "the leader's whole network"),
+    ],
+  },
+  { id: 'power-loss-broker', title: 'power loss of one broker', situations: ofOneBroker(power) },
+  { id: 'power-loss-rack', title: 'power loss of a rack', situations: ofRack },
+  {
+    id: 'power-loss-all',
+    title: 'power loss of all',
+    situations: [
+      {
+        ...ofCoordinator(power, 'all nodes', 'every machine'),
+        subjects: ['records', 'offsets', 'processing'],
+      },
+      longOutage(power, 'all nodes', 'every machine'),
+      afterLag(power, 'all nodes', 'every machine'),
+    ],
+  },
+  { id: 'lost-disk', title: 'lost disk', situations: ofOneBroker({ kind: 'wipe' }) },
+  {
+    id: 'consumer-crash',
+    title: 'consumer crash',
+    situations: [
+      ofConsumer({ kind: 'crash' }, 'a consumer crashes after a commit and restarts', false),
+      ofConsumer({ kind: 'crash' }, 'a consumer crashes after a commit and stays away', true),
+    ],
+  },
+  {
+    id: 'consumer-pause',
+    title: 'consumer pause',
+    situations: [
+      ofConsumer({ kind: 'pause' }, 'a consumer is paused for longer than its session', true),
+      ofConsumer({ kind: 'pause' }, 'a consumer is paused briefly', false),
+    ],
+  },
+];

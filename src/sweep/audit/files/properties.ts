@@ -1,0 +1,43 @@
+/** The syntax of `java.util.Properties`. */
+
+export interface Parsed {
+  readonly name: string;
+  readonly value: string;
+  /** How many lines it takes. */
+  readonly length: number;
+}
+
+const continues = (line: string): boolean => {
+  let backslashes = 0;
+  while (line.at(-1 - backslashes) === '\\') backslashes++;
+  return backslashes % 2 === 1;
+};
+
+/** The line at `at` with its continuation lines. */
+export function logicalLine(
+  lines: readonly string[],
+  at: number,
+): { text: string; length: number } {
+  const parts: string[] = [];
+  for (;;) {
+    const line = (lines[at + parts.length] ?? '').trimStart();
+    parts.push(continues(line) ? line.slice(0, -1) : line);
+    if (!continues(line)) return { text: parts.join(''), length: parts.length };
+  }
+}
+
+/** The name is empty if the line has only one word, which may be a stray part of a secret. */
+export function parseProperty(lines: readonly string[], at: number): Parsed {
+  const { text, length } = logicalLine(lines, at);
+  const end = text.search(/(?<!\\)[\s=:]/);
+  const rest = end < 0 ? '' : text.slice(end).trim();
+  const name = rest === '' ? '' : unescaped(text.slice(0, end));
+  return { name, value: unescaped(rest.replace(/^[=:]/, '')).trim(), length };
+}
+
+const escapes: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
+
+const unescaped = (text: string): string =>
+  text.replace(/\\(?:u([0-9a-fA-F]{4})|(.))/g, (_, code: string | undefined, other: string) =>
+    code === undefined ? (escapes[other] ?? other) : String.fromCharCode(Number.parseInt(code, 16)),
+  );
