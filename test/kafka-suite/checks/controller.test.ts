@@ -136,6 +136,9 @@ describe('fenced-by-session', () => {
     expect(fenced(999)).toEqual(['fenced-by-session']);
     expect(fenced(1_001)).toEqual([]);
     expect(fenced(400, { wantShutDown: true })).toEqual([]);
+    expect(fenced(400, { wantFence: true })).toEqual([]);
+    const started = new Controller().hears(2, { wantFence: true }).at(100).hears(2);
+    expect(started.at(400).appends().commits(2, true).broken).toEqual(['fenced-by-session']);
   });
 });
 

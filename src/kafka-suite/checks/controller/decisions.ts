@@ -84,8 +84,10 @@ interface Session {
   touched: Moment | null;
   /** The newest heartbeat that was answered, as long as the broker has to stay unfenced for it. */
   kept: { readonly heard: Moment; readonly epoch: number; readonly answer: Heartbeat } | null;
-  /** It has asked to be fenced, or to go. */
+  /** The last broker epoch in which it asked to shut down. */
   leavesIn: number;
+  /** When it last asked to be fenced, as every broker does while it starts. */
+  wantedFenceUs: Micros;
   /** Whether its current silence has been reported as a violation. */
   isReported: boolean;
 }
@@ -112,8 +114,8 @@ class Tenure {
     this.#receipts.set(request, { at, end: this.#metadataOf(node).end });
     this.touches(request.brokerId, at);
     const session = this.#sessionOf(request.brokerId);
-    if (request.wantFence || request.wantShutDown)
-      session.leavesIn = Math.max(session.leavesIn, request.brokerEpoch);
+    if (request.wantFence) session.wantedFenceUs = atUs;
+    if (request.wantShutDown) session.leavesIn = Math.max(session.leavesIn, request.brokerEpoch);
   }
 
   touches(broker: NodeId, at: Moment): void {
@@ -161,6 +163,7 @@ class Tenure {
     }
     session.kept = null;
     if (kept?.epoch !== brokerEpoch || leavesIn >= brokerEpoch) return;
+    if (session.wantedFenceUs >= kept.heard.atUs) return;
     atRisk(fencedBySession);
     const silentUs = now.clockUs - kept.heard.clockUs;
     if (silentUs >= this.#given.sessionUs) return;
@@ -199,7 +202,7 @@ class Tenure {
   #sessionOf(broker: NodeId): Session {
     let session = this.#sessions.get(broker);
     if (session === undefined) {
-      session = { touched: null, kept: null, leavesIn: -1, isReported: false };
+      session = { touched: null, kept: null, leavesIn: -1, wantedFenceUs: -1, isReported: false };
       this.#sessions.set(broker, session);
     }
     return session;
