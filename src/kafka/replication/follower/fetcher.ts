@@ -302,13 +302,15 @@ export class Fetcher {
     entry.restsUntilUs = Number.POSITIVE_INFINITY;
     this.#isStale = true;
     const timeoutUs = msToMicros(settings.replicaSocketTimeoutMs);
+    const { logEndOffset } = partition.log;
     findLeaderOffsets(channel, node, partition, leaderEpoch, timeoutUs, (leaders) => {
-      if (this.#closed) return;
+      // A metadata change resumes fetching. If the log has moved since, these offsets are stale.
+      if (this.#closed || partition.log.logEndOffset !== logEndOffset) return;
       // Resting in any case keeps a leader that contradicts itself from being asked without pause.
       this.#rest(entry);
       if (leaders === null || partition.follower?.leaderEpoch !== leaderEpoch) return;
       guard(() => {
-        const move = rules.onOutOfRange(leaders.start, leaders.end, partition.log.logEndOffset);
+        const move = rules.onOutOfRange(leaders.start, leaders.end, logEndOffset);
         mark(outOfRangeMarks[move.kind]);
         if (move.kind === 'truncate') partition.truncateTo(move.to);
         else if (move.kind === 'start-over') partition.truncateFullyAndStartAt(move.at);
