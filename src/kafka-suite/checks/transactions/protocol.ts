@@ -17,8 +17,8 @@ import { checkMarkers, checkOffsetCommit, checkProduce } from './leader-requests
 
 /** Each event goes to these in order. */
 export function protocolHandlers(context: CheckContext): EventHandlers<KafkaEvents>[] {
-  const { report, logs, nodes } = context;
-  const leaderships = new Leaderships(nodes);
+  const { report, logs } = context;
+  const leaderships = new Leaderships(context);
   const model = new CoordinatorModel(leaderships);
   const deadlines = new Deadlines(context, leaderships);
   const decisions = new Decisions();

@@ -77,7 +77,8 @@ export class Deadlines {
       ? settings.transactionAbortTimedOutTransactionCleanupIntervalMs
       : settings.transactionRemoveExpiredTransactionCleanupIntervalMs;
     const wasLate = overdue.isLate;
-    overdue.isLate = atUs - Math.max(sinceUs, isrSinceUs) > msToMicros(intervalMs) + stepUs;
+    const fromUs = Math.max(sinceUs, isrSinceUs + this.#leaderships.heldUs);
+    overdue.isLate = atUs - fromUs > msToMicros(intervalMs) + stepUs;
     // An append that is not applied yet may be the one that is due.
     if (!wasLate || !overdue.isLate || unapplied > 0) return;
     overdue.sinceUs = atUs;

@@ -1,8 +1,9 @@
 /** Which node leads which partition of `__transaction_state`, and when leaders appended to it. */
 import type { LeaderEpoch, Micros, NodeId, WallMs } from '../../../../base/ids.ts';
+import { msToMicros } from '../../../../base/time.ts';
 import { transactionsTopic } from '../../../../kafka/metadata/internal-topics.ts';
 import type { Handlers } from '../../../model/seen.ts';
-import type { NodeProbe } from '../../definition.ts';
+import type { CheckContext, NodeProbe } from '../../definition.ts';
 import { type Range, rangeOf, type State } from './state.ts';
 
 /** One node as the leader of one partition in one leader epoch. */
@@ -29,11 +30,13 @@ const prefix = `${transactionsTopic}-`;
 
 export class Leaderships {
   readonly #nodes: NodeProbe;
+  readonly #timeouts: CheckContext['timeouts'];
   readonly #current = new Map<NodeId, Map<string, Leadership>>();
   readonly #appends = new Map<string, Append[]>();
   readonly #lastAppendUs = new Map<NodeId, Micros>();
 
-  constructor(nodes: NodeProbe) {
+  constructor({ nodes, timeouts }: CheckContext) {
+    this.#timeouts = timeouts;
     this.#nodes = nodes;
   }
 
@@ -71,6 +74,18 @@ export class Leaderships {
       this.#current.set(node, led);
     }
     return led;
+  }
+
+  /** How long the result of an append can be held up before the coordinator gets it. */
+  get heldUs(): Micros {
+    return msToMicros(this.#timeouts.heldAtPointMs?.('append-acknowledged') ?? 0);
+  }
+
+  /** Whether it may wait for an append, including one that was rejected for too few replicas. */
+  isWriting({ node, unapplied, isrSize, isrSinceUs }: Leadership, atUs: Micros): boolean {
+    if (unapplied > 0) return true;
+    const isShort = isrSize < this.#nodes.settings(node).transactionStateLogMinIsr;
+    return this.heldUs > 0 && (isShort || atUs - isrSinceUs <= this.heldUs);
   }
 
   hasAppendedSince(node: NodeId, fromUs: Micros): boolean {

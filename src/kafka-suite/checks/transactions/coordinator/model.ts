@@ -56,7 +56,7 @@ export class CoordinatorModel {
       const { node, transactionalId } = request;
       const led = this.#ledBy(node, transactionalId);
       const state = led.map(({ states }) => states.get(transactionalId)).find(Boolean) ?? null;
-      const wasWriting = led.some(({ unapplied }) => unapplied > 0);
+      const wasWriting = led.some((one) => this.#leaderships.isWriting(one, request.atUs));
       return { request, states: [state], wasWriting, results: null };
     });
     for (const one of exchanges) this.#id(one.request.transactionalId).open.add(one);
@@ -68,7 +68,11 @@ export class CoordinatorModel {
     for (const [index, one] of exchanges.entries()) {
       const { node, atUs, transactionalId } = one.request;
       one.results = resultsIn(message, index);
-      one.wasWriting ||= this.#leaderships.hasAppendedSince(node, atUs);
+      one.wasWriting ||=
+        this.#leaderships.hasAppendedSince(node, atUs) ||
+        this.#ledBy(node, transactionalId).some((led) =>
+          this.#leaderships.isWriting(led, message.atUs),
+        );
       const { open, abandoned } = this.#id(transactionalId);
       if (one.results.some(({ code }) => !final.includes(code))) abandoned.add(one);
       else open.delete(one);
