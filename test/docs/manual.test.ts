@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { renamedProperties } from '../../src/kafka-suite/checks/names.ts';
+import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/names.ts';
+import { propertyNames } from '../../src/kafka-suite/checks/registry.ts';
 import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { pages, read, root, withoutFences } from './pages.ts';
 
@@ -47,6 +48,16 @@ describe('the manual', () => {
       .flatMap((page) => read(page).split(/\s+/))
       .filter((one) => /\w/.test(one));
     expect(words.length).toBeLessThanOrEqual(20_000);
+  });
+
+  it('names a real property, or none, for each guarantee', () => {
+    const rows = read('docs/guarantees.md').match(/^\| (?!API ).*/gm)!;
+    const labels = propertyNames.map(propertyLabel);
+    for (const cell of rows.map((row) => row.split('|').at(-2)!.trim())) {
+      const names = [...cell.replace(/\(.*/, '').matchAll(/`(.+?)`/g)].map(([, name]) => name);
+      if (cell !== 'not checked') expect(names.length).toBeGreaterThan(0);
+      expect(labels).toEqual(expect.arrayContaining(names));
+    }
   });
 
   it('uses no old name outside the reference', () => {

@@ -1,6 +1,6 @@
 /**
- * Verifies that the offsets of a live member are not reset, deleted or expired, and that an offset is
- * removed only for a cause. It does not verify members that subscribe by pattern.
+ * Verifies that the offsets of a live member are not reset, deleted or expired, and that an offset
+ * is removed only for a cause. It does not verify members that subscribe by pattern.
  */
 import type { Micros, NodeId } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';

@@ -94,7 +94,9 @@ const isRepeatOf = ({ api, memberId, received }: GroupRequest, later: GroupReque
   later.memberId === memberId &&
   later.received.order > received.order;
 
-/** How long the coordinator went on waiting although no member was missing; 0 if one may have been. */
+/**
+ * How long the coordinator went on waiting although no member was missing; 0 if one may have been.
+ */
 function idleAfterLastJoin(served: ServedGroup, { body, sent }: GroupResponse): Micros {
   const { generationId, leader } = body as JoinResponse;
   // A group that was empty waits for more members.

@@ -1,7 +1,7 @@
 /**
- * Verifies that a coordinator removes a member only after it left, was replaced or missed a timeout,
- * and that it does remove a member that missed one. Time is measured on the coordinator's clock. It
- * does not verify the removal of a member from a group in which nobody sends requests.
+ * Verifies that a coordinator removes a member only after it left, was replaced or missed a
+ * timeout, and that it does remove a member that missed one. Time is measured on the coordinator's
+ * clock. It does not verify the removal of a member from a group in which nobody sends requests.
  */
 import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';

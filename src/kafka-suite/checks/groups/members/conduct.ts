@@ -1,6 +1,6 @@
 /**
- * Verifies that the built-in client keeps its commits in order, and gives up its partitions when its
- * application stops polling. It does not verify other clients.
+ * Verifies that the built-in client keeps its commits in order, and gives up its partitions when
+ * its application stops polling. It does not verify other clients.
  */
 import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';

@@ -35,7 +35,9 @@ export function applyRequest(served: ServedGroup, request: GroupRequest): void {
   }
 }
 
-/** A static member returns to a stable group with the same subscription, and owes no second join. */
+/**
+ * A static member returns to a stable group with the same subscription, and owes no second join.
+ */
 function isPlainReturn({ generation, record }: ServedGroup, request: GroupRequest): boolean {
   if (request.memberId !== '' || request.instanceId === null) return false;
   const join = request.body as JoinGroupRequest;
