@@ -108,6 +108,7 @@ export class GivenSettings {
 
 const remedyFor = ({ source, value }: Entry): string => {
   if (source === '--set') return 'Correct the flag';
+  if (/^["']/.test(value)) return 'Remove the quotes';
   if (/\s[#;!]|\/\//.test(value)) return 'Move the comment to a line of its own';
   return 'Correct the line, or override it with --set';
 };
