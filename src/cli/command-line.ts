@@ -355,6 +355,7 @@ function addAudit(ordeal: Command, done: Done): void {
       collect,
     )
     .addOption(single('--rounds <count>', 'trials for each situation of a fault').default('2'))
+    .option('--no-shrink', 'do not minimize the plans of cells that break')
     .option('--json', 'print the result as JSON')
     .addOption(
       single('-j, --workers <count>', 'number of worker processes (default: one per core)'),

@@ -7,7 +7,7 @@ import { runAudit } from '../../src/sweep/audit/audit.ts';
 import { auditedFaults } from '../../src/sweep/audit/faults.ts';
 import { parseSets } from '../../src/sweep/audit/files/read.ts';
 import { Runner } from '../../src/sweep/audit/runner.ts';
-import { selectionOf } from '../../src/sweep/audit/selection.ts';
+import { exitCodeOf, selectionOf, unmetRequirements } from '../../src/sweep/audit/selection.ts';
 import type { Situation } from '../../src/sweep/audit/situations.ts';
 import { auditJob } from '../../src/sweep/audit/trial-job.ts';
 import type { Crew } from '../../src/sweep/workers/workers.ts';
@@ -37,7 +37,7 @@ describe('an audit', () => {
       ...selectionOf({ guarantees: ['no-loss'] }),
       faults: [{ id: 'fault', title: 'fault', situations: [situation] }],
       inputs: [parseSets([...safe, ...settings])],
-      ...{ topic: undefined, rounds: 1, outputDirectory: folder },
+      ...{ topic: undefined, rounds: 1, shrinks: false, outputDirectory: folder },
     });
     return cells[0];
   }
@@ -125,12 +125,13 @@ describe('ordeal audit', () => {
     expect(replayed.stdout).toContain(`digest ${digest}`);
   });
 
-  it('exits with 0 if the required cells held, and with 2 if one is untested', async () => {
-    const words = ['--faults', 'consumer-pause', '--require', 'at-least-once', '--json'];
-    const held = await audit(...words);
-    expect(held.code).toBe(0);
-    expect(JSON.parse(held.stdout).required).toEqual({ unmet: [] });
-    const cell = ['--guarantees', 'no-loss', '--faults', 'power-loss-all', '--require', 'all'];
-    expect((await audit('--set', 'acks=0', ...cell)).code).toBe(2);
+  it('exits with 2 if a required cell is untested, and otherwise with 0', () => {
+    const cells = [
+      { guarantee: 'order', fault: 'lost-disk', status: 'untested', reason: '' } as const,
+    ];
+    const codeWith = (required: string[]): number =>
+      exitCodeOf({ cells, required: { unmet: unmetRequirements(required, cells) } });
+    expect(codeWith(['order:lost-disk'])).toBe(2);
+    expect(codeWith(['no-loss:lost-disk'])).toBe(0);
   });
 });

@@ -1,14 +1,13 @@
 /** `ordeal audit`: which guarantees a Kafka configuration keeps under which faults. */
 import { join } from 'node:path';
 import { auditPage } from '../../report/audit/page.ts';
-import type { AuditResult } from '../../report/audit/result.ts';
 import { auditText } from '../../report/audit/terminal.ts';
 import { counted } from '../../report/format.ts';
 import { runAudit } from '../../sweep/audit/audit.ts';
 import { parseSets, readInput } from '../../sweep/audit/files/read.ts';
 import { auditFolder, saveFiles } from '../../sweep/audit/replay-files.ts';
 import { Runner } from '../../sweep/audit/runner.ts';
-import { keyOf, type SelectionFlags, selectionOf } from '../../sweep/audit/selection.ts';
+import { exitCodeOf, type SelectionFlags, selectionOf } from '../../sweep/audit/selection.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { interruption } from '../../sweep/interruption.ts';
 import { parseCount } from '../../sweep/seeds.ts';
@@ -19,6 +18,7 @@ export interface AuditFlags extends SelectionFlags {
   readonly set?: readonly string[];
   readonly topic?: string;
   readonly rounds: string;
+  readonly shrink: boolean;
   readonly json?: boolean;
   readonly workers?: string;
   readonly outputDir?: string;
@@ -35,7 +35,8 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
   if (rounds > mostRounds) throw new UsageError(`--rounds: use at most ${mostRounds}`);
   const outputDirectory = flags.outputDir ?? null;
   const inputs = [...files.map(readInput), parseSets(flags.set ?? [])];
-  const options = { ...selectionOf(flags), inputs, topic: flags.topic, rounds, outputDirectory };
+  const { topic, shrink: shrinks } = flags;
+  const options = { ...selectionOf(flags), inputs, topic, rounds, shrinks, outputDirectory };
   const folder = auditFolder(outputDirectory);
   saveFiles(folder, {});
   const workers = new Workers(workersOf(flags.workers), { atOnce: 0 });
@@ -49,7 +50,7 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
     saveFiles(folder, { 'audit.json': json, 'audit.html': auditPage(result) });
     const text = `${auditText(result)}report: ${join(folder, 'audit.html')}\n`;
     process.stdout.write(flags.json === true ? json : text);
-    return codeOf(result);
+    return exitCodeOf(result);
   } catch (error) {
     if (interrupt.signal.aborted) return exitCode.interrupted;
     throw error;
@@ -61,10 +62,4 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
 
 function showProgress(text: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
-}
-
-function codeOf({ required, cells }: AuditResult): number {
-  const unmet = cells.filter((cell) => required?.unmet.includes(keyOf(cell)));
-  if (unmet.some(({ status }) => status === 'breaks')) return exitCode.violated;
-  return unmet.length > 0 ? exitCode.inconclusive : exitCode.ok;
 }

@@ -31,12 +31,14 @@ export interface AuditOptions extends Selection {
   readonly topic: string | undefined;
   /** Trials of each situation. */
   readonly rounds: number;
+  readonly shrinks: boolean;
   /** As the user gave it; null for the default. */
   readonly outputDirectory: string | null;
 }
 
 interface Context extends Search {
   readonly model: Model;
+  readonly shrinks: boolean;
   readonly outputDirectory: string | null;
 }
 
@@ -44,11 +46,11 @@ type FinishedTrial = PlannedTrial & { readonly result: TrialResult };
 
 /** The result does not depend on the number of workers. Throws a UsageError for wrong input. */
 export async function runAudit(runner: Runner, options: AuditOptions): Promise<AuditResult> {
-  const { inputs, topic, rounds, guarantees, faults, outputDirectory } = options;
+  const { inputs, topic, rounds, shrinks, guarantees, faults, outputDirectory } = options;
   const modelWith = (settings: readonly string[]): Model =>
     modelOf([...inputs, parseSets(settings)], topic);
   const model = modelWith([]);
-  const context = { runner, rounds, modelWith, model, outputDirectory };
+  const context = { runner, rounds, shrinks, modelWith, model, outputDirectory };
   const columns = await Promise.all(faults.map((fault) => columnOf(context, fault, guarantees)));
   const cells = guarantees.flatMap((_, row) => columns.map((column) => column.cells[row]!));
   const { given } = model;
@@ -136,7 +138,7 @@ async function breachOf(
     .map((index) => trials[index]!)
     .toSorted((a, b) => a.plan.faults.length - b.plan.faults.length)[0]!;
   const [plan, remedy] = await Promise.all([
-    shrinkBreach(runner, simplest, guarantee),
+    context.shrinks ? shrinkBreach(runner, simplest, guarantee) : simplest.plan,
     findRemedy(context, guarantee, fault, broken),
   ]);
   const job = { scenario: simplest.scenario, plan };

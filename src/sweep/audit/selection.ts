@@ -1,6 +1,6 @@
 /** Which part of the matrix runs, and which cells must hold. */
-import type { Cell } from '../../report/audit/result.ts';
-import { UsageError } from '../exit.ts';
+import type { AuditResult, Cell } from '../../report/audit/result.ts';
+import { exitCode, UsageError } from '../exit.ts';
 import { type AuditedFault, auditedFaults } from './faults.ts';
 import { type Guarantee, guarantees } from './guarantees.ts';
 
@@ -57,8 +57,14 @@ function chosen<T extends { id: string }>(
   return all.filter(({ id }) => ids.includes('all') || ids.includes(id));
 }
 
-export const keyOf = ({ guarantee, fault }: Cell): string => `${guarantee}:${fault}`;
+const keyOf = ({ guarantee, fault }: Cell): string => `${guarantee}:${fault}`;
 
 /** A required cell is met only if it held. */
 export const unmetRequirements = (required: readonly string[], cells: readonly Cell[]): string[] =>
   cells.filter((cell) => cell.status !== 'held' && required.includes(keyOf(cell))).map(keyOf);
+
+export function exitCodeOf({ required, cells }: Pick<AuditResult, 'required' | 'cells'>): number {
+  const unmet = cells.filter((cell) => required?.unmet.includes(keyOf(cell)));
+  if (unmet.some(({ status }) => status === 'breaks')) return exitCode.violated;
+  return unmet.length > 0 ? exitCode.inconclusive : exitCode.ok;
+}
