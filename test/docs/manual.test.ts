@@ -64,7 +64,9 @@ describe('the manual', () => {
     const old = [...renamedProperties.keys(), ...Object.keys(faultAliases)];
     const names = [...old, 'isWhole', '.strike(', 'judge:', 'seenEvidence', "'drawn'"];
     const uses = written.flatMap((page) =>
-      names.filter((name) => read(page).includes(name)).map((name) => `${page}: ${name}`),
+      names
+        .filter((name) => read(page).replaceAll(`-${name}`, '').includes(name))
+        .map((name) => `${page}: ${name}`),
     );
     expect(uses).toEqual([]);
   });

@@ -107,9 +107,11 @@ function stuckProducers(
   sinceUs: Micros,
   takenOverUs: Micros,
 ): ReadonlySet<number> {
-  const isUnderWay = ({ cause, completedUs, invokedUs, outcome, producer }: Send): boolean => {
+  const isUnderWay = (send: Send): boolean => {
+    const { cause, completedUs, invokedUs, outcome, producer, transaction } = send;
     if (outcome === 'pending' || (outcome === 'ok' && completedUs > takenOverUs)) return true;
-    if (cause !== 'aborted') return false;
+    // A transaction that fails ends its sends, but not their requests.
+    if (cause !== 'aborted' && (transaction === null || outcome === 'ok')) return false;
     const { requestTimeoutMs } = producerWorkload(plan.workload, producer);
     return invokedUs + msToMicros(requestTimeoutMs) > world.now;
   };

@@ -56,7 +56,11 @@ export class CoordinatorModel {
       const { node, transactionalId } = request;
       const led = this.#ledBy(node, transactionalId);
       const state = led.map(({ states }) => states.get(transactionalId)).find(Boolean) ?? null;
-      const wasWriting = led.some((one) => this.#leaderships.isWriting(one, request.atUs));
+      const { open, abandoned } = this.#id(transactionalId);
+      // An earlier request can hold the id before its record is in the log.
+      const isHeld = [...open].some((one) => one.request.node === node && !abandoned.has(one));
+      const wasWriting =
+        isHeld || led.some((one) => this.#leaderships.isWriting(one, request.atUs));
       return { request, states: [state], wasWriting, results: null };
     });
     for (const one of exchanges) this.#id(one.request.transactionalId).open.add(one);
