@@ -1,6 +1,8 @@
 /** Connects the observer and the checks of services to the parts of one trial. */
+
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
+import { whyCommittedMayBeLost } from '../checks/given-up.ts';
 import { hasServices } from '../config/service-fields.ts';
 import { type Disturbance, Findings } from '../services/context.ts';
 import { loadMachine } from '../services/load/load.ts';
@@ -34,7 +36,8 @@ export function servicesOf(
   const { machines, load, expect: flows, mayBreak } = scenario;
   const context = {
     ...{ machines, history, observer, sourceRoot },
-    guarantees: experiment.guarantees,
+    whyMayBeLost: (partition: string) =>
+      whyCommittedMayBeLost(partition, world.now, experiment.guarantees, model),
     findings: new Findings(report, machines, mayBreak),
     reports: [],
     now: () => world.now,

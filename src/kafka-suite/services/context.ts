@@ -3,7 +3,6 @@ import type { Micros, Offset } from '../../base/ids.ts';
 import type { About } from '../../harness/check/property.ts';
 import type { Report } from '../checks/contract.ts';
 import type { Property } from '../checks/property.ts';
-import type { Guarantees } from '../config/guarantees.ts';
 import type { History } from '../history/history.ts';
 import type { EventOrigin } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
@@ -30,7 +29,8 @@ export interface ServiceContext {
   readonly machines: OwnMachines;
   readonly history: History;
   readonly observer: Observer;
-  readonly guarantees: Guarantees;
+  /** The setting under which the partition may have lost committed records by now, or null. */
+  readonly whyMayBeLost: (partition: string) => string | null;
   readonly findings: Findings;
   readonly reports: ReportedFact[];
   /** Source paths in stories are relative to it, if they are below it. */

@@ -17,19 +17,17 @@ export function checkWrites(
   logs: Targets,
   serviceOf: (machine: string) => string | undefined,
 ): void {
-  const { findings, guarantees, history, observer } = context;
+  const { findings, history, observer } = context;
   const lost = new Map<string, ProduceEvent[]>();
   for (const write of history.observed.of('produce')) {
-    const { machine, partition, acks, topic, count } = write;
+    const { machine, partition, acks, count } = write;
     const service = serviceOf(machine);
     if (service === undefined || history.incarnations.isDeleted(partition)) continue;
     if (acks !== 0 && (write.outcome !== 'acknowledged' || write.offset < 0)) continue;
     atRisk(serviceWritesSurvive);
     const fate = logs(partition).fateOf(write);
     if (fate !== 'lost' && fate !== 'not-stored') continue;
-    const isUnclean = guarantees.topics.get(topic)?.cleanElections === false;
-    const unclean = isUnclean ? 'unclean.leader.election.enable=true' : null;
-    const setting = acks === 'all' ? unclean : `acks=${acks}`;
+    const setting = acks === 'all' ? context.whyMayBeLost(partition) : `acks=${acks}`;
     if (setting === null) {
       lost.set(service, [...(lost.get(service) ?? []), write]);
       continue;

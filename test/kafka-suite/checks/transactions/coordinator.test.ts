@@ -155,6 +155,13 @@ describe('transaction-error-has-cause', () => {
     expect(script.found).toEqual(['transaction-error-has-cause']);
   });
 
+  it('passes CONCURRENT_TRANSACTIONS while an earlier request has no response', () => {
+    const script = new Script().open().wait(100);
+    script.add(0);
+    script.add(0)(errorCode.concurrentTransactions);
+    expect(script.found).toEqual([]);
+  });
+
   it('passes errors that the state or a pending write explains', () => {
     const script = new Script().open().commit();
     script.add(0)(producerFenced);
