@@ -25,6 +25,12 @@ export class Coordinators {
     }
   }
 
+  /** Until when a coordinator that was deposed by `atUs` may have responded; 0 if there is none. */
+  formerUntilUs(coordinator: string, atUs: Micros): Micros {
+    const former = this.#reigns.of(coordinator).filter(({ followedUs }) => followedUs <= atUs);
+    return Math.max(0, ...former.map(({ untilUs }) => untilUs));
+  }
+
   /** Whether a node loaded or gave up the partition between the two times. */
   hasChanged(coordinator: string, fromUs: Micros, toUs: Micros): boolean {
     const isBetween = (atUs: Micros): boolean => fromUs <= atUs && atUs <= toUs;
