@@ -16,7 +16,7 @@ export const steps = invariant('transactions/transaction-steps', [p.transactionG
 export const responses = invariant(
   'transactions/responses',
   [answersWhatIsKept, p.completeWhenMarked, p.stableOffsets],
-  (c) => transactionStatements(c.report),
+  (c) => transactionStatements(c.logs, c.report),
 );
 const ofProtocol = [
   p.changeHasCause,

@@ -5,5 +5,5 @@ export const markerTopicDeleted: Excuse = {
   name: 'marker-topic-deleted',
   reason: 'A coordinator writes no marker to a partition whose topic was deleted.',
   scope:
-    "Partitions of a topic that was deleted, or not yet recreated in the coordinator's metadata, while the transaction was open.",
+    "Partitions that no longer exist, and those of a topic that was deleted, or not yet recreated in the coordinator's metadata, while the transaction was open.",
 };

@@ -2,12 +2,14 @@
  * Verifies that markers and stable offsets agree with the coordinator's log. It does not verify
  * what consumers read, which `transactions.ts` does.
  */
+
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
 import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { topicOf } from '../../model/incarnations.ts';
+import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
@@ -17,8 +19,8 @@ import { DeletedTopics } from './deleted-topics.ts';
 import { markerTopicDeleted } from './excuses.ts';
 import { completeWhenMarked, stableOffsets } from './properties.ts';
 
-export const transactionStatements = (report: Report): Invariant[] => [
-  markers(report),
+export const transactionStatements = (logs: ClusterLogs, report: Report): Invariant[] => [
+  markers(logs, report),
   stagedOffsets(report),
 ];
 
@@ -32,7 +34,7 @@ interface Marked {
  * Nobody writes a marker again that was acknowledged (`answers-what-is-kept`), or whose transaction
  * is complete (`complete-when-marked`).
  */
-function markers(report: Report): Invariant {
+function markers(logs: ClusterLogs, report: Report): Invariant {
   const partitions = new Map<string, Marked>();
   const prepared = new Map<string, SeenOf<'transaction'>>();
   const deleted = new DeletedTopics();
@@ -66,7 +68,8 @@ function markers(report: Report): Invariant {
         const sinceUs = openedUs.get(transactionalId) ?? 0;
         if (seen.observation.leaderEpoch >= before.observation.leaderEpoch)
           openedUs.delete(transactionalId);
-        const wasAbsent = (topic: string): boolean => deleted.wasAbsent(topic, node, sinceUs);
+        const wasAbsent = (partition: string): boolean =>
+          isGone(logs, partition) || deleted.wasAbsent(topicOf(partition), node, sinceUs);
         checkComplete(before, seen, isMarked, wasAbsent, report);
       },
     },
@@ -88,11 +91,17 @@ function markers(report: Report): Invariant {
   };
 }
 
+/** Its topic was deleted, and no later topic of that name has a partition of that index. */
+function isGone(logs: ClusterLogs, partition: string): boolean {
+  const named = [...logs.all].filter(({ plainName }) => plainName === partition);
+  return named.length > 0 && named.every(({ isDeleted }) => isDeleted);
+}
+
 function checkComplete(
   prepared: SeenOf<'transaction'>,
   seen: SeenOf<'transaction'>,
   isMarked: (partition: string, producer: string) => boolean,
-  wasAbsent: (topic: string) => boolean,
+  wasAbsent: (partition: string) => boolean,
   report: Report,
 ): void {
   const { coordinator, leaderEpoch, partitions, producerEpoch, producerId, transactionalId } =
@@ -107,7 +116,7 @@ function checkComplete(
       about: { transactionalId, partition, producer },
       atUs: seen.atUs,
       partition: coordinator,
-      excusedBy: wasAbsent(topicOf(partition)) ? markerTopicDeleted : null,
+      excusedBy: wasAbsent(partition) ? markerTopicDeleted : null,
       evidence: [seenEvidence(prepared), seenEvidence(seen)],
     });
   }

@@ -125,6 +125,16 @@ describe('the excuse marker-topic-deleted', () => {
     expect([found, judge.rules]).toEqual([[], ['marker-topic-deleted']]);
   });
 
+  it('covers a partition that the recreated topic lacks', () => {
+    const script = new Script();
+    script.judge.logs.partition('orders-0', 'old');
+    const topic = { kind: 'topic-committed', topic: 'orders' };
+    script.observe({ ...topic, topicId: 'old', offset: 0, deleted: true });
+    script.observe({ ...topic, topicId, offset: 1, deleted: false });
+    script.wait(100).open().commit().write('CompleteCommit', 1);
+    expect([script.found, script.judge.rules]).toEqual([[], ['marker-topic-deleted']]);
+  });
+
   it('does not cover one that was recreated before the transaction began', () => {
     expect(completedWithoutMarker(false, true, false).found).toEqual(['complete-when-marked']);
   });
