@@ -333,6 +333,13 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
       expect(next - stalled).toBeGreaterThanOrEqual(2 * microsPerSecond);
     },
   },
+  disappear: {
+    activity: { by: 'm5', kind: 'disappear', atMs: 1_000 },
+    shows({ stays, sizesOf }) {
+      expect(stays('m5').map(({ ended }) => ended)).toEqual(['failed']);
+      expect([...sizesOf('leaving')]).toEqual([2, 1, 0]);
+    },
+  },
   'reset-offsets': {
     activity: {
       ...admin,
@@ -451,6 +458,7 @@ describe('every kind of activity', () => {
           { name: 'billing', members: 2, topics: ['orders'] },
           { name: 'idle', members: 1 },
           { name: 'shipping', members: 1, protocol: 'consumer', topics: ['audit'] },
+          { name: 'leaving', members: 2, topics: ['orders'] },
         ],
       },
       phases: { warmUpMs: 3_000, chaosMs: 12_000, calmMs: 1_000 },

@@ -134,6 +134,14 @@ it('no-needless-rebalance: only after a join, a leave or a timeout', () => {
   const joined = stable();
   joined.joins('c');
   expect(told(joined)).toEqual([]);
+  const converted = stable();
+  converted.receives('ConsumerGroupHeartbeat', {
+    memberId: 'c',
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 1,
+    subscribedTopicNames: [],
+  });
+  expect(told(converted)).toEqual([]);
 });
 
 it('stale-member-rejected: a commit between the join and the assignment', () => {

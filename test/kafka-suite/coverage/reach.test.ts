@@ -42,7 +42,7 @@ const certain: Readonly<Record<string, Partial<Record<SortName, readonly string[
     risk: ['processed-at-least-once'],
   },
   'static-member-bounce': { mark: ['static-member-replaced'], target: ['<client>'] },
-  'member-paused-beyond-session': { mark: ['partitions-lost'], risk: ['processed-once'] },
+  'member-paused-beyond-session': { mark: ['partitions-lost'], risk: ['processed-at-least-once'] },
   'rolling-restart': { mark: ['controlled-shutdown', 'leader-told-with-error'] },
 };
 

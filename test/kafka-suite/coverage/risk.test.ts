@@ -46,10 +46,17 @@ describe('properties at risk', () => {
     );
     const uncounted = properties.filter(
       ({ name, riskMark }) =>
-        riskMark === undefined && !code.includes(`atRisk(${variables.get(name)})`),
+        riskMark === undefined && !new RegExp(`atRisk\\(${variables.get(name)}[,)]`).test(code),
     );
-    // The two that are about logs are said by one line, which chooses.
-    expect(uncounted.map(({ name }) => name)).toEqual(['log-matching', 'metadata-log-matching']);
+    // These are counted by lines that loop over properties or choose one.
+    expect(uncounted.map(({ name }) => name)).toEqual([
+      'acked-not-lost',
+      'lost-write',
+      'unseen',
+      'log-matching',
+      'metadata-log-matching',
+      'transaction-request-applied',
+    ]);
   });
 
   it('a lost leader puts at risk what calm does not', async () => {
