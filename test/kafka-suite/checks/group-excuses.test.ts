@@ -105,6 +105,26 @@ it('topic-replaced excuses nothing from before the deletion', () => {
   expect(twoOwners('after')).toEqual(['exclusive-ownership']);
 });
 
+it('topic-replaced ends when the group has committed records of the new topic', () => {
+  const repeats = (offset: number, usesOldTopicAgain = false): string[] => {
+    const scene = new GroupScene({ commits: 'before' });
+    const { history } = scene;
+    const stay = scene.stay('m1').id;
+    const partition = 'orders-0#2';
+    const reader = { consumer: 1, stay, session: 0, phase: 'workload' } as const;
+    history.poll({ ...reader, partition, atUs: 10, offsets: [0], values: [] });
+    const signature = { memberId: 'a', epoch: 1 };
+    const commit = { stay, invokedUs: 20, signature, offsets: [{ partition, offset: 1 }] };
+    history.groups.complete(history.groups.invokeCommit(commit), 'ok', 30);
+    if (usesOldTopicAgain)
+      history.groups.start({ stay, atUs: 35, partition: 'orders-0', committed: 1, position: 1 });
+    for (const atUs of [40, 50])
+      history.groups.process({ stay, atUs, partition, offsets: [offset] });
+    return scene.broken().filter((name) => name === 'processed-once');
+  };
+  expect([repeats(1), repeats(0), repeats(1, true)]).toEqual([['processed-once'], [], []]);
+});
+
 describe('deposed-coordinator', () => {
   const moved = (): GroupScene => {
     const scene = new GroupScene().loads([]).commitRequest(2);

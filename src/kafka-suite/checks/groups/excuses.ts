@@ -31,7 +31,8 @@ export const topicReplaced: Excuse = {
   name: 'topic-replaced',
   reason:
     'Offsets and classic assignments name a topic, so after its deletion they can refer to the old or a new topic of that name.',
-  scope: 'Partitions of topics with that name, from the moment at which the deletion is committed.',
+  scope:
+    'Partitions of topics with that name, from the moment at which the deletion is committed. The processing guarantees resume once the group has committed records of the new topic.',
 };
 
 export const memberRemoved: Excuse = {

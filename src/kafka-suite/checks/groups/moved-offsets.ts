@@ -1,11 +1,19 @@
 /** Explains why a group skipped or repeated a record, from what had happened by that moment. */
+
 import type { Micros, Offset } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { ToldOffset } from '../../model/groups/group-log.ts';
-import { topicOf } from '../../model/incarnations.ts';
+import { hasPredecessor, topicOf } from '../../model/incarnations.ts';
 import type { Case } from '../contract.ts';
-import { offsetsExpired, offsetsMoved, removedBeforeRead, resetByPolicy } from './excuses.ts';
+import {
+  offsetsExpired,
+  offsetsMoved,
+  removedBeforeRead,
+  resetByPolicy,
+  topicReplaced,
+} from './excuses.ts';
 import { type Move, movesOf } from './offsets/moves.ts';
+import { Recreated } from './offsets/recreated.ts';
 
 /** The records from `low` up to, but not including, `high` may be skipped or repeated. */
 interface Jump {
@@ -44,6 +52,7 @@ export function wasAskedToMove(
 export class MovedOffsets {
   readonly #given: Case;
   readonly #jumps = new Map<string, Jump[]>();
+  readonly #recreated = new Map<string, Recreated>();
   readonly moves: readonly Move[];
 
   constructor(given: Case) {
@@ -54,6 +63,18 @@ export class MovedOffsets {
       for (const partition of log.partitions)
         for (const [told, before] of log.changes(partition))
           if (told.isReset || told.isLoaded) this.#addChange(log.group, partition, told, before);
+  }
+
+  /**
+   * The excuse if the record's topic was deleted, or the group may confuse it with a previous one.
+   */
+  whyReplaced({ group, partition, offset }: GroupRecord, atUs: Micros): Excuse | null {
+    if (this.#given.isDeleted(partition, atUs)) return topicReplaced;
+    if (!hasPredecessor(partition)) return null;
+    const key = `${group}/${partition}`;
+    const known = this.#recreated.get(key) ?? new Recreated(this.#given.history, group, partition);
+    this.#recreated.set(key, known);
+    return offset >= (known.resumption(atUs)?.offset ?? Infinity) ? null : topicReplaced;
   }
 
   /** `atUs`: when the group moved past the record without it. */

@@ -11,7 +11,6 @@ import type { Case, Checker, Report } from '../contract.ts';
 import { memberEvidence, readEvidence } from '../evidence.ts';
 import { movedOffsetsOf } from './moved-offsets.ts';
 import { processedAtLeastOnce, processedOnce } from './properties.ts';
-import { whyAmbiguous } from './unclear.ts';
 
 /** When a member of the group did something, and which member. */
 interface Action {
@@ -82,7 +81,7 @@ function reportRepeated(given: Case, line: Line, offset: Offset, again: Action, 
     about: { group, partition, offset, by, before: first.by },
     ...{ atUs, partition, group },
     excusedBy:
-      whyAmbiguous(given, partition, atUs) ??
+      movedOffsetsOf(given).whyReplaced({ group, partition, offset }, atUs) ??
       movedOffsetsOf(given).whyRepeated({ group, partition, offset }, atUs, ++first.repeats),
     evidence: [
       memberEvidence({ group, by: first.by }, 'processed', { atUs: first.atUs, partition, offset }),
@@ -102,7 +101,7 @@ function checkSkipped(line: Line, given: Case, report: Report): void {
       const seen = known.get(offset);
       if (seen === undefined || processed.has(offset)) continue;
       const excusedBy: Excuse | null =
-        whyAmbiguous(given, partition, atUs) ??
+        movedOffsetsOf(given).whyReplaced({ group, partition, offset }, atUs) ??
         movedOffsetsOf(given).whySkipped({ group, partition, offset }, atUs);
       report(processedAtLeastOnce, {
         about: { group, partition, offset, by, committed },

@@ -14,6 +14,3 @@ export function whyAmbiguous(
   const wasDeleted = deletedUs !== undefined && deletedUs <= atUs;
   return wasDeleted || hasPredecessor(partition) ? topicReplaced : null;
 }
-
-export const isUnclear = (given: Case, partition: string): boolean =>
-  whyAmbiguous(given, partition, given.endUs) !== null;

@@ -9,7 +9,6 @@ import type { Case, Checker, Report } from '../contract.ts';
 import { memberEvidence, placeEvidence, readEvidence } from '../evidence.ts';
 import { resetByPolicy } from '../groups/excuses.ts';
 import { movedOffsetsOf } from '../groups/moved-offsets.ts';
-import { whyAmbiguous } from '../groups/unclear.ts';
 import { exactlyOnce } from './properties.ts';
 import { whyMissing } from './transactions.ts';
 
@@ -82,7 +81,7 @@ function checkRepeated({ group, partition, results }: Line, given: Case, report:
         ...{ about: { group, partition, offset, results: read.length }, atUs, partition, group },
         evidence: [evidenceOf(read[0]!), ...read.slice(1).map(evidenceOf)],
         excusedBy:
-          whyAmbiguous(given, partition, atUs) ??
+          movedOffsetsOf(given).whyReplaced({ group, partition, offset }, atUs) ??
           movedOffsetsOf(given).whyRepeated({ group, partition, offset }, atUs, repeat),
       });
     }
@@ -107,7 +106,7 @@ function checkSkipped(line: Line, given: Case, report: Report): void {
           memberEvidence({ group, by }, 'committed', { atUs, partition, offset: committed }),
         ],
         excusedBy:
-          whyAmbiguous(given, partition, atUs) ??
+          movedOffsetsOf(given).whyReplaced({ group, partition, offset }, atUs) ??
           sent.map((value) => whyMissing(given, value)).find(Boolean) ??
           movedOffsetsOf(given).whySkipped({ group, partition, offset }, atUs) ??
           whyRestartedAtEnd(given, line, index),
