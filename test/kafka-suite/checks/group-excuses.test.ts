@@ -112,7 +112,7 @@ it('topic-replaced ends when the group has committed records of the new topic', 
     const stay = scene.stay('m1').id;
     const partition = 'orders-0#2';
     const reader = { consumer: 1, stay, session: 0, phase: 'workload' } as const;
-    history.poll({ ...reader, partition, atUs: 10, offsets: [0], values: [] });
+    history.poll({ ...reader, partition, atUs: 10, offsets: [0], values: [0] });
     const signature = { memberId: 'a', epoch: 1 };
     const commit = { stay, invokedUs: 20, signature, offsets: [{ partition, offset: 1 }] };
     history.groups.complete(history.groups.invokeCommit(commit), 'ok', 30);
