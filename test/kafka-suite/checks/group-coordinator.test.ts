@@ -80,6 +80,15 @@ describe('no-early-eviction', () => {
     expect(evicts(29)).toEqual(['no-early-eviction']);
   });
 
+  it('does not count a change of protocol, even if the next event is a rightful eviction', () => {
+    const scene = new Classic();
+    scene.generation(-1, 'range');
+    for (const memberId of ['a', 'b'])
+      scene.told({ kind: 'member-assigned', memberId, epoch: 1, assigned: [], revoking: [] });
+    scene.pass(10_000).leaves('a');
+    expect(scene.beats('b').broken()).toEqual([]);
+  });
+
   it('does not let a wrong eviction excuse a second owner', () => {
     const twoOwners = (silentMs: number): string[] => {
       const scene = new Classic();

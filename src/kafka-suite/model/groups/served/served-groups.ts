@@ -142,6 +142,11 @@ export class ServedGroups {
     const served = this.#servedOf(node, group, now);
     for (const member of applyRecord(served, seen, now))
       this.#dropped.push([removalOf(served, member, seen, now), now]);
+    // A change of protocol drops the members and stores them again in the same batch.
+    if (seen.observation.kind === 'offset-committed') return;
+    this.#dropped = this.#dropped.filter(
+      ([one]) => !one.served.stored.has(one.member.identity.memberId),
+    );
   }
 
   #load({ atUs, observation: { coordinator, node } }: SeenOf<'groups-loaded'>): void {
@@ -182,7 +187,7 @@ export class ServedGroups {
     for (const [removal, now] of this.#dropped.splice(0)) {
       const { member, served } = removal;
       const { instanceId, memberId } = member.identity;
-      if (served.stored.has(memberId) || served.members.get(memberId) !== member) continue;
+      if (served.members.get(memberId) !== member) continue;
       this.#removed(removal);
       served.remove(member, now, instanceId === null);
     }
