@@ -86,6 +86,9 @@ export function topicOf(partition: string): string {
   return partition.slice(0, partition.lastIndexOf('-'));
 }
 
+/** `orders-0` of `orders-0#2`. */
+export const plainNameOf = (name: string): string => name.split('#')[0]!;
+
 /** Whether the two are of topics of one name, made one after the other. */
 export function areNamesakes(a: string, b: string): boolean {
   return topicOf(a) === topicOf(b) && nthOf(a) !== nthOf(b);

@@ -106,7 +106,7 @@ it('topic-replaced excuses nothing from before the deletion', () => {
 });
 
 it('topic-replaced ends when the group has committed records of the new topic', () => {
-  const repeats = (offset: number, usesOldTopicAgain = false): string[] => {
+  const repeats = (offset: number, then = ''): string[] => {
     const scene = new GroupScene({ commits: 'before' });
     const { history } = scene;
     const stay = scene.stay('m1').id;
@@ -116,13 +116,20 @@ it('topic-replaced ends when the group has committed records of the new topic', 
     const signature = { memberId: 'a', epoch: 1 };
     const commit = { stay, invokedUs: 20, signature, offsets: [{ partition, offset: 1 }] };
     history.groups.complete(history.groups.invokeCommit(commit), 'ok', 30);
-    if (usesOldTopicAgain)
+    if (then === 'reset')
+      scene.administers('reset-offsets', 'ok', () => [scene.offset(2), scene.offset(0)]);
+    if (then === 'old topic')
       history.groups.start({ stay, atUs: 35, partition: 'orders-0', committed: 1, position: 1 });
-    for (const atUs of [40, 50])
+    for (const atUs of [40, 50_000])
       history.groups.process({ stay, atUs, partition, offsets: [offset] });
     return scene.broken().filter((name) => name === 'processed-once');
   };
-  expect([repeats(1), repeats(0), repeats(1, true)]).toEqual([['processed-once'], [], []]);
+  expect([repeats(1), repeats(0), repeats(1, 'old topic'), repeats(1, 'reset')]).toEqual([
+    ['processed-once'],
+    [],
+    [],
+    [],
+  ]);
 });
 
 describe('deposed-coordinator', () => {

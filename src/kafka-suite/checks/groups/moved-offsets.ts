@@ -3,7 +3,7 @@
 import type { Micros, Offset } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { ToldOffset } from '../../model/groups/group-log.ts';
-import { hasPredecessor, topicOf } from '../../model/incarnations.ts';
+import { hasPredecessor, plainNameOf, topicOf } from '../../model/incarnations.ts';
 import type { Case } from '../contract.ts';
 import {
   offsetsExpired,
@@ -93,7 +93,13 @@ export class MovedOffsets {
 
   #over(record: GroupRecord, direction: Jump['direction'], atUs: Micros): Jump[] {
     const { group, partition, offset } = record;
-    return (this.#jumps.get(`${group}/${partition}`) ?? []).filter(
+    const own = this.#jumps.get(`${group}/${partition}`) ?? [];
+    // A coordinator knows the partition of a recreated topic by its plain name.
+    const plain = hasPredecessor(partition)
+      ? this.#jumps.get(`${group}/${plainNameOf(partition)}`)
+      : undefined;
+    const changes = plain?.filter(({ excuse }) => excuse !== resetByPolicy) ?? [];
+    return [...own, ...changes].filter(
       (one) =>
         one.direction === direction && one.atUs <= atUs && one.low <= offset && offset < one.high,
     );
@@ -111,7 +117,8 @@ export class MovedOffsets {
     const { deletedBelow, groups, guarantees } = this.#given;
     if (from >= deletedBelow(partition, atUs)) return;
     // The first start of a group skips nothing: its guarantee begins there.
-    if (from < 0 && !groups.find(group)?.between(partition, 0, start!.atUs).length) return;
+    if (from < 0 && !groups.find(group)?.between(plainNameOf(partition), 0, start!.atUs).length)
+      return;
     const jump = { atUs, excuse: resetByPolicy };
     if (to > from && guarantees.groups.get(group)?.reset === 'latest')
       this.#add(group, partition, { ...jump, direction: 'skips', low: from, high: to });
@@ -143,7 +150,7 @@ export class MovedOffsets {
     const isStaged = (one: Move): boolean =>
       one.commit?.isTransactional === true &&
       one.atUs <= atUs &&
-      one.partition === partition &&
+      plainNameOf(one.partition) === partition &&
       one.stay.group === group;
     return this.moves.reduce((high, one) => (isStaged(one) ? Math.max(high, one.to) : high), -1);
   }
