@@ -24,6 +24,7 @@ const invariants: readonly CheckDefinition[] = [
   groups.sessions,
   groups.committers,
   groups.fencing,
+  groups.generations,
   groups.rebalances,
   groups.administration,
   groups.fetchedOffsets,

@@ -175,6 +175,15 @@ describe('rebalance-ends', () => {
     expect([endsAfter(0), endsAfter(2_000)]).toEqual([[], ['rebalance-ends']]);
   });
 
+  it('for a member that waits for an assignment, when the next rebalance starts', () => {
+    const waits = (code: number): string[] => {
+      const scene = new Classic();
+      scene.receives('SyncGroup', { memberId: 'a', generationId: 1 });
+      return scene.lasts(4, ['b'], code).broken();
+    };
+    expect([waits(0), waits(rebalanceInProgress)]).toEqual([[], ['rebalance-ends']]);
+  });
+
   it('after its timeout', () => {
     const waits = (seconds: number): string[] => {
       const scene = new Classic();
@@ -183,6 +192,27 @@ describe('rebalance-ends', () => {
     };
     expect([waits(30), waits(45)]).toEqual([[], ['rebalance-ends']]);
   });
+});
+
+it('generation-keeps-assignment: a static member returns', () => {
+  const returnsWith = (assigned: string[]): string[] => {
+    const scene = new GroupScene();
+    scene.generation(1, 'range', share('old', parts(0), { instanceId: 'i' }));
+    scene.generation(1, 'range', share('new', assigned, { instanceId: 'i' }));
+    return scene.broken();
+  };
+  expect([returnsWith(parts(0)), returnsWith([])]).toEqual([[], ['generation-keeps-assignment']]);
+});
+
+it('offset-expires-due: a group that had members ages from when it became empty', () => {
+  const expires = (hadMembers: boolean): string[] => {
+    const scene = new GroupScene();
+    if (hadMembers) scene.generation(2, 'range');
+    const age = { ...expiredAge, group: 'simple', emptySince: 9_000 };
+    scene.told({ ...scene.offsetTold(-1), removal: { why: 'expired', age } } as never);
+    return scene.broken();
+  };
+  expect([expires(false), expires(true)]).toEqual([[], ['offset-expires-due']]);
 });
 
 it('live-group-protected: no reset or expiry while a member is alive', () => {

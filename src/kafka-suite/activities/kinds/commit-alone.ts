@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
+import { ClientError } from '../../../kafka/client/errors.ts';
 import { nobody } from '../../../kafka/client/group/member/membership.ts';
 import type { OffsetToCommit } from '../../../kafka/client/group/offset-requests.ts';
 import { offsetsTopic, transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
@@ -15,11 +16,12 @@ const spareMs = 2_000;
 const transactionSchema = z.strictObject({
   openMs: z.int().min(0).max(10_000),
   ends: z.enum(['commit', 'abort', 'never']),
+  fetches: z.boolean().optional(),
 });
 
 export const commitAlone = activityKind({
   name: 'commit-alone',
-  does: 'a consumer without group membership commits `offset` for all partitions of `topic`, as with manual assignment. With `transaction`, the commit is in a transaction that stays open for `openMs`. `ends` is `commit`, `abort` or `never` (the producer disappears)',
+  does: 'a consumer without group membership commits `offset` for all partitions of `topic`, as with manual assignment. With `transaction`, the commit is in a transaction that stays open for `openMs`. `ends` is `commit`, `abort` or `never` (the producer disappears). With `fetches`, it asks for the stable offsets while the transaction is open',
   by: 'consumer',
   ofGroups: true,
   weight: 3,
@@ -35,7 +37,7 @@ export const commitAlone = activityKind({
     if (!mayTransact || random.int(3) === 0) return plain;
     const openMs = drawOne([0, 300, 3_000], random);
     const ends = drawOne(['commit', 'commit', 'abort', 'never'] as const, random);
-    return { ...plain, transaction: { openMs, ends } };
+    return { ...plain, transaction: { openMs, ends, fetches: true } };
   },
   consequences: ({ topic, transaction }) => ({
     needs: topic,
@@ -59,7 +61,7 @@ export const commitAlone = activityKind({
 async function transact(
   { client, name, wait }: ConsumerActor,
   offsets: readonly OffsetToCommit[],
-  { ends, openMs }: z.output<typeof transactionSchema>,
+  { ends, fetches, openMs }: z.output<typeof transactionSchema>,
 ): Promise<void> {
   const producer = client.transactionalProducer({
     transactionalId: name,
@@ -70,10 +72,23 @@ async function transact(
     await producer.initTransactions();
     producer.beginTransaction();
     await producer.sendOffsets(offsets, { groupId: group, member: nobody });
+    if (fetches === true) await fetchWhileOpen(client, offsets);
     await wait(openMs);
     if (ends === 'commit') await producer.commitTransaction();
     if (ends === 'abort') await producer.abortTransaction();
   } finally {
     producer.abort();
+  }
+}
+
+/** The coordinator must not return the offsets, so this runs into its timeout. */
+async function fetchWhileOpen(
+  client: ConsumerActor['client'],
+  offsets: readonly OffsetToCommit[],
+): Promise<void> {
+  try {
+    await client.groupAdmin().listConsumerGroupOffsets(group, offsets, { timeoutMs: 200 });
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
   }
 }

@@ -13,6 +13,7 @@ import { checkCommits } from './commits.ts';
 import { administrationWatch } from './coordinator/administration.ts';
 import { fencingWatch } from './coordinator/fencing.ts';
 import { fetchedOffsetsWatch } from './coordinator/fetched-offsets.ts';
+import { generationsWatch } from './coordinator/generations.ts';
 import { rebalancesWatch } from './coordinator/rebalances.ts';
 import { sessionsWatch } from './coordinator/sessions.ts';
 import { checkDeletions } from './deletions.ts';
@@ -99,4 +100,9 @@ export const fetchedOffsets = watcher(
   'groups/fetched-offsets',
   [p.fetchReturnsCommitted],
   fetchedOffsetsWatch,
+);
+export const generations = groupInvariant(
+  'groups/generations',
+  [p.generationKeepsAssignment],
+  (c) => generationsWatch(c.report),
 );

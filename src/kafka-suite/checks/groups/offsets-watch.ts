@@ -30,7 +30,7 @@ export function offsetsWatch(report: Report): GroupWatch {
       if (!isOf(seen, 'offset-committed')) return;
       const { coordinator, leaderEpoch, group, partition } = seen.observation;
       if (!seen.observation.found) {
-        checkExpiry(seen, report);
+        checkExpiry(log, seen, report);
         checkOvertaken(log, seen, report);
         checkSignature(log, seen, holdings, report);
         return;
@@ -86,12 +86,14 @@ function checkOvertaken(log: GroupLog, seen: Committed, report: Report): void {
     reportLost(known, seen, report, 'an earlier transaction sets');
 }
 
-function checkExpiry(seen: Committed, report: Report): void {
+function checkExpiry(log: GroupLog, seen: Committed, report: Report): void {
   const { group, partition, removal, coordinator } = seen.observation;
   if (removal?.why !== 'expired') return;
   atRisk(offsetExpiresDue);
   const { age } = removal;
-  const why = whyNotDue(age);
+  // The log shows whether the group ever had members, whatever its coordinator says.
+  const hadMembers = age.group === 'simple' && (log.generation?.observation.generation ?? 0) > 0;
+  const why = whyNotDue(hadMembers ? { ...age, group: 'empty' } : age);
   if (why === null) return;
   const ageMs = age.nowMs - age.commitTimestamp;
   report(offsetExpiresDue, {

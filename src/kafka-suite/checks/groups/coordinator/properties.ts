@@ -74,6 +74,16 @@ export const rebalanceEnds = property({
     `node ${c.node} kept members of group ${c.group} waiting for ${c.waitedMs} ms, although ${c.what}`,
 });
 
+export const generationKeepsAssignment = property({
+  name: 'generation-keeps-assignment',
+  headline: 'An assignment changes without a rebalance',
+  sentence: "a member's stored assignment changed within one generation",
+  risk: 'a generation is stored again, because a static member has returned',
+  pledge: 'groups-stay',
+  say: (c: { group: string; generation: number; memberId: string; before: string; now: string }) =>
+    `in generation ${c.generation} of group ${c.group}, ${c.memberId} had [${c.before}] and now has [${c.now}]`,
+});
+
 export const liveGroupProtected = property({
   name: 'live-group-protected',
   headline: "A live member's offset is changed",

@@ -51,6 +51,22 @@ export function rebalancesWatch({
         );
     }
   };
+  const overtaken = new Overdue<GroupRequest>();
+  /** A new rebalance ends the wait for the assignment of the generation before it. */
+  const checkOvertaken = (served: ServedGroup, response: GroupResponse): void => {
+    const { generation, received } = response.request;
+    for (const one of served.waiting) {
+      if (
+        one.api !== 'SyncGroup' ||
+        one.generation !== generation ||
+        generation !== served.generation
+      )
+        continue;
+      const sinceUs = one.received.localUs;
+      if (overtaken.isCertain(one, sinceUs, received.localUs))
+        reportLate(response, received.localUs - sinceUs, 'their generation was over');
+    }
+  };
   return {
     'group response'([served, response]) {
       const { code, request } = response;
@@ -66,6 +82,7 @@ export function rebalancesWatch({
       if (request.api !== 'Heartbeat') return;
       if (code === errorCode.none || code === errorCode.rebalanceInProgress)
         checkWaiting(served, response);
+      if (code === errorCode.rebalanceInProgress) checkOvertaken(served, response);
       checkStart(served, response, report);
     },
   };
