@@ -255,3 +255,18 @@ it('commits-in-order: a later commit is acknowledged first', () => {
   groups.complete(first, 'ok', scene.nowUs);
   expect(scene.broken()).toEqual(['commits-in-order']);
 });
+
+it('commits-after-processing: a commit between the poll and the end of its processing', () => {
+  const commits = (when: 'during' | 'after'): string[] => {
+    const scene = new GroupScene({ commits: 'auto' });
+    scene.records(2);
+    const stay = scene.stay('m1');
+    scene.reads(stay, 0, 1);
+    if (when === 'during') scene.commits(stay, 2);
+    const done = { stay: stay.id, partition: 'orders-0', offsets: [0, 1] };
+    scene.history.groups.process({ ...done, atUs: scene.pass(5).nowUs });
+    if (when === 'after') scene.commits(stay, 2);
+    return scene.broken();
+  };
+  expect([commits('during'), commits('after')]).toEqual([['commits-after-processing'], []]);
+});

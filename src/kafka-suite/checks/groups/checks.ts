@@ -73,7 +73,11 @@ export const ownership = checker('groups/ownership', [p.exclusiveOwnership], che
 export const zombies = checker('groups/zombies', [p.noSilentZombie], checkZombies);
 export const members: CheckDefinition = (context) =>
   context.hasOwnClients
-    ? checker('groups/conduct', [p.commitsInOrder, p.stalledMemberYields], checkConduct)(context)
+    ? checker(
+        'groups/conduct',
+        [p.commitsAfterProcessing, p.commitsInOrder, p.stalledMemberYields],
+        checkConduct,
+      )(context)
     : [];
 export const processing = checker(
   'groups/processing',

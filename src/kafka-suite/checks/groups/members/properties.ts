@@ -55,6 +55,16 @@ export const commitsInOrder = property({
     `${c.offset} of ${c.partition}`,
 });
 
+export const commitsAfterProcessing = property({
+  name: 'commits-after-processing',
+  headline: 'A member commits records that it is still processing',
+  sentence: 'an at-least-once member committed records before it had processed them',
+  risk: 'a member that commits after processing, or automatically, takes time to process records',
+  pledge: 'processes-all',
+  say: (c: OfMember & { partition: string; offset: number }) =>
+    `${c.by} of group ${c.group} committed offset ${c.offset} of ${c.partition} while it was still processing the records before it`,
+});
+
 export const onlyOwnerCommits = property({
   name: 'only-owner-commits',
   headline: "A member commits another member's partition",
