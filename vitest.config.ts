@@ -11,7 +11,7 @@ const testFiles = (...names: string[]): string[] => names.map((name) => `test/${
 
 /** `npm run test:long`: tests that start processes or run many trials. */
 const long = testFiles(
-  'cli/{codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
+  'cli/{audit,codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
   'cli/{transactions,usage,museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
   'browser/{custom-system,play,trace-viewer}',
   'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',

@@ -44,7 +44,9 @@ describe('answers-what-is-kept', () => {
   it('a marker is acknowledged when the high watermark has passed it', () => {
     const acknowledgedAt = (highWatermark: number): string[] => {
       const broken: string[] = [];
-      const { on, statements } = transactionStatements(({ name }) => broken.push(name))[0]!;
+      const { on, statements } = transactionStatements(new GroupScene().judge.logs, ({ name }) =>
+        broken.push(name),
+      )[0]!;
       const marker = { partition: 'orders-0', offset: 7, producerId: 1, producerEpoch: 2 };
       on!['marker-appended']!({ observation: marker } as never);
       on!['high-watermark']!({ observation: { partition: 'orders-0', highWatermark } } as never);
