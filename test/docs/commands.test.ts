@@ -24,6 +24,10 @@ const orders = {
 };
 project.write('scenarios/orders.ts', `export default ${JSON.stringify(orders)};\n`);
 
+for (const name of ['server.properties', 'producer.properties', 'consumer.properties', 'kafka.env'])
+  project.write(name, read(`test/fixtures/audit/${name}`));
+project.write('topics.txt', read('test/fixtures/audit/describe.txt'));
+
 const port = await freePorts(8);
 const [redisPort, controlPort] = [port + 6, port + 7];
 const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
@@ -37,6 +41,8 @@ const scaled: readonly (readonly [RegExp, string])[] = [
   [/^((?:shrink|explain) .*--budget) \w+/, '$1 1s'],
   [/^(?:run|hunt) .*/, '$& -j 1 --no-shrink'],
   [/^(?:shrink|explain|worker) .*/, '$& -j 1'],
+  [/\*\.properties --require \S+/, 'server.properties --require at-least-once'],
+  [/^audit .*/, '$& --guarantees at-least-once --faults consumer-crash --rounds 1 -j 1'],
   [/redis:\S+/, `redis://127.0.0.1:${redisPort}`],
   [/--control \d+/, `--control ${controlPort} --port ${port}`],
 ];

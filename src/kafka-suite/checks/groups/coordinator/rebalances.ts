@@ -124,5 +124,7 @@ function idleAfterLastJoin(served: ServedGroup, { body, sent }: GroupResponse): 
   if (members.length === 0 || !members.every(({ identity }) => joined.has(identity.memberId)))
     return 0;
   if (![...served.stored.keys()].every((id) => joined.has(id) || served.gone.has(id))) return 0;
-  return sent.localUs - Math.max(served.changedUs, ...served.pendingIds.values());
+  // An unused member id expires by a timer, which fires late in a paused process.
+  if ([...served.pendingIds.values()].some((untilUs) => untilUs >= served.changedUs)) return 0;
+  return sent.localUs - served.changedUs;
 }
