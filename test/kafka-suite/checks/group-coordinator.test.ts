@@ -175,6 +175,24 @@ describe('rebalance-ends', () => {
     expect([endsAfter(0), endsAfter(2_000)]).toEqual([[], ['rebalance-ends']]);
   });
 
+  it('but may wait for an id that was handed out and not used', () => {
+    const scene = new Classic();
+    const asked = {
+      memberId: '',
+      sessionTimeoutMs: 1_000,
+      rebalanceTimeoutMs: 1_000,
+      protocols: [],
+    };
+    scene.receives(
+      'JoinGroup',
+      asked,
+    )({ errorCode: errorCode.memberIdRequired, memberId: 'c', members: [] });
+    const responders = [scene.joins('a'), scene.joins('b')];
+    scene.pass(3_000);
+    for (const respond of responders) respond(2, 'a', 'b');
+    expect(scene.broken()).toEqual([]);
+  });
+
   it('for a member that waits for an assignment, when the next rebalance starts', () => {
     const waits = (code: number): string[] => {
       const scene = new Classic();

@@ -1,7 +1,9 @@
 /** Each excuse of the group checks, where it applies and in the nearest case where it must not. */
+
 import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { watchClosing } from '../../../src/kafka-suite/checks/groups/members/calm-members.ts';
+import type { Stay } from '../../../src/kafka-suite/history/groups.ts';
 import { expiredAge, GroupScene, parts, share } from './group-scenes.ts';
 
 const skipped = 'processed-at-least-once';
@@ -216,21 +218,37 @@ it('client-frozen excuses a late close after a pause, not after a partition', ()
   expect(closesLate('isolate')).toEqual(['close-returns']);
 });
 
+/** What the check of sessions finds when m1 now loses its partition in a healthy cluster. */
+function lossIn(scene: GroupScene, stay: Stay): unknown[] {
+  scene.owns(stay, 'a', 'lost');
+  const found: unknown[] = [];
+  watchClosing({
+    ...{ history: scene.history, model: scene.judge.model, world: { now: scene.nowUs } },
+    ...{ plan: { workload: {} }, times: { calmUs: 0 } },
+    scenario: { network: { latencyUs: 100, jitterUs: 100, tailPpm: 0 } },
+    report: ({ name }, { excusedBy }) => found.push(excusedBy?.name ?? name),
+  } as never);
+  return found;
+}
+
 it('coordinator-moved excuses a lost session for two sessions', () => {
   const losesAfter = (ms: number): unknown[] => {
     const scene = new GroupScene().loads([]);
     scene.offset(1);
     const stay = scene.stay('m1');
-    scene.pass(20_000).unloads().pass(ms).owns(stay, 'a', 'lost');
-    const found: unknown[] = [];
-    watchClosing({
-      ...{ history: scene.history, model: scene.judge.model, world: { now: scene.nowUs } },
-      ...{ plan: { workload: {} }, times: { calmUs: 0 } },
-      scenario: { network: { latencyUs: 100, jitterUs: 100, tailPpm: 0 } },
-      report: ({ name }, { excusedBy }) => found.push(excusedBy?.name ?? name),
-    } as never);
-    return found;
+    return lossIn(scene.pass(20_000).unloads().pass(ms), stay);
   };
   expect(losesAfter(15_000)).toEqual(['coordinator-moved']);
   expect(losesAfter(25_000)).toEqual(['member-keeps-session']);
+});
+
+it('member-stalled excuses a lost session only after a long poll', () => {
+  const losesWhileBusy = (ms: number): unknown[] => {
+    const scene = new GroupScene();
+    const stay = scene.stay('m1');
+    scene.pass(20_000).reads(stay, 0);
+    return lossIn(scene.pass(ms), stay);
+  };
+  expect(losesWhileBusy(6_000)).toEqual(['member-stalled']);
+  expect(losesWhileBusy(4_000)).toEqual(['member-keeps-session']);
 });

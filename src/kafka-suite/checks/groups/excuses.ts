@@ -87,3 +87,10 @@ export const coordinatorMoved: Excuse = {
   scope:
     'Members of that group, for two sessions after the old coordinator has stopped or the new one has loaded.',
 };
+
+export const memberStalled: Excuse = {
+  name: 'member-stalled',
+  reason: 'The application took at least half of `max.poll.interval.ms` to process one poll.',
+  scope:
+    'Partitions that this member loses within three such intervals and one session of that poll.',
+};

@@ -10,7 +10,7 @@ import { longestTailUs } from '../../../../sim/latency.ts';
 import type { Stay } from '../../../history/groups.ts';
 import type { Experiment } from '../../../run/experiment.ts';
 import { memberEvidence } from '../../evidence.ts';
-import { coordinatorMoved } from '../excuses.ts';
+import { coordinatorMoved, memberStalled } from '../excuses.ts';
 import { leavesOnClose, memberKeepsSession } from './properties.ts';
 
 /** Call it before the members close, and its result afterwards. */
@@ -61,12 +61,12 @@ function checkSession(experiment: Experiment, stay: Stay): void {
   if (fromUs > world.now) return;
   atRisk(memberKeepsSession);
   for (const { atUs, does, partitions, stay: own } of history.groups.ownership) {
-    if (own !== id || does !== 'lost' || atUs < fromUs || wasStalled(experiment, stay, atUs))
-      continue;
+    if (own !== id || does !== 'lost' || atUs < fromUs) continue;
+    const moved = hasMoved(model, stay, atUs) ? coordinatorMoved : null;
     report(memberKeepsSession, {
       about: { group, by, calmMs: microsToMs(atUs - times.calmUs) },
       ...{ atUs, partition: null },
-      excusedBy: hasMoved(model, stay, atUs) ? coordinatorMoved : null,
+      excusedBy: wasStalled(experiment, stay, atUs) ? memberStalled : moved,
       evidence: [memberEvidence(stay, 'owns', { atUs, partition: partitions[0] ?? '' })],
     });
   }

@@ -5,9 +5,9 @@
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../../base/time.ts';
 import type { Send } from '../../../history/history.ts';
+import { Beliefs } from '../../../model/groups/beliefs.ts';
 import type { Experiment } from '../../../run/experiment.ts';
 import { memberEvidence, sendEvidence } from '../../evidence.ts';
-import { liveStays } from '../converging.ts';
 import { groupsWithinUs } from '../groups-rest.ts';
 import { type BacklogFacts, backlogsOf } from './backlog.ts';
 import { groupKeepsConsuming } from './properties.ts';
@@ -20,8 +20,10 @@ export async function groupsCatchUp(experiment: Experiment): Promise<() => void>
   const isChecked = plan.workload.client === undefined && times.calmUs <= world.now;
   if (!isChecked || history.groups.stays.length === 0) return () => {};
   const facts = factsOf(experiment);
-  for (const [group] of liveStays(history.groups))
-    for (const partition of facts.targets.keys()) atRisk(groupKeepsConsuming, { group, partition });
+  const beliefs = new Beliefs(history.groups);
+  beliefs.advance();
+  for (const [partition, { stay }] of beliefs.all())
+    if (facts.targets.has(partition)) atRisk(groupKeepsConsuming, { group: stay.group, partition });
   const withinUs = groupsWithinUs(experiment);
   const deadlineUs = world.now + withinUs;
   let left = backlogsOf(facts, world.now);
