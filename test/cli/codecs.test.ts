@@ -1,4 +1,5 @@
 /** What one real client packs another one unpacks, and the broker keeps it as it was packed. */
+
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { segmentFileName } from '../../src/kafka/log/names.ts';
 import { compression, compressions } from '../../src/kafka/records/batch.ts';
 import { compress, decompress } from '../../src/kafka/records/compression.ts';
 import { forEachBatch } from '../../src/kafka/records/reader.ts';
+import { createTopics } from './create-topics.ts';
 import { findKcat, ServedCluster } from './served-cluster.ts';
 
 const run = promisify(execFile);
@@ -63,7 +65,10 @@ describe.skipIf(kcat === null && process.env.CI === undefined)('kcat and kafkajs
     });
     const replicaAssignment = [{ partition: 0, replicas: [1, 2, 3] }];
     const admin = kafka.admin();
-    await admin.createTopics({ topics: codecs.map((topic) => ({ topic, replicaAssignment })) });
+    await createTopics(
+      admin,
+      codecs.map((topic) => ({ topic, replicaAssignment })),
+    );
     await admin.disconnect();
   });
 

@@ -2,6 +2,7 @@
  * Groups of real clients on a served cluster: members come, leave and are killed, and so is their
  * coordinator. `npm run test:groups` is the long form.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type Admin, Kafka, logLevel, Partitioners } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { partitionOfKey } from '../../src/kafka/coordinator/partition-of-key.ts';
+import { createTopics } from './create-topics.ts';
 import { GroupMember } from './group-member.ts';
 import type { MemberOptions } from './kafkajs-member.ts';
 import { findKcat, ServedCluster } from './served-cluster.ts';
@@ -42,7 +44,7 @@ beforeAll(async () => {
     numPartitions: partitions,
     replicationFactor: 3,
   }));
-  await admin.createTopics({ topics, waitForLeaders: true });
+  await createTopics(admin, topics);
 });
 
 afterAll(async () => {

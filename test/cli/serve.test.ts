@@ -7,6 +7,7 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KafkaClient } from '../../src/kafka/client/client.ts';
 import { realHost } from '../../src/real/host.ts';
+import { createTopics } from './create-topics.ts';
 import { findKcat, ServedCluster } from './served-cluster.ts';
 
 const run = promisify(execFile);
@@ -28,16 +29,14 @@ describe('a served cluster', () => {
     const kafka = kafkaClient();
     const admin = kafka.admin();
     await admin.connect();
-    await admin.createTopics({
-      topics: [
-        {
-          topic,
-          numPartitions: partitions,
-          replicationFactor: 3,
-          configEntries: [{ name: 'min.insync.replicas', value: '2' }],
-        },
-      ],
-    });
+    await createTopics(admin, [
+      {
+        topic,
+        numPartitions: partitions,
+        replicationFactor: 3,
+        configEntries: [{ name: 'min.insync.replicas', value: '2' }],
+      },
+    ]);
     await admin.disconnect();
     await produce(kafka, true, 0, 5_000);
     await produce(kafka, false, 5_000, 10_000);

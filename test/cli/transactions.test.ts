@@ -1,8 +1,10 @@
 /** Transactions of kafkajs on a served cluster, read by kcat as committed records. */
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Kafka, logLevel, type Producer, type Transaction } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { createTopics } from './create-topics.ts';
 import { findKcat, ServedCluster } from './served-cluster.ts';
 
 const run = promisify(execFile);
@@ -70,7 +72,7 @@ describe.skipIf(kcat === null && process.env.CI === undefined)(
       await admin.connect();
       const configEntries = [{ name: 'min.insync.replicas', value: '2' }];
       const shape = { numPartitions: partitions, replicationFactor: 3, configEntries };
-      await admin.createTopics({ topics: [{ topic, ...shape }] });
+      await createTopics(admin, [{ topic, ...shape }]);
       await admin.disconnect();
     });
 
