@@ -33,6 +33,8 @@ export interface ReplicaTimes {
   readonly highWatermark: Timeline;
   /** The last change of the high watermark, the log start or the files. */
   changed: Moment;
+  /** Whether that change was a compaction, which changes sizes but wakes no request. */
+  wasCompacted: boolean;
   hasTransactions: boolean;
 }
 
@@ -100,6 +102,7 @@ export class OffsetTimes {
       end: new Timeline(),
       highWatermark: new Timeline(),
       changed,
+      wasCompacted: false,
       hasTransactions,
     };
     times.end.set(end, changed);
@@ -116,7 +119,9 @@ export class OffsetTimes {
 
   #change(seen: OfReplica): ReplicaTimes | undefined {
     const times = this.#of(seen);
-    if (times !== undefined) times.changed = this.#momentOf(seen.observation.node, seen.atUs);
+    if (times === undefined) return undefined;
+    times.changed = this.#momentOf(seen.observation.node, seen.atUs);
+    times.wasCompacted = seen.observation.kind === 'log-compacted';
     return times;
   }
 

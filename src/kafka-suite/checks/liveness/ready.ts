@@ -30,7 +30,8 @@ export function fetchReady(
     for (const { partitionIndex, records } of partitions) {
       if (records == null || records.length < batch.batchHeaderSize) continue;
       const replica = times.find(node, topicId, topic, partitionIndex);
-      if (replica === undefined) return null;
+      // After a compaction, the response does not show how many bytes were there before it.
+      if (replica === undefined || (minBytes > 1 && replica.wasCompacted)) return null;
       const timeline = isFollower ? replica.end : replica.highWatermark;
       // The last stable offset is not known here. It moves only when something else changes.
       const isStable = !isFollower && isolationLevel === readCommitted && replica.hasTransactions;

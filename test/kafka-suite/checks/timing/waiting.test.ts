@@ -43,6 +43,13 @@ describe('wakes-waiting-requests', () => {
     expect(consumer((stage) => stage.wait(400), fetch(-1, 10))).toEqual(['wakes-waiting-requests']);
   });
 
+  it('a compaction does not wake a fetch that waits for minBytes', () => {
+    const compacted = { ...opened(1), kind: 'log-compacted', from: 0, to: 0, nowMs: 0 } as never;
+    const compacts = (stage: Stage) => stage.wait(100).shows(compacted).wait(100);
+    expect(consumer(compacts, fetch(-1, 10))).toEqual([]);
+    expect(consumer(compacts)).toEqual(['wakes-waiting-requests']);
+  });
+
   it('a pause excuses as much time as it took', () => {
     expect(consumer((stage) => stage.pause(100))).toEqual(['process-held-up']);
     expect(consumer((stage) => stage.pause(100).wait(100))).toEqual(['wakes-waiting-requests']);
