@@ -125,6 +125,12 @@ describe('ordeal audit', () => {
     expect(replayed.stdout).toContain(`digest ${digest}`);
   });
 
+  it('does not require availability while every machine is off', async () => {
+    const { code, stderr } = await audit('--require', 'available:power-loss-all');
+    expect(code).toBe(64);
+    expect(stderr).toContain('that fault cannot affect that guarantee');
+  });
+
   it('exits with 2 if a required cell is untested, and otherwise with 0', () => {
     const cells = [
       { guarantee: 'order', fault: 'lost-disk', status: 'untested', reason: '' } as const,

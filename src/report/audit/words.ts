@@ -8,7 +8,7 @@ export function cellText(cell: Cell): string {
 }
 
 export const legend =
-  'held in N: N trials put the guarantee at risk, and none broke it. n/a: the fault does not touch it.';
+  'held in N: N trials put the guarantee at risk, and none broke it. n/a: it does not apply to the fault.';
 
 export const cellAt = ({ cells }: AuditResult, guarantee: string, fault: string): Cell =>
   cells.find((cell) => cell.guarantee === guarantee && cell.fault === fault)!;

@@ -42,7 +42,8 @@ export const auditedFaults: readonly AuditedFault[] = [
         ...ofCoordinator(power, 'all nodes', 'every machine'),
         subjects: ['records', 'offsets', 'processing'],
       },
-      longOutage(power, 'all nodes', 'every machine'),
+      // No configuration is available while every machine is off.
+      { ...longOutage(power, 'all nodes', 'every machine'), subjects: ['records', 'processing'] },
       afterLag(power, 'all nodes', 'every machine'),
     ],
   },
