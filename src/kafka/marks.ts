@@ -313,6 +313,36 @@ const groups = {
   'offset-expired': { means: 'a committed offset expires' },
   'partitions-lost': { means: 'a member loses partitions without revoking them' },
   'commit-abandoned': { means: 'a commit is pending when its member loses its membership' },
+  'cooperative-revocation': {
+    means: 'a cooperative member revokes partitions and must join again',
+  },
+  'leader-sees-new-partitions': { means: 'a group leader rejoins because a topic has changed' },
+  'member-behind-generation': { means: 'a classic member learns that its generation is over' },
+  'stalled-member-leaves': {
+    means: 'a dynamic classic member leaves because its application does not poll',
+  },
+  'instance-id-unreleased': {
+    means: 'a static member waits for the session of its predecessor to end (KIP-848)',
+  },
+  'member-commit-rejected': { means: 'a commit fails because its member is fenced or rebalancing' },
+  'sticky-mixed-subscriptions': {
+    means: 'a sticky assignor serves members with different subscriptions',
+  },
+  'static-return-rebalances': {
+    means: 'a static member returns with other topics, or before its second join',
+  },
+  'static-member-resumes': {
+    means: 'a static member takes over the assignment of its predecessor (KIP-848)',
+  },
+  'revocation-timed-out': {
+    means: 'a member is fenced because it did not revoke partitions in time (KIP-848)',
+  },
+  'group-record-timed-out': {
+    means: 'a record of a KIP-848 group is appended and not replicated in time',
+  },
+  'previous-epoch-accepted': {
+    means: 'a member that missed a response is accepted with its previous epoch (KIP-848)',
+  },
   'poll-overdue': { means: 'an application does not poll for too long, and its member leaves' },
 } as const;
 

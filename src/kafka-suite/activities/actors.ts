@@ -97,6 +97,8 @@ export interface MemberActor extends Actor {
   }): void;
   /** Its application is not done with its next records before so much time has passed. */
   stall(ms: number): void;
+  /** Its rebalance listeners do not return for `ms`, or until healing begins. */
+  stallListener(ms: number): void;
   /** Stops without leaving the group, for good. */
   disappear(): void;
 }

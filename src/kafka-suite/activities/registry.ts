@@ -35,6 +35,7 @@ import { resubscribe } from './kinds/resubscribe.ts';
 import { seek } from './kinds/seek.ts';
 import { setTransactionVersion } from './kinds/set-transaction-version.ts';
 import { silence } from './kinds/silence.ts';
+import { stallListener } from './kinds/stall-listener.ts';
 import { stallProcessing } from './kinds/stall-processing.ts';
 import { startLate } from './kinds/start-late.ts';
 import { vanish } from './kinds/vanish.ts';
@@ -75,6 +76,7 @@ const kinds = [
   deleteOffsets,
   deleteGroup,
   alterGroup,
+  stallListener,
 ] as const;
 
 type Schema = (typeof kinds)[number]['schema'];

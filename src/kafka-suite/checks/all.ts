@@ -50,6 +50,8 @@ const invariants: readonly CheckDefinition[] = [
   quorum.votes,
   replication.isrTiming,
   liveness.waiting,
+  groups.stored,
+  groups.reconciliation,
 ];
 
 const checkers: readonly CheckDefinition[] = [
@@ -74,6 +76,7 @@ const checkers: readonly CheckDefinition[] = [
   groups.processing,
   transactions.results,
   transactions.isolation,
+  groups.memberProtocol,
 ];
 
 /** `custom`: the scenario's own checks. `timing`: those that depend on when the trial became calm. */

@@ -7,6 +7,7 @@ import { guaranteesOf } from '../config/guarantees-of.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { drawActivities } from './activities.ts';
+import { drawChurn } from './churn.ts';
 import { withCleanup } from './cleanup.ts';
 import { drawFaults } from './faults/draw-faults.ts';
 import { drawGroups } from './groups.ts';
@@ -24,6 +25,7 @@ export function drawPlan(scenario: Scenario, seed: string, random: RandomSource)
   const activities = [
     ...shape.activities.script,
     ...drawActivities(shape, random.stream('activities')),
+    ...drawChurn(shape, random.stream('churn')),
   ].sort((a, b) => a.atMs - b.atMs);
   const drawn = { ...shape, activities: { script: activities } };
   const { cluster, topics, phases, network, workload, faults } = drawn;

@@ -87,6 +87,9 @@ function drawGroup(
         ['range'],
         ['roundrobin'],
         ['sticky'],
+        // It has the most steps, and only a group of its own runs them.
+        ['cooperative-sticky'],
+        ['cooperative-sticky'],
         ['cooperative-sticky'],
         ['range', 'cooperative-sticky'],
       ],

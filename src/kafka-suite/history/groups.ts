@@ -5,6 +5,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Micros, Offset } from '../../base/ids.ts';
+import type { MemberSteps } from './member-steps.ts';
 import type { Outcome } from './outcome.ts';
 
 /** As a member signs: generation or member epoch; empty and −1 where it is none at present. */
@@ -120,6 +121,7 @@ export class GroupHistory {
   readonly closes: Close[] = [];
   readonly processed: Processed[] = [];
   readonly results: Result[] = [];
+  readonly members: MemberSteps[] = [];
   /** When applications were in slow rebalance listeners. */
   readonly listeners: { readonly stay: number; readonly fromUs: Micros; untilUs: Micros }[] = [];
 

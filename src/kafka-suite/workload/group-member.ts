@@ -50,6 +50,8 @@ class Member {
   #ends = false;
   /** No work of the application is done before then. */
   #stalledUntilUs: Micros = 0;
+  /** No rebalance listener returns before then. */
+  #listensUntilUs: Micros = 0;
 
   constructor(host: Host, role: GroupMemberRole, deployment: Deployment) {
     const { bootstrap, member, versionsBack } = role;
@@ -79,9 +81,10 @@ class Member {
   join(): void {
     this.#isWanted = true;
     if (this.#life !== null || this.#ends || this.#deployment.isGone) return;
-    const life = new Life(this.#host, this.#role, this.#client, this.#deployment, () =>
-      this.#workMs(),
-    );
+    const life = new Life(this.#host, this.#role, this.#client, this.#deployment, {
+      workMs: () => this.#workMs(),
+      isListenerStalled: () => this.#role.now() < this.#listensUntilUs && !this.#role.isHealing(),
+    });
     this.#life = life;
     void life.run().then((failed) => {
       if (this.#life === life) this.#life = null;
@@ -130,6 +133,9 @@ class Member {
       subscribe: (selection) => {
         this.#deployment.selection = selection;
         this.#life?.subscribe(selection);
+      },
+      stallListener: (ms) => {
+        this.#listensUntilUs = Math.max(this.#listensUntilUs, this.#role.now() + msToMicros(ms));
       },
       stall: (ms) => {
         this.#stalledUntilUs = Math.max(this.#stalledUntilUs, this.#role.now() + msToMicros(ms));

@@ -10,10 +10,20 @@ import type { GroupMember, GroupProtocol, GroupWorkload } from '../config/group.
 import { MemberCommits, offsetBehind } from './member-commits.ts';
 import { type Handful, MemberRecord } from './member-record.ts';
 import type { Deployment, GroupMemberRole, Selection } from './member-role.ts';
+import { StepRecorder } from './member-steps.ts';
 import { type Results, resultsOf } from './results.ts';
 
 /** The longest that one commit or another request to the coordinator takes, by default. */
 const apiTimeoutMs = 10_000;
+
+/** How often a stalled listener looks whether it may go on. */
+const stallStepMs = 200;
+
+/** How long the application takes at present. */
+export interface Pace {
+  readonly workMs: () => number;
+  readonly isListenerStalled: () => boolean;
+}
 
 /** One consumer object: from its making to its close, or to its failure. */
 export class Life {
@@ -22,7 +32,7 @@ export class Life {
   readonly #record: MemberRecord;
   readonly #consumer: GroupConsumer;
   readonly #commits: MemberCommits;
-  readonly #workMs: () => number;
+  readonly #pace: Pace;
   readonly #now: () => Micros;
   /** Null where the application writes nothing of what it reads. */
   readonly #results: Results | null;
@@ -38,12 +48,12 @@ export class Life {
     role: GroupMemberRole,
     client: KafkaClient,
     deployment: Deployment,
-    workMs: () => number,
+    pace: Pace,
   ) {
     const { member, history, now, consumer } = role;
     this.#host = host;
     this.#group = member.group;
-    this.#workMs = workMs;
+    this.#pace = pace;
     this.#now = now;
     const { protocol, selection } = deployment;
     const topicId = (topic: string) => client.metadata.topic(topic)?.id;
@@ -75,6 +85,7 @@ export class Life {
       isolation: role.isolation,
       ...(role.rack === null ? {} : { clientRack: role.rack }),
       ...this.#record.listeners(),
+      onRequest: this.#recordSteps(role, client).onRequest,
       onAssigned: (partitions) => {
         this.#record.owns('assigned', partitions);
         return this.#linger();
@@ -128,6 +139,15 @@ export class Life {
     if (!this.#leaves) this.#fail();
   }
 
+  #recordSteps({ history, now }: GroupMemberRole, { metadata }: KafkaClient): StepRecorder {
+    const record = this.#record;
+    const heartbeatIntervalUs = msToMicros(this.#group.heartbeatIntervalMs);
+    const log = { stay: record.stay, heartbeatIntervalUs, topicNames: new Map(), steps: [] };
+    history.groups.members.push(log);
+    record.steps = new StepRecorder(log, { now, metadata, signature: () => record.signature() });
+    return record.steps;
+  }
+
   async #work(): Promise<void> {
     while (!this.#leaves) {
       if (this.#results?.transform !== undefined) {
@@ -145,7 +165,7 @@ export class Life {
     const isBefore = commits === 'before';
     // What may not be committed may be another's by now: it is left alone.
     if (isBefore && !(await this.#commit(handfuls.map(offsetBehind)))) return;
-    await this.#pass(this.#workMs());
+    await this.#pass(this.#pace.workMs());
     if (this.#results !== null && !(await this.#results.write(handfuls))) return;
     this.#record.processed(handfuls);
     const own = handfuls.filter((each) => this.#record.has(each));
@@ -168,8 +188,13 @@ export class Life {
   /** Spends the time of a slow listener; undefined if listeners take none. */
   #linger(): Promise<void> | undefined {
     const { listenerMs = 0 } = this.#group;
+    if (this.#pace.isListenerStalled()) return this.#stall().then(this.#record.listens());
     if (listenerMs === 0) return undefined;
     return this.#pass(listenerMs).then(this.#record.listens());
+  }
+
+  async #stall(): Promise<void> {
+    while (this.#pace.isListenerStalled()) await this.#pass(stallStepMs);
   }
 
   #commit(offsets: readonly OffsetToCommit[]): Promise<boolean> {
@@ -193,8 +218,14 @@ export class Life {
   #waitForRecords(): Promise<void> {
     if (this.#leaves) return Promise.resolve();
     return new Promise((resolve) => {
-      this.#wake = resolve;
-      this.#consumer.waitForRecords(resolve);
+      const wake = (): void => {
+        this.#record.steps?.polls();
+        this.#wake = null;
+        resolve();
+      };
+      this.#wake = wake;
+      this.#record.steps?.polls(true);
+      this.#consumer.waitForRecords(wake);
     });
   }
 

@@ -16,6 +16,7 @@ import type { OwnershipChange, Signature, Stay } from '../history/groups.ts';
 import type { History } from '../history/history.ts';
 import { isSuccessor } from '../model/incarnations.ts';
 import { handedOver } from './handed-over.ts';
+import type { StepRecorder } from './member-steps.ts';
 
 export interface RecordRole {
   readonly history: History;
@@ -46,6 +47,7 @@ export class MemberRecord {
   readonly #role: RecordRole;
   /** Set as soon as there is one. */
   consumer: GroupConsumer | null = null;
+  steps: StepRecorder | null = null;
   readonly #owned = new Map<string, Owned>();
 
   constructor(role: RecordRole, stay: Stay) {
@@ -81,6 +83,7 @@ export class MemberRecord {
       else this.#owned.delete(keyOf(each));
     }
     this.#note(does, names);
+    this.steps?.owns([...this.#owned.keys()], does === 'lost');
   }
 
   has(partition: TopicPartition): boolean {
@@ -90,6 +93,7 @@ export class MemberRecord {
   /** What a poll handed over, partition by partition. */
   polled(records: readonly ConsumedRecord[]): Handful[] {
     const { history, now, consumer } = this.#role;
+    this.steps?.polls();
     const handfuls = byPartition(records).map((own): Handful => {
       const { topic, partition, topicId } = own[0]!;
       const name = history.nameOf(topic, partition, topicId);
@@ -137,8 +141,10 @@ export class MemberRecord {
     const { history, now } = this.#role;
     const span = { stay: this.stay.id, fromUs: now(), untilUs: Infinity };
     history.groups.listeners.push(span);
+    const unblock = this.steps?.blocks();
     return () => {
       span.untilUs = now();
+      unblock?.();
     };
   }
 
@@ -148,7 +154,7 @@ export class MemberRecord {
 
   #note(does: OwnershipChange['does'], partitions: readonly string[]): void {
     const { history, now } = this.#role;
-    const signature = this.#signature();
+    const signature = this.signature();
     history.groups.owns({ stay: this.stay.id, does, atUs: now(), signature, partitions });
   }
 
@@ -198,17 +204,19 @@ export class MemberRecord {
     const from = {
       stay: this.stay.id,
       invokedUs: now(),
-      signature: this.#signature(),
+      signature: this.signature(),
       offsets: offsets.map((each) => ({ partition: this.#nameOf(each), offset: each.offset })),
     };
     const commit = history.groups.invokeCommit(from, isTransactional);
+    const unblock = isTransactional ? undefined : this.steps?.blocks();
     return (error) => {
+      unblock?.();
       const outcome = error === null ? 'ok' : error.outcome === 'failed' ? 'fail' : 'info';
       history.groups.complete(commit, outcome, now(), nameOfError(error));
     };
   }
 
-  #signature(): Signature {
+  signature(): Signature {
     const { memberId = '', epoch = -1 } = this.consumer?.member ?? {};
     return { memberId, epoch };
   }

@@ -15,7 +15,9 @@ import { fencingWatch } from './coordinator/fencing.ts';
 import { fetchedOffsetsWatch } from './coordinator/fetched-offsets.ts';
 import { generationsWatch } from './coordinator/generations.ts';
 import { rebalancesWatch } from './coordinator/rebalances.ts';
+import { reconciliationWatch } from './coordinator/reconciliation.ts';
 import { sessionsWatch } from './coordinator/sessions.ts';
+import { storedWatch } from './coordinator/stored.ts';
 import { checkDeletions } from './deletions.ts';
 import { checkGivenUp } from './given-up.ts';
 import { checkLoneCommits } from './lone-commits.ts';
@@ -27,6 +29,7 @@ import { offsetsWatch } from './offsets-watch.ts';
 import { checkOwnership } from './ownership.ts';
 import { checkProcessing } from './processing.ts';
 import * as p from './properties.ts';
+import { checkMemberProtocol } from './protocol/member.ts';
 import { recordsWatch } from './records-watch.ts';
 import { groupStatements } from './responses.ts';
 
@@ -109,4 +112,15 @@ export const generations = groupInvariant(
   'groups/generations',
   [p.generationKeepsAssignment],
   (c) => generationsWatch(c.report),
+);
+export const memberProtocol = checker(
+  'groups/member-protocol',
+  [p.memberReportsItsState, p.memberFollowsCoordinator, p.memberTracksSession],
+  checkMemberProtocol,
+);
+export const stored = watcher('groups/stored', [p.storedAsAgreed], (c) => storedWatch(c.report));
+export const reconciliation = watcher(
+  'groups/reconciliation',
+  [p.heartbeatReconciles],
+  reconciliationWatch,
 );

@@ -92,5 +92,12 @@ export const memberStalled: Excuse = {
   name: 'member-stalled',
   reason: 'The application took at least half of `max.poll.interval.ms` to process one poll.',
   scope:
-    'Partitions that this member loses within three such intervals and one session of that poll.',
+    'Partitions that this member loses, and a close that does not leave the group, within three such intervals and one session of that poll.',
+};
+
+export const slowNetwork: Excuse = {
+  name: 'slow-network',
+  reason: 'The latency of a healthy network can be enough to end a short session.',
+  scope:
+    'Lost partitions and closes of a member whose session is at most 50 times the latency or three times its longest tail.',
 };

@@ -3,6 +3,11 @@ import { fromLoss, property } from '../property.ts';
 
 export * from './coordinator/properties.ts';
 export * from './members/properties.ts';
+export {
+  memberFollowsCoordinator,
+  memberReportsItsState,
+  memberTracksSession,
+} from './protocol/properties.ts';
 
 /** A coordinator that lost part of its partition's log knows less than was committed. */
 export const fromLostLog = [

@@ -219,6 +219,7 @@ export class Committer {
       // A generation that was old when the answer came says nothing: it is signed anew.
       const isOld = this.#parts.identity().epoch > identity.epoch;
       if (!isOld || code !== errorCode.illegalGeneration) {
+        mark('member-commit-rejected');
         const error = this.#error(first, 'the commit is refused', code);
         this.#settle(first, error, () => this.#parts.refused(identity, code));
         return;

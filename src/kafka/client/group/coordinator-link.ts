@@ -37,6 +37,9 @@ type OnAnswer<A extends Api> = (
   failure: LinkFailure | null,
 ) => void;
 
+/** Called when a request is made. Its result gets the response, or null, before the sender does. */
+export type OnRequest = (api: string, body: unknown) => (response: unknown) => void;
+
 export class CoordinatorLink {
   readonly #client: ClientParts;
   readonly #key: string;
@@ -48,6 +51,7 @@ export class CoordinatorLink {
   #looking = false;
   #whenFound: ((found: Endpoint | null) => void)[] = [];
   #closed = false;
+  onRequest: OnRequest | undefined;
 
   constructor(client: ClientParts, key: string, keyType: KeyType = 'group') {
     this.#client = client;
@@ -64,8 +68,11 @@ export class CoordinatorLink {
     options: LinkOptions,
     onAnswer: OnAnswer<A>,
   ): void {
+    const onResponse = this.onRequest?.(api.name, body);
     const settle: OnAnswer<A> = (response, failure) => {
-      if (!this.#closed) onAnswer(response, failure);
+      if (this.#closed) return;
+      onResponse?.(response);
+      onAnswer(response, failure);
     };
     const fail = (failure: LinkFailure): void => this.#later(() => settle(null, failure));
     this.#find((coordinator) => {
@@ -136,7 +143,9 @@ export class CoordinatorLink {
     }
     const body = coordinatorQuery(this.#key, this.#keyType);
     const { metadataTimeoutUs } = this.#client.settings;
+    const onResponse = this.onRequest?.(findCoordinatorApi.name, body);
     connection.send(findCoordinatorApi, version, body, metadataTimeoutUs, (response) => {
+      if (!this.#closed) onResponse?.(response);
       if (response === null) connection.noteFailure();
       const answer = response === null ? null : coordinatorIn(response);
       const isFound = answer !== null && answer.errorCode === errorCode.none;

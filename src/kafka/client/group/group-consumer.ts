@@ -67,6 +67,7 @@ export class GroupConsumer {
     this.#settings = settings;
     this.#view = new TopicView(client, settings.protocol === 'consumer');
     this.#link = new CoordinatorLink(client, options.groupId);
+    this.#link.onRequest = options.onRequest;
     this.#reader = new Consumer(client, {
       ...options,
       // What was committed before is not where it stands now, whatever the number.

@@ -7,6 +7,7 @@ import type { ClientSettings } from '../settings.ts';
 import type { Assignor } from './assign/assignor.ts';
 import { type AssignorName, assignorOf } from './assign/assignors.ts';
 import type { OnCommitted } from './committer.ts';
+import type { OnRequest } from './coordinator-link.ts';
 import type { MemberSettings } from './member/membership.ts';
 import type { OffsetToCommit } from './offset-requests.ts';
 import type { TopicPartition } from './topic-partition.ts';
@@ -49,6 +50,8 @@ export interface GroupConsumerOptions extends Omit<ConsumerOptions, 'onRecords'>
    * Called for every commit, including auto-commits. The returned function receives the outcome.
    */
   readonly onCommit?: (offsets: readonly OffsetToCommit[]) => OnCommitted;
+  /** Called for every request to the coordinator. The returned function receives the response. */
+  readonly onRequest?: OnRequest;
 }
 
 export interface GroupSettings {

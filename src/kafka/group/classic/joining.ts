@@ -154,6 +154,7 @@ function replaceMember(
     return;
   }
   const protocolChanges = state === 'Stable' && members.chosenProtocol() !== core.protocol;
+  if (owesRebalance) mark('static-return-rebalances');
   if (owesRebalance || context.rules.replacementRebalances(state, protocolChanges)) {
     rebalance(core);
     return;

@@ -80,6 +80,7 @@ export function senderProblem(
   const current = { epoch, previousEpoch, assigned };
   const question = { claimed: memberEpoch, owned: request.owned, current };
   const code = context.rules.judgeEpoch(question);
+  if (code === errorCode.none && !joins && memberEpoch !== epoch) mark('previous-epoch-accepted');
   if (code === errorCode.none) return null;
   mark('member-epoch-fenced');
   const message =

@@ -3,6 +3,7 @@
  * waits for them, the timers and the effects of the running step. All that is told passes here, so
  * that nobody hears of what is not committed.
  */
+import { mark } from '../../../base/mark.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { Now } from '../machine.ts';
 import { downgraded } from './classic/conversion.ts';
@@ -161,6 +162,7 @@ export class ConsumerCore {
   appended(id: number, code: number, isDoubtful: boolean): void {
     const pending = this.#appends.get(id);
     if (pending === undefined) return;
+    if (isDoubtful) mark('group-record-timed-out');
     if (isDoubtful) this.#doubtfulId = Math.max(this.#doubtfulId, id);
     else if (code === errorCode.none && id > this.#doubtfulId) this.#doubtfulId = 0;
     this.#appends.delete(id);

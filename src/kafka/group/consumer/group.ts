@@ -224,6 +224,7 @@ function timedOut(core: ConsumerCore, name: string): void {
   }
   const isRevoking = core.state.currentOf(memberId).state === 'unrevoked';
   if (kind === 'rebalance' && !isRevoking) return;
+  if (kind === 'rebalance') mark('revocation-timed-out');
   const draft = core.draft();
   fence(draft, core.context, memberId);
   core.append(draft, name, [], false);

@@ -3,6 +3,7 @@
  * raised where that or the topics changed, the target assignment brought up to it, and the member
  * comes a step nearer to its own part of it.
  */
+import { mark } from '../../../base/mark.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import { formProblem, refused, senderProblem, wishProblem } from './admission.ts';
 import type {
@@ -118,6 +119,7 @@ export function replaceStatic(
   const subscription = draft.subscriptions.get(former) ?? null;
   const target = draft.targets.get(former) ?? noPartitions;
   const { assigned } = draft.currentOf(former);
+  mark('static-member-resumes');
   removeMember(draft, former);
   if (subscription === null) return null;
   draft.put({ kind: 'member', memberId, value: subscription });

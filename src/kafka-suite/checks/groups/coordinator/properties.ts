@@ -110,3 +110,24 @@ export const fetchReturnsCommitted = property({
   say: (c: OnNode & { partition: string; offset: number; why: string }) =>
     `node ${c.node} returned offset ${c.offset} of ${c.partition} for group ${c.group}, but ${c.why}`,
 });
+
+export const storedAsAgreed = property({
+  name: 'stored-as-agreed',
+  headline: 'A coordinator stores something else than it agreed to',
+  sentence:
+    "a member's replicated settings, subscription or assignment differed from its request or " +
+    'from the response',
+  risk: 'a coordinator responds to a member whose record is replicated',
+  say: (c: OfMember & { what: string }) =>
+    `node ${c.node} accepted ${c.memberId} of group ${c.group}, but its log has ${c.what}`,
+});
+
+export const heartbeatReconciles = property({
+  name: 'heartbeat-reconciles',
+  headline: 'A coordinator holds a member back',
+  sentence: 'a KIP-848 heartbeat did not move its group or member towards the target assignment',
+  risk: 'a KIP-848 heartbeat changes nothing',
+  say: (c: OfMember & { what: string }) =>
+    `node ${c.node} changed nothing for a heartbeat of ${c.memberId} of group ${c.group}, ` +
+    `although ${c.what}`,
+});

@@ -1,36 +1,41 @@
 /**
  * Verifies that members keep their sessions in a healthy cluster, and leave their groups when they
- * close. It does not verify networks that are slow enough to end a session, or other clients.
+ * close. It does not verify other clients.
  */
 import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../../base/time.ts';
+import type { Excuse } from '../../../../harness/check/excuse.ts';
 import { latencyOf } from '../../../../harness/scenario/scenario.ts';
 import { longestTailUs } from '../../../../sim/latency.ts';
 import type { Stay } from '../../../history/groups.ts';
 import type { Experiment } from '../../../run/experiment.ts';
 import { memberEvidence } from '../../evidence.ts';
-import { coordinatorMoved, memberStalled } from '../excuses.ts';
+import { coordinatorMoved, memberStalled, slowNetwork } from '../excuses.ts';
 import { leavesOnClose, memberKeepsSession } from './properties.ts';
 
 /** Call it before the members close, and its result afterwards. */
 export function watchClosing(experiment: Experiment): () => void {
   const { history, model, plan, times, world } = experiment;
   if (plan.workload.client !== undefined || times.calmUs > world.now) return () => {};
-  const live = history.groups.stays.filter(
-    (stay) => stay.ended === null && isFast(experiment, stay),
-  );
+  const live = history.groups.stays.filter((stay) => stay.ended === null);
   for (const stay of live) checkSession(experiment, stay);
   const before = live.flatMap((stay) => {
     const last = history.groups.ownership.findLast((one) => one.stay === stay.id);
     const identity = model.served.identityOf(stay.group, last?.signature.memberId ?? '');
-    const isSettled = last?.does === 'assigned' && !wasStalled(experiment, stay, world.now);
-    return isSettled && identity ? [{ stay, identity, leftOrder: identity.leftOrder }] : [];
+    if (last?.does !== 'assigned' || identity === undefined) return [];
+    const excuse = whyLate(experiment, stay, world.now);
+    return [{ stay, identity, excuse, leftOrder: identity.leftOrder }];
   });
   return () => {
-    for (const { identity, leftOrder, stay } of before)
-      checkLeft(experiment, stay, identity.leftOrder > leftOrder);
+    for (const { excuse, identity, leftOrder, stay } of before)
+      checkLeft(experiment, stay, identity.leftOrder > leftOrder, excuse);
   };
+}
+
+function whyLate(experiment: Experiment, stay: Stay, atUs: Micros): Excuse | null {
+  if (wasStalled(experiment, stay, atUs)) return memberStalled;
+  return isFast(experiment, stay) ? null : slowNetwork;
 }
 
 function isFast({ scenario: { network } }: Experiment, { sessionTimeoutUs }: Stay): boolean {
@@ -66,7 +71,7 @@ function checkSession(experiment: Experiment, stay: Stay): void {
     report(memberKeepsSession, {
       about: { group, by, calmMs: microsToMs(atUs - times.calmUs) },
       ...{ atUs, partition: null },
-      excusedBy: wasStalled(experiment, stay, atUs) ? memberStalled : moved,
+      excusedBy: whyLate(experiment, stay, atUs) ?? moved,
       evidence: [memberEvidence(stay, 'owns', { atUs, partition: partitions[0] ?? '' })],
     });
   }
@@ -77,7 +82,12 @@ function hasMoved({ groups }: Experiment['model'], stay: Stay, atUs: Micros): bo
   return groups.coordinators.hasChanged(coordinator, atUs - 2 * stay.sessionTimeoutUs, atUs);
 }
 
-function checkLeft({ history, model, report }: Experiment, stay: Stay, hasLeft: boolean): void {
+function checkLeft(
+  { history, model, report }: Experiment,
+  stay: Stay,
+  hasLeft: boolean,
+  excuse: Excuse | null,
+): void {
   const close = history.groups.closes.find((one) => one.stay === stay.id);
   // A close that runs out of time stops without leaving.
   if (close?.outcome !== 'ok' || close.completedUs - close.invokedUs >= close.withinUs) return;
@@ -86,9 +96,10 @@ function checkLeft({ history, model, report }: Experiment, stay: Stay, hasLeft: 
   const isStatic = stay.instanceId !== null && stay.protocol === 'classic';
   if (hasLeft !== isStatic) return;
   const atUs = close.completedUs;
+  const moved = hasMoved(model, stay, atUs) ? coordinatorMoved : null;
   report(leavesOnClose, {
     about: { group: stay.group, by: stay.by, isStatic },
-    ...{ atUs, partition: null, excusedBy: hasMoved(model, stay, atUs) ? coordinatorMoved : null },
+    ...{ atUs, partition: null, excusedBy: excuse ?? moved },
     evidence: [memberEvidence(stay, 'closes', { atUs: close.invokedUs })],
   });
 }

@@ -7,6 +7,7 @@ import type { ServedGroup, ServedMember } from './served-group.ts';
 export function applyRecord(served: ServedGroup, seen: SeenKept, now: Moment): ServedMember[] {
   const { observation } = seen;
   const { members, revoking, stored } = served;
+  served.consumer.apply(seen, now.order);
   const store = (memberId: string, generation: number): void => {
     stored.set(memberId, generation);
     const member = members.get(memberId);

@@ -6,6 +6,7 @@
 import type { Micros, NodeId, Offset } from '../../../../base/ids.ts';
 import { msToMicros } from '../../../../base/time.ts';
 import type { SeenOf } from '../../seen.ts';
+import { ConsumerRecords } from './consumer-records.ts';
 import type { GroupRequest, Moment } from './exchange.ts';
 import { type Identities, type Identity, type Range, widened } from './identities.ts';
 
@@ -59,6 +60,7 @@ export class ServedGroup {
   isUndisturbed = false;
   /** Its last replicated classic generation. */
   record: SeenOf<'group-generation'>['observation'] | null = null;
+  readonly consumer = new ConsumerRecords();
   /** When a member last joined, left or was removed. */
   changedUs: Micros;
 

@@ -4,6 +4,7 @@
  * Otherwise free partitions go to the least loaded reader, and then single partitions move from
  * fuller to emptier readers while that evens out.
  */
+import { mark } from '../../../../base/mark.ts';
 import type { TopicPartition } from '../topic-partition.ts';
 import {
   type Assignments,
@@ -127,6 +128,7 @@ function shareEqually(board: Board, shares: readonly Share[], free: number[]): v
 }
 
 function shareUnequally(board: Board, shares: readonly Share[], free: readonly number[]): void {
+  mark('sticky-mixed-subscriptions');
   const readers = new Map<string, Share[]>(board.topics.map((topic) => [topic, []]));
   for (const share of shares) {
     for (const topic of new Set(share.member.topics)) readers.get(topic)?.push(share);

@@ -4,7 +4,9 @@
  * again. While a join waits at the coordinator a cooperative member goes on with heartbeats: what
  * it owns is its own only as long as it hears that its coordinator lives.
  */
+
 import type { Micros } from '../../../../base/ids.ts';
+import { mark } from '../../../../base/mark.ts';
 import { type JoinGroupResponse, joinGroupApi } from '../../../protocol/apis/11-join-group.ts';
 import { heartbeatApi } from '../../../protocol/apis/12-heartbeat.ts';
 import { leaveGroupApi } from '../../../protocol/apis/13-leave-group.ts';
@@ -187,7 +189,9 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
   #lookAtTopics(stable: Stable): void {
     for (const [topic, count] of stable.assignedFor ?? []) {
       const known = this.world.partitionCount(topic);
-      if (known !== null && known !== count) stable.rejoin = true;
+      if (known === null || known === count) continue;
+      mark('leader-sees-new-partitions');
+      stable.rejoin = true;
     }
   }
 
@@ -369,6 +373,7 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
       return;
     }
     // What is given up now others can have in the next round only.
+    mark('cooperative-revocation');
     stable.rejoin = true;
     this.giveUp(revoked, () => this.take(added));
   }
@@ -417,6 +422,7 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
         this.#lose(false);
         return;
       case errorCode.illegalGeneration:
+        mark('member-behind-generation');
         this.#lose(true);
         return;
       case errorCode.rebalanceInProgress:
@@ -466,6 +472,7 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
     this.vigil.expirePoll();
     // A static member only stops to show itself (KIP-345); its session ends by itself.
     if (this.settings.instanceId !== null) return;
+    mark('stalled-member-leaves');
     if (this.#memberId !== '') this.#sendLeave(() => {});
     this.#lose(false);
   }

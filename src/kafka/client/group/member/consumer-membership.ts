@@ -4,7 +4,9 @@
  * then what is new is taken and reported. A topic whose name is not known yet waits, and makes
  * nothing else move (KAFKA-16198).
  */
+
 import type { Micros, Uuid } from '../../../../base/ids.ts';
+import { mark } from '../../../../base/mark.ts';
 import { msToMicros } from '../../../../base/time.ts';
 import {
   type ConsumerGroupHeartbeatResponse,
@@ -253,6 +255,7 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
         return;
       case errorCode.unreleasedInstanceId:
         // A former life of this member: its session ends some time.
+        mark('instance-id-unreleased');
         this.backOff();
         return;
       default:
