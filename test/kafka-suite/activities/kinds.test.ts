@@ -333,6 +333,14 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
       expect(next - stalled).toBeGreaterThanOrEqual(2 * microsPerSecond);
     },
   },
+  'stall-listener': {
+    activity: { by: 'm3', kind: 'stall-listener', atMs: 9_000, durationMs: 2_000 },
+    shows({ of, outcome }) {
+      const [{ invokedUs }] = of('stall-listener') as [Operation];
+      const [listener] = outcome.history.groups.listeners;
+      expect(listener!.untilUs - invokedUs).toBeGreaterThanOrEqual(2 * microsPerSecond);
+    },
+  },
   disappear: {
     activity: { by: 'm5', kind: 'disappear', atMs: 1_000 },
     shows({ stays, sizesOf }) {

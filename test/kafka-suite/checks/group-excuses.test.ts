@@ -219,13 +219,13 @@ it('client-frozen excuses a late close after a pause, not after a partition', ()
 });
 
 /** What the check of sessions finds when m1 now loses its partition in a healthy cluster. */
-function lossIn(scene: GroupScene, stay: Stay): unknown[] {
+function lossIn(scene: GroupScene, stay: Stay, latencyUs = 100): unknown[] {
   scene.owns(stay, 'a', 'lost');
   const found: unknown[] = [];
   watchClosing({
     ...{ history: scene.history, model: scene.judge.model, world: { now: scene.nowUs } },
     ...{ plan: { workload: {} }, times: { calmUs: 0 } },
-    scenario: { network: { latencyUs: 100, jitterUs: 100, tailPpm: 0 } },
+    scenario: { network: { latencyUs, jitterUs: 100, tailPpm: 0 } },
     report: ({ name }, { excusedBy }) => found.push(excusedBy?.name ?? name),
   } as never);
   return found;
@@ -251,4 +251,38 @@ it('member-stalled excuses a lost session only after a long poll', () => {
   };
   expect(losesWhileBusy(6_000)).toEqual(['member-stalled']);
   expect(losesWhileBusy(4_000)).toEqual(['member-keeps-session']);
+});
+
+it('slow-network excuses a lost session only if the latency is a fiftieth of it', () => {
+  const losesAt = (latencyUs: number): unknown[] => {
+    const scene = new GroupScene();
+    const stay = scene.stay('m1');
+    return lossIn(scene.pass(20_000), stay, latencyUs);
+  };
+  expect(losesAt(200_000)).toEqual(['slow-network']);
+  expect(losesAt(190_000)).toEqual(['member-keeps-session']);
+});
+
+it('member-stalled excuses a close without leaving only after a long poll', () => {
+  const closesAfter = (ms: number): unknown[] => {
+    const scene = new GroupScene();
+    const stay = scene.stay('m1');
+    const { groups } = scene.history;
+    scene.receives('ConsumerGroupHeartbeat', { memberId: 'a', rebalanceTimeoutMs: 1 });
+    scene.owns(stay, 'a');
+    scene.reads(stay, 0);
+    const found: unknown[] = [];
+    const checkClosing = watchClosing({
+      ...{ history: scene.history, model: scene.judge.model, world: { now: scene.pass(ms).nowUs } },
+      ...{ plan: { workload: {} }, times: { calmUs: 0 } },
+      scenario: { network: { latencyUs: 100, jitterUs: 100, tailPpm: 0 } },
+      report: ({ name }, { excusedBy }) => found.push(excusedBy?.name ?? name),
+    } as never);
+    const close = groups.invokeClose({ stay: stay.id, invokedUs: scene.nowUs, withinUs: 1_000 });
+    groups.complete(close, 'ok', scene.nowUs);
+    checkClosing();
+    return found;
+  };
+  expect(closesAfter(6_000)).toEqual(['member-stalled']);
+  expect(closesAfter(4_000)).toEqual(['leaves-on-close']);
 });

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import { activityKindNames, activityKinds } from '../../../src/kafka-suite/activities/registry.ts';
+import {
+  activityKindNames,
+  activityKinds,
+  groupActivityNames,
+} from '../../../src/kafka-suite/activities/registry.ts';
 import { isPromised } from '../../../src/kafka-suite/config/guarantees.ts';
 import { guaranteesOf } from '../../../src/kafka-suite/config/guarantees-of.ts';
 import { configured, type Plan, parsePlan } from '../../../src/kafka-suite/config/plan.ts';
@@ -23,11 +27,21 @@ describe('activities drawn from a seed', () => {
     expect(kinds.every((own) => own.size < activityKinds.length)).toBe(true);
   });
 
-  it('hand the lead over more often than they do anything else', () => {
+  it('hand the lead over more often than they do anything else outside groups', () => {
     const all = plans.flatMap(({ activities = [] }) => activities.map(({ kind }) => kind));
     const times = (name: string): number => all.filter((kind) => kind === name).length;
-    const others = activityKindNames.filter((name) => name !== 'hand-over');
+    const others = activityKindNames.filter(
+      (name) => name !== 'hand-over' && !groupActivityNames.includes(name),
+    );
     expect(times('hand-over')).toBeGreaterThan(2 * Math.max(...others.map(times)));
+  });
+
+  it('restart a member in most seeds with groups', () => {
+    const grouped = plans.filter(({ workload }) => workload.groups !== undefined);
+    const churned = grouped.filter(({ activities = [] }) =>
+      activities.some(({ kind }) => kind === 'leave-group'),
+    );
+    expect(churned.length / grouped.length).toBeGreaterThan(0.8);
   });
 
   it('are possible in their trial, in order of time, and read back as they were drawn', () => {

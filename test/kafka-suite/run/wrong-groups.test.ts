@@ -5,39 +5,9 @@ import { Vigil } from '../../../src/kafka/client/group/member/vigil.ts';
 import { StartingPoints } from '../../../src/kafka/client/group/starting-points.ts';
 import { ClassicGroup } from '../../../src/kafka/group/classic/group.ts';
 import { ConsumerCore } from '../../../src/kafka/group/consumer/core.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { leaves, outcome } from './group-trial.ts';
 
 afterEach(() => vi.restoreAllMocks());
-
-const leaves = { kind: 'leave-group', by: 'm2', atMs: 500, durationMs: 1_000 };
-
-/** The violated properties and the excuses of one short trial. */
-async function outcome(group: object = {}, script: object[] = [leaves]): Promise<string[]> {
-  const timeouts = { sessionTimeoutMs: 2_000, heartbeatIntervalMs: 300, maxPollIntervalMs: 3_000 };
-  const settings = {
-    ...{ groupMinSessionTimeoutMs: 1_000, groupInitialRebalanceDelayMs: 100 },
-    ...{ groupConsumerSessionTimeoutMs: 2_000, groupConsumerHeartbeatIntervalMs: 300 },
-    offsetsTopicNumPartitions: 1,
-  };
-  const given = scenario({
-    name: 'wrong-groups',
-    description: 'One group of two members, without faults.',
-    cluster: { settings },
-    topics: [{ name: 'orders', partitions: 2 }],
-    workload: {
-      producers: 1,
-      consumers: 0,
-      recordsPerSecond: 10,
-      groups: [{ name: 'billing', members: 2, ...timeouts, ...group }],
-    },
-    phases: { chaosMs: 8_000 },
-    activities: { script },
-  } as never);
-  const { violations, anomalies = [] } = (await runTrial(given, '1')).result;
-  const excuses = anomalies.filter(({ kind }) => kind === 'excused').map(({ rule }) => rule);
-  return [...new Set([...violations.map(({ property }) => property), ...excuses])];
-}
 
 it.each(['classic', 'consumer'])(
   'passes with a member that never returns: %s',
