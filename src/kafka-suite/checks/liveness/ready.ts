@@ -27,7 +27,9 @@ export function fetchReady(
   let ready: Ready | null = null;
   let bytes = 0;
   for (const { topicId, topic, partitions } of answer.responses) {
-    for (const { partitionIndex, records } of partitions) {
+    for (const { partitionIndex, errorCode: code, records } of partitions) {
+      // Only the first batch may exceed the limits, and an error changes which one is first.
+      if (minBytes > 1 && code !== errorCode.none) return null;
       if (records == null || records.length < batch.batchHeaderSize) continue;
       const replica = times.find(node, topicId, topic, partitionIndex);
       // After a compaction, the response does not show how many bytes were there before it.
