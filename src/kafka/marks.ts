@@ -96,6 +96,29 @@ const transactions = {
   'transaction-timed-out': { means: 'a transaction is open for too long, and is aborted' },
   'end-repeated': { means: 'a producer retries EndTxn' },
   'marker-sent-again': { means: 'a partition has not acknowledged a transaction marker' },
+  'transaction-write-refused': {
+    means: 'the transaction log rejects an append of its coordinator',
+  },
+  'completion-retried': { means: 'a coordinator retries the record that completes a transaction' },
+  'prepared-transaction-loaded': { means: 'a new coordinator takes over a prepared transaction' },
+  'open-transaction-loaded': { means: 'a new coordinator takes over an open transaction' },
+  'pending-offsets-loaded': {
+    means: 'a new group coordinator loads offsets of an open transaction',
+  },
+  'transactional-id-expired': { means: 'a coordinator removes an unused transactional id' },
+  'epoch-bump-repeated': { means: 'a producer retries the InitProducerId that raised its epoch' },
+  'end-contradicts-decision': { means: 'EndTxn asks for the opposite of the decided outcome' },
+  'old-coordinator-marker-refused': { means: 'a leader rejects a marker of a former coordinator' },
+  'send-failed-during-commit': { means: 'a record fails while its transaction waits to commit' },
+  'refused-after-unknown-attempt': {
+    means: 'a transactional request is rejected after an attempt of unknown outcome',
+  },
+  'transaction-call-timed-out': {
+    means: 'a transactional producer gives up waiting for a coordinator',
+  },
+  'failed-step-was-committed': {
+    means: 'a transformer finds that the records of a failed step are committed',
+  },
   'producer-id-exhausted': {
     means: 'a producer id runs out of epochs and is replaced',
     excused: 'it takes 32,766 transactions of one id',

@@ -336,6 +336,16 @@ export interface TransactionObservation extends Coordinated {
   readonly producerEpoch: ProducerEpoch;
   /** That have records of it, as `orders-0`. */
   readonly partitions: readonly string[];
+  /** The other fields of its record. Absent once it has expired. */
+  readonly stored?: {
+    readonly timeoutMs: number;
+    readonly startMs: WallMs;
+    readonly lastUpdateMs: WallMs;
+    readonly lastProducerEpoch: ProducerEpoch;
+    readonly previousProducerId: ProducerId;
+    readonly nextProducerId: ProducerId;
+    readonly clientVersion: number;
+  };
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   type Uuid,
   zeroUuid,
 } from '../../base/ids.ts';
+import { mark } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { NodeSettings } from '../config.ts';
@@ -366,6 +367,7 @@ export class Shard {
       observe({ ...told, ...this.#coordinated, ...place, found: true });
     }
     this.#found.clear();
+    if (this.#open.size > 0) mark('pending-offsets-loaded');
     observe({ kind: 'groups-loaded', ...this.#coordinated, end, groups: this.groups.size });
     onLoaded(this);
   }

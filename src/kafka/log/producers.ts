@@ -260,6 +260,7 @@ export class Producers {
     }
     const marker = readEndMarker(bytes, position);
     if (marker !== null && marker.coordinatorEpoch < entry.coordinatorEpoch) {
+      mark('old-coordinator-marker-refused');
       const detail = 'marker of an older coordinator';
       throw new KafkaError(errorCode.transactionCoordinatorFenced, detail);
     }

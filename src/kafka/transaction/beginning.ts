@@ -54,6 +54,7 @@ export const initProducer =
       // It was given the present one, and did not hear of it.
       if (claim.producerEpoch !== current.lastProducerEpoch)
         return answer(errorCode.producerFenced);
+      mark('epoch-bump-repeated');
       const { producerEpoch, producerId } = current;
       return { kind: 'answer', answer: { errorCode: errorCode.none, producerId, producerEpoch } };
     }

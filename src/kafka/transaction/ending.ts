@@ -59,7 +59,10 @@ function answerAgain(current: Transaction, isCommit: boolean): Decision {
   const { status } = current;
   mark('end-repeated');
   const isSame = status.endsWith(isCommit ? 'Commit' : 'Abort');
-  if (!isSame) return answer(errorCode.invalidTxnState);
+  if (!isSame) {
+    mark('end-contradicts-decision');
+    return answer(errorCode.invalidTxnState);
+  }
   if (isPreparing(current)) return answer(errorCode.concurrentTransactions);
   // Its coordinator aborted it under the epoch above all that producers have. Who went on with that
   // could never end a transaction again (KAFKA-20090).

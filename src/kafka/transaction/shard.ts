@@ -7,6 +7,7 @@
  * goes on there.
  */
 import type { LeaderEpoch, NodeId } from '../../base/ids.ts';
+import { mark } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { Timer } from '../../host/timers.ts';
@@ -189,6 +190,7 @@ export class TransactionShard {
     this.#log.write({ batch, appended, committed }, (code) => {
       // What stands in the log may yet be committed, however long that takes.
       if (!isAppended) {
+        mark('transaction-write-refused');
         entry.isChanging = false;
         if (entry.transaction === null) this.#entries.delete(id);
         else if (next?.status === 'PrepareAbort' && this.#environment.rules.keepsRefusedEpoch())
@@ -232,6 +234,7 @@ export class TransactionShard {
       if (code === errorCode.none || this.problem !== errorCode.none) return;
       // It stands in the log: it will be committed, or the epoch ends.
       if (this.isChanging(id)) return;
+      mark('completion-retried');
       this.#environment.host.timers.after(retryUs, () => this.#finish(id));
     });
   }
@@ -254,8 +257,13 @@ export class TransactionShard {
       const { transaction } = entry;
       this.#observe(id, transaction);
       if (transaction === null) this.#entries.delete(id);
-      else if (isPreparing(transaction)) this.#tellEnd(id, entry, transaction);
-      else if (transaction.status === 'Ongoing') this.#watchOpen();
+      else if (isPreparing(transaction)) {
+        mark('prepared-transaction-loaded');
+        this.#tellEnd(id, entry, transaction);
+      } else if (transaction.status === 'Ongoing') {
+        mark('open-transaction-loaded');
+        this.#watchOpen();
+      }
     }
     this.#watchUnused();
   }
@@ -288,6 +296,7 @@ export class TransactionShard {
         const { isChanging, transaction } = entry;
         if (isChanging || transaction === null || transaction.lastUpdateMs > untilMs) continue;
         if (transaction.status === 'Ongoing' || isPreparing(transaction)) continue;
+        mark('transactional-id-expired');
         this.#append(id, entry, null, null, () => {});
       }
       this.#watchUnused();
@@ -296,7 +305,7 @@ export class TransactionShard {
 
   #observe(transactionalId: string, transaction: Transaction | null): void {
     const { node, observe } = this.#environment;
-    const { partitions, producerEpoch, producerId, status } = transaction ?? expired;
+    const { partitions, producerEpoch, producerId, status, ...stored } = transaction ?? expired;
     const coordinator = `${transactionsTopic}-${this.index}`;
     observe({
       kind: 'transaction',
@@ -308,6 +317,7 @@ export class TransactionShard {
       producerId,
       producerEpoch,
       partitions: partitions.map(nameOf),
+      ...('timeoutMs' in stored && { stored }),
     });
   }
 }

@@ -3,6 +3,7 @@
  * promise that is still open when the producer closes is rejected.
  */
 import type { Micros } from '../../../base/ids.ts';
+import { mark } from '../../../base/mark.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { Api, RequestInput, ResponseOf } from '../../protocol/schema.ts';
 import { backoffDelayUs } from '../backoff.ts';
@@ -87,11 +88,13 @@ export class CoordinatorCalls {
       }
       if (isCoordinatorError(code)) link.lost();
       if (rules.judgeTransactionError(code) !== 'passes') {
+        if (isOpen) mark('refused-after-unknown-attempt');
         end.fail(new ClientError('broker', `${what} is refused`, outcome, code));
         return;
       }
       const delayUs = backoffDelayUs(retryBackoff, attempt, random);
       if (this.#nowUs() + delayUs >= end.deadlineUs) {
+        mark('transaction-call-timed-out');
         end.fail(new ClientError('timeout', `${what} took too long`, outcome, code));
         return;
       }

@@ -247,6 +247,7 @@ export class TransactionalProducer {
   async #end(committed: boolean): Promise<void> {
     this.#state = 'ending';
     const isSpoiled = this.#spoiled !== null;
+    let isCommitted = false;
     try {
       if (this.#hasContent) {
         const answer = await this.#ask({
@@ -256,6 +257,7 @@ export class TransactionalProducer {
           what: committed ? 'the commit' : 'the abort',
           ...this.#upTo(lastOfFirstProtocol.end),
         });
+        isCommitted = committed;
         if (this.#isSecond) this.#take({ id: answer.producerId, epoch: answer.producerEpoch });
         // Leaders lack what was given up: sequences have to start anew, under another epoch. And
         // by the second protocol no two transactions may have one, or the first's end ends both.
@@ -267,7 +269,8 @@ export class TransactionalProducer {
       this.#state = 'ready';
     } catch (error) {
       this.#state = 'over';
-      throw error;
+      // The commit stands, even if the producer could not get its next epoch.
+      if (!isCommitted) throw error;
     }
   }
 
@@ -361,6 +364,7 @@ export class TransactionalProducer {
     const { judgeTransactionError } = this.#client.settings.rules;
     const isFatal = judgeTransactionError(error.code) === 'fatal' && !mayBeAborted;
     if (isFatal) this.#state = 'over';
+    if (this.#whenSpoiled !== null) mark('send-failed-during-commit');
     this.#whenSpoiled?.(error);
     this.#whenSpoiled = null;
   }

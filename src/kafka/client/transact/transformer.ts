@@ -7,6 +7,7 @@
  * producer settles it, and reading goes on behind what is committed then.
  */
 
+import { mark } from '../../../base/mark.ts';
 import type { ConsumedRecord } from '../consume/consumer-types.ts';
 import { ClientError } from '../errors.ts';
 import type { GroupConsumer } from '../group/group-consumer.ts';
@@ -103,7 +104,9 @@ export class Transformer {
       const key = keyOf({ topic, partition });
       const found = offsets.get(key);
       if (!stillOwned.has(key)) continue;
-      if (found === undefined || found.offset < 0) consumer.seek(topic, partition, offset);
+      if (found !== undefined && found.offset > offset) mark('failed-step-was-committed');
+      // An older offset may be out of range, and another reset to the end would skip these records.
+      if (found === undefined || found.offset < offset) consumer.seek(topic, partition, offset);
       else consumer.seek(topic, partition, found.offset, found.leaderEpoch);
     }
     this.#again.clear();
