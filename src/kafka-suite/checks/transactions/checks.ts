@@ -1,7 +1,10 @@
 /** The checks of this subject, each with the properties that it reports. */
 
-import { type CheckDefinition, checker, invariant } from '../definition.ts';
+import { type CheckDefinition, checker, invariant, watcher } from '../definition.ts';
 import { answersWhatIsKept } from '../groups/properties.ts';
+import { markerEpochs } from './marker-epochs.ts';
+import { offsetEffects } from './offset-effects.ts';
+import { checkCommittedSends, producerRequests } from './producer-conduct.ts';
 import * as p from './properties.ts';
 import { protocolHandlers } from './protocol.ts';
 import { transactionStatements } from './responses.ts';
@@ -23,6 +26,7 @@ const ofProtocol = [
   p.errorHasCause,
   p.expiresOnTime,
   p.markerAsDecided,
+  p.stateIsKept,
   p.successIsTrue,
   p.timesOutOnTime,
   p.writesInTransaction,
@@ -38,6 +42,19 @@ export const visibility = invariant(
   [p.lsoAdvances, p.offsetsWithCommit],
   (c) => [lastStableOffsets(c.logs, c.report), transactionalOffsets(c.logs, c.report)],
 );
+export const offsets = invariant('transactions/offset-effects', [p.offsetsTakeEffect], (c) =>
+  offsetEffects(c.logs, c.report),
+);
+export const markers = watcher('transactions/marker-epochs', [p.oldCoordinatorFenced], (c) =>
+  markerEpochs(c.report),
+);
+export const producers: CheckDefinition = (context) => {
+  if (!context.hasOwnClients) return [];
+  const { report, ending } = context;
+  const finish = (): void => checkCommittedSends(ending().given, report);
+  const on = producerRequests(report);
+  return [{ name: 'transactions/producer-conduct', properties: [p.endsCleanly], on, finish }];
+};
 export const results = checker('transactions/results', [p.exactlyOnce], checkResults);
 export const isolation = checker(
   'transactions/transactions',

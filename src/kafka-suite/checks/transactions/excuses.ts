@@ -7,3 +7,18 @@ export const markerTopicDeleted: Excuse = {
   scope:
     "Partitions that no longer exist, and those of a topic that was deleted, or not yet recreated in the coordinator's metadata, while the transaction was open.",
 };
+
+export const coordinatorWriting: Excuse = {
+  name: 'coordinator-writing',
+  reason: 'A coordinator returns CONCURRENT_TRANSACTIONS until its previous change is replicated.',
+  scope:
+    'Requests that overlap an earlier request for the same id on that node, or an append of that node to the transaction log.',
+};
+
+export const markerCompacted: Excuse = {
+  name: 'marker-compacted',
+  reason:
+    'A replica that lags for longer than `delete.retention.ms` can miss a marker that its leader has removed.',
+  scope:
+    'The transaction at the last stable offset of a replica that lacks its marker, after compaction has passed that marker.',
+};

@@ -282,3 +282,61 @@ export const retriesErrors = property({
   say: (c: { transaction: string; error: string; ms: number }) =>
     `transaction ${c.transaction} failed with ${c.error} after only ${c.ms} ms`,
 });
+
+export const stateIsKept = property({
+  name: 'transaction-state-kept',
+  headline: 'A coordinator has the wrong state for a transaction',
+  sentence:
+    'a coordinator stored, loaded or described a transactional id with a wrong timeout, time, ' +
+    'epoch or set of partitions',
+  risk: 'the state of a transactional id is changed, loaded or described',
+  pledge: 'committed-stays',
+  follows: fromLostLog,
+  say: (c: {
+    transactionalId: string;
+    node: number;
+    field: string;
+    found: string;
+    expected: string;
+  }) =>
+    `node ${c.node} has ${c.field} "${c.found}" for ${c.transactionalId} instead of ` +
+    `"${c.expected}"`,
+});
+
+export const offsetsTakeEffect = property({
+  name: 'transaction-offsets-take-effect',
+  headline: 'An offset of a committed transaction is lost or out of order',
+  sentence: 'an offset of a committed transaction did not take effect, or replaced a later offset',
+  risk: 'a transaction with offsets commits',
+  pledge: 'groups-stay',
+  follows: fromLostLog,
+  say: (c: { node: number; group: string; partition: string; problem: string }) =>
+    `on node ${c.node}, the offset of ${c.partition} that a transaction committed for group ` +
+    `${c.group} ${c.problem}`,
+});
+
+export const endsCleanly = property({
+  name: 'producer-ends-transaction-cleanly',
+  headline: 'A producer ends a transaction incorrectly',
+  sentence:
+    'a producer committed a transaction with unacknowledged records or offsets, or reused the ' +
+    'epoch of an aborted one',
+  risk: 'a built-in producer ends a transaction',
+  say: (c: { transactionalId: string; problem: string }) => `${c.transactionalId} ${c.problem}`,
+});
+
+export const oldCoordinatorFenced = property({
+  name: 'old-coordinator-fenced',
+  headline: 'A leader accepts a marker from a former coordinator',
+  sentence: 'a leader accepted a marker with an older coordinator epoch than one it had accepted',
+  risk: 'a marker arrives after one from a later coordinator',
+  say: (c: {
+    node: number;
+    partition: string;
+    producerId: number;
+    coordinatorEpoch: number;
+    highest: number;
+  }) =>
+    `node ${c.node} accepted a marker of coordinator epoch ${c.coordinatorEpoch} for producer ` +
+    `${c.producerId} in ${c.partition}, after one of epoch ${c.highest}`,
+});

@@ -13,6 +13,7 @@ import { Leaderships } from './coordinator/leaderships.ts';
 import { CoordinatorModel } from './coordinator/model.ts';
 import { coordinatorApis } from './coordinator/requests.ts';
 import { checkResponse } from './coordinator/responses.ts';
+import { checkStored, describedTransactions } from './coordinator/stored.ts';
 import { checkMarkers, checkOffsetCommit, checkProduce } from './leader-requests.ts';
 
 /** Each event goes to these in order. */
@@ -39,6 +40,7 @@ export function protocolHandlers(context: CheckContext): EventHandlers<KafkaEven
       const { state, change } = model.observed(seen);
       decisions.observed(state, seen);
       if (change !== null) checkChange(change, report);
+      checkStored(seen, state, change, report);
     },
     'response Fetch'({ node, atUs, answer }) {
       // Only a broker has fetch sessions. A controller on its node can outlive it.
@@ -51,6 +53,7 @@ export function protocolHandlers(context: CheckContext): EventHandlers<KafkaEven
   return [
     leaderships.on,
     { ...coordinators, ...Object.fromEntries(exchanges) },
+    describedTransactions(report),
     transactionalAppends(logs, decisions, report),
   ];
 }

@@ -135,6 +135,8 @@ function* acknowledged({ answer, request }: Statement<typeof writeTxnMarkersApi>
 
 interface Staged {
   readonly seen: SeenOf<'offset-staged'>;
+  /** That of the coordinator which appended or loaded it. */
+  readonly leaderEpoch: number;
   /** What its coordinator has told as stable since. */
   told: { readonly offset: Offset; readonly by: Evidence } | null;
 }
@@ -149,8 +151,17 @@ function stagedOffsets(report: Report): Invariant {
   return {
     on: {
       'offset-staged'(seen) {
-        const { group, node, partition } = seen.observation;
-        all.set(`${node} ${partition} ${group}`, { seen, told: null });
+        const { group, leaderEpoch, node, partition } = seen.observation;
+        all.set(`${node} ${partition} ${group}`, { seen, leaderEpoch, told: null });
+      },
+      'groups-loaded'({ observation: { coordinator, end, leaderEpoch, node } }) {
+        const loaded = [...all.values()]
+          .map(({ seen }) => seen)
+          .filter(({ observation: one }) => one.coordinator === coordinator && one.at < end);
+        for (const seen of loaded.sort((a, b) => a.atUs - b.atUs)) {
+          const { group, partition } = seen.observation;
+          all.set(`${node} ${partition} ${group}`, { seen, leaderEpoch, told: null });
+        }
       },
       'offset-committed'(seen) {
         const { group, leaderEpoch, node, offset, partition, stagedAt } = seen.observation;
@@ -159,7 +170,7 @@ function stagedOffsets(report: Report): Invariant {
         const staged = all.get(key);
         if (staged?.seen.observation.at !== stagedAt) return;
         all.delete(key);
-        if (staged.told === null || staged.seen.observation.leaderEpoch !== leaderEpoch) return;
+        if (staged.told === null || staged.leaderEpoch !== leaderEpoch) return;
         report(stableOffsets, {
           about: { group, partition, told: staged.told.offset, offset },
           atUs: seen.atUs,

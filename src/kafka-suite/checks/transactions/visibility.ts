@@ -3,13 +3,14 @@
  * sent in a transaction take effect only with its commit. It does not verify that the last stable
  * offset stops at an open transaction, which the replication checks do.
  */
-import type { Offset, Uuid } from '../../../base/ids.ts';
+import type { NodeId, Offset, Uuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
-import type { ReplicaLog } from '../../model/replica-log.ts';
+import type { BatchFact, ReplicaLog } from '../../model/replica-log.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { seenEvidence } from '../evidence.ts';
 import { statementEvidence } from '../requests.ts';
+import { markerCompacted } from './excuses.ts';
 import { lsoAdvances, offsetsWithCommit } from './properties.ts';
 
 export function lastStableOffsets(logs: ClusterLogs, report: Report): Invariant {
@@ -40,6 +41,9 @@ export function lastStableOffsets(logs: ClusterLogs, report: Report): Invariant 
             report(lsoAdvances, {
               ...{ about: { ...says, node: response.node, expected }, partition },
               atUs: response.atUs,
+              excusedBy: missedMarker(known, response.node, lastStableOffset)
+                ? markerCompacted
+                : null,
               evidence: [statementEvidence('Fetch', response, says)],
             });
           }
@@ -55,10 +59,12 @@ export function transactionalOffsets(logs: ClusterLogs, report: Report): Invaria
       'offset-committed'(seen) {
         const { coordinator, at, stagedAt = at, group, partition, offset } = seen.observation;
         const log = logs.find(coordinator)?.committed;
-        if (log?.batchAt(stagedAt)?.inTransaction !== 'records') return;
+        // A loaded offset is shown at the marker by which it took effect.
+        if (!log?.batchAt(stagedAt)?.inTransaction) return;
         atRisk(offsetsWithCommit, { partition: coordinator });
-        const outcome = outcomeAt(log, stagedAt);
-        if (outcome === 'committed') return;
+        const marker = markerAfter(log, stagedAt);
+        if (marker?.inTransaction === 'commit') return;
+        const outcome = marker === null ? 'open' : 'aborted';
         report(offsetsWithCommit, {
           ...{ about: { group, partition, offset, outcome }, atUs: seen.atUs },
           ...{ partition: coordinator, evidence: [seenEvidence(seen)] },
@@ -68,14 +74,19 @@ export function transactionalOffsets(logs: ClusterLogs, report: Report): Invaria
   };
 }
 
-/** The outcome of the transaction that wrote the record at `offset`. */
-function outcomeAt(log: ReplicaLog, offset: Offset): 'committed' | 'aborted' | 'open' {
+/** The marker that ends the transaction of the record at `offset`; null while it is open. */
+export function markerAfter(log: ReplicaLog, offset: Offset): BatchFact | null {
   const { producerId } = log.batchAt(offset)!;
   for (let index = log.indexOf(offset); ; index++) {
     const next = log.batch(index);
-    if (next === undefined) return 'open';
-    if (next.producerId !== producerId) continue;
-    if (next.inTransaction === 'commit') return 'committed';
-    if (next.inTransaction === 'abort') return 'aborted';
+    if (next === undefined) return null;
+    if (next.producerId === producerId && next.inTransaction !== 'records') return next;
   }
+}
+
+function missedMarker(logs: PartitionLogs, node: NodeId, stable: Offset): boolean {
+  const { committed, compactedBelow, replicas } = logs;
+  if (committed.batchAt(stable)?.inTransaction !== 'records') return false;
+  const at = markerAfter(committed, stable)?.baseOffset ?? Infinity;
+  return at < compactedBelow && !replicas.get(node)?.batchAt(at)?.inTransaction;
 }

@@ -159,7 +159,14 @@ describe('transaction-error-has-cause', () => {
     const script = new Script().open().wait(100);
     script.add(0);
     script.add(0)(errorCode.concurrentTransactions);
-    expect(script.found).toEqual([]);
+    expect([script.found, script.judge.rules]).toEqual([[], ['coordinator-writing']]);
+  });
+
+  it("does not apply 'coordinator-writing' once the earlier request has its response", () => {
+    const script = new Script().open().wait(100);
+    script.add(0)();
+    script.add(0)(errorCode.concurrentTransactions);
+    expect([script.found, script.judge.rules]).toEqual([['transaction-error-has-cause'], []]);
   });
 
   it('passes errors that the state or a pending write explains', () => {

@@ -95,6 +95,100 @@ it('lso-advances: the last stable offset waits only for a marker that is not rep
   expect(fetched(2)).toEqual(['lso-advances']);
 });
 
+describe('the excuse marker-compacted', () => {
+  const fetchedAfterCompaction = (node: number): Script => {
+    const script = write(new Script().open().commit(), [records, commit]);
+    script.judge.logs.find(ordersLog.partition)!.compactedBelow = 2;
+    const told = { partitionIndex: 0, errorCode: 0, highWatermark: 2, lastStableOffset: 0 };
+    for (let next = 1; next < node; next++) script.elect();
+    script.fetched([{ topicId, partitions: [told] }]);
+    return script;
+  };
+
+  it('covers a replica that lacks the marker', () => {
+    const { found, judge } = fetchedAfterCompaction(2);
+    expect(found).not.toContain('lso-advances');
+    expect(judge.rules).toEqual(['marker-compacted']);
+  });
+
+  it('does not cover one that has it', () => {
+    expect(fetchedAfterCompaction(1).found).toEqual(['lso-advances']);
+  });
+});
+
+describe('offsets of transactions', () => {
+  const log = { topicId: 'offsets', partition: '__consumer_offsets-0' };
+  const of = { coordinator: log.partition, leaderEpoch: 0, group: 'g', partition: 'orders-0' };
+  const staged = (batches: readonly Batch[]): Script => {
+    const script = write(new Script(), batches, log);
+    script.observe({ kind: 'offset-staged', ...of, at: 0 });
+    return script;
+  };
+  const show = (script: Script, place: object): void => {
+    const by = { memberId: '', generation: -1, removal: null, found: false };
+    script.observe({ kind: 'offset-committed', ...of, ...by, offset: 5, ...place });
+  };
+  const next = { node: 2, leaderEpoch: 1 };
+  const load = (script: Script, end: number): string[] => {
+    script.observe({ kind: 'groups-loaded', ...of, ...next, end, groups: 1 });
+    return script.found;
+  };
+  const takesEffect = 'transaction-offsets-take-effect';
+
+  it('a new coordinator loads those of a committed transaction, and no others', () => {
+    expect(load(staged([records, commit]), 2)).toContain(takesEffect);
+    expect(load(staged([records, ['abort', 1]]), 2)).not.toContain(takesEffect);
+    expect(load(staged([records]), 1)).not.toContain(takesEffect);
+    const [right, wrong] = [staged([records, commit]), staged([records, ['abort', 1]])];
+    for (const script of [right, wrong]) show(script, { ...next, at: 1, found: true });
+    expect(load(right, 2).filter((name) => name.includes('offsets-'))).toEqual([]);
+    expect(load(wrong, 2)).toContain('offsets-commit-with-transaction');
+  });
+
+  it.each([
+    [0, true],
+    [2, false],
+  ])('one at offset %i follows a commit at offset 1: violation %s', (stagedAt, fails) => {
+    const script = staged([records, records, records, commit]);
+    show(script, { at: 1 });
+    show(script, { at: 3, stagedAt });
+    expect(script.found.includes(takesEffect)).toBe(fails);
+  });
+
+  it.each([
+    [errorCode.none, true],
+    [errorCode.unstableOffsetCommit, false],
+  ])('a new coordinator returns code %i for a loaded, pending one: violation %s', (code, fails) => {
+    const script = staged([records, commit]);
+    load(script, 1);
+    const partitions = [{ partitionIndex: 0, committedOffset: -1, errorCode: code }];
+    const request = { groupId: 'g', groups: [], requireStable: true };
+    const answer = { topics: [{ name: 'orders', partitions }] };
+    script.judge.statements.get('OffsetFetch')({ node: 2, atUs: 0, request, answer });
+    show(script, { ...next, at: 1, stagedAt: 0 });
+    expect(script.found.includes('stable-offsets')).toBe(fails);
+  });
+});
+
+describe('old-coordinator-fenced', () => {
+  const marks = (script: Script, coordinatorEpoch: number, code: number = errorCode.none) => {
+    const topics = [{ name: 'orders', partitionIndexes: [0] }];
+    const markers = [{ producerId: 7, producerEpoch: 1, coordinatorEpoch, topics }];
+    const results = [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: code }] }];
+    const respond = script.receive('WriteTxnMarkers', { markers }, 2);
+    respond({ markers: [{ producerId: 7, topics: results }] });
+    return script.found.includes('old-coordinator-fenced');
+  };
+
+  it('fails only a leader that accepts an older epoch while it knows the producer', () => {
+    const script = write(new Script().open().commit(), [records, commit]);
+    expect([marks(script, 3), marks(script, 3)]).toEqual([false, false]);
+    expect(marks(script, 2, errorCode.transactionCoordinatorFenced)).toBe(false);
+    script.observe({ kind: 'producers-expired', ...ordersLog, untilMs: 0 });
+    expect([marks(script, 2), marks(script, 1)]).toEqual([false, true]);
+  });
+});
+
 it('offsets-commit-with-transaction: an offset takes effect only with a commit marker', () => {
   const fails = (batches: readonly Batch[]): boolean => {
     const log = { topicId: 'offsets', partition: '__consumer_offsets-0' };

@@ -7,6 +7,7 @@ import { atRisk } from '../../../../base/mark.ts';
 import { errorCode, errorName } from '../../../../kafka/protocol/errors.ts';
 import type { Report } from '../../contract.ts';
 import { seenEvidence } from '../../evidence.ts';
+import { coordinatorWriting } from '../excuses.ts';
 import { errorHasCause, successIsTrue } from '../properties.ts';
 import type { Exchange } from './model.ts';
 import { type CoordinatorRequest, isSame, type Result, refersTo } from './requests.ts';
@@ -24,7 +25,6 @@ export function checkResponse(exchange: Exchange, atUs: Micros, report: Report):
     const partition = last?.seen.observation.coordinator ?? null;
     const property = isSuccess ? successIsTrue : errorHasCause;
     atRisk(property, partition === null ? undefined : { partition });
-    if (code === errorCode.concurrentTransactions && exchange.wasWriting) continue;
     const fits = (found: State | null, at: number): boolean => {
       const state = found?.status === 'Dead' ? null : found;
       if (!isSuccess) return explains!(request, state);
@@ -33,9 +33,10 @@ export function checkResponse(exchange: Exchange, atUs: Micros, report: Report):
     if (states.some(fits)) continue;
     const { api, node, transactionalId, producerId, producerEpoch, action } = request;
     const says = { transactionalId, action, producerId, producerEpoch, error: errorName(code) };
+    const isBusy = code === errorCode.concurrentTransactions && exchange.wasWriting;
     report(property, {
       about: { ...says, api, node, state: formatState(last) },
-      ...{ atUs, partition },
+      ...{ atUs, partition, excusedBy: isBusy ? coordinatorWriting : null },
       evidence: [
         { is: 'answer', atUs, node, api, says },
         ...(last === null ? [] : [seenEvidence(last.seen)]),
