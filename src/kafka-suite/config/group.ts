@@ -47,6 +47,8 @@ export const groupSchema = z.strictObject({
   transactionTimeoutMs: z.int().min(100).max(900_000).default(10_000),
   /** Until healing, such a member stalls this often before a commit, for up to two timeouts. */
   transactionStallEveryMs: z.int().min(100).max(hourMs).optional(),
+  /** Until healing, this often a record fails before a commit, or the producer closes during it. */
+  transactionFailEveryMs: z.int().min(100).max(hourMs).optional(),
   /** The commit interval for `after` and `auto`; 0 commits after every poll. */
   commitEveryMs: z.int().min(0).max(hourMs).default(1_000),
   /** The time to process the records of one poll. */

@@ -40,10 +40,14 @@ const disruptionsSchema = z.strictObject({
   /**
    * `stall`: waits in an open transaction, for less or more than its timeout. `zombie`: writes and
    * commits after a successor has started. `abandon`: leaves a transaction open, and continues
-   * under a new transactional id. `empty`: ends a transaction without records.
+   * under a new transactional id. `empty`: ends a transaction without records. `late-commit`:
+   * stalls and then ends the transaction at once. `bad-record`: sends a record that fails.
+   * `interrupt`: closes the producer while it ends a transaction.
    */
   kinds: z
-    .array(z.enum(['stall', 'zombie', 'abandon', 'empty']))
+    .array(
+      z.enum(['stall', 'zombie', 'abandon', 'empty', 'late-commit', 'bad-record', 'interrupt']),
+    )
     .min(1)
     .max(16),
 });
@@ -60,6 +64,11 @@ export const transactionsSchema = z.strictObject({
   protocol: z.union([z.literal(1), z.literal(2)]).default(2),
   /** Makes the producer misbehave now and then, until healing begins. */
   disruptions: disruptionsSchema.optional(),
+  /**
+   * Until healing, a second client on the producer's machine sends a valid, repeated or stale
+   * transaction request this often, under the id `p1-probe`. It writes no records.
+   */
+  probeEveryMs: z.int().min(10).max(hourMs).optional(),
 });
 
 const bytes = z.int().min(1).max(2_147_483_647);

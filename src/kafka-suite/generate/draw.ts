@@ -17,7 +17,7 @@ import { drawPoints, type PlannedPoint } from './points.ts';
 import { drawProducers } from './producers.ts';
 import { drawServiceFaults } from './service-faults.ts';
 import { drawConfiguration, isFastNetwork } from './swarm.ts';
-import { withDisruptions, withTransactions } from './transactions.ts';
+import { withDisruptions, withFailures, withTransactions } from './transactions.ts';
 
 /** Draws all that the seed decides before the trial begins, from streams of their own. */
 export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
@@ -76,8 +76,9 @@ function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
     random.stream('groups'),
   );
   const transactional = withTransactions(grouped, random.stream('transactions'));
+  const disrupted = withDisruptions(transactional, random.stream('disruptions'));
   const cleaned = withCleanup(
-    withDisruptions(transactional, random.stream('disruptions')),
+    withFailures(disrupted, random.stream('transaction-failures')),
     random.stream('cleanup'),
   );
   const drawn = withLimits(cleaned, random.stream('limits'));

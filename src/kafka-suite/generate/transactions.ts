@@ -130,6 +130,28 @@ function drawSettings({ cluster, topics }: Scenario, isNewest: boolean, random: 
   };
 }
 
+/** Gives the first transactional producer a probe, and makes some commits fail. */
+export function withFailures(scenario: Scenario, random: RandomStream): Scenario {
+  const { network, workload } = scenario;
+  if (!hasTransactions(workload) || !isFastNetwork(network)) return scenario;
+  const first = workload.each?.findIndex(({ transactions }) => transactions);
+  const each = (workload.each ?? []).map((own, index) => {
+    if (!own.transactions) return own;
+    const { disruptions: known, timeoutMs } = own.transactions;
+    const added = (['late-commit', 'bad-record', 'interrupt'] as const).filter(
+      (kind) => random.int(3) > 0 && (kind !== 'late-commit' || timeoutMs <= longestAbandonedMs),
+    );
+    const disruptions = known && { disruptions: { ...known, kinds: [...known.kinds, ...added] } };
+    const probe = index === first && { probeEveryMs: drawOne([150, 400], random) };
+    return { ...own, transactions: { ...own.transactions, ...disruptions, ...probe } };
+  });
+  const groups = workload.groups?.map((group) => {
+    if (group.commits !== 'with-results' || random.int(4) === 0) return group;
+    return { ...group, transactionFailEveryMs: drawOne([2_000, 6_000], random) };
+  });
+  return { ...scenario, workload: { ...workload, each, ...(groups && { groups }) } };
+}
+
 /** An abandoned transaction blocks read_committed consumers for its whole timeout. */
 const longestAbandonedMs = 3_000;
 

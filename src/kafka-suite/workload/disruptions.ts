@@ -11,8 +11,12 @@ export type Disruption = Settings['kinds'][number];
 
 /** The length of a stall, in percent of the transaction timeout. */
 const stallPercents = [30, 60, 90, 130, 200] as const;
+const momentsUs = [500, 3_000, 20_000] as const;
 const pollUs: Micros = 100_000;
 const longestGapUs: Micros = 300_000;
+
+/** A producer rejects a record for this partition, which fails the transaction. */
+export const invalidPartition = -1;
 
 export class Disruptions {
   readonly #host: Host;
@@ -22,11 +26,16 @@ export class Disruptions {
   /** By the machine's monotonic clock. */
   #dueUs: Micros = 0;
 
-  constructor(host: Host, settings: Settings, isHealing: () => boolean) {
+  constructor(
+    host: Host,
+    settings: Settings,
+    isHealing: () => boolean,
+    stream = 'transaction-disruptions',
+  ) {
     this.#host = host;
     this.#settings = settings;
     this.#isHealing = isHealing;
-    this.#random = host.random.stream('transaction-disruptions');
+    this.#random = host.random.stream(stream);
     this.#schedule();
   }
 
@@ -48,6 +57,11 @@ export class Disruptions {
   /** Waits for about as long as a few requests take. */
   gap(): Promise<void> {
     return sleep(this.#host, this.#random.int(longestGapUs));
+  }
+
+  /** Waits for about as long as a part of one commit takes. */
+  moment(): Promise<void> {
+    return sleep(this.#host, this.#random.int(drawOne(momentsUs, this.#random)));
   }
 
   #schedule(): void {

@@ -19,6 +19,7 @@ import type { ScriptedRecord, TransactionWorkload, Workload } from '../config/wo
 import { clientRulesOf } from '../config/wrong-client-rules.ts';
 import type { History, Send, Shape } from '../history/history.ts';
 import { type ActivityShare, Performer } from './performer.ts';
+import { TransactionProbe } from './probe/transaction-probe.ts';
 import { Transacting } from './transacting.ts';
 import { contentOf } from './values.ts';
 
@@ -56,12 +57,22 @@ export function producerProgram(role: ProducerRole): Program {
     }
     const writer = new Writer(host, role, () => numbers.incarnations++);
     writer.act(process);
+    startProbe(host, role);
     const { script } = role.workload;
     const act = { step: () => writer.sendSteadily(), end: () => writer.finish() };
     if (script !== undefined) sendScripted(host, role, script, writer);
     else every(host, meanIntervalUs(role.workload), role.finished, act);
     return { stop: () => writer.close(() => host.exit(0, 'all records are answered')) };
   };
+}
+
+function startProbe(host: Host, role: ProducerRole): void {
+  const { bootstrap, index, isHealing, topics, workload } = role;
+  const everyMs = workload.transactions ? workload.transactions.probeEveryMs : undefined;
+  if (everyMs === undefined) return;
+  const groups = (workload.groups ?? []).map(({ name }) => name);
+  const id = `p${index}-probe`;
+  new TransactionProbe(host, { id, bootstrap, everyMs, topics, groups, isHealing });
 }
 
 /** The longest that a transaction waits for its coordinator. */

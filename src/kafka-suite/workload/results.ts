@@ -8,10 +8,11 @@ import type { ConsumedRecord } from '../../kafka/client/consume/consumer-types.t
 import type { ClientError } from '../../kafka/client/errors.ts';
 import type { GroupConsumer } from '../../kafka/client/group/group-consumer.ts';
 import type { ProducerRecord } from '../../kafka/client/produce/producer-types.ts';
+import type { TransactionalProducer } from '../../kafka/client/transact/transactional-producer.ts';
 import { offsetsBehind, Transformer } from '../../kafka/client/transact/transformer.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import type { Send } from '../history/history.ts';
-import { Disruptions } from './disruptions.ts';
+import { type Disruption, Disruptions, invalidPartition } from './disruptions.ts';
 import type { Handful, MemberRecord } from './member-record.ts';
 import type { GroupMemberRole } from './member-role.ts';
 import { TransactionRecord } from './transaction-record.ts';
@@ -104,6 +105,23 @@ function stallsOf({ host, role }: ResultParts): () => Promise<void> | undefined 
   return () => (stalls.take() === null ? undefined : stalls.stall(transactionTimeoutMs));
 }
 
+/** Returns the function to call before each commit. */
+function failuresOf({ host, role }: ResultParts) {
+  const { transactionFailEveryMs: everyMs, results: topic } = role.member.group;
+  if (everyMs === undefined) return () => {};
+  const kinds: Disruption[] = ['bad-record', 'interrupt', 'interrupt'];
+  const failures = new Disruptions(host, { everyMs, kinds }, role.isHealing, 'commit-failures');
+  return (producer: TransactionalProducer, { transaction }: TransactionRecord): void => {
+    const failure = failures.take();
+    if (failure === 'bad-record')
+      producer.send({ topic: topic!, partition: invalidPartition, value: null }, () => {});
+    if (failure !== 'interrupt') return;
+    void failures.moment().then(() => {
+      if (transaction.outcome === 'pending') producer.abort();
+    });
+  };
+}
+
 function together(parts: ResultParts): Results {
   const { client, consumer, host, record, role } = parts;
   const { history, member, now } = role;
@@ -112,15 +130,21 @@ function together(parts: ResultParts): Results {
   let open: TransactionRecord | null = null;
   let committed: (error: ClientError | null) => void = () => {};
   let read: readonly Handful[] = [];
+  let producer: TransactionalProducer;
+  const [stall, fail] = [stallsOf(parts), failuresOf(parts)];
   const transformer = new Transformer({
     consumer,
     groupId,
     maxRecords: maxPollRecords,
     newProducer: () => {
       const bounds = { requestTimeoutMs: 5000, deliveryTimeoutMs: 20_000, maxBlockMs };
-      return client.transactionalProducer({ transactionalId, transactionTimeoutMs, ...bounds });
+      producer = client.transactionalProducer({ transactionalId, transactionTimeoutMs, ...bounds });
+      return producer;
     },
-    beforeCommit: stallsOf(parts),
+    beforeCommit: () => {
+      fail(producer, open!);
+      return stall();
+    },
     onSent: (receipt, at) => open?.stands(at, receipt),
     transform: (records) => {
       const transaction = new TransactionRecord(history, {

@@ -12,7 +12,7 @@ import type { TransactionalProducer } from '../../kafka/client/transact/transact
 import type { TransactionWorkload } from '../config/workload.ts';
 import type { History, Send } from '../history/history.ts';
 import type { Transaction } from '../history/transactions.ts';
-import { Disruptions, sleep } from './disruptions.ts';
+import { Disruptions, invalidPartition, sleep } from './disruptions.ts';
 import { TransactionRecord } from './transaction-record.ts';
 
 /** An application whose producer cannot begin tries again after this. */
@@ -79,20 +79,24 @@ export class Transacting {
     if (open === null || producer === null) return;
     const at = this.#count++;
     open.wrote(send, record.timestamp);
+    const disruption = this.#disruptions?.take();
+    const sent = disruption === 'bad-record' ? { ...record, partition: invalidPartition } : record;
     const write = (): void =>
-      producer.send(record, (_, receipt) => {
+      producer.send(sent, (_, receipt) => {
         if (receipt !== null) open.stands(at, receipt);
       });
-    const disruption = this.#disruptions?.take();
     if (disruption === 'zombie') {
       void this.#outlive(producer, open, write);
       return;
     }
     write();
-    if (disruption === 'stall') void this.#stall();
+    if (disruption === 'stall' || disruption === 'late-commit')
+      void this.#stall(disruption === 'late-commit');
+    else if (disruption === 'interrupt') void this.#interrupt(producer, open);
     else if (disruption === 'abandon') void this.#abandon(producer, open);
     else if (disruption === 'empty') void this.#endTwice();
-    else if (this.#count >= this.#role.workload.records) void this.end();
+    else if (disruption === 'bad-record' || this.#count >= this.#role.workload.records)
+      void this.end();
   }
 
   /** Ends what is open, if anything is. */
@@ -131,12 +135,19 @@ export class Transacting {
     for (const zombie of this.#zombies) zombie.abort();
   }
 
-  async #stall(): Promise<void> {
+  async #stall(thenEnds: boolean): Promise<void> {
     const { isHealing, workload } = this.#role;
     this.#isBusy = true;
     await this.#disruptions!.stall(workload.timeoutMs);
     this.#isBusy = false;
-    if (this.#count >= workload.records || isHealing()) await this.end();
+    if (thenEnds || this.#count >= workload.records || isHealing()) await this.end();
+  }
+
+  /** The outcome is often unknown, and the next producer settles it. */
+  async #interrupt(producer: TransactionalProducer, record: TransactionRecord): Promise<void> {
+    void this.end();
+    await this.#disruptions!.moment();
+    if (record.transaction.outcome === 'pending') producer.abort();
   }
 
   /** Only its timeout ends the transaction, because no producer uses its id again. */

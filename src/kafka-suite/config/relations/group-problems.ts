@@ -53,12 +53,13 @@ function offsetsTopicProblems(settings: NodeSettings, brokers: number): string[]
 
 /** What an application writes it does not read: it would never come to an end. */
 function resultProblems(
-  { commits, pattern, results, topics: read = [], transactionStallEveryMs }: GroupWorkload,
+  { commits, pattern, results, topics: read = [], ...group }: GroupWorkload,
   topics: ReadonlySet<string>,
   field: string,
 ): string[] {
-  if (transactionStallEveryMs !== undefined && commits !== 'with-results')
-    return [`${field}.transactionStallEveryMs: needs commits: 'with-results'`];
+  for (const name of ['transactionStallEveryMs', 'transactionFailEveryMs'] as const)
+    if (group[name] !== undefined && commits !== 'with-results')
+      return [`${field}.${name}: needs commits: 'with-results'`];
   if (results === undefined) {
     return commits === 'with-results'
       ? [`${field}.results: commits: 'with-results' needs a results topic`]

@@ -89,6 +89,18 @@ export const drawOutage = (group: string, random: RandomStream): Blow => ({
   durationMs: drawOne([2_000, 5_000, 12_000], random),
 });
 
+/** Stops a coordinator in the middle of a transaction, so that the transaction must be loaded. */
+export function drawHandover(workload: HasGroups, random: RandomStream): Blow {
+  const pipeline = groupsOf(workload).find(({ commits }) => commits === 'with-results');
+  const when = { nth: 1 + random.int(5), afterMs: 0 };
+  if (pipeline !== undefined && random.int(3) === 0) {
+    const target = `coordinator of ${pipeline.name}`;
+    return { target, when: { ...when, seen: 'commit-answered' }, fits: endsProcess };
+  }
+  const seen = drawOne(['transaction-ongoing', 'transaction-prepared'] as const, random);
+  return { target: 'who was seen', when: { ...when, seen }, fits: endsProcess };
+}
+
 /** Steps of a node, and the request that follows from each. */
 const stepsOfNodes: readonly (readonly [SightName, api: string])[] = [
   ['became-follower', 'Fetch'],

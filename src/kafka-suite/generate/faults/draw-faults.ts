@@ -35,5 +35,6 @@ function drawPatterns(
   const isOutage = (fault: Fault): boolean =>
     fault.when === undefined && kindOf(fault, kinds).unseats === true;
   const outlasting = withLongOutage(faults, isOutage, chaosMs, random.stream('long-outage'));
-  return scheduleFaults(outlasting, scenario);
+  const handovers = new Draw(scenario, guarantees, random.stream('handovers')).handovers();
+  return scheduleFaults([...outlasting, ...handovers], scenario);
 }

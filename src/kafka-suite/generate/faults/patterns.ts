@@ -26,6 +26,7 @@ import {
   type Blow,
   dialoguesOf,
   drawBlows,
+  drawHandover,
   drawOutage,
   drawOutlived,
   holdsRequests,
@@ -61,6 +62,7 @@ interface Office {
 }
 
 const mostInStorm = 6;
+const mostHandovers = 3;
 const mostEchoes = 3;
 const mostInChase = 6;
 const stormMs = 1_000;
@@ -118,6 +120,16 @@ export class Draw {
       else this.#strikes[this.#drawPattern()](atMs);
     }
     if (percent > 0) this.#addOutages();
+    return this.#faults;
+  }
+
+  /** A few coordinator failures during transactions, in place of `all`. */
+  handovers(): readonly Fault[] {
+    const { phases, workload } = this.#scenario;
+    if (this.#config.targets !== undefined || this.#cast.roster.transactional.length === 0)
+      return [];
+    for (let left = this.#random.int(mostHandovers + 1); left > 0; left--)
+      this.#deals([drawHandover(workload, this.#random)], this.#random.int(phases.chaosMs));
     return this.#faults;
   }
 

@@ -6,7 +6,7 @@ import { kafkaTransactionRules } from '../../../../src/kafka/transaction/rules.t
 import type { KafkaOptions } from '../../../../src/kafka-suite/run/experiment.ts';
 import { runTrial } from '../../../../src/kafka-suite/run/trial.ts';
 
-type Kind = 'stall' | 'zombie' | 'abandon' | 'empty';
+type Kind = 'stall' | 'zombie' | 'abandon' | 'empty' | 'late-commit' | 'bad-record' | 'interrupt';
 
 async function run(
   kind: Kind | null,
@@ -56,6 +56,24 @@ describe('the disruptions of a transactional producer', () => {
     expect(found).toEqual([]);
     expect(all.at(-1)!.transactionalId).toMatch(/^p1\.\d+$/);
     expect(exercised['transaction-times-out-on-time']!.times).toBeGreaterThan(3);
+  });
+
+  it('late-commit: some commits come after the timeout', async () => {
+    const { found, all } = await run('late-commit');
+    expect(found).toEqual([]);
+    expect(all.some(({ error }) => error === 'INVALID_TXN_STATE')).toBe(true);
+  });
+
+  it('bad-record: the commit fails', async () => {
+    const { found, all } = await run('bad-record');
+    expect(found).toEqual([]);
+    expect(all.filter(({ outcome }) => outcome === 'fail').length).toBeGreaterThan(3);
+  });
+
+  it('interrupt: some commits do not succeed', async () => {
+    const { found, all } = await run('interrupt', {}, 2, 100);
+    expect(found).toEqual([]);
+    expect(all.some(({ outcome }) => outcome !== 'ok')).toBe(true);
   });
 
   it('empty: a transaction without records commits', async () => {
