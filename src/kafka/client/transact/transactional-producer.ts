@@ -171,7 +171,8 @@ export class TransactionalProducer {
       await sent;
     } catch (error) {
       if (isWanted()) this.#spoil(error as ClientError);
-      throw error;
+      // A retry that was given up has only a retriable error, which is not the cause.
+      throw (error as ClientError).kind === 'aborted' ? (this.#spoiled ?? error) : error;
     }
   }
 

@@ -80,6 +80,14 @@ describe('the requests of a transaction', () => {
     },
   );
 
+  it('that are no longer retried fail with the error that ended the transaction', async () => {
+    const { lab, send, sendOffsets } = await begun(1);
+    lab.upset(addPartitionsToTxnApi, 'producerFenced');
+    lab.upset(addOffsetsToTxnApi, 'concurrentTransactions');
+    send().catch(() => {});
+    expect(await lab.outcome(sendOffsets())).toBe('broker failed PRODUCER_FENCED');
+  });
+
   it('of the first protocol end an abort with a claim to the next epoch', async () => {
     const { lab, producer, sendOffsets } = await begun(1);
     await lab.outcome(sendOffsets());
