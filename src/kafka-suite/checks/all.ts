@@ -55,6 +55,7 @@ const invariants: readonly CheckDefinition[] = [
   liveness.waiting,
   groups.stored,
   groups.reconciliation,
+  groups.rejoins,
 ];
 
 const checkers: readonly CheckDefinition[] = [

@@ -1,6 +1,9 @@
 /** What a coordinator promises its members. Sessions last 10 s, and rebalances 30 s. */
 import { describe, expect, it } from 'vitest';
-import { encodeSubscription } from '../../../src/kafka/client/group/consumer-protocol.ts';
+import {
+  encodeAssignment,
+  encodeSubscription,
+} from '../../../src/kafka/client/group/consumer-protocol.ts';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { expiredAge, GroupScene, parts, share } from './group-scenes.ts';
 
@@ -12,6 +15,8 @@ const metadata = encodeSubscription({
   generation: -1,
   rack: null,
 });
+
+const instanceOf = (memberId: string): string | null => (memberId === 'static' ? 'i' : null);
 
 class Classic extends GroupScene {
   /** `a` and `b` are in generation 1, and `a` owns orders-0. */
@@ -26,6 +31,7 @@ class Classic extends GroupScene {
     const protocols = [{ name: 'range', metadata }];
     const respond = this.receives('JoinGroup', {
       memberId,
+      groupInstanceId: instanceOf(memberId),
       ...timeouts,
       protocolType: 'consumer',
       protocols,
@@ -38,8 +44,15 @@ class Classic extends GroupScene {
 
   rebalances(generationId: number, ...ids: string[]): this {
     for (const respond of ids.map((id) => this.joins(id))) respond(generationId, ...ids);
-    this.generation(generationId, 'range', ...ids.map((id, at) => share(id, parts(at))));
-    for (const memberId of ids) this.receives('SyncGroup', { memberId, generationId })();
+    const shares = ids.map((id, at) =>
+      share(id, parts(at), { rebalanceTimeoutMs: 30_000, instanceId: instanceOf(id) }),
+    );
+    this.generation(generationId, 'range', ...shares);
+    for (const [at, memberId] of ids.entries()) {
+      const partitions = [{ topic: 'orders', partitions: [at] }];
+      const assignment = encodeAssignment({ partitions, userData: null });
+      this.receives('SyncGroup', { memberId, generationId })({ assignment });
+    }
     return this;
   }
 
@@ -78,6 +91,14 @@ describe('no-early-eviction', () => {
       new Classic().lasts(seconds, ['a', 'b'], rebalanceInProgress).rebalances(2, 'b').broken();
     expect(evicts(30)).toEqual([]);
     expect(evicts(29)).toEqual(['no-early-eviction']);
+  });
+
+  it('does not allow that for a static member', () => {
+    const scene = new Classic().rebalances(2, 'a', 'b', 'static');
+    scene.joins('a');
+    for (let second = 0; second < 30; second++)
+      for (const id of ['a', 'b', 'static']) scene.pass(334).beats(id, rebalanceInProgress, 2);
+    expect(scene.rebalances(3, 'a', 'b').broken()).toEqual(['no-early-eviction']);
   });
 
   it('does not count a change of protocol, even if the next event is a rightful eviction', () => {
@@ -287,4 +308,14 @@ it('commits-after-processing: a commit between the poll and the end of its proce
     return scene.broken();
   };
   expect([commits('during'), commits('after')]).toEqual([['commits-after-processing'], []]);
+});
+
+it('rejoin-rebalances: the leader gets a new generation, and a follower need not', () => {
+  const rejoins = (memberId: string): string[] => {
+    const scene = new Classic();
+    scene.joins(memberId)(1, 'a', 'b');
+    return scene.broken();
+  };
+  expect(rejoins('b')).toEqual([]);
+  expect(rejoins('a')).toEqual(['rejoin-rebalances']);
 });

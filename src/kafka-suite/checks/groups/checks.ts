@@ -16,6 +16,7 @@ import { fetchedOffsetsWatch } from './coordinator/fetched-offsets.ts';
 import { generationsWatch } from './coordinator/generations.ts';
 import { rebalancesWatch } from './coordinator/rebalances.ts';
 import { reconciliationWatch } from './coordinator/reconciliation.ts';
+import { rejoinsWatch } from './coordinator/rejoins.ts';
 import { sessionsWatch } from './coordinator/sessions.ts';
 import { storedWatch } from './coordinator/stored.ts';
 import { checkDeletions } from './deletions.ts';
@@ -124,3 +125,4 @@ export const reconciliation = watcher(
   [p.heartbeatReconciles],
   reconciliationWatch,
 );
+export const rejoins = watcher('groups/rejoins', [p.rejoinRebalances], rejoinsWatch);

@@ -131,3 +131,13 @@ export const heartbeatReconciles = property({
     `node ${c.node} changed nothing for a heartbeat of ${c.memberId} of group ${c.group}, ` +
     `although ${c.what}`,
 });
+
+export const rejoinRebalances = property({
+  name: 'rejoin-rebalances',
+  headline: 'A group keeps an outdated assignment',
+  sentence: 'a JoinGroup that requires a new assignment was answered with the current generation',
+  risk: 'a member of a stable group joins as its leader, or with other topics or partitions',
+  say: (c: OfMember & { generation: number; why: string }) =>
+    `node ${c.node} kept generation ${c.generation} of group ${c.group} when ${c.memberId} ` +
+    `joined, although ${c.why}`,
+});

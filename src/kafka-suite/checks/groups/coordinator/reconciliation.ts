@@ -19,8 +19,8 @@ import { responseEvidence } from './evidence.ts';
 import { heartbeatReconciles } from './properties.ts';
 
 /**
- * A successful heartbeat is answered once all earlier records are replicated. If none was replicated
- * since it arrived, the coordinator has decided on exactly the records that the model has.
+ * A successful heartbeat is answered once all earlier records are replicated. If none was
+ * replicated since it arrived, the coordinator has decided on the records that the model has.
  */
 export const isQuiet = ({ consumer }: ServedGroup, { code, request }: GroupResponse): boolean =>
   request.api === 'ConsumerGroupHeartbeat' &&
@@ -41,12 +41,15 @@ export function reconciliationWatch({ groups, report }: CheckContext): EventHand
     'group response'([served, response]) {
       const { group, memberId, node } = response.request;
       const current = served.consumer.assigned.get(memberId);
-      if (current === undefined || !isQuiet(served, response)) return;
-      atRisk(heartbeatReconciles);
-      const what =
-        dueForGroup(served.consumer) ??
-        dueForMember(served.consumer, current, response) ??
-        dueForTarget(served.consumer, current, isComparable);
+      if (current === undefined) return;
+      let what = dueForClassic(served.consumer, current, response);
+      if (isQuiet(served, response)) {
+        atRisk(heartbeatReconciles);
+        what =
+          dueForGroup(served.consumer) ??
+          dueForMember(served.consumer, current, response) ??
+          dueForTarget(served.consumer, current, isComparable);
+      }
       if (what === null) return;
       report(heartbeatReconciles, {
         about: { node, group, memberId, what },
@@ -54,6 +57,18 @@ export function reconciliationWatch({ groups, report }: CheckContext): EventHand
       });
     },
   };
+}
+
+/** A classic member of such a group reaches a new epoch only if it is told to rejoin. */
+function dueForClassic(
+  { changedOrder, groupEpoch }: ConsumerRecords,
+  { epoch }: Assigned,
+  { code, request }: GroupResponse,
+): string | null {
+  if (request.api !== 'Heartbeat' || code !== errorCode.none) return null;
+  const isBehind =
+    request.generation === epoch && epoch < groupEpoch && changedOrder < request.received.order;
+  return isBehind ? `it must rejoin to reach epoch ${groupEpoch}` : null;
 }
 
 function dueForGroup({ groupEpoch, isEpochBehind, targetEpoch }: ConsumerRecords): string | null {

@@ -24,6 +24,9 @@ import { responseEvidence } from './evidence.ts';
 import { storedAsAgreed } from './properties.ts';
 import { indexesOf, isQuiet } from './reconciliation.ts';
 
+/** A static KIP-848 member leaves with this epoch when it will return. */
+const awayEpoch = -2;
+
 export function storedWatch(report: Report): EventHandlers<KafkaEvents> {
   /** By member id, its last successful JoinGroup. */
   const joins = new Map<string, GroupResponse>();
@@ -36,6 +39,7 @@ export function storedWatch(report: Report): EventHandlers<KafkaEvents> {
       let what: string | null = null;
       if (api === 'SyncGroup') what = classicMismatch(served, response, joins.get(memberId));
       else if (isQuiet(served, response)) what = consumerMismatch(served, response);
+      else if (request.generation === awayEpoch) what = awayMismatch(served, response);
       if (what === null) return;
       report(storedAsAgreed, {
         about: { node, group, memberId, what },
@@ -81,6 +85,16 @@ function classicMismatch(
     if (listed(topics) !== listed(share.topics)) return `the topics ${listed(share.topics)}`;
   }
   return identityMismatch(identity, share);
+}
+
+function awayMismatch(served: ServedGroup, { request, sent }: GroupResponse): string | null {
+  const member = served.members.get(request.memberId);
+  // A classic successor converts the group.
+  if (member === undefined || (served.record?.generation ?? -1) >= 0) return null;
+  const mayBeOver = served.timeoutOf(member, sent.localUs) !== null;
+  const stored = [...served.consumer.subscribed.values()];
+  const isKept = stored.some(({ instanceId }) => instanceId === request.instanceId);
+  return isKept || mayBeOver ? null : 'no place for it to return to';
 }
 
 function consumerMismatch(served: ServedGroup, { body, request }: GroupResponse): string | null {

@@ -2,7 +2,10 @@
  * Verifies each step of a built-in member against the responses that it had received by then, so it
  * holds under any fault. It does not verify other clients.
  */
+import { keyOf } from '../../../../kafka/client/group/topic-partition.ts';
+import type { offsetCommitApi } from '../../../../kafka/protocol/apis/08-offset-commit.ts';
 import { errorCode, errorName } from '../../../../kafka/protocol/errors.ts';
+import type { RequestOf } from '../../../../kafka/protocol/schema.ts';
 import type { MemberSteps, ResponseStep } from '../../../history/member-steps.ts';
 import { senderOf } from '../../../model/groups/served/exchange.ts';
 import type { Checker } from '../../contract.ts';
@@ -40,6 +43,7 @@ export const checkMemberProtocol: Checker = (given, report) => {
     checkSteps(log, blame);
     checkInstanceId(log, blame);
     checkLookUps(log, blame);
+    checkLostCommits(log, blame);
   }
 };
 
@@ -96,5 +100,24 @@ function checkLookUps({ steps }: MemberSteps, blame: Blame): void {
       const what = `got NOT_COORDINATOR for ${api} ${count} times without looking for its coordinator`;
       if (count === mostAttempts) blame(memberFollowsCoordinator, step, what);
     }
+  }
+}
+
+/** A commit that was waiting at a loss must not be sent under the member's next identity. */
+function checkLostCommits({ steps }: MemberSteps, blame: Blame): void {
+  const lost = new Set<string>();
+  for (const step of steps) {
+    for (const partition of step.owned) {
+      if (step.is === 'loss') lost.add(partition);
+      else lost.delete(partition);
+    }
+    if (step.is !== 'request' || step.api !== 'OffsetCommit' || lost.size === 0) continue;
+    const stale = (step.body as RequestOf<typeof offsetCommitApi>).topics
+      .flatMap(({ name: topic, partitions }) =>
+        partitions.map(({ partitionIndex: partition }) => keyOf({ topic, partition })),
+      )
+      .find((partition) => lost.has(partition));
+    if (stale !== undefined)
+      blame(memberFollowsCoordinator, step, `committed ${stale} after it had lost it`);
   }
 }

@@ -92,15 +92,19 @@ function termsOf(api: GroupRequest['api'], body: unknown): Terms {
   return { rebalanceMs, sessionMs, topics: topicsOf(join) };
 }
 
-export function topicsOf({
+export const topicsOf = (join: JoinGroupRequest): readonly string[] =>
+  subscriptionIn(join)?.topics ?? [];
+
+/** Null if it is not a consumer's. */
+export function subscriptionIn({
   protocolType,
   protocols: [first],
-}: JoinGroupRequest): readonly string[] {
-  if (protocolType !== 'consumer' || first === undefined) return [];
+}: JoinGroupRequest): ReturnType<typeof decodeSubscription> | null {
+  if (protocolType !== 'consumer' || first === undefined) return null;
   try {
-    return decodeSubscription(first.metadata).topics;
+    return decodeSubscription(first.metadata);
   } catch (error) {
-    if (error instanceof MalformedError) return [];
+    if (error instanceof MalformedError) return null;
     throw error;
   }
 }

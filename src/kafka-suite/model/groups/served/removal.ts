@@ -21,5 +21,14 @@ export function removalOf(
   { localUs }: Moment,
 ): Removal {
   const cause = served.causeOfRemoval(member, localUs);
-  return { served, member, atUs: shownBy.atUs, localUs, cause, shownBy };
+  const isSpared = cause === 'rebalance timeout' && hasOnlyMissedJoin(member, shownBy);
+  return { served, member, atUs: shownBy.atUs, localUs, cause: isSpared ? null : cause, shownBy };
+}
+
+/** A static member that does not rejoin is still in the next generation (KIP-345). */
+function hasOnlyMissedJoin(member: ServedMember, shownBy: Removal['shownBy']): boolean {
+  if (member.identity.instanceId === null || !member.isSynced || member.generation < 0)
+    return false;
+  if (!('request' in shownBy) || shownBy.request.api !== 'JoinGroup') return false;
+  return (shownBy.body as { generationId?: number }).generationId === member.generation + 1;
 }

@@ -104,17 +104,18 @@ export class ServedGroup {
   /** Whether `generation` must still be in force: it is undisturbed, and no timeout can be over. */
   isCalm(localUs: Micros): boolean {
     const members = [...this.members.values()];
-    return this.isUndisturbed && members.every((one) => this.#timeoutOf(one, localUs) === null);
+    return this.isUndisturbed && members.every((one) => this.timeoutOf(one, localUs) === null);
   }
 
   /** Null if the member has the right to stay. */
   causeOfRemoval(member: ServedMember, localUs: Micros): RemovalCause | null {
     const { identity } = member;
     if (identity.leftOrder > identity.joinedOrder) return 'left';
-    return this.identities.isClaimed(identity) ? 'replaced' : this.#timeoutOf(member, localUs);
+    return this.identities.isClaimed(identity) ? 'replaced' : this.timeoutOf(member, localUs);
   }
 
-  #timeoutOf(member: ServedMember, localUs: Micros): RemovalCause | null {
+  /** The timeout that the member may have missed by then. */
+  timeoutOf(member: ServedMember, localUs: Micros): RemovalCause | null {
     const { identity, renewedUs, settledUs } = member;
     if (localUs - renewedUs >= msToMicros(this.sessionOf(member).leastMs)) return 'session timeout';
     const isLate = localUs - settledUs >= msToMicros(identity.rebalance.leastMs);
