@@ -12,7 +12,7 @@ import type { TransactionalProducer } from '../../kafka/client/transact/transact
 import { offsetsBehind, Transformer } from '../../kafka/client/transact/transformer.ts';
 import { errorCode, errorName } from '../../kafka/protocol/errors.ts';
 import type { Send } from '../history/history.ts';
-import { type Disruption, Disruptions, invalidPartition } from './disruptions.ts';
+import { type Disruption, Disruptions, invalidPartition, sleep } from './disruptions.ts';
 import type { Handful, MemberRecord } from './member-record.ts';
 import type { GroupMemberRole } from './member-role.ts';
 import { TransactionRecord } from './transaction-record.ts';
@@ -40,6 +40,7 @@ export interface Results {
 const resultBytes = 30;
 /** The longest that a transaction waits for its coordinators. */
 const maxBlockMs = 10_000;
+const bounds = { requestTimeoutMs: 5000, deliveryTimeoutMs: 20_000, maxBlockMs };
 
 export const resultsOf = (parts: ResultParts): Results =>
   parts.role.member.group.commits === 'with-results' ? together(parts) : beside(parts);
@@ -137,7 +138,6 @@ function together(parts: ResultParts): Results {
     groupId,
     maxRecords: maxPollRecords,
     newProducer: () => {
-      const bounds = { requestTimeoutMs: 5000, deliveryTimeoutMs: 20_000, maxBlockMs };
       producer = client.transactionalProducer({ transactionalId, transactionTimeoutMs, ...bounds });
       return producer;
     },
@@ -185,9 +185,7 @@ function together(parts: ResultParts): Results {
         const error = thrown as ClientError;
         if (open !== null) record.goesBack(read);
         conclude(error.outcome === 'unknown' ? 'info' : 'fail', error);
-        await new Promise<void>((resolve) => {
-          host.timers.after(100_000, resolve);
-        });
+        await sleep(host, 100_000);
         return true;
       }
     },

@@ -1,6 +1,6 @@
 /**
- * Verifies that a leader rejects a marker whose coordinator epoch is older than that of one which it
- * has acknowledged for the same producer. It does not verify that across a change of leader, or
+ * Verifies that a leader rejects a marker whose coordinator epoch is older than that of one which
+ * it has acknowledged for the same producer. It does not verify that across a change of leader, or
  * after the partition may have forgotten the producer.
  */
 import { atRisk } from '../../../base/mark.ts';

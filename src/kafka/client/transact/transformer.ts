@@ -4,7 +4,8 @@
  * them (KIP-447), so a member that has lost its partitions meanwhile commits nothing.
  *
  * Where a transaction was aborted the records come again. Where nobody knows how it ended, the next
- * producer settles it, and reading goes on behind what is committed then.
+ * producer settles it, and reading goes on behind what is committed then, but never before the
+ * records of the failed step.
  */
 
 import { mark } from '../../../base/mark.ts';

@@ -208,6 +208,19 @@ describe('the abort of a transaction', () => {
     ]);
   });
 
+  it('does not fail a commit after which the producer is refused its next epoch', async () => {
+    const { lab, producer, send } = await begun(1);
+    await lab.outcome(send());
+    lab.version = 2;
+    // The retry takes a new connection, which learns of protocol 2.
+    lab.upset(endTxnApi, 'silence');
+    lab.upset(initProducerIdApi, 'producerFenced');
+    expect([await lab.outcome(producer.commitTransaction()), producer.isOver]).toEqual([
+      'done',
+      true,
+    ]);
+  });
+
   it('ends a commit that waited, which does not open the next commit to records', async () => {
     const { lab, producer, send, sendOffsets } = await begun(2);
     lab.upset(txnOffsetCommitApi, 'concurrentTransactions');

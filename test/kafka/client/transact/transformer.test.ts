@@ -20,7 +20,7 @@ it('after a transaction that failed it reads again what it still owns, from what
   const consumer = {
     poll: () => polls.shift(),
     assignment: () => [at(0, 0), at(1, 0)],
-    committed: async () => [{ ...at(1, 2), leaderEpoch: 0 }],
+    committed: async () => [{ ...at(1, 4), leaderEpoch: 0 }],
     seek: (topic: string, partition: number, offset: number) =>
       sought.push(`${topic}-${partition} at ${offset}`),
   };
@@ -34,7 +34,7 @@ it('after a transaction that failed it reads again what it still owns, from what
   const transformer = new Transformer(options as unknown as TransformerOptions);
   await expect(transformer.step()).rejects.toThrow('refused');
   expect(await transformer.step()).toBe(0);
-  expect(sought.sort()).toEqual(['orders-0 at 7', 'orders-1 at 2']);
+  expect(sought.sort()).toEqual(['orders-0 at 7', 'orders-1 at 4']);
 });
 
 describe('a transformer of three records, two at a time', () => {
@@ -105,7 +105,7 @@ describe('a transformer of three records, two at a time', () => {
     expect([await step(), seen]).toEqual(['aborted failed INVALID_RECORD', ['t0@0 t0@1']]);
   });
 
-  it('goes back once, to a commit of 0 too, though nothing waits then', async () => {
+  it('goes back once, and no further than the failed step, though nothing waits then', async () => {
     const { lab, consumer, step } = await transforming();
     await step();
     lab.upset(txnOffsetCommitApi, 'illegalGeneration');
@@ -113,7 +113,7 @@ describe('a transformer of three records, two at a time', () => {
     lab.group.offsets.set('t:0', 0);
     consumer.pause(consumer.assignment());
     for (let i = 0; i < 2; i++) await step();
-    expect([consumer.position('t', 0), lab.count(offsetFetchApi)]).toEqual([0, 2]);
+    expect([consumer.position('t', 0), lab.count(offsetFetchApi)]).toEqual([2, 2]);
   });
 
   it.each([
