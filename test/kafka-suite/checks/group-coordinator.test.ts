@@ -319,3 +319,9 @@ it('rejoin-rebalances: the leader gets a new generation, and a follower need not
   expect(rejoins('b')).toEqual([]);
   expect(rejoins('a')).toEqual(['rejoin-rebalances']);
 });
+
+it('rebalance-starts: a group that was deleted uses its generation numbers again', () => {
+  const scene = new Classic().leave('a').leave('b');
+  scene.generation(-1, 'range');
+  expect(scene.rebalances(1, 'c').beats('c').broken()).toEqual([]);
+});

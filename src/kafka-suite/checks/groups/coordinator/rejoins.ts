@@ -25,7 +25,7 @@ interface Before {
 export function rejoinsWatch(context: CheckContext): EventHandlers<KafkaEvents> {
   const befores = new WeakMap<object, Before>();
   return {
-    'receive JoinGroup'({ node, request }) {
+    'receive JoinGroup'({ atUs, node, request }) {
       const join = request as JoinGroupRequest;
       const served = context.served.find(node!, join.groupId);
       // The first rebalance after a downgrade reuses the number of the stored generation.
@@ -36,9 +36,11 @@ export function rejoinsWatch(context: CheckContext): EventHandlers<KafkaEvents> 
           ? instanceId !== null && instanceId === join.groupInstanceId
           : memberId === join.memberId,
       );
-      if (share === undefined) return;
-      const member = served.members.get(join.memberId);
-      const isSynced = member?.generation === generation && member.isSynced;
+      const member = served.members.get(share?.memberId ?? '');
+      if (share === undefined || member === undefined) return;
+      // The group may have been deleted since, and then uses its generation numbers again.
+      if (served.timeoutOf(member, context.served.nodes.localUs(node!, atUs)) !== null) return;
+      const isSynced = join.memberId !== '' && member.generation === generation && member.isSynced;
       const change = changeOf(join, share, protocol);
       if (change !== null) atRisk(rejoinRebalances);
       befores.set(join, { generation, change, isSynced });

@@ -67,7 +67,9 @@ function joined(served: ServedGroup, response: GroupResponse, onRemoved: OnRemov
   member.generation = generation;
   // A group whose broker assigns has no leader, and each member has its own epoch.
   const announced = leader === '' ? -1 : generation;
-  if (announced !== served.generation) {
+  // An empty group without offsets is deleted, and its successor starts at generation 1 again.
+  const isAfterEnd = (served.endedOrder ?? Infinity) < request.received.order;
+  if (announced !== served.generation || isAfterEnd) {
     // The first generation that is seen may be one that began earlier.
     served.isUndisturbed = served.generation >= 0 && announced > served.generation;
     served.generation = announced;
