@@ -95,6 +95,15 @@ describe('a member of KIP-848', () => {
     });
   });
 
+  it('keeps its own interval if that of the coordinator would end its session', () => {
+    const lab = new Lab({ sessionTimeoutUs: 4_000_000, heartbeatIntervalUs: 1_000_000 }).stable(0);
+    for (let second = 0; second < 6; second++) {
+      lab.script.pass(1);
+      lab.answer();
+    }
+    expect(lab.member.owned).toHaveLength(1);
+  });
+
   it('asks for its assignment in each heartbeat once one may be taken up late', () => {
     const lab = new Lab().stable(0);
     lab.script.pass(5);

@@ -236,7 +236,11 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     this.#memberId = response.memberId ?? this.#memberId;
     this.#epoch = response.memberEpoch;
     if (response.heartbeatIntervalMs > 0) {
-      this.#intervalUs = msToMicros(response.heartbeatIntervalMs);
+      const { heartbeatIntervalUs, sessionTimeoutUs } = this.settings;
+      const wantedUs = msToMicros(response.heartbeatIntervalMs);
+      // The coordinator does not know the session after which this member gives up by itself.
+      const isTooLong = wantedUs > sessionTimeoutUs / 2;
+      this.#intervalUs = isTooLong ? Math.min(wantedUs, heartbeatIntervalUs) : wantedUs;
     }
     const before = this.#state.is === 'in' ? this.#state.target : null;
     const target = response.assignment?.topicPartitions ?? before;
