@@ -366,6 +366,11 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
     this.#had = { owned: assigned, generation: this.#generation };
     if (returnsTo !== null) this.#learnShares(returnsTo);
     this.#lookAtTopics(stable);
+    // The application unsubscribed meanwhile, and is still revoking all its partitions.
+    if (this.isListening) {
+      stable.rejoin = true;
+      return;
+    }
     const added = this.without(assigned, this.held);
     const revoked = this.without(this.held, assigned);
     if (revoked.length === 0) {
@@ -488,7 +493,6 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
     this.#sendLeave(() => {
       this.#state = { is: 'out' };
       this.#gone();
-      this.wake();
     });
   }
 
@@ -504,7 +508,7 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
     const { groupId, requestTimeoutUs } = this.settings;
     const memberId = this.#memberId;
     const body = { groupId, memberId, members: [{ memberId, groupInstanceId: null }] };
-    this.world.send(leaveGroupApi, body, { timeoutUs: requestTimeoutUs }, then);
+    this.world.send(leaveGroupApi, body, { timeoutUs: requestTimeoutUs }, this.awaitLeave(then));
   }
 }
 

@@ -302,7 +302,6 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     this.#epoch = 0;
     this.#sendLeave(() => {
       this.#state = { is: 'out' };
-      this.wake();
     });
   }
 
@@ -311,7 +310,7 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     const memberEpoch = instanceId === null ? leaveEpoch : leaveForNowEpoch;
     const body = { groupId, memberId: this.#memberId, memberEpoch, instanceId };
     const options = { timeoutUs: requestTimeoutUs };
-    this.world.send(consumerGroupHeartbeatApi, body, options, then);
+    this.world.send(consumerGroupHeartbeatApi, body, options, this.awaitLeave(then));
   }
 }
 

@@ -22,6 +22,8 @@ export abstract class Member<Owned extends TopicPartition> {
   /** A token for the listener that is running. */
   #listener: object | null = null;
   readonly #whenGone: (() => void)[] = [];
+  /** Requests to leave that have no response yet. */
+  #leaves = 0;
   #loop: 'idle' | 'stepping' | 'again' = 'idle';
 
   constructor(settings: MemberSettings, world: MemberWorld) {
@@ -108,7 +110,18 @@ export abstract class Member<Owned extends TopicPartition> {
     if (lost.length > 0) this.world.lose(lost.map(named));
   }
 
+  /** Returns the callback for a request to leave. A close waits for it, or it might not be sent. */
+  protected awaitLeave(then: () => void): () => void {
+    this.#leaves++;
+    return () => {
+      this.#leaves--;
+      then();
+      this.wake();
+    };
+  }
+
   protected announceGone(): void {
+    if (this.#leaves > 0) return;
     for (const callback of this.#whenGone.splice(0)) callback();
   }
 
