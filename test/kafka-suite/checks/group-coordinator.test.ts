@@ -151,6 +151,12 @@ it('no-false-fencing: the current generation is rejected', () => {
   expect(new Classic().beats('a', illegalGeneration).broken()).toEqual(['no-false-fencing']);
 });
 
+it('no-false-fencing: not while a KIP-848 heartbeat may have converted the group', () => {
+  const scene = new Classic();
+  scene.receives('ConsumerGroupHeartbeat', { memberId: 'c', memberEpoch: 0, instanceId: null });
+  expect(scene.beats('a', illegalGeneration).broken()).toEqual([]);
+});
+
 it('rebalance-starts: the others hear that a member has left', () => {
   expect(new Classic().leave('a').beats('b', rebalanceInProgress).broken()).toEqual([]);
   expect(new Classic().leave('a').beats('b').broken()).toEqual(['rebalance-starts']);

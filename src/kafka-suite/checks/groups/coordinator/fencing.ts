@@ -48,8 +48,11 @@ function isFencedFalsely(served: ServedGroup, { code, request }: GroupResponse):
   const member = served.members.get(memberId);
   if (member === undefined || generation <= 0 || generation !== memberGeneration) return false;
   atRisk(noFalseFencing);
-  if (member.identity.session !== null)
-    return code === errorCode.illegalGeneration && generation === served.generation;
+  if (member.identity.session !== null) {
+    // An unanswered KIP-848 heartbeat may have converted the group, whose epochs then move on.
+    const isCurrent = generation === served.generation && served.unanswered.size === 0;
+    return code === errorCode.illegalGeneration && isCurrent;
+  }
   const isFenced = code === errorCode.fencedMemberEpoch || code === errorCode.staleMemberEpoch;
   // A static member that has left keeps its id under another epoch.
   const hasLeft = member.identity.leftOrder > member.identity.joinedOrder;
