@@ -153,7 +153,8 @@ it('no-false-fencing: the current generation is rejected', () => {
 
 it('no-false-fencing: not while a KIP-848 heartbeat may have converted the group', () => {
   const scene = new Classic();
-  scene.receives('ConsumerGroupHeartbeat', { memberId: 'c', memberEpoch: 0, instanceId: null });
+  const terms = { instanceId: null, rebalanceTimeoutMs: 30_000, subscribedTopicNames: ['orders'] };
+  scene.receives('ConsumerGroupHeartbeat', { memberId: 'c', memberEpoch: 0, ...terms });
   expect(scene.beats('a', illegalGeneration).broken()).toEqual([]);
 });
 
