@@ -121,6 +121,11 @@ describe('a corpus', () => {
     expect(chooseCorpus(members, 9)).toHaveLength(4);
   });
 
+  it('takes the plan that reaches a feature more often', () => {
+    const members = [member('1', 'a'), { ...member('2', 'a'), features: new Map([['a', 4]]) }];
+    expect(chooseCorpus(members, 1).map(({ seed }) => seed)).toEqual(['2']);
+  });
+
   it('takes the cheaper of two that reach as much', () => {
     const members = [{ ...member('1', 'a'), events: 900_000 }, member('2', 'a')];
     expect(chooseCorpus(members, 1).map(({ seed }) => seed)).toEqual(['2']);

@@ -18,29 +18,33 @@ const eventsBeside = 50_000;
 
 export const costOf = ({ events }: CorpusMember): number => eventsBeside + events;
 
+/** A wrong decision rarely shows the first time, so a feature counts again at these counts. */
+const levels = [1, 4, 16];
+
+const levelsOf = (features: Features): string[] =>
+  [...features].flatMap(([feature, count]) =>
+    levels.filter((level) => level <= count).map((level) => `${feature} ${level}`),
+  );
+
 /**
- * At most `most` of them, the one that adds most for its cost first. A feature counts the more the
- * fewer have it, and half as much for each time that it is reached already.
+ * Chooses at most `most` plans, each time the one that adds most for its cost. A feature is worth
+ * more the fewer plans have it, and half as much for each chosen plan that has it.
  */
 export function chooseCorpus(members: readonly CorpusMember[], most: number): BasePlan[] {
+  const left = members.map((member) => ({ member, reached: levelsOf(member.features) }));
   const value = new Map<string, number>();
-  for (const { features } of members)
-    for (const feature of features.keys()) value.set(feature, (value.get(feature) ?? 0) + 1);
+  for (const { reached } of left)
+    for (const feature of reached) value.set(feature, (value.get(feature) ?? 0) + 1);
   for (const [feature, having] of value) value.set(feature, weightOf(feature) / Math.sqrt(having));
-  const left = [...members];
   const chosen: BasePlan[] = [];
   while (chosen.length < most && left.length > 0) {
-    const worths = left.map((member) => worthOf(member.features, value) / costOf(member));
-    const best = worths.indexOf(Math.max(...worths));
-    const [{ plan, features }] = left.splice(best, 1) as [CorpusMember];
-    chosen.push(plan);
-    for (const feature of features.keys()) value.set(feature, value.get(feature)! / 2);
+    const worths = left.map(({ member, reached }) => worthOf(reached, value) / costOf(member));
+    const { member, reached } = left.splice(worths.indexOf(Math.max(...worths)), 1)[0]!;
+    chosen.push(member.plan);
+    for (const feature of reached) value.set(feature, value.get(feature)! / 2);
   }
   return chosen;
 }
 
-function worthOf(features: Features, value: ReadonlyMap<string, number>): number {
-  let worth = 0;
-  for (const feature of features.keys()) worth += value.get(feature)!;
-  return worth;
-}
+const worthOf = (reached: readonly string[], value: ReadonlyMap<string, number>): number =>
+  reached.reduce((worth, feature) => worth + value.get(feature)!, 0);
