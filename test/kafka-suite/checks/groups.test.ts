@@ -127,6 +127,20 @@ describe('what a group has committed', () => {
     expect(commit(1)).toEqual(['no-stale-commit']);
   });
 
+  it('no-stale-commit: ignores an old record that a deposed coordinator reports late', () => {
+    const scene = new GroupScene().loads([]);
+    const member = { kind: 'member-assigned', memberId: 'a', revoking: [] } as const;
+    scene.subscribes('a');
+    const old = scene.told({ ...member, epoch: 1, assigned: [] });
+    scene.told({ ...member, epoch: 2, assigned: parts(0) });
+    scene.leaderEpoch--;
+    scene.told({ ...member, epoch: 1, assigned: [] }, old);
+    scene.leaderEpoch++;
+    scene.told({ ...member, epoch: 3, assigned: parts(0) });
+    scene.offset(5, { memberId: 'a', generation: 2 });
+    expect(scene.broken()).not.toContain('no-stale-commit');
+  });
+
   it('no-stale-commit: in a group whose broker assigns, of what it has not held since', () => {
     const commit = (given: readonly string[], epoch: number): string[] => {
       const scene = new GroupScene();

@@ -168,11 +168,16 @@ function staleEpoch(log: GroupLog, seen: Committed, holdings: Holdings): Stale |
 /** Since which epoch each member has what it has. */
 class Holdings {
   readonly #of = new Map<string, ReadonlyMap<string, number>>();
+  /** The leader epoch of the newest coordinator that has reported each member. */
+  readonly #reporters = new Map<string, number>();
 
   /** Of what was not seen as it came about, it is not held against anybody since when. */
   take({ observation }: SeenOf<'member-assigned'>, logs: GroupLogs): void {
-    const { assigned, epoch, found, group, memberId, revoking } = observation;
+    const { assigned, epoch, found, group, leaderEpoch, memberId, revoking } = observation;
     const key = `${memberId} ${group}`;
+    // A deposed coordinator can report an old record after its successor has moved on.
+    if (leaderEpoch < (this.#reporters.get(key) ?? -1)) return;
+    this.#reporters.set(key, leaderEpoch);
     const before = this.#of.get(key);
     const now = new Map<string, number>();
     for (const partition of [...assigned, ...revoking].map((each) => logs.named(each))) {
