@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
+import { backlogsOf } from '../../../src/kafka-suite/checks/groups/members/backlog.ts';
 import { watchClosing } from '../../../src/kafka-suite/checks/groups/members/calm-members.ts';
 import type { Stay } from '../../../src/kafka-suite/history/groups.ts';
 import { expiredAge, GroupScene, parts, share } from './group-scenes.ts';
@@ -289,4 +290,27 @@ it('member-stalled excuses a close without leaving only after a long poll', () =
   };
   expect(closesAfter(6_000)).toEqual(['member-stalled']);
   expect(closesAfter(4_000)).toEqual(['leaves-on-close']);
+});
+
+it('a commit without a response ends a backlog only if the coordinator has stored it', () => {
+  const backlogs = (offset: number): number => {
+    const scene = new GroupScene();
+    const { history } = scene;
+    scene.records(3);
+    const stay = scene.stay('m1');
+    scene.owns(stay, 'a');
+    const offsets = [{ partition: 'orders-0', offset: 3 }];
+    const commit = { stay: stay.id, invokedUs: scene.nowUs, signature: null, offsets };
+    history.groups.complete(history.groups.invokeCommit(commit), 'info', scene.nowUs);
+    const log = { offsets: new Map([['orders-0', { observation: { offset } }]]) };
+    const facts = {
+      history,
+      groups: { find: () => log, deletedUs: new Map() },
+      guarantees: { groups: new Map() },
+      targets: new Map([['orders-0', history.sends[2]]]),
+      ...{ deletedBelow: () => 0, isCompacted: () => false },
+    };
+    return backlogsOf(facts, scene.nowUs).length;
+  };
+  expect([backlogs(3), backlogs(2)]).toEqual([0, 1]);
 });

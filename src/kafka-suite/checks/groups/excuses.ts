@@ -78,7 +78,8 @@ export const clientFrozen: Excuse = {
 export const memberBusy: Excuse = {
   name: 'member-busy',
   reason: 'The owner was still processing a backlog.',
-  scope: 'The partitions of a member that has just received records that are at least 3 s old.',
+  scope:
+    'The partitions of a member that receives records at least 3 s old while the trial waits for it.',
 };
 
 export const coordinatorMoved: Excuse = {

@@ -64,7 +64,7 @@ function mustReadOn(
 
 /** Null if the member has started at the end of the log and has received nothing since. */
 function reachedBy(
-  { guarantees, history }: BacklogFacts,
+  { groups, guarantees, history }: BacklogFacts,
   partition: string,
   { since, stay }: Belief,
 ): Offset | null {
@@ -78,10 +78,14 @@ function reachedBy(
   let reached = start?.position ?? -1;
   // Such a member drops the records whose commit fails.
   if (group?.commits === 'before' && polled !== undefined) return polled + 1;
+  // A commit whose response came too late counts if the coordinator's log has it.
+  const stored = groups.find(stay.group)?.offsets.get(partition)?.observation.offset;
   for (const { invokedUs, offsets, outcome, stay: id } of commits) {
-    if (id !== stay.id || outcome !== 'ok' || invokedUs < since.atUs) continue;
-    for (const one of offsets)
-      if (one.partition === partition) reached = Math.max(reached, one.offset);
+    if (id !== stay.id || invokedUs < since.atUs) continue;
+    for (const one of offsets) {
+      const isDone = outcome === 'ok' || one.offset === stored;
+      if (isDone && one.partition === partition) reached = Math.max(reached, one.offset);
+    }
   }
   return reached;
 }

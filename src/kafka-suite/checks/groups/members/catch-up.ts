@@ -8,8 +8,9 @@ import type { Send } from '../../../history/history.ts';
 import { Beliefs } from '../../../model/groups/beliefs.ts';
 import type { Experiment } from '../../../run/experiment.ts';
 import { memberEvidence, sendEvidence } from '../../evidence.ts';
+import { memberBusy } from '../excuses.ts';
 import { groupsWithinUs } from '../groups-rest.ts';
-import { type BacklogFacts, backlogsOf } from './backlog.ts';
+import { type Backlog, type BacklogFacts, backlogsOf } from './backlog.ts';
 import { groupKeepsConsuming } from './properties.ts';
 
 const stepUs = secondsToMicros(0.5);
@@ -29,7 +30,7 @@ export async function groupsCatchUp(experiment: Experiment): Promise<() => void>
   let left = backlogsOf(facts, world.now);
   while (left.some(({ excusedBy }) => excusedBy === null) && world.now < deadlineUs) {
     await experiment.runUntil(world.now + stepUs);
-    left = backlogsOf(facts, world.now);
+    left = keepingExcuses(backlogsOf(facts, world.now), left);
   }
   const atUs = world.now;
   return () => {
@@ -46,6 +47,13 @@ export async function groupsCatchUp(experiment: Experiment): Promise<() => void>
     }
   };
 }
+
+/** Slow members are rarely all seen to be busy at the same moment. */
+const keepingExcuses = (now: readonly Backlog[], before: readonly Backlog[]): Backlog[] =>
+  now.map((one) => {
+    const same = before.find((old) => old.stay === one.stay && old.partition === one.partition);
+    return same?.excusedBy === memberBusy ? { ...one, excusedBy: memberBusy } : one;
+  });
 
 function factsOf({
   guarantees,
