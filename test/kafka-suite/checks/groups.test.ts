@@ -321,6 +321,32 @@ describe('who owns a partition', () => {
     expect(busyFor(5_000, 'billing-1')).toEqual(['exclusive-ownership']);
   });
 
+  it('excuses a static member that has been busy ever since it heard of the rebalance', () => {
+    const hears = (when: 'before' | 'after'): string[] => {
+      const scene = pair();
+      scene.records(1);
+      const stay = scene.stay('m1', 'billing-1');
+      scene.owns(stay, 'a');
+      const beforeUs = scene.pass(100).nowUs;
+      scene.pass(100).reads(stay, 0);
+      const atUs = when === 'before' ? beforeUs : scene.pass(100).nowUs;
+      const request = { api: 'Heartbeat', body: {}, signature: {} };
+      const step = {
+        is: 'response',
+        atUs,
+        request,
+        body: { errorCode: 27 },
+        signature: {},
+        owned: [],
+      };
+      scene.history.groups.members.push({ stay, steps: [step] });
+      scene.pass(2_000).owns(scene.stay('m2'), 'b');
+      return scene.outcome();
+    };
+    expect(hears('after')).toEqual(['static-member-overdue']);
+    expect(hears('before')).toEqual(['exclusive-ownership']);
+  });
+
   it('counts the commit that follows on its work as busy too, but not one after a pause', () => {
     const withPause = (pauseMs: number): string[] => {
       const scene = pair();

@@ -45,7 +45,8 @@ export const memberRemoved: Excuse = {
 export const staticMemberOverdue: Excuse = {
   name: 'static-member-overdue',
   reason: 'A static member that misses a rebalance stays in the group until its session ends.',
-  scope: 'Its partitions, while its application has been busy for `max.poll.interval.ms`.',
+  scope:
+    'Its partitions, while its application has been busy for `max.poll.interval.ms`, less the time until it heard of the rebalance.',
 };
 
 export const deposedCoordinator: Excuse = {

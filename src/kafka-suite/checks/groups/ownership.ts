@@ -2,16 +2,19 @@
  * Verifies that no two members believe that they own a partition, unless the group has rightly gone
  * on without one of them. It does not verify how long such a member goes on, which `zombies.ts` does.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
-import type { Stay } from '../../history/groups.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { History } from '../../history/history.ts';
+import type { MemberStep } from '../../history/member-steps.ts';
 import { type Belief, Beliefs } from '../../model/groups/beliefs.ts';
 import type { Case, Checker } from '../contract.ts';
 import { memberEvidence, seenEvidence } from '../evidence.ts';
 import { deposedCoordinator, memberRemoved, staticMemberOverdue } from './excuses.ts';
 import { exclusiveOwnership } from './properties.ts';
+import { codeIn } from './protocol/steps.ts';
 import { whyAmbiguous } from './unclear.ts';
 
 export const checkOwnership: Checker = (given, report) => {
@@ -23,7 +26,7 @@ export const checkOwnership: Checker = (given, report) => {
     owned.add(`${group}/${partition}`);
     const generation = given.groups.find(group)?.generation ?? null;
     for (const first of others) {
-      const isLate = first.stay.instanceId !== null && isOverdue(given.history, first.stay, atUs);
+      const isLate = first.stay.instanceId !== null && isOverdue(given.history, first, atUs);
       report(exclusiveOwnership, {
         about: { group, partition, first: first.stay.by, second: second.stay.by },
         ...{ atUs, partition, group },
@@ -61,8 +64,8 @@ function whyOutdated(given: Case, { since, stay }: Belief, atUs: Micros): Excuse
   return isOld ? deposedCoordinator : null;
 }
 
-/** Its application has been busy for longer than it may, and cannot have joined again. */
-function isOverdue({ groups, polls }: History, stay: Stay, atUs: Micros): boolean {
+/** Its application has been too busy to join again. */
+function isOverdue({ groups, polls }: History, { since, stay }: Belief, atUs: Micros): boolean {
   const isOwn = (one: { readonly stay: number | null }): boolean => one.stay === stay.id;
   const poll = polls.findLast((one) => isOwn(one) && one.atUs <= atUs);
   const polledUs = poll?.atUs ?? atUs;
@@ -81,8 +84,19 @@ function isOverdue({ groups, polls }: History, stay: Stay, atUs: Micros): boolea
   for (const { fromUs, untilUs } of spans.sort((a, b) => b.fromUs - a.fromUs)) {
     if (untilUs >= busySinceUs) busySinceUs = Math.min(busySinceUs, fromUs);
   }
-  // The group waits from when its rebalance begins; a member hears of that a heartbeat later, and
-  // may have taken more records meanwhile.
-  const unawareUs = Math.min(stay.sessionTimeoutUs / 3, stay.maxPollIntervalUs / 2);
+  const notice = groups.members
+    .find((one) => one.stay === stay)
+    ?.steps.find((step) => step.atUs >= since.atUs && isRebalanceNotice(step));
+  const hadNoChance = notice !== undefined && busySinceUs <= notice.atUs && notice.atUs < atUs;
+  // The group waits from when its rebalance begins. A member hears of that a heartbeat later, and
+  // may have taken more records meanwhile; if it had lost its coordinator, up to a session later.
+  const unawareUs = hadNoChance
+    ? stay.sessionTimeoutUs
+    : Math.min(stay.sessionTimeoutUs / 3, stay.maxPollIntervalUs / 2);
   return atUs - busySinceUs >= stay.maxPollIntervalUs - unawareUs;
 }
+
+const isRebalanceNotice = (step: MemberStep): boolean =>
+  step.is === 'response' &&
+  step.request.api === 'Heartbeat' &&
+  codeIn(step) === errorCode.rebalanceInProgress;
