@@ -125,10 +125,21 @@ export class Rebalancing {
       if (this.#running !== running) return;
       this.#commits = false;
       this.#parts.hold(partitions);
-      this.#tell(running, options.onRevoked, partitions, 'onRevoked', () => {
-        this.#parts.dropped(partitions);
-        done();
-      });
+      this.#tell(running, options.onRevoked, partitions, 'onRevoked', () =>
+        this.#drop(partitions, done),
+      );
+    });
+  }
+
+  /** A commit that began during the listener must not be retried once another member owns them. */
+  #drop(partitions: readonly TopicPartition[], done: () => void): void {
+    const running = this.#begin();
+    this.#parts.committer.whenIdle(() => {
+      if (this.#running !== running) return;
+      this.#running = null;
+      this.#parts.dropped(partitions);
+      done();
+      this.#parts.changed();
     });
   }
 

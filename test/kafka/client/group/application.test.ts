@@ -272,6 +272,21 @@ describe('the commit before a revocation', () => {
 });
 
 describe('a consumer', () => {
+  it('keeps a revoked partition until a commit that began in the listener has ended', async () => {
+    const { lab, consumer, read } = await subscribed({
+      autoOffsetReset: 'earliest',
+      autoCommit: false,
+      onRevoked: () => void consumer.commit().catch(() => {}),
+    });
+    await read(1);
+    lab.upset(offsetCommitApi, ...Array(4).fill('coordinatorLoadInProgress'));
+    consumer.unsubscribe();
+    await read(0.2);
+    expect([textOf(consumer.assignment()), lab.group.commits]).toEqual(['t0 t1', []]);
+    await read(4);
+    expect([consumer.assignment(), lab.group.commits]).toEqual([[], ['t0@3', 't1@3']]);
+  });
+
   it('does not wake its application for what it keeps while it gives up the rest', async () => {
     const ends: (() => void)[] = [];
     const { lab, consumer, read } = await subscribed({
