@@ -68,6 +68,7 @@ export class CoordinatorLink {
     options: LinkOptions,
     onAnswer: OnAnswer<A>,
   ): void {
+    if (this.#closed) return;
     const onResponse = this.onRequest?.(api.name, body);
     const settle: OnAnswer<A> = (response, failure) => {
       if (this.#closed) return;
@@ -136,6 +137,7 @@ export class CoordinatorLink {
   }
 
   #ask(connection: BrokerConnection): void {
+    if (this.#closed) return;
     const version = connection.version(findCoordinatorApi);
     if (version < 0) {
       this.#found(null);

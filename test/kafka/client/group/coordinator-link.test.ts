@@ -29,6 +29,17 @@ describe('the link to a coordinator', () => {
     ]);
   });
 
+  it('sends nothing once it is closed', async () => {
+    const { lab, link, send } = await linked();
+    const requests: string[] = [];
+    send();
+    link.close();
+    link.onRequest = (api) => void requests.push(api);
+    send();
+    await lab.pass(1);
+    expect([requests, lab.count(heartbeatApi)]).toEqual([[], 0]);
+  });
+
   it.each<[string, (lab: GroupLab) => void]>([
     ['there is none', (lab) => lab.upset(findCoordinatorApi, 'coordinatorNotAvailable')],
     ['the look-up is not answered', (lab) => lab.upset(findCoordinatorApi, 'silence')],
