@@ -1,8 +1,10 @@
 /** The poll loop of one consumer object, with its listeners and commits. */
+
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { KafkaClient } from '../../kafka/client/client.ts';
+import { BadBatchError } from '../../kafka/client/errors.ts';
 import type { GroupConsumer } from '../../kafka/client/group/group-consumer.ts';
 import type { GroupConsumerOptions } from '../../kafka/client/group/group-types.ts';
 import type { OffsetToCommit } from '../../kafka/client/group/offset-requests.ts';
@@ -15,6 +17,8 @@ import { type Results, resultsOf } from './results.ts';
 
 /** The longest that one commit or another request to the coordinator takes, by default. */
 const apiTimeoutMs = 10_000;
+
+const corruptRetryMs = 1_000;
 
 /** How often a stalled listener looks whether it may go on. */
 const stallStepMs = 200;
@@ -99,6 +103,7 @@ export class Life {
       onError: (error, topic) => {
         host.log('warn', `${member.group.name}: ${error.message}`);
         if (topic === '') this.#fail();
+        else if (error instanceof BadBatchError) void this.#readAgain(error);
       },
     });
     this.#record.consumer = this.#consumer;
@@ -191,6 +196,16 @@ export class Life {
     if (this.#pace.isListenerStalled()) return this.#stall().then(this.#record.listens());
     if (listenerMs === 0) return undefined;
     return this.#pass(listenerMs).then(this.#record.listens());
+  }
+
+  /** The consumer stops at a corrupt batch, which its broker may repair or another one serve. */
+  async #readAgain({ topic, partition }: BadBatchError): Promise<void> {
+    const consumer = this.#consumer;
+    const stoppedAt = consumer.position(topic, partition);
+    await this.#pass(corruptRetryMs);
+    const isOwned = !this.#leaves && this.#record.has({ topic, partition });
+    if (isOwned && stoppedAt !== null && consumer.position(topic, partition) === stoppedAt)
+      consumer.seek(topic, partition, stoppedAt);
   }
 
   async #stall(): Promise<void> {

@@ -1,5 +1,7 @@
 /** Whole trials without faults find a coordinator or a member that breaks no safety property. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { FetchHandler } from '../../../src/kafka/client/consume/fetch-handler.ts';
 import { CoordinatorLink } from '../../../src/kafka/client/group/coordinator-link.ts';
 import { Vigil } from '../../../src/kafka/client/group/member/vigil.ts';
 import { StartingPoints } from '../../../src/kafka/client/group/starting-points.ts';
@@ -35,6 +37,20 @@ it('finds a member that reads no new partition after its first revocation', asyn
     if (!revoked.has(this)) find.call(this, partitions);
   });
   expect(await outcome()).toEqual(['group-keeps-consuming']);
+});
+
+it('passes with a member that fetches a corrupt batch once', async () => {
+  const { accept } = FetchHandler.prototype;
+  let corrupted = 0;
+  vi.spyOn(FetchHandler.prototype, 'accept').mockImplementation(function (partition, answer, to) {
+    if (corrupted === 0 && answer?.records?.length > 0 && partition.fetchOffset > 10) {
+      answer.records = Uint8Array.from(answer.records);
+      answer.records[70] ^= 1;
+      corrupted++;
+    }
+    accept.call(this, partition, answer, to);
+  });
+  expect([await outcome({}, []), corrupted]).toEqual([[], 1]);
 });
 
 it('excuses a member that is only slow', async () => {
