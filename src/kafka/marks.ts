@@ -30,6 +30,9 @@ const replicas = {
   'out-of-range-retried': { means: 'a follower was out of range for a moment only' },
   'out-of-range-truncated': { means: 'a follower’s log was longer than its leader’s' },
   'out-of-range-start-over': { means: 'a follower’s log ended below its leader’s start' },
+  'unverified-tail-dropped': {
+    means: 'a follower’s uncommitted records end where its leader’s log starts',
+  },
   'fetch-fenced': { means: 'a fetch names an older leader epoch' },
   'fetch-ahead': { means: 'a fetch names a leader epoch that the broker has not heard of' },
   'fetch-of-former-life': { means: 'a fetch arrives with a stale broker epoch' },

@@ -164,6 +164,12 @@ const opensWithMarker: Sight = () => {
 
 const regressions: readonly Regression[] = [
   {
+    plan: 'divergence-below-the-log-start',
+    scenario: swarm,
+    cause: 'a follower kept the producer state of a diverged record that its leader had deleted',
+    recurs: 'unverified-tail-dropped',
+  },
+  {
     plan: 'heartbeat-held-over-an-election',
     scenario: swarm,
     cause:

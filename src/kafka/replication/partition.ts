@@ -298,6 +298,7 @@ export class Partition {
     } else if (move.kind === 'append') {
       const { logStartOffset, records } = answer;
       if (logStartOffset >= this.log.logEndOffset) {
+        this.#dropUnverified(follower);
         // Nothing of ours is left there, and the leader's first batch may begin below its start.
         this.#raiseHighWatermark(answer.highWatermark, false);
         this.#deleteBelow(this.log.logEndOffset);
@@ -443,6 +444,17 @@ export class Partition {
     this.advanceHighWatermark();
     this.waiters.onFlushed(this.flusher.end);
     this.#environment.completions.drain();
+  }
+
+  /**
+   * A leader that has deleted all our offsets cannot say where our log diverged from its own. The
+   * producer state of such records may lack a marker, which would stop the last stable offset.
+   */
+  #dropUnverified({ leaderEpoch }: FollowerState): void {
+    const { latestEpoch, logEndOffset } = this.log;
+    if (this.#highWatermark >= logEndOffset || latestEpoch >= leaderEpoch) return;
+    mark('unverified-tail-dropped');
+    this.truncateFullyAndStartAt(logEndOffset);
   }
 
   #raiseHighWatermark(leaders: Offset, diverging: boolean): void {
