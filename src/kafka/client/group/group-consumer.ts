@@ -354,6 +354,8 @@ export class GroupConsumer {
       settings: this.#settings,
       committer: this.#committer,
       isInside: () => this.#polls || this.#waiter !== null || this.#closing !== null,
+      leavesAfter: (partitions) =>
+        this.#closing !== null && without(this.#assigned, partitions).length === 0,
       later: (callback) => this.#later(callback),
       failed: (error, what) => this.#log(error, what),
       known: (partitions) => this.#stillAssigned(partitions),

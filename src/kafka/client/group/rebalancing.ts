@@ -20,6 +20,8 @@ export interface RebalancingParts {
   readonly committer: Committer;
   /** The application is in the consumer now. */
   readonly isInside: () => boolean;
+  /** Whether the consumer closes, and these are its last partitions. */
+  readonly leavesAfter: (partitions: readonly TopicPartition[]) => boolean;
   readonly later: (callback: () => void) => void;
   readonly failed: (error: unknown, what: string) => void;
   /** Those of these that the application was told of. */
@@ -134,13 +136,16 @@ export class Rebalancing {
   /** A commit that began during the listener must not be retried once another member owns them. */
   #drop(partitions: readonly TopicPartition[], done: () => void): void {
     const running = this.#begin();
-    this.#parts.committer.whenIdle(() => {
+    const drop = (): void => {
       if (this.#running !== running) return;
       this.#running = null;
       this.#parts.dropped(partitions);
       done();
       this.#parts.changed();
-    });
+    };
+    // A closing member leaves next, and the coordinator then rejects the commit.
+    if (this.#parts.leavesAfter(partitions)) drop();
+    else this.#parts.committer.whenIdle(drop);
   }
 
   #commit(partitions: readonly TopicPartition[]): void {
