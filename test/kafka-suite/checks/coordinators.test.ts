@@ -145,7 +145,10 @@ describe('an offset of a transaction', () => {
   });
 
   it('committed-offset-durable: does not replace one that was committed after it', () => {
-    expect(meanwhile((scene) => scene.offset(9))).toEqual(['committed-offset-durable']);
+    expect(meanwhile((scene) => scene.offset(9))).toEqual([
+      'committed-offset-durable',
+      'transaction-offsets-take-effect',
+    ]);
   });
 });
 

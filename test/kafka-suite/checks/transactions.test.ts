@@ -29,6 +29,7 @@ class Ledger extends Scene {
     this.history.transactions.end(transaction, outcome, this.#nowUs);
     for (const [at, value] of transaction.values.entries()) {
       const send = this.history.sends[value]!;
+      if (outcome === 'ok') transaction.places.set(value, { partition, offset: offsets[at]! });
       if (outcome === 'ok') this.history.acknowledge(send, this.#nowUs, partition, offsets[at]!);
       else this.history.failSend(send, this.#nowUs, outcome, { error: 'so', cause: 'aborted' });
     }

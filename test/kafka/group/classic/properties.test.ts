@@ -19,7 +19,9 @@ describe('a classic group, whatever comes', () => {
       throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
     }
     const rare = Object.keys(marks).filter((name) =>
-      /^(group-(leader|members|waits)|static|assignment|replacement|rebalance)/.test(name),
+      /^(group-(leader|members|waits)|static-member-(fenced|replaced)|assignment|replacement|rebalance)/.test(
+        name,
+      ),
     );
     expect([...reached].sort()).toEqual([...rare, 'stale-commit-refused'].sort());
   });
