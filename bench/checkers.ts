@@ -50,7 +50,9 @@ function historyOf(operations: number, perTransaction = 0): History {
     const from = { producer, incarnation: 1, topic: 'orders', key: `p${producer}-${n % 12}` };
     const send = history.invokeSend({ ...from, acks: 'all', invokedUs }, open);
     const offset = Math.floor(n / partitions);
-    history.acknowledge(send, invokedUs + 5, `orders-${n % partitions}`, offset);
+    const partition = `orders-${n % partitions}`;
+    history.acknowledge(send, invokedUs + 5, partition, offset);
+    open?.places.set(send.value, { partition, offset });
   }
   if (open !== null) history.transactions.end(open, 'ok', sends * 20);
   for (let index = 0; index < partitions; index++) {

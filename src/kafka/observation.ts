@@ -353,7 +353,7 @@ export interface TransactionObservation extends Coordinated {
  * told as it became so, but by a coordinator that has loaded it, of each key the newest alone, in
  * the order of the log, before its `groups-loaded`.
  */
-interface Kept extends Coordinated {
+export interface Kept extends Coordinated {
   readonly at: Offset;
   readonly group: string;
   readonly found: boolean;
