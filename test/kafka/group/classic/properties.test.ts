@@ -18,10 +18,9 @@ describe('a classic group, whatever comes', () => {
     if (found.failed) {
       throw new Error(fc.defaultReportMessage(found), { cause: found.errorInstance });
     }
-    const rare = Object.keys(marks).filter((name) =>
-      /^(group-(leader|members|waits)|static-member-(fenced|replaced)|assignment|replacement|rebalance)/.test(
-        name,
-      ),
+    const ofMembers = /^(group-(leader|members|waits)|static-member-(fenced|replaced))/;
+    const rare = Object.keys(marks).filter(
+      (name) => ofMembers.test(name) || /^(assignment|replacement|rebalance)/.test(name),
     );
     expect([...reached].sort()).toEqual([...rare, 'stale-commit-refused'].sort());
   });
