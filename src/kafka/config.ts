@@ -3,6 +3,7 @@
  * Durations in milliseconds, sizes in bytes; −1 means unlimited where Kafka says so.
  */
 import type { NodeId, Uuid } from '../base/ids.ts';
+import type { NodeListeners } from './listeners.ts';
 
 /**
  * A voter of the metadata quorum (controller.quorum.voters): where its controller listener is
@@ -29,6 +30,8 @@ export interface NodeConfig {
    * role.
    */
   readonly controllerPort: number;
+  /** If absent, one PLAINTEXT listener on each of the two ports. */
+  readonly listeners?: NodeListeners;
   readonly voters: readonly Voter[];
   /**
    * Folder on the node's disk, '' for its root: `<data>/meta.properties`,
