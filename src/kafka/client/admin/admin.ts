@@ -38,6 +38,7 @@ import {
   type Reassignment,
   type WantedReplicas,
 } from './reassignments.ts';
+import { unregisterBroker } from './unregister-broker.ts';
 
 export interface NewTopic {
   readonly name: string;
@@ -380,6 +381,11 @@ export class Admin {
   listReassignments(options: AdminOptions = {}): Promise<Reassignment[]> {
     const call = this.#call('listing changes of replicas', options);
     return listReassignments(call, endpointFrom(options));
+  }
+
+  /** Removes a broker's registration. Move its replicas away and stop it first. */
+  unregisterBroker(brokerId: NodeId, options: AdminOptions = {}): Promise<void> {
+    return unregisterBroker(this.#call('unregistering a broker', options), brokerId);
   }
 
   /** Describes the log directories of the broker `from`, or of any broker. */
