@@ -86,7 +86,7 @@ export const explanations: readonly Explanation[] = [
       'Ordeal lists unset throttle rates, and has settings for the shutdown timeout and for ' +
       'pending requests per connection.',
     cases: /^DescribeConfigs v\d: broker 1, all keys$/,
-    path: /\.configs\[((follower|leader)\.replication\.throttled\.rate|controlled\.shutdown\.timeout\.ms|queued\.max\.requests\.per\.connection)\]$/,
+    path: /\.configs\[((follower|leader)\.replication\.throttled\.rate|replica\.alter\.log\.dirs\.io\.max\.bytes\.per\.second|controlled\.shutdown\.timeout\.ms|queued\.max\.requests\.per\.connection)\]$/,
     apache: /^\(absent\)$/,
   },
   {

@@ -94,16 +94,18 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['remote.log.storage.manager.impl.prefix', anyText, 'rsm.config.'],
     ['remote.log.storage.system.enable', boolean, 'false'],
   ]),
-  family('How quotas are measured.', 'there are no quotas', [
+  family('How replication throttles are measured.', alwaysSo, [
     ['alter.log.dirs.replication.quota.window.num', int(1), '11'],
     ['alter.log.dirs.replication.quota.window.size.seconds', int(1), '1'],
+    ['replication.quota.window.num', int(1), '11'],
+    ['replication.quota.window.size.seconds', int(1), '1'],
+  ]),
+  family('How quotas are measured.', 'there are no quotas', [
     ['client.quota.callback.class', className, null],
     ['controller.quota.window.num', int(1), '11'],
     ['controller.quota.window.size.seconds', int(1), '1'],
     ['quota.window.num', int(1), '11'],
     ['quota.window.size.seconds', int(1), '1'],
-    ['replication.quota.window.num', int(1), '11'],
-    ['replication.quota.window.size.seconds', int(1), '1'],
   ]),
   family('How metrics are collected and reported.', 'there are no metrics', [
     ['kafka.metrics.polling.interval.secs', int(1), '10'],

@@ -25,7 +25,8 @@ import {
   ratio,
   short,
 } from './config-kinds.ts';
-import { type TopicConfig, topicConfigs } from './topic-configs.ts';
+import { throttleConfigs } from './throttle-configs.ts';
+import { type TopicConfig, topicConfigs, unlimited } from './topic-configs.ts';
 import { settingText } from './topic-settings.ts';
 
 /** What of a node's own configuration is told. */
@@ -360,22 +361,25 @@ const nodeConfigs: readonly BrokerConfig[] = [
   ),
 ];
 
+/** As in Kafka, these can be set only while the broker runs. */
+const throttleRates: readonly BrokerConfig[] = (
+  [
+    [throttleConfigs.follower.rate, 'Follower-side replication throttle'],
+    [throttleConfigs.leader.rate, 'Leader-side replication throttle'],
+    [throttleConfigs.directory.rate, 'Throttle on moves between log directories'],
+  ] as const
+).map(([name, about]) => ({
+  name,
+  kind: long(0),
+  fallback: unlimited,
+  about: `${about}, in bytes per second.`,
+  idle: null,
+  dynamic: true,
+  started: () => unlimited,
+}));
+
 const idleConfigs: readonly BrokerConfig[] = [
   idle('background.threads', int(1), '10', 'Threads for work in the background.', oneThread),
-  idle(
-    'follower.replication.throttled.rate',
-    long(0),
-    '9223372036854775807',
-    'Follower-side replication throttle, in bytes per second.',
-    'replication is never throttled',
-  ),
-  idle(
-    'leader.replication.throttled.rate',
-    long(0),
-    '9223372036854775807',
-    'Leader-side replication throttle, in bytes per second.',
-    'replication is never throttled',
-  ),
   idle(
     'log.cleaner.io.buffer.load.factor',
     loadFactor,
@@ -461,6 +465,7 @@ const hours: readonly BrokerConfig[] = topicConfigs.flatMap(({ brokerFallback, b
 /** Sorted by name. */
 export const brokerConfigs: readonly BrokerConfig[] = [
   ...nodeConfigs,
+  ...throttleRates,
   ...idleConfigs,
   ...absentConfigs.map((config) => ({ ...config, started: () => config.fallback })),
   ...topicConfigs.flatMap(behind),

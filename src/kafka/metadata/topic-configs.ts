@@ -21,7 +21,6 @@ export const unlimited = '9223372036854775807';
 export const smallSegments = 'internal.segment.bytes';
 const oneLevel = 'lz4 has only one level in Ordeal';
 const noTiers = 'there is no remote storage';
-const noThrottle = 'replication is never throttled';
 
 /** `about` is the setting's documentation; `idle` why it changes nothing here. */
 function def(
@@ -129,7 +128,6 @@ export const topicConfigs: readonly TopicConfig[] = [
     null,
     null,
     'Replicas that are throttled on the follower side.',
-    noThrottle,
   ),
   def(
     'index.interval.bytes',
@@ -154,7 +152,6 @@ export const topicConfigs: readonly TopicConfig[] = [
     null,
     null,
     'Replicas that are throttled on the leader side.',
-    noThrottle,
   ),
   def(
     'local.retention.bytes',

@@ -20,7 +20,7 @@ import type { ProducerEntry } from '../log/producer-entry.ts';
 import { kafkaLogRules, type LogRules } from '../log/rules.ts';
 import { migratingDirectory } from '../metadata/directories.ts';
 import type { MetadataDelta, MetadataImage } from '../metadata/image.ts';
-
+import { throttleConfigs } from '../metadata/throttle-configs.ts';
 import type { Observe } from '../observation.ts';
 import { pass } from '../points.ts';
 import { errorCode, KafkaError } from '../protocol/errors.ts';
@@ -68,6 +68,7 @@ import type { PartitionEnvironment } from './partition-environment.ts';
 import { ReplicaRoles } from './replica-roles.ts';
 import type { ReplicationRules } from './rules.ts';
 import { kafkaReplicationRules } from './rules.ts';
+import { ReplicationThrottle, Throttle, type ThrottleOptions } from './throttle/throttle.ts';
 
 export interface ReplicaManagerOptions {
   readonly host: Host;
@@ -176,6 +177,7 @@ export class ReplicaManager {
       assignments: this.#assignments,
       fetchers: this.#fetchers,
       proposals: this.#proposals,
+      moveThrottle: new Throttle(this.#throttleOptions(), throttleConfigs.directory.rate),
       isServing: () => this.#isServing(),
       isLeaving: () => this.#state === 'shutting-down',
     });
@@ -357,6 +359,7 @@ export class ReplicaManager {
       settings,
       rules: this.#rules,
       brokerEpoch,
+      throttle: new ReplicationThrottle(this.#throttleOptions(), 'follower'),
       guard: (work) => this.#guard(work),
       connect: connect ?? ((address) => openChannel(host, address, { clientId, connectTimeoutUs })),
       addressOf: (broker) => this.#image?.brokers.get(broker) ?? null,
@@ -372,10 +375,16 @@ export class ReplicaManager {
       deadlines: this.#deadlines,
       rules: this.#rules,
       brokers,
+      throttle: new ReplicationThrottle(this.#throttleOptions(), 'leader'),
       selectReplica: settings.replicaSelectorClass === '' ? null : rackAware(rack, brokers),
       codeOf: (error, doing) => this.#codeOf(error, doing),
       codeOfRead: (error, partition) => this.#codeOfRead(error, partition),
     });
+  }
+
+  #throttleOptions(): ThrottleOptions {
+    const { config, host } = this.#options;
+    return { clock: host.clock, node: config.nodeId, image: () => this.#image };
   }
 
   #isServing(): boolean {

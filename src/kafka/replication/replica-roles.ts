@@ -26,6 +26,7 @@ import type { HostedPartitions } from './hosted-partitions.ts';
 import type { IsrProposals } from './leader/isr-proposals.ts';
 import { Partition } from './partition.ts';
 import type { PartitionEnvironment } from './partition-environment.ts';
+import type { Throttle } from './throttle/throttle.ts';
 
 export interface ReplicaRolesOptions {
   readonly environment: PartitionEnvironment;
@@ -34,6 +35,8 @@ export interface ReplicaRolesOptions {
   readonly assignments: DirectoryAssignments;
   readonly fetchers: Fetchers;
   readonly proposals: IsrProposals;
+  /** Limits copying between log directories. */
+  readonly moveThrottle: Throttle;
   /** False once the disk has ended all. */
   readonly isServing: () => boolean;
   /** Leaderships are being handed over: what is in no ISR any more need not be fed. */
@@ -67,6 +70,7 @@ export class ReplicaRoles {
       host: environment.host,
       hosted,
       directories,
+      throttle: options.moveThrottle,
       settingsOf: (topic) => this.#settingsOf(topic),
       assign: ({ index, topicId }, directory, onTaken) =>
         assignments.want(topicId, index, directory, (isTaken) => {

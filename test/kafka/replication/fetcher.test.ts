@@ -25,6 +25,7 @@ function movesAfterLookup(endMeanwhile: number): string[] {
     ...{ node: 2, settings: nodeSettings({}), rules: kafkaReplicationRules },
     channel: { send: (...given) => responders.push(given.at(-1)) },
     brokerEpoch: () => 1,
+    throttle: { isSet: false, isExceeded: false },
     guard: (apply: () => void) => apply() ?? true,
   } as never);
   fetcher.add(partition as never);

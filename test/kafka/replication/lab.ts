@@ -187,7 +187,13 @@ export class Lab {
       partitions: [asked],
     };
     const broker = brokers.get(from);
-    const options = { rules: this.rules, broker, selectReplica: null, hasWaited: false };
+    const options = {
+      rules: this.rules,
+      broker,
+      selectReplica: null,
+      hasWaited: false,
+      exceeded: null,
+    };
     takeArrival(partition, work, asked, options);
     fetch.answer = readPartition(partition, work, asked, 1_000_000, true, options);
     this.#say(

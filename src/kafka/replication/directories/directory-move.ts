@@ -6,20 +6,25 @@
  */
 import type { Uuid } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
+import { msToMicros } from '../../../base/time.ts';
 import type { Host } from '../../../host/host.ts';
 import type { Log } from '../../log/log.ts';
 import type { Partition } from '../partition.ts';
+import type { Throttle } from '../throttle/throttle.ts';
 import type { CopiedReplica, ReplicaStore } from './replica-store.ts';
 
 export interface DirectoryMoveOptions {
   readonly host: Host;
   readonly partition: Partition;
   readonly copy: CopiedReplica;
+  /** Shared by all moves of the broker. */
+  readonly throttle: Throttle;
   /** Tells the controller; `onTaken` runs when it has taken note. */
   readonly assign: (directory: Uuid, onTaken: () => void) => void;
 }
 
 const pieceBytes = 1_048_576;
+const throttledUs = msToMicros(100);
 
 export class DirectoryMove {
   readonly #options: DirectoryMoveOptions;
@@ -62,9 +67,11 @@ export class DirectoryMove {
 
   /** Until the copy has all, and of that all that a power loss would leave of the other. */
   async #catchUp(): Promise<void> {
-    const { host, partition } = this.#options;
+    const { host, partition, throttle } = this.#options;
     while (!this.#isOver) {
-      if (this.#copyPiece()) {
+      if (throttle.isExceeded && this.log.logEndOffset < partition.log.logEndOffset) {
+        await new Promise<void>((resolve) => void host.timers.after(throttledUs, resolve));
+      } else if (this.#copyPiece()) {
         await new Promise<void>((resolve) => void host.timers.after(0, resolve));
       } else if (this.log.recoveryPoint < partition.log.recoveryPoint) {
         await this.log.flush();
@@ -83,7 +90,9 @@ export class DirectoryMove {
     }
     if (copy.logEndOffset < log.logStartOffset) copy.truncateFullyAndStartAt(log.logStartOffset);
     if (copy.logEndOffset >= log.logEndOffset) return false;
-    copy.appendAsFollower(log.read(copy.logEndOffset, pieceBytes, log.logEndOffset));
+    const piece = log.read(copy.logEndOffset, pieceBytes, log.logEndOffset);
+    this.#options.throttle.record(piece.length);
+    copy.appendAsFollower(piece);
     return true;
   }
 }

@@ -16,6 +16,7 @@ export interface DirectoryMovesOptions {
   readonly host: Host;
   readonly hosted: HostedPartitions;
   readonly directories: LogDirectories;
+  readonly throttle: DirectoryMoveOptions['throttle'];
   readonly settingsOf: (topic: string) => TopicSettings;
   readonly assign: (
     partition: Partition,
@@ -107,10 +108,11 @@ export class DirectoryMoves {
     this.cancel(partition);
     const { store } = partition;
     if (store === target) return;
-    const { assign, host, onError, settingsOf } = this.#options;
+    const { assign, host, onError, settingsOf, throttle } = this.#options;
     const move = new DirectoryMove({
       host,
       partition,
+      throttle,
       copy: target.createCopy(partition, store, settingsOf(partition.topic)),
       assign: (directory, onTaken) => assign(partition, directory, onTaken),
     });

@@ -2,7 +2,8 @@
  * Copies from one leader broker all partitions that follow it, over one channel with one Fetch in
  * flight, in a session: a request says only what has changed. An answer is used only for what was
  * asked under the partition's current leader epoch. A failed fetch rests for the backoff, a failed
- * partition sits out for as long while the others go on.
+ * partition sits out for as long while the others go on. So does a throttled partition that is out
+ * of sync while the follower-side rate is exceeded.
  */
 
 import type { BrokerEpoch, LeaderEpoch, Micros, NodeId, Offset, Uuid } from '../../../base/ids.ts';
@@ -20,6 +21,7 @@ import { FetchSession } from '../../rpc/fetch-session.ts';
 import { findLeaderOffsets } from '../leader/leader-offsets.ts';
 import type { Partition } from '../partition.ts';
 import type { ReplicationRules } from '../rules.ts';
+import type { ReplicationThrottle } from '../throttle/throttle.ts';
 
 export interface FetcherOptions {
   readonly host: Host;
@@ -27,6 +29,7 @@ export interface FetcherOptions {
   readonly settings: NodeSettings;
   readonly rules: ReplicationRules;
   readonly channel: Channel;
+  readonly throttle: ReplicationThrottle;
   readonly brokerEpoch: () => BrokerEpoch;
   /**
    * Runs what an answer does to a partition; false where it failed and the partition should rest.
@@ -50,6 +53,8 @@ interface Entry {
   readonly asked: AskedPartition;
   /** Sits out until then; infinite while the leader is asked for its offsets. */
   restsUntilUs: Micros;
+  /** The log had reached the leader's high watermark after the last response. */
+  isCaughtUp: boolean;
 }
 
 interface AskedTopic {
@@ -60,6 +65,8 @@ interface AskedTopic {
 type AnsweredPartition = FetchResponse['responses'][number]['partitions'][number];
 
 const fetchVersion = 17;
+/** A throttled partition must sit out even if `replica.fetch.backoff.ms` is 0. */
+const minThrottledMs = 10;
 
 export class Fetcher {
   readonly #options: FetcherOptions;
@@ -106,6 +113,7 @@ export class Fetcher {
         logStartOffset: -1,
       },
       restsUntilUs: 0,
+      isCaughtUp: false,
     });
   }
 
@@ -124,6 +132,7 @@ export class Fetcher {
     // Without an epoch a leader could not tell this incarnation from an earlier one (KIP-903).
     if (replicaEpoch < 0) return;
     if (this.#isStale) this.#rebuild();
+    if (this.#options.throttle.isExceeded) this.#restThrottled();
     if (this.#active.length === 0) return;
     let flushes: Promise<void>[] | null = null;
     for (const { asked, partition } of this.#active) {
@@ -187,6 +196,17 @@ export class Fetcher {
       }
       if (partitions.length > 0) this.#topics.push({ topicId, partitions });
     }
+  }
+
+  #restThrottled(): void {
+    const { node, settings, throttle } = this.#options;
+    for (const entry of this.#active) {
+      const { partition } = entry;
+      const isInSync = entry.isCaughtUp || partition.state?.isr.includes(node) === true;
+      if (isInSync || !throttle.covers(partition)) continue;
+      this.#rest(entry, Math.max(settings.replicaFetchBackoffMs, minThrottledMs));
+    }
+    if (this.#isStale) this.#rebuild();
   }
 
   #onFailure(reason: string): void {
@@ -260,11 +280,15 @@ export class Fetcher {
       else if (move.kind === 'out-of-range') this.#askOffsets(entry, leaderEpoch);
     });
     if (!isApplied) this.#rest(entry);
+    if (part.errorCode !== errorCode.none) return;
+    entry.isCaughtUp = part.highWatermark <= partition.log.logEndOffset;
+    const { throttle } = this.#options;
+    if (throttle.isSet && throttle.covers(partition)) throttle.record(part.records?.length ?? 0);
   }
 
-  #rest(entry: Entry): void {
-    const { host, settings } = this.#options;
-    const restUs = msToMicros(settings.replicaFetchBackoffMs);
+  #rest(entry: Entry, restMs: number = this.#options.settings.replicaFetchBackoffMs): void {
+    const { host } = this.#options;
+    const restUs = msToMicros(restMs);
     entry.restsUntilUs = host.clock.monotonicUs() + restUs;
     this.#isStale = true;
     if (entry.restsUntilUs >= this.#restTimerUs) return;

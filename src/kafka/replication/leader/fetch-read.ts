@@ -13,6 +13,7 @@ import { forEachBatch } from '../../records/reader.ts';
 import type { FetchPartition, FetchResult, FetchWork, LeaderHint } from '../contract.ts';
 import type { Partition } from '../partition.ts';
 import type { BrokerFacts, ReplicationRules } from '../rules.ts';
+import type { ReplicationThrottle } from '../throttle/throttle.ts';
 import type { SelectReplica } from './replica-selector.ts';
 
 const noBytes: Uint8Array = new Uint8Array(0);
@@ -49,6 +50,8 @@ export interface ReadOptions {
   readonly selectReplica: SelectReplica | null;
   /** The fetch found too little as it arrived. */
   readonly hasWaited: boolean;
+  /** The leader-side throttle, if a follower fetches while its rate is exceeded. */
+  readonly exceeded: ReplicationThrottle | null;
 }
 
 type Divergence = NonNullable<FetchResult['divergingEpoch']>;
@@ -99,7 +102,8 @@ export function readPartition(
   const limit = options.rules.readLimit(offsets, isFollower(work), work.readCommitted);
   let records = noBytes;
   const preferred = preferredReplica(partition, work, asked, options);
-  if (diverging === null && preferred < 0 && fetchOffset < limit) {
+  const hasRecords = diverging === null && preferred < 0 && fetchOffset < limit;
+  if (hasRecords && !isThrottled(partition, work, options)) {
     const maxBytes = Math.min(budgetBytes, asked.maxBytes);
     if (maxBytes < 0) return errorCode.unknownServerError;
     if (maxBytes > 0 || atLeastOneBatch) {
@@ -122,6 +126,12 @@ export function readPartition(
     currentLeader: null,
     preferredReadReplica: preferred,
   };
+}
+
+/** A follower in the ISR is never throttled, since acknowledgements wait for it. */
+function isThrottled(partition: Partition, work: FetchWork, { exceeded }: ReadOptions): boolean {
+  if (exceeded === null || !exceeded.covers(partition)) return false;
+  return partition.leader?.follower(work.replicaId)?.inMaximalIsr === false;
 }
 
 /**

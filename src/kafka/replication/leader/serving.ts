@@ -20,6 +20,7 @@ import type { Deadlines } from '../deadlines.ts';
 import type { HostedPartitions } from '../hosted-partitions.ts';
 import type { Partition } from '../partition.ts';
 import type { ReplicationRules } from '../rules.ts';
+import type { ReplicationThrottle } from '../throttle/throttle.ts';
 import type { FetchReading } from './delayed-fetch.ts';
 import { DelayedFetch } from './delayed-fetch.ts';
 import { DelayedProduce } from './delayed-produce.ts';
@@ -40,6 +41,7 @@ export interface ServingOptions {
   readonly deadlines: Deadlines;
   readonly rules: ReplicationRules;
   readonly brokers: () => BrokersView;
+  readonly throttle: ReplicationThrottle;
   /** Null where consumers always read from the leader. */
   readonly selectReplica: SelectReplica | null;
   /**
@@ -124,8 +126,9 @@ export class Serving {
     return isReservedTopic(this.#options.hosted.topicOf(part) ?? '');
   }
 
-  fetch(work: FetchWork, done: (results: FetchResult[]) => void): void {
-    const { completions, deadlines, hosted } = this.#options;
+  fetch(work: FetchWork, respond: (results: FetchResult[]) => void): void {
+    const { completions, deadlines, hosted, throttle } = this.#options;
+    const done = isFollower(work) && throttle.isSet ? metered(throttle, respond) : respond;
     const hasNews = this.#takeArrival(work);
     const mayWait = work.maxWaitMs > 0 && work.partitions.length > 0;
     // Most fetches that arrive find nothing, and are read for only when something has come.
@@ -239,9 +242,10 @@ export class Serving {
   }
 
   #readOptions(work: FetchWork, hasWaited: boolean): ReadOptions {
-    const { brokers, rules, selectReplica } = this.#options;
+    const { brokers, rules, selectReplica, throttle } = this.#options;
     const broker = isFollower(work) ? brokers().get(work.replicaId) : undefined;
-    return { rules, broker, selectReplica, hasWaited };
+    const exceeded = isFollower(work) && throttle.isExceeded ? throttle : null;
+    return { rules, broker, selectReplica, hasWaited, exceeded };
   }
 
   #read(work: FetchWork, hasWaited: boolean): FetchReading {
@@ -308,6 +312,15 @@ export class Serving {
     return failedFetch(part, read, hinted.has(read) ? hosted.leaderOf(part) : null);
   }
 }
+
+/** Counts the records of a response to a follower towards the leader-side throttle. */
+const metered =
+  (throttle: ReplicationThrottle, respond: (results: FetchResult[]) => void) =>
+  (results: FetchResult[]): void => {
+    for (const result of results)
+      if (throttle.covers(result)) throttle.record(result.records.length);
+    respond(results);
+  };
 
 /** Something beside records, which should not wait for them. */
 const saysMore = ({
