@@ -26,6 +26,7 @@ import { machinesSchema } from '../services/own-machines.ts';
 import { randomOrNone, withSmallSegments } from './aliases.ts';
 import { settingsInputSchema } from './dotted-settings.ts';
 import { promiseSchema } from './promises.ts';
+import { mostBrokers, partitionCount } from './size.ts';
 import { sometimesSchema } from './sometimes.ts';
 import { type Workload, workloadSchema } from './workload.ts';
 
@@ -33,7 +34,7 @@ export { type Workload, workloadSchema };
 
 export const clusterSchema = z.strictObject({
   /** The number of brokers, named `b1`, `b2`, …. */
-  brokers: z.int().min(1).max(9).default(3),
+  brokers: z.int().min(1).max(mostBrokers).default(3),
   /**
    * With `combined`, the first three brokers are also controllers. A number creates that many
    * dedicated controllers `k1`, `k2`, ….
@@ -51,7 +52,7 @@ export const topicSchema = z.strictObject({
   /** The topic's name. */
   name: z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/),
   /** The number of partitions. */
-  partitions: z.int().min(1).max(64).default(6),
+  partitions: partitionCount.default(6),
   /** At most `cluster.brokers`. */
   replicationFactor: z.int().min(1).max(9).default(3),
   /** Kafka topic settings, such as `{ 'min.insync.replicas': '2' }`. */

@@ -60,9 +60,9 @@ describe('activities of a scenario', () => {
     expect(() => mine(Array.from({ length: 201 }, () => lookUp))).toThrow(
       'exceed the maximum of 200',
     );
-    const wide = { kind: 'create-topic', by, topic: 'w', partitions: 64 };
+    const wide = { kind: 'create-topic', by, topic: 'w', partitions: 640 };
     const many = Array.from({ length: 9 }, (_, i) => ({ ...wide, topic: `w${i}` }));
-    expect(() => mine(many)).toThrow('exceed the maximum of 512');
+    expect(() => mine(many)).toThrow('exceed the maximum of 5000');
     const burst = { kind: 'burst', by: 'p1', records: 10_000 };
     expect(() => mine(Array.from({ length: 200 }, () => burst))).toThrow(
       'including those of activities',

@@ -66,8 +66,8 @@ const refused: readonly [object, string][] = [
     'topics.0.configs: Invalid value x',
   ],
   [
-    { topics: Array.from({ length: 9 }, (_, i) => ({ name: `t${i}`, partitions: 64 })) },
-    '576 part',
+    { topics: Array.from({ length: 9 }, (_, i) => ({ name: `t${i}`, partitions: 640 })) },
+    '5760 part',
   ],
   [{ faults: { random: { ...random, durationMs: [500, 100] } } }, '[500, 100] is reversed'],
   [

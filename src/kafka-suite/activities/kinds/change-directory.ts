@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
+import { brokerId, partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 
 const kind = 'change-directory';
@@ -10,8 +11,8 @@ export const changeDirectory = activityKind({
   by: 'administrator',
   fields: {
     topic: topicName,
-    partition: z.int().min(0).max(63),
-    broker: z.int().min(1).max(9),
+    partition: partitionIndex,
+    broker: brokerId,
     pick: z.int().min(0).max(7).default(0),
   },
   draw(random, { brokers, coordinators, logDirectories, topics }) {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
+import { partitionCount } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 import { create } from '../create.ts';
 import { drawnConfigs } from '../drawn-configs.ts';
@@ -13,7 +14,7 @@ export const createTopic = activityKind({
   by: 'administrator',
   fields: {
     topic: topicName,
-    partitions: z.int().min(1).max(64).default(3),
+    partitions: partitionCount.default(3),
     replicationFactor: z.int().min(1).max(9).default(3),
     configs: z.record(z.string(), z.string()).default({}),
   },

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
+import { partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 
 const kind = 'delete-records';
@@ -11,7 +12,7 @@ export const deleteRecords = activityKind({
   by: 'administrator',
   fields: {
     topic: topicName,
-    partition: z.int().min(0).max(63),
+    partition: partitionIndex,
     perMille: z.int().min(0).max(all),
   },
   draw(random, { topics }) {

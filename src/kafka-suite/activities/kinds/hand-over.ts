@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import type { NodeId } from '../../../base/ids.ts';
+import { partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 
 /** Who is to lead may have left the ISR since: then the next one has its turn. */
@@ -16,7 +17,7 @@ export const handOver = activityKind({
   weight: 4,
   fields: {
     topic: topicName,
-    partition: z.int().min(0).max(63),
+    partition: partitionIndex,
     times: z.int().min(1).max(6),
     gapMs: z.int().min(0).max(1_000).default(0),
     back: z.boolean().default(false),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
+import { partitionIndex } from '../../config/size.ts';
 import { activityKind, topicName } from '../activity.ts';
 import { onClient } from '../on-client.ts';
 
@@ -9,7 +10,7 @@ export const lookUp = activityKind({
   by: 'consumer',
   fields: {
     topic: topicName,
-    partition: z.int().min(0).max(63),
+    partition: partitionIndex,
     agoMs: z.int().min(0).max(43_200_000),
   },
   draw(random, stage) {

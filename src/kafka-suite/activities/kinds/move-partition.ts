@@ -3,6 +3,7 @@ import { drawOne } from '../../../base/draw.ts';
 import type { NodeId } from '../../../base/ids.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
+import { partitionIndex } from '../../config/size.ts';
 import { activityKind, duration, topicName } from '../activity.ts';
 import type { AdministratorActor } from '../actors.ts';
 import type { Stage, StageTopic } from '../stage.ts';
@@ -25,7 +26,7 @@ export const movePartition = activityKind({
   by: 'administrator',
   fields: {
     topic: topicName,
-    partition: z.int().min(0).max(63).nullable(),
+    partition: partitionIndex.nullable(),
     change: z.enum(changes),
     pick: z.int().min(0).max(999).default(0),
     atLeast: z.int().min(1).max(9).default(2),

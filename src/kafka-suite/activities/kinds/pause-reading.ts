@@ -1,6 +1,6 @@
-import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import { msToMicros } from '../../../base/time.ts';
+import { partitionIndex } from '../../config/size.ts';
 import { activityKind, duration, topicName } from '../activity.ts';
 import { onClient } from '../on-client.ts';
 
@@ -8,7 +8,7 @@ export const pauseReading = activityKind({
   name: 'pause-reading',
   does: 'a consumer pauses `partition` of `topic` and resumes at the same position after `durationMs`',
   by: 'consumer',
-  fields: { topic: topicName, partition: z.int().min(0).max(63), durationMs: duration },
+  fields: { topic: topicName, partition: partitionIndex, durationMs: duration },
   draw(random, stage) {
     if (stage.consumers === 0) return null;
     const { name, partitions } = drawOne(stage.topics, random);

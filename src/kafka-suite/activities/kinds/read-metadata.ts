@@ -1,4 +1,4 @@
-import * as z from 'zod';
+import { brokerId } from '../../config/size.ts';
 import { activityKind } from '../activity.ts';
 import { readView } from '../read-view.ts';
 
@@ -6,7 +6,7 @@ export const readMetadata = activityKind({
   name: 'read-metadata',
   does: 'the admin client reads the cluster, topics, partitions and configs from broker number `broker`',
   by: 'administrator',
-  fields: { broker: z.int().min(1).max(9) },
+  fields: { broker: brokerId },
   draw: (random, { brokers }) => ({ broker: 1 + random.int(brokers) }),
   async run({ broker }, { admin, brokers, history, now, perform }) {
     const asked = brokers.find(({ id }) => id === broker);

@@ -11,12 +11,11 @@ import type { Consequences } from '../../activities/activity.ts';
 import { type Activity, activityKindOf, initialOf } from '../../activities/registry.ts';
 import { groupsOf, membersOf } from '../group.ts';
 import type { Scenario } from '../scenario.ts';
+import { mostPartitions } from '../size.ts';
 import { mostBackWithIds } from '../workload.ts';
 import { coordinatorTopics } from './coordinator-topics.ts';
 import { selectionProblems } from './group-problems.ts';
 
-/** As for the topics of a scenario. */
-const mostPartitions = 512;
 /** Each is compared with all that was sent to its partition. */
 const mostLookUps = 200;
 /** As many as a plan may hold, less those of a script. */

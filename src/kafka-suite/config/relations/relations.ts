@@ -13,6 +13,7 @@ import { groupsOf } from '../group.ts';
 import type { Scenario } from '../scenario.ts';
 import { serviceProblems } from '../service-fields.ts';
 import { nodeSettings, type SettingsOverrides } from '../settings.ts';
+import { mostPartitions } from '../size.ts';
 import { sometimesProblems } from '../sometimes.ts';
 import {
   hasTransactions,
@@ -25,8 +26,6 @@ import { activityProblems, drawnActivityProblems, loadOf } from './activity-rela
 import { clientProblems } from './foreign-relations.ts';
 import { groupProblems } from './group-problems.ts';
 
-/** Every checker follows every replica of every partition. */
-const mostPartitions = 512;
 /** The history and its checks live in memory, at some hundred bytes a record. */
 const mostRecords = 2_000_000;
 /** So do the simulated disks. */
