@@ -19,11 +19,11 @@ import type { MergeFlags } from './commands/merge.ts';
 import type { PlayFlags } from './commands/play.ts';
 import type { ReplayFlags } from './commands/replay.ts';
 import type { ReportFlags } from './commands/report.ts';
-import type { ServeFlags } from './commands/serve.ts';
 import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TraceFlags } from './commands/trace.ts';
 import type { TriageFlags } from './commands/triage.ts';
 import type { WorkerFlags } from './commands/worker.ts';
+import type { ServeFlags } from './serve/flags.ts';
 
 /** The command tree. The CLI reference is generated from it. */
 export function program(done: Done): Command {
@@ -379,14 +379,21 @@ function addCluster(ordeal: Command, done: Done): void {
 
   ordeal
     .command('serve')
-    .description('run a Kafka-compatible cluster on real sockets (127.0.0.1) until interrupted')
-    .addOption(single('--brokers <count>', 'number of brokers').default('3'))
+    .description('run a Kafka-compatible cluster on real sockets until interrupted')
+    .addOption(single('--brokers <count>', 'number of brokers (default: 3, or 1 with node.id)'))
+    .addOption(single('--node-ids <list>', 'their ids, separated by commas (default: 1,2,3)'))
     .addOption(
-      single('--port <port>', 'port of the first broker; the others use the next ports').default(
-        '9092',
+      single(
+        '--port <port>',
+        'port of the first broker; the others use the next ports (default: 9092)',
       ),
     )
-    .addOption(single('--data <directory>', 'data directory').default('ordeal-data'))
+    .addOption(single('--host <address>', 'interface to listen on (default: 127.0.0.1)'))
+    .addOption(single('--advertised-host <name>', 'host name that clients are told to connect to'))
+    .addOption(single('--config <file>', 'broker settings, such as a server.properties'))
+    .option('--set <name=value>', 'override a broker setting; can be repeated', collect)
+    .option('--no-env', 'ignore the variables KAFKA_* and CLUSTER_ID')
+    .addOption(single('--data <directory>', 'data directory (default: log.dirs, or ordeal-data)'))
     .addOption(single('--log-dirs <count>', 'log directories per broker (JBOD)'))
     .addOption(single('--node <id>', 'start only this broker'))
     .addOption(
@@ -395,6 +402,7 @@ function addCluster(ordeal: Command, done: Done): void {
         'serve the HTTP API for fault injection on this port (0 picks a free port)',
       ),
     )
+    .addOption(new Option('--of-parent').hideHelp())
     .addOption(new Option('--under-control').hideHelp())
     .action(async (flags: ServeFlags) => {
       const { serve } = await import('./commands/serve.ts');

@@ -7,22 +7,29 @@ import type { Observation } from '../kafka/observation.ts';
 import { coordinatorOf } from '../kafka-suite/faults/targets/group-roles.ts';
 import { ClusterView } from '../kafka-suite/model/cluster-view.ts';
 import type { Roster } from '../kafka-suite/model/roster.ts';
+import { addressText } from './addresses.ts';
 import { GroupsView } from './groups-view.ts';
-import { brokerPort, host, type Layout, machineOf, nodeIds } from './layout.ts';
+import {
+  brokerIds,
+  clientAddress,
+  type Layout,
+  listenersOf,
+  machineOf,
+  nodeIds,
+  voterIds,
+} from './layout.ts';
 import type { LiveMachine } from './machines/machine.ts';
 import type { ClusterState } from './state.ts';
-
-const mostVoters = 3;
 
 export class StateOfCluster {
   readonly view = new ClusterView();
   readonly #groups = new GroupsView();
-  readonly #layout: Layout;
-  readonly #machines: () => readonly LiveMachine[];
+  readonly #layout: () => Layout;
+  readonly #machines: ReadonlyMap<NodeId, LiveMachine>;
   /** The newest registration of each broker when its process began: it is that of a former life. */
   readonly #formerEpochs = new Map<NodeId, BrokerEpoch>();
 
-  constructor(layout: Layout, machines: () => readonly LiveMachine[]) {
+  constructor(layout: () => Layout, machines: ReadonlyMap<NodeId, LiveMachine>) {
     this.#layout = layout;
     this.#machines = machines;
   }
@@ -40,12 +47,13 @@ export class StateOfCluster {
 
   /** As fault targets are resolved by. */
   get roster(): Roster {
-    const brokers = nodeIds(this.#layout).map(machineOf);
+    const layout = this.#layout();
+    const nodes = nodeIds(layout).map(machineOf);
     return {
-      brokers,
-      nodes: brokers,
-      servers: brokers,
-      voters: brokers.slice(0, mostVoters),
+      brokers: brokerIds(layout).map(machineOf),
+      nodes,
+      servers: nodes,
+      voters: voterIds(layout).map(machineOf),
       clients: [],
       own: new Map(),
       transactional: [],
@@ -57,21 +65,26 @@ export class StateOfCluster {
 
   snapshot(): ClusterState {
     const { view } = this;
-    const ids = nodeIds(this.#layout);
-    const addresses = ids.map((id) => `${host}:${brokerPort(this.#layout, id)}`);
-    const brokers = ids.map((id, index) => ({
+    const layout = this.#layout();
+    const brokers = brokerIds(layout).map((id) => ({
       name: machineOf(id),
       id,
-      address: addresses[index]!,
-      process: this.#machines()[index]!.state,
-      pid: this.#machines()[index]!.pid,
+      address: addressText(clientAddress(layout, id)),
+      listeners: Object.fromEntries(
+        listenersOf(layout, id).broker.map(({ name, advertised }) => [
+          name,
+          addressText(advertised),
+        ]),
+      ),
+      process: this.#machines.get(id)!.state,
+      pid: this.#machines.get(id)!.pid,
       isServing: this.#isServing(id),
     }));
     const isHealthy =
       brokers.every(({ isServing }) => isServing) && view.brokenPartition() === null;
     return {
-      clusterId: this.#layout.clusterId,
-      bootstrap: addresses.join(','),
+      clusterId: layout.clusterId,
+      bootstrap: brokers.map(({ address }) => address).join(','),
       controller: nameOrNull(view.controller),
       isHealthy,
       isWhole: isHealthy,
@@ -99,7 +112,7 @@ export class StateOfCluster {
     const broker = this.view.brokers.get(id);
     if (broker === undefined || broker.fenced) return false;
     return (
-      this.#machines()[id - 1]!.state === 'running' &&
+      this.#machines.get(id)!.state === 'running' &&
       broker.brokerEpoch > (this.#formerEpochs.get(id) ?? -1) &&
       (this.view.applied.get(id) ?? -1) >= this.#newestOffset()
     );

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { ClusterState } from './state.ts';
 
-const machine = z.string().regex(/^b[1-9]$/, 'expected a broker name: b1, b2, …');
+const machine = z.string().regex(/^b\d{1,10}$/, 'expected a broker name: b1, b2, …');
 const partition = z.string().min(1).max(300);
 
 /** Who has a role: anybody where neither is given. */
@@ -16,7 +16,7 @@ export const conditionSchema = z
     leader: z.strictObject({ of: partition, ...whoever }).optional(),
     coordinator: z.strictObject({ of: z.string().min(1).max(300), ...whoever }).optional(),
     controller: z.strictObject(whoever).optional(),
-    isr: z.strictObject({ of: partition, size: z.int().min(0).max(9) }).optional(),
+    isr: z.strictObject({ of: partition, size: z.int().min(0) }).optional(),
     broker: z.strictObject({ name: machine, isServing: z.boolean() }).optional(),
     group: z.strictObject({ name: z.string().min(1), members: z.int().min(0) }).optional(),
   })

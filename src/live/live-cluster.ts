@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '../base/ids.ts';
 import type { ActiveFault } from '../harness/faults/kind.ts';
-import { KafkaClient } from '../kafka/client/client.ts';
+import type { KafkaClient } from '../kafka/client/client.ts';
 import type { Observation } from '../kafka/observation.ts';
 import {
   coordinatorPartition,
@@ -16,9 +16,10 @@ import { StateOfCluster } from './cluster-state.ts';
 import { type Condition, missing } from './condition.ts';
 import type { FaultContext } from './faults/arena.ts';
 import { Keeper } from './keeper.ts';
-import { brokerPort, host, type Layout, machineOf, nodeIds } from './layout.ts';
+import { brokerIds, type Layout, machineOf, nodeIds } from './layout.ts';
 import type { LiveMachine, MachineEvents } from './machines/machine.ts';
 import { type Counts, controlClientId, type Order } from './node/orders.ts';
+import { ownClient } from './own-client.ts';
 import type { ClusterState } from './state.ts';
 import { Strikes } from './strikes.ts';
 
@@ -39,14 +40,17 @@ export class NotInTime extends Error {
   override readonly name = 'NotInTime';
 }
 
+const idOf = (machine: string): NodeId => Number(machine.slice(1));
+
 export class LiveCluster {
   readonly strikes: Strikes;
-  readonly #machines: readonly LiveMachine[];
+  readonly #machines = new Map<NodeId, LiveMachine>();
   readonly #keeper: Keeper;
   readonly #state: StateOfCluster;
   readonly #effects = new Map<number, Counts>();
   readonly #waiters = new Set<Waiter>();
   readonly #client: () => KafkaClient;
+  #layout: Layout;
   #lastOrder = 0;
   #isLooking = false;
   #onAllEnded: (() => void) | null = null;
@@ -56,28 +60,30 @@ export class LiveCluster {
     directory: string,
     machine: (id: NodeId, events: MachineEvents) => LiveMachine,
   ) {
-    this.#state = new StateOfCluster(layout, () => this.#machines);
-    this.#keeper = new Keeper((started) => this.#state.begins(this.#idOf(started.name)));
-    this.#machines = nodeIds(layout).map((id) =>
-      machine(
-        id,
-        this.#events(() => id),
-      ),
-    );
+    this.#layout = layout;
+    this.#state = new StateOfCluster(() => this.#layout, this.#machines);
+    this.#keeper = new Keeper((started) => this.#state.begins(idOf(started.name)));
+    for (const id of nodeIds(layout)) this.#machines.set(id, machine(id, this.#events(id)));
     this.strikes = new Strikes(this.#arena(), this.#state);
     let client: KafkaClient | null = null;
     this.#client = () => {
-      client ??= new KafkaClient({
-        host: realHost({ machine: 'control', directory }),
-        clientId: controlClientId,
-        bootstrap: nodeIds(layout).map((id) => ({ host, port: brokerPort(layout, id) })),
-      });
+      const layout = this.#layout;
+      client ??= ownClient(
+        layout,
+        realHost({ machine: 'control', directory }),
+        controlClientId,
+        brokerIds(layout),
+      );
       return client;
     };
   }
 
+  get layout(): Layout {
+    return this.#layout;
+  }
+
   start(): void {
-    for (const machine of this.#machines) this.#keeper.start(machine);
+    for (const machine of this.#machines.values()) this.#keeper.start(machine);
   }
 
   /** Resolves when every node has shut down; a second call ends them at once. */
@@ -92,7 +98,7 @@ export class LiveCluster {
         resolve();
       };
     });
-    for (const machine of this.#machines) isSecond ? machine.crash() : machine.stop();
+    for (const machine of this.#machines.values()) isSecond ? machine.crash() : machine.stop();
     this.#tellEnd();
     await ended;
   }
@@ -100,7 +106,7 @@ export class LiveCluster {
   /** Ends every node at once. */
   kill(): void {
     this.#keeper.end();
-    for (const machine of this.#machines) machine.crash();
+    for (const machine of this.#machines.values()) machine.crash();
   }
 
   state(): ClusterState {
@@ -135,12 +141,12 @@ export class LiveCluster {
     if (topics.length > 0) await this.#client().admin().createTopics(topics);
   }
 
-  #events(id: () => NodeId): MachineEvents {
+  #events(id: NodeId): MachineEvents {
     return {
       observe: (observation) => this.#observe(observation),
       effect: (order, counts) => this.#effects.set(order, counts),
       ended: (wasAsked) => {
-        this.#keeper.ended(this.#machines[id() - 1]!, wasAsked);
+        this.#keeper.ended(this.#machines.get(id)!, wasAsked);
         this.#tellEnd();
         this.#look();
       },
@@ -169,19 +175,18 @@ export class LiveCluster {
   }
 
   #tellEnd(): void {
-    if (this.#machines.every(({ state }) => state === 'dead')) this.#onAllEnded?.();
-  }
-
-  #idOf(machine: string): NodeId {
-    return this.#machines.findIndex(({ name }) => name === machine) + 1;
+    if ([...this.#machines.values()].every(({ state }) => state === 'dead')) this.#onAllEnded?.();
   }
 
   #arena(): FaultContext {
+    const names = (): string[] => nodeIds(this.#layout).map(machineOf);
     return {
       keeper: this.#keeper,
-      names: this.#machines.map(({ name }) => name),
-      machine: (name) => this.#machines[this.#idOf(name) - 1]!,
-      idOf: (name) => this.#idOf(name),
+      get names() {
+        return names();
+      },
+      machine: (name) => this.#machines.get(idOf(name))!,
+      idOf,
       order: (machine, order) => this.#order(machine, order),
       moveLeader: (partition) => this.#moveLeader(partition),
       partitionOfGroup: (group) => coordinatorPartition(group, this.#state.view),
@@ -191,7 +196,7 @@ export class LiveCluster {
 
   #order(name: string, order: Order): ActiveFault {
     const id = ++this.#lastOrder;
-    const machine = this.#machines[this.#idOf(name) - 1]!;
+    const machine = this.#machines.get(idOf(name))!;
     machine.begin(id, order);
     return {
       end: () => {

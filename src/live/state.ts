@@ -7,6 +7,7 @@ const brokerSchema = z.strictObject({
   name: machine,
   id: z.int(),
   address: z.string().describe('host:port for clients'),
+  listeners: z.record(z.string(), z.string()).describe('The advertised host:port by listener name'),
   process: z.enum(['running', 'paused', 'stopping', 'dead']),
   pid: z.int().nullable(),
   isServing: z.boolean().describe('The broker is running, registered and not fenced'),

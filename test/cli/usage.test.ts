@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
-import { localCluster } from '../../src/cli/local-cluster.ts';
+import { localCluster } from '../../src/cli/serve/local-cluster.ts';
 import { stockScenarioNames } from '../../src/sweep/scenarios.ts';
 import { captured } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { localCluster } from '../../src/cli/local-cluster.ts';
+import { localCluster } from '../../src/cli/serve/local-cluster.ts';
 import { cluster } from '../../src/cluster.ts';
 import { lockDirectory } from '../../src/real/lock.ts';
 import { captured } from '../cli/captured.ts';

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { localCluster } from '../../src/cli/local-cluster.ts';
+import { localCluster } from '../../src/cli/serve/local-cluster.ts';
 import type { RunningProgram } from '../../src/host/host.ts';
 import { kafkaNode } from '../../src/kafka/broker/node.ts';
 import { KafkaClient } from '../../src/kafka/client/client.ts';

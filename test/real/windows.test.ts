@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import { signalNode } from '../../src/cli/commands/serve.ts';
+import { signalNode } from '../../src/cli/serve/node-process.ts';
 import { writeText } from '../../src/kafka/log/durable-file.ts';
 import type { FaultContext } from '../../src/live/faults/arena.ts';
 import { pause } from '../../src/live/faults/processes.ts';

@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { parseEditedJson } from '../../base/edited-json.ts';
-import { host } from '../layout.ts';
+import { loopback as host } from '../addresses.ts';
 import { type LiveCluster, NotInTime } from '../live-cluster.ts';
 import { hasLoopbackHost } from './local-request.ts';
 import { openApi } from './open-api.ts';

@@ -4,25 +4,47 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
+import type { NodeId } from '../../base/ids.ts';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { RefusalError } from '../../kafka/refusal.ts';
 import { replaceFileSync } from '../../real/replace-file.ts';
+import { foundingIds } from '../layout.ts';
 import { formatFileName, parseDataFormat } from './format.ts';
 
 export const clusterFileName = 'cluster.json';
 /** A file without a version has the same fields, or lacks `logDirectories`. */
 export const clusterFileVersion = 1;
 
+export const mostSlot = 999;
+
 const fileSchema = z.strictObject({
   version: z.int().optional(),
   clusterId: z.string().length(22),
   brokers: z.int(),
   port: z.int(),
+  /** Absent if the nodes have the ids from 1 to `brokers`. */
+  nodes: z
+    .array(
+      z.strictObject({
+        id: z.int().min(0),
+        slot: z.int().min(0).max(mostSlot),
+        isRemoved: z.boolean().optional(),
+      }),
+    )
+    .min(1)
+    .readonly()
+    .optional(),
   /** Of each node; those beside the first are `disk2`, `disk3`, … in its folder. */
   logDirectories: z.int().min(1).default(1),
 });
 
 export type ClusterFile = z.output<typeof fileSchema>;
+
+/** The fields that describe a new cluster with these nodes. */
+export const withIds = (ids: readonly NodeId[]): Pick<ClusterFile, 'brokers' | 'nodes'> =>
+  ids.every((id, slot) => id === slot + 1)
+    ? { brokers: ids.length }
+    : { brokers: ids.length, nodes: ids.map((id, slot) => ({ id, slot })) };
 
 export const newClusterId = (): string => randomBytes(16).toString('base64url');
 
@@ -34,7 +56,7 @@ export function readClusterFile(directory: string): ClusterFile | null {
   if (!existsSync(directory)) return null;
   for (const name of readdirSync(directory)) {
     const path = join(directory, name, formatFileName);
-    if (/^b\d$/.test(name) && existsSync(path)) parseDataFormat(readFileSync(path, 'utf8'), path);
+    if (/^b\d+$/.test(name) && existsSync(path)) parseDataFormat(readFileSync(path, 'utf8'), path);
   }
   const file = join(directory, clusterFileName);
   if (!existsSync(file)) return null;
@@ -54,8 +76,23 @@ export function readClusterFile(directory: string): ClusterFile | null {
 
 /** Replaces the file atomically and durably, with the current version. */
 export function writeClusterFile(directory: string, cluster: ClusterFile): ClusterFile {
-  const { clusterId, brokers, port, logDirectories } = cluster;
-  const stored = { version: clusterFileVersion, clusterId, brokers, port, logDirectories };
+  const { clusterId, brokers, port, logDirectories, nodes } = cluster;
+  const stored = { version: clusterFileVersion, clusterId, brokers, port, logDirectories, nodes };
   replaceFileSync(join(directory, clusterFileName), `${JSON.stringify(stored, null, 2)}\n`);
   return stored;
+}
+
+export interface WantedIdentity {
+  readonly ids?: readonly NodeId[] | undefined;
+  readonly clusterId?: string | undefined;
+}
+
+/** Why the stored cluster is not the wanted one. Null if it is. */
+export function identityProblem(kept: ClusterFile, wanted: WantedIdentity): string | null {
+  const ids = foundingIds(kept).join(',');
+  if (wanted.ids !== undefined && wanted.ids.join(',') !== ids) {
+    return `was created with the node ids ${ids}, not ${wanted.ids.join(',')}: use those ids`;
+  }
+  if ((wanted.clusterId ?? kept.clusterId) === kept.clusterId) return null;
+  return `belongs to the cluster ${kept.clusterId}, not ${wanted.clusterId}: use that CLUSTER_ID`;
 }

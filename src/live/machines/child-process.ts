@@ -6,18 +6,30 @@ import type { ChildProcess } from 'node:child_process';
 import type { NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import { isWindows } from '../../real/windows.ts';
-import { machineOf } from '../layout.ts';
+import { type Layout, machineOf } from '../layout.ts';
 import { Disturbances } from '../node/disturbances.ts';
 import type { Counts, Order } from '../node/orders.ts';
 import { isTold, type LiveMachine, type MachineEvents } from './machine.ts';
 
 /** What the node's process is told. It begins only when it has all orders that are in force. */
-type Told = { readonly begin: number; readonly order: Order } | { readonly end: number } | 'go';
+type Told = { readonly begin: number; readonly order: Order } | { readonly end: number } | Start;
 type Tells =
   | { readonly observation: Observation }
   | { readonly id: number; readonly counts: Counts };
 
+/** The layout travels over the channel, so that no secret is on a command line. */
+interface Start {
+  readonly layout: Omit<Layout, 'properties'>;
+  readonly properties: readonly (readonly [string, string])[];
+}
+
+export const startMessage = ({ properties = new Map(), ...layout }: Layout): Start => ({
+  layout,
+  properties: [...properties],
+});
+
 export interface ChildOptions {
+  readonly layout: () => Layout;
   readonly fork: () => ChildProcess;
   readonly signal: (child: ChildProcess, signal: NodeJS.Signals) => void;
 }
@@ -70,7 +82,7 @@ export class ChildMachine implements LiveMachine {
     child.once('exit', (code, signal) => ended(signal ?? `code ${code}`, code === 0));
     child.once('error', (error) => ended(error.message, false));
     for (const [id, order] of this.#orders) this.#tell({ begin: id, order });
-    this.#tell('go');
+    this.#tell(startMessage(this.#options.layout()));
   }
 
   crash(): void {
@@ -112,11 +124,14 @@ export class ChildMachine implements LiveMachine {
   }
 }
 
-/** The other side: the orders of the parent, for the node of this process, once it may begin. */
-export function ordersOfParent(): Promise<{
+export interface OrdersOfParent {
+  readonly layout: Layout;
   readonly disturbances: Disturbances;
   readonly observe: (observation: Observation) => void;
-}> {
+}
+
+/** The other side: the orders of the parent, for the node of this process, once it may begin. */
+export function ordersOfParent(): Promise<OrdersOfParent> {
   const tell = (tells: Tells): void => {
     if (process.connected) process.send!(tells, () => {});
   };
@@ -126,8 +141,10 @@ export function ordersOfParent(): Promise<{
   };
   return new Promise((resolve) => {
     process.on('message', (told: Told) => {
-      if (told === 'go') resolve({ disturbances, observe });
-      else if ('order' in told) disturbances.begin(told.begin, told.order);
+      if ('layout' in told) {
+        const layout = { ...told.layout, properties: new Map(told.properties) };
+        resolve({ layout, disturbances, observe });
+      } else if ('order' in told) disturbances.begin(told.begin, told.order);
       else disturbances.end(told.end);
     });
   });

@@ -10,7 +10,7 @@ import type { Order } from '../node/orders.ts';
 import { isTold, type LiveMachine, type MachineEvents } from './machine.ts';
 
 export interface InProcessOptions {
-  readonly layout: Layout;
+  readonly layout: () => Layout;
   /** Each machine has a folder in it. */
   readonly directory: string;
   readonly syncs: boolean;
@@ -31,11 +31,13 @@ export class InProcessMachine implements LiveMachine {
     this.name = machineOf(node);
     this.#events = events;
     this.#disturbances = new Disturbances(events.effect);
-    const config = nodeConfig(layout, node);
     const observe: MachineEvents['observe'] = (observation) => {
       if (isTold(observation)) events.observe(observation);
     };
-    this.#program = afterUpgrade(config, disturbedNode(config, observe, this.#disturbances));
+    this.#program = (host) => {
+      const config = nodeConfig(layout(), node);
+      return afterUpgrade(config, disturbedNode(config, observe, this.#disturbances))(host);
+    };
     this.#machine = new RealMachine({
       name: this.name,
       directory: join(directory, this.name),

@@ -10,25 +10,17 @@ import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { lockDirectory } from '../../real/lock.ts';
 import { type OperationName, perform } from '../control/operations.ts';
 import type { ControlDoor } from '../control/server.ts';
-import {
-  type ClusterFile,
-  clusterFileName,
-  clusterFileVersion,
-  newClusterId,
-  readClusterFile,
-  writeClusterFile,
-} from '../data/cluster-file.ts';
-import { type Layout, machineOf, portCount } from '../layout.ts';
+import { brokerIds } from '../layout.ts';
 import { LiveCluster } from '../live-cluster.ts';
 import { InProcessMachine } from '../machines/in-process.ts';
-import { freePorts } from '../ports.ts';
 import type { ClusterState } from '../state.ts';
 import type { Answer, Call, Started } from './messages.ts';
 import { type ClusterOptions, clusterOptionsSchema } from './options.ts';
-import { testSettings } from './settings.ts';
+import { prepare } from './prepare.ts';
 
 let cluster: LiveCluster | null = null;
-let leave = (): void => {};
+/** Run when the process ends. */
+const releases: (() => void)[] = [];
 
 export function serveTest(): void {
   process.on('message', (call: Call) => {
@@ -36,7 +28,7 @@ export function serveTest(): void {
   });
   process.on('disconnect', () => {
     cluster?.kill();
-    leave();
+    for (const release of releases) release();
     process.exit(0);
   });
   // An interrupt reaches the whole foreground group: the test's process decides what it means.
@@ -57,22 +49,18 @@ async function answer({ call, does, input }: Call): Promise<Answer> {
 async function start(given: ClusterOptions): Promise<Started> {
   const parsed = clusterOptionsSchema.safeParse(given);
   if (!parsed.success) throw new RangeError(parsed.error.issues.map(issueInWords).join('; '));
-  const { brokers, data, topics, settings, control } = parsed.data;
+  const { data, topics, control } = parsed.data;
   const directory =
     data === undefined ? mkdtempSync(join(tmpdir(), 'ordeal-cluster-')) : resolve(data);
-  if (data === undefined) leave = () => rmSync(directory, { recursive: true, force: true });
-  else await lockData(directory, brokers);
-  const { clusterId, logDirectories } = identityOf(directory, brokers);
-  const layout: Layout = {
-    clusterId,
-    logDirectories,
-    brokers,
-    port: await freePorts(portCount(brokers)),
-    settings: testSettings(brokers, settings),
+  if (data === undefined) releases.push(() => rmSync(directory, { recursive: true, force: true }));
+  const lock = async (path: string): Promise<void> => {
+    if (data !== undefined) releases.push((await lockDirectory(path)).release);
   };
+  const { layout, warnings } = await prepare(parsed.data, directory, lock);
   const log = (line: string): void => void process.stderr.write(`${line}\n`);
-  const machineOptions = { layout, directory, syncs: data !== undefined, log };
-  const made = new LiveCluster(
+  for (const warning of warnings) log(`warning: ${warning}`);
+  const machineOptions = { layout: () => made.layout, directory, syncs: data !== undefined, log };
+  const made: LiveCluster = new LiveCluster(
     layout,
     directory,
     (id, events) => new InProcessMachine(id, machineOptions, events),
@@ -80,9 +68,15 @@ async function start(given: ClusterOptions): Promise<Started> {
   cluster = made;
   made.start();
   await made.waitFor({ isWhole: true }, startTimeoutMs);
-  const { bootstrap } = await createMissing(made, topics, Math.min(3, brokers));
+  const state = await createMissing(made, topics, Math.min(3, brokerIds(layout).length));
   const door = control === undefined ? null : await openDoor(made, control);
-  return { bootstrap, directory, isTemporary: data === undefined, control: door?.url ?? null };
+  return {
+    state,
+    warnings,
+    directory,
+    isTemporary: data === undefined,
+    control: door?.url ?? null,
+  };
 }
 
 /** Data that were there before may hold them. */
@@ -104,35 +98,6 @@ async function createMissing(
 }
 
 const startTimeoutMs = 30_000;
-
-/** Locks the directory against another `cluster()`, and each node's against `serve`. */
-async function lockData(directory: string, brokers: number): Promise<void> {
-  // A directory that is refused gets no lock file either.
-  storedCluster(directory, brokers);
-  const nodes = Array.from({ length: brokers }, (_, i) => join(directory, machineOf(i + 1)));
-  const releases: (() => void)[] = [];
-  leave = () => {
-    for (const release of releases) release();
-  };
-  for (const path of [directory, ...nodes]) releases.push((await lockDirectory(path)).release);
-}
-
-/** A cluster's id is kept beside its data, and so is its size: the quorum goes by it. */
-function identityOf(directory: string, brokers: number): ClusterFile {
-  const kept = storedCluster(directory, brokers);
-  if (kept?.version === clusterFileVersion) return kept;
-  const made = { clusterId: newClusterId(), brokers, port: 9092, logDirectories: 1 };
-  return writeClusterFile(directory, kept ?? made);
-}
-
-function storedCluster(directory: string, brokers: number): ClusterFile | null {
-  const kept = readClusterFile(directory);
-  if (kept === null || kept.brokers === brokers) return kept;
-  const file = join(directory, clusterFileName);
-  throw new RangeError(
-    `brokers: ${file} was created with ${kept.brokers} brokers, not ${brokers}: use that number or another data directory`,
-  );
-}
 
 /** Loaded only where it is wanted: HTTP takes longer to load than a node does to start. */
 async function openDoor(cluster: LiveCluster, port: number): Promise<ControlDoor> {

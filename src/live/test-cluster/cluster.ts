@@ -27,6 +27,10 @@ export interface Cluster extends AsyncDisposable {
   readonly brokers: readonly string[];
   /** The same for `bootstrap.servers`: `127.0.0.1:20001,127.0.0.1:20002`. */
   readonly bootstrap: string;
+  /** `bootstrap.servers` for each listener, by its name. */
+  readonly listeners: Readonly<Record<string, string>>;
+  /** The warnings about the settings. They are also printed to stderr. */
+  readonly warnings: readonly string[];
   /** The brokers' data directory. */
   readonly data: string;
   /** The URL of the control API; null unless the option `control` was set. */
@@ -62,7 +66,8 @@ export async function cluster(options: ClusterOptions = {}): Promise<Cluster> {
   }
 }
 
-function clusterOver(link: Link, { bootstrap, directory, isTemporary, control }: Started): Cluster {
+function clusterOver(link: Link, started: Started): Cluster {
+  const { state, warnings, directory, isTemporary, control } = started;
   if (isTemporary) link.onExit = () => rmSync(directory, { recursive: true, force: true });
   const ask = <T>(does: string, input: unknown = {}): Promise<T> => link.ask(does, input) as never;
   const close = async (): Promise<void> => {
@@ -75,8 +80,8 @@ function clusterOver(link: Link, { bootstrap, directory, isTemporary, control }:
     return { ...report, end, [Symbol.asyncDispose]: async () => void (await end()) };
   };
   return {
-    brokers: bootstrap.split(','),
-    bootstrap,
+    ...addressesOf(state),
+    warnings,
     data: directory,
     control,
     inject,
@@ -88,6 +93,16 @@ function clusterOver(link: Link, { bootstrap, directory, isTemporary, control }:
     waitFor: (until, { timeoutMs } = {}) => ask('waitFor', { until, timeoutMs }),
     close,
     [Symbol.asyncDispose]: close,
+  };
+}
+
+function addressesOf({ brokers, bootstrap }: ClusterState) {
+  const names = Object.keys(brokers[0]?.listeners ?? {});
+  const onListener = (name: string): string => brokers.map((one) => one.listeners[name]).join(',');
+  return {
+    brokers: brokers.map(({ address }) => address),
+    bootstrap,
+    listeners: Object.fromEntries(names.map((name) => [name, onListener(name)])),
   };
 }
 

@@ -1,4 +1,6 @@
 /** What a test's process and that of its cluster say to each other. */
+import type { ClusterState } from '../state.ts';
+
 export interface Call {
   readonly call: number;
   /** An operation of the control door, or `start`, or `stop`. */
@@ -14,7 +16,8 @@ export type Answer =
     };
 
 export interface Started {
-  readonly bootstrap: string;
+  readonly state: ClusterState;
+  readonly warnings: readonly string[];
   readonly directory: string;
   readonly isTemporary: boolean;
   readonly control: string | null;

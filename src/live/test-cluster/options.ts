@@ -1,6 +1,10 @@
 /** What a cluster for a test is started with. */
 import * as z from 'zod';
 import { settingsSchema } from '../../kafka-suite/config/settings.ts';
+import { isHost } from '../addresses.ts';
+import { mostNodeId } from '../settings/identity-settings.ts';
+
+const host = z.string().refine(isHost, 'expected a host name or an IP address, without a port');
 
 const topicName = z.string().regex(/^[a-zA-Z0-9._-]{1,249}$/, 'expected a valid Kafka topic name');
 
@@ -14,8 +18,20 @@ const topicSchema = z.strictObject({
 });
 
 export const clusterOptionsSchema = z.strictObject({
-  /** The number of brokers, named `b1`, `b2`, …. The first three are also controllers. */
-  brokers: z.int().min(1).max(9).default(3),
+  /** The number of brokers: 3 by default, or 1 with `node.id`. The first three are controllers. */
+  brokers: z.int().min(1).max(9).optional(),
+  /** Their ids, from 1 by default. The broker with id 7 is named `b7`. */
+  nodeIds: z.array(z.int().min(0).max(mostNodeId)).min(1).max(9).readonly().optional(),
+  /** The port of the first broker. The others use the next ports. By default, free ports. */
+  port: z.int().min(1).max(65_535).optional(),
+  /** The interface to listen on, 127.0.0.1 by default. */
+  host: host.optional(),
+  /** The host name that clients are told to connect to. */
+  advertisedHost: host.optional(),
+  /** A file of broker settings, such as a `server.properties`. */
+  config: z.string().min(1).optional(),
+  /** Broker settings by Kafka's names, such as `{ 'num.partitions': 3 }`. They override `config`. */
+  properties: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).default({}),
   /**
    * A data directory that is kept between runs. By default a temporary one, deleted on close.
    */
@@ -25,7 +41,7 @@ export const clusterOptionsSchema = z.strictObject({
     .array(z.union([topicName.transform((name) => topicSchema.parse({ name })), topicSchema]))
     .max(100)
     .default([]),
-  /** Broker settings, with Kafka's names in camel case. */
+  /** Broker settings, with Kafka's names in camel case. They override `properties`. */
   settings: settingsSchema.prefault({}),
   /**
    * The port of the HTTP control API, for use by other processes. 0 picks a free port.

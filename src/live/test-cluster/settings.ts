@@ -9,7 +9,11 @@ import {
 } from '../../kafka/config.ts';
 import type { SettingsOverrides } from '../../kafka-suite/config/settings.ts';
 
-export function testSettings(brokers: number, given: SettingsOverrides): Partial<NodeSettings> {
+export function testSettings(
+  brokers: number,
+  configured: Partial<NodeSettings>,
+  given: SettingsOverrides,
+): Partial<NodeSettings> {
   const { topicDefaults, ...settings } = given;
   return {
     controllerQuorumElectionTimeoutMs: 100,
@@ -23,9 +27,14 @@ export function testSettings(brokers: number, given: SettingsOverrides): Partial
     offsetsTopicNumPartitions: 3,
     transactionStateLogNumPartitions: 3,
     defaultReplicationFactor: Math.min(3, brokers),
+    ...configured,
     ...(Object.fromEntries(
       Object.entries(settings).filter(([, value]) => value !== undefined),
     ) as Partial<typeof defaultNodeSettings>),
-    topicDefaults: { ...defaultTopicSettings, ...(topicDefaults as object) },
+    topicDefaults: {
+      ...defaultTopicSettings,
+      ...configured.topicDefaults,
+      ...(topicDefaults as object),
+    },
   };
 }

@@ -1,9 +1,10 @@
 /** The settings that the user gave: one valid value for each, and a list of those left out. */
+
+import { looksLikeSetting } from '../../../kafka/config-files/lines.ts';
 import { offsetsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import type { ModelledSetting, UnmodelledSetting } from '../../../report/audit/result.ts';
 import { UsageError } from '../../exit.ts';
 import { type Entry, type Input, invalid, type Role } from '../files/entry.ts';
-import { looksLikeSetting } from '../files/read.ts';
 import { knownSetting, type Value } from './catalog.ts';
 import { type Placed, placeEntries, signOfLibrdkafka } from './roles.ts';
 

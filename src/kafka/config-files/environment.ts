@@ -14,22 +14,23 @@ export function parseVariable(lines: readonly string[], at: number): Parsed | nu
   const name = settingName(variable);
   const quoted = outerQuote + rest;
   const [quote] = quoted;
-  if (quote !== '"' && quote !== "'") return { name, value: rest.split(/\s#/)[0]!.trim(), length };
+  if (quote !== '"' && quote !== "'")
+    return { name, variable, value: rest.split(/\s#/)[0]!.trim(), length };
   const closing = quote === '"' ? /(?<!\\)"/ : /'/;
   const parts = [quoted.slice(1)];
   while (!closing.test(parts.at(-1)!)) {
     const next = lines[at + length + parts.length - 1];
-    if (next === undefined) return { name, value: '', length: Number.POSITIVE_INFINITY };
+    if (next === undefined) return { name, variable, value: '', length: Number.POSITIVE_INFINITY };
     parts.push(next);
   }
   const value = parts.join('\n').split(closing)[0]!.trim();
-  return { name, value, length: length + parts.length - 1 };
+  return { name, variable, value, length: length + parts.length - 1 };
 }
 
 const separators: Readonly<Record<string, string>> = { _: '.', __: '_', ___: '-' };
 
 /** The rule of the Apache, Confluent and Bitnami (`KAFKA_CFG_`) images. */
-function settingName(variable: string): string {
+export function settingName(variable: string): string {
   const [, name = ''] = /^KAFKA_(?:CFG_)?(.+)$/.exec(variable) ?? [];
   return name.toLowerCase().replace(/_{1,3}/g, (found) => separators[found]!);
 }

@@ -2,6 +2,8 @@
 
 export interface Parsed {
   readonly name: string;
+  /** Set if the line assigns an environment variable. */
+  readonly variable?: string;
   readonly value: string;
   /** How many lines it takes. */
   readonly length: number;

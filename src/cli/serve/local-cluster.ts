@@ -3,36 +3,48 @@
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { identityFileName } from '../kafka/broker/lifecycle/identity.ts';
+import { identityFileName } from '../../kafka/broker/lifecycle/identity.ts';
 import {
   type ClusterFile,
   clusterFileName,
   clusterFileVersion,
+  identityProblem,
   newClusterId,
   readClusterFile,
+  type WantedIdentity,
+  withIds,
   writeClusterFile,
-} from '../live/data/cluster-file.ts';
-import { formatFileName } from '../live/data/format.ts';
-import { brokerPort, machineOf, nodeIds, portCount } from '../live/layout.ts';
-import { takenPort } from '../live/ports.ts';
-import { UsageError } from '../sweep/exit.ts';
+} from '../../live/data/cluster-file.ts';
+import { formatFileName } from '../../live/data/format.ts';
+import { type Layout, machineOf, nodeIds, openListeners } from '../../live/layout.ts';
+import { bindProblem, bindProblemText } from '../../live/ports.ts';
+import { UsageError } from '../../sweep/exit.ts';
 
-export interface LocalCluster extends ClusterFile {
+export interface LocalCluster extends Layout {
+  readonly logDirectories: number;
   readonly directory: string;
 }
 
+/** Null if the directory holds no cluster. Throws a UsageError. */
+export const storedCluster = (directory: string): ClusterFile | null =>
+  inData(() => readClusterFile(directory));
+
 /**
- * Throws a UsageError where somebody listens on a port that a new cluster would have for good: the
- * folder would be left to a cluster that never was.
+ * Throws a UsageError if a new cluster cannot have its ports. Otherwise the directory would belong
+ * to a cluster that never ran.
  */
-export async function checkPorts(directory: string, brokers: number, port: number): Promise<void> {
-  if (inData(() => readClusterFile(directory)) !== null) return;
+export async function checkPorts(
+  directory: string,
+  layout: Omit<Layout, 'clusterId'>,
+): Promise<void> {
   makeDirectory(directory);
-  const last = port + portCount(brokers) - 1;
-  const taken = await takenPort(port, last);
-  if (taken === null) return;
+  const listeners = nodeIds(layout).flatMap((id) => openListeners(layout, id));
+  const problem = await bindProblem(listeners);
+  if (problem === null) return;
+  if (problem.code !== 'EADDRINUSE') throw new UsageError(bindProblemText(problem));
+  const ports = listeners.map(({ port }) => port).sort((a, b) => a - b);
   throw new UsageError(
-    `--port: port ${taken} is in use, and the cluster needs ${port} to ${last}: use ` +
+    `--port: port ${problem.port} is in use, and the cluster needs ${ports.join(', ')}: use ` +
       'another port, or stop the process that listens there',
   );
 }
@@ -42,13 +54,13 @@ export async function checkPorts(directory: string, brokers: number, port: numbe
  * (null: any node). The first release took no lock, so the node's port is the only sign.
  */
 export async function checkNotServed(directory: string, node: number | null): Promise<void> {
-  const cluster = inData(() => readClusterFile(directory));
+  const cluster = storedCluster(directory);
   if (cluster === null) return;
   for (const id of node === null ? nodeIds(cluster) : [node]) {
     const has = (name: string): boolean => existsSync(join(directory, machineOf(id), name));
     if (has(formatFileName) || !has(identityFileName)) continue;
-    const port = brokerPort(cluster, id);
-    if ((await takenPort(port, port)) === null) continue;
+    const { port } = (await bindProblem(openListeners(cluster, id).slice(0, 1))) ?? {};
+    if (port === undefined) continue;
     throw new UsageError(
       `--data: ${directory} was written by an older release, and port ${port} of node ${id} is ` +
         'in use: stop the process that listens there, so that the directory can be upgraded',
@@ -65,16 +77,20 @@ export function localCluster(
   brokers: number,
   port: number,
   logDirectories: number | null = null,
+  identity: WantedIdentity = {},
 ): LocalCluster {
   const file = join(directory, clusterFileName);
-  const kept = inData(() => readClusterFile(directory));
+  const kept = storedCluster(directory);
   if (kept === null) {
     makeDirectory(directory);
-    const clusterId = newClusterId();
-    return written(directory, { clusterId, brokers, port, logDirectories: logDirectories ?? 1 });
+    const { clusterId = newClusterId(), ids } = identity;
+    const nodes = ids === undefined ? { brokers } : withIds(ids);
+    return written(directory, { clusterId, ...nodes, port, logDirectories: logDirectories ?? 1 });
   }
   if (kept.brokers !== brokers) throw differs(file, '--brokers', kept.brokers, brokers);
   if (kept.port !== port) throw differs(file, '--port', kept.port, port);
+  const problem = identityProblem(kept, identity);
+  if (problem !== null) throw new UsageError(`--data: ${file} ${problem} or another --data`);
   const wanted = logDirectories ?? kept.logDirectories;
   if (wanted < kept.logDirectories) throw differs(file, '--log-dirs', kept.logDirectories, wanted);
   if (wanted === kept.logDirectories && kept.version === clusterFileVersion) {

@@ -1,0 +1,15 @@
+import type { NodeId } from '../base/ids.ts';
+import type { Host } from '../host/host.ts';
+import { KafkaClient } from '../kafka/client/client.ts';
+import { type Layout, listenersOf, localAddress } from './layout.ts';
+
+/** The live cluster's own client. It connects to the inter-broker listener of these brokers. */
+export function ownClient(
+  layout: Layout,
+  host: Host,
+  clientId: string,
+  brokers: readonly NodeId[],
+): KafkaClient {
+  const bootstrap = brokers.map((id) => localAddress(listenersOf(layout, id).broker[0]!));
+  return new KafkaClient({ host, clientId, bootstrap });
+}

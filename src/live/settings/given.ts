@@ -1,0 +1,117 @@
+/**
+ * Broker settings under Kafka's dotted names, as a user gives them. Any value may be a secret, so
+ * messages name the setting and its source, and never its value.
+ */
+import { settingName } from '../../kafka/config-files/environment.ts';
+import { isComment, linesOf, parseSetting } from '../../kafka/config-files/lines.ts';
+
+export interface GivenSetting {
+  readonly name: string;
+  readonly value: string;
+  /** `server.properties:12`, `KAFKA_NUM_PARTITIONS` or `--set`. */
+  readonly source: string;
+}
+
+/** The message names the setting and the remedy. */
+export class SettingError extends RangeError {}
+
+/** The name under which `CLUSTER_ID` is kept. */
+export const clusterIdName = 'cluster.id';
+
+/** These configure the JVM, logging or the image itself. */
+const notOfBroker =
+  /^KAFKA_(VERSION|HOME|LIB|DEBUG|LOG|(\w+_)?OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+|GC_\w+)$/;
+
+function ofVariable(variable: string, value: string, source: string): GivenSetting[] {
+  const name = variable === 'CLUSTER_ID' ? clusterIdName : settingName(variable);
+  return name === '' || value === '' || notOfBroker.test(variable) ? [] : [{ name, value, source }];
+}
+
+/** `KAFKA_*` and `CLUSTER_ID`, mapped as by the apache/kafka image. Empty variables are skipped. */
+export const settingsOfEnvironment = (
+  environment: Readonly<Record<string, string | undefined>>,
+): GivenSetting[] =>
+  Object.keys(environment)
+    .sort()
+    .flatMap((variable) => ofVariable(variable, environment[variable]?.trim() ?? '', variable));
+
+/** A properties file or a file of variables. Throws a SettingError. */
+export function settingsOfFile(path: string, text: string): GivenSetting[] {
+  const lines = linesOf(text);
+  const settings: GivenSetting[] = [];
+  for (let at = 0; at < lines.length; ) {
+    if (isComment(lines[at]!)) {
+      at++;
+      continue;
+    }
+    const source = `${path}:${at + 1}`;
+    const { name, variable, value, length } = parseSetting(lines, at);
+    if (!Number.isFinite(length)) {
+      throw new SettingError(`${source}: a quoted value never ends: add the closing quote`);
+    }
+    if (variable === undefined) settings.push({ name, value, source });
+    else settings.push(...ofVariable(variable, value, source));
+    at += length;
+  }
+  return settings;
+}
+
+/** The values of `--set`, taken literally. Throws a SettingError. */
+export const settingsOfFlags = (flags: readonly string[]): GivenSetting[] =>
+  flags.map((flag, index) => {
+    const [, name, value = ''] = /^([\w.-]+)=(.*)$/s.exec(flag) ?? [];
+    if (name !== undefined) return { name, value: value.trim(), source: '--set' };
+    throw new SettingError(
+      `--set number ${index + 1}: expected name=value, such as num.partitions=3`,
+    );
+  });
+
+const mostWarnings = 200;
+
+/** The merged settings, and the warnings about them. Of two with one name, the later one wins. */
+export class GivenSettings {
+  readonly warnings: string[] = [];
+  readonly #byName: ReadonlyMap<string, GivenSetting>;
+  readonly #read = new Set<string>();
+
+  constructor(settings: readonly GivenSetting[]) {
+    this.#byName = new Map(settings.map((setting) => [setting.name, setting]));
+  }
+
+  /** Every name with its text. */
+  get properties(): ReadonlyMap<string, string> {
+    return new Map([...this.#byName].map(([name, { value }]) => [name, value]));
+  }
+
+  /** The settings that no call of `text` or `list` has asked for. */
+  get unread(): GivenSetting[] {
+    return [...this.#byName.values()].filter(({ name }) => !this.#read.has(name));
+  }
+
+  /** Undefined if the setting is absent or empty. */
+  text(name: string): string | undefined {
+    this.#read.add(name);
+    return this.#byName.get(name)?.value || undefined;
+  }
+
+  list(name: string): string[] {
+    const entries = this.text(name)?.split(',') ?? [];
+    return entries.map((entry) => entry.trim()).filter((entry) => entry !== '');
+  }
+
+  error(name: string, problem: string): SettingError {
+    return new SettingError(`${this.#sourceOf(name)}${name}: ${problem}`);
+  }
+
+  /** `name` is the setting whose source precedes the warning, if there is one. */
+  warn(name: string | null, warning: string): void {
+    const { warnings } = this;
+    if (warnings.length < mostWarnings) warnings.push(`${this.#sourceOf(name)}${warning}`);
+    else if (warnings.length === mostWarnings) warnings.push('further warnings are not shown');
+  }
+
+  #sourceOf(name: string | null): string {
+    const setting = name === null ? undefined : this.#byName.get(name);
+    return setting === undefined ? '' : `${setting.source}: `;
+  }
+}
