@@ -12,10 +12,10 @@ const testFiles = (...names: string[]): string[] => names.map((name) => `test/${
 /** `npm run test:long`: tests that start processes or run many trials. */
 const long = testFiles(
   'cli/{audit,codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
-  'cli/{transactions,usage,museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
+  'cli/{serve-settings,transactions,usage,museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
   'browser/{custom-system,play,trace-viewer}',
   'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',
-  'live/{cluster,serve-stored}',
+  'live/{cluster,serve-stored,service}',
   'node-runtime/{debugger,clients/clients,clients/judged}',
   '{docs/samples,nest-billing,releases/stored-results,tools/fuzz,vitest/vitest}',
 );

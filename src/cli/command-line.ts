@@ -11,6 +11,7 @@ import { reporterNames } from '../sweep/results/reporter-names.ts';
 import type { RunFlags } from '../sweep/run/settings.ts';
 import type { AuditFlags } from './commands/audit.ts';
 import type { BugsFlags } from './commands/bugs.ts';
+import type { ControlFlags } from './commands/control.ts';
 import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';
 import type { HuntFlags } from './commands/hunt.ts';
@@ -46,6 +47,7 @@ export function program(done: Done): Command {
   addSearches(ordeal, done);
   addAudit(ordeal, done);
   addCluster(ordeal, done);
+  addControl(ordeal, done);
   addWorker(ordeal, done);
   return ordeal;
 }
@@ -398,8 +400,9 @@ function addCluster(ordeal: Command, done: Done): void {
     .addOption(single('--node <id>', 'start only this broker'))
     .addOption(
       single(
-        '--control <port>',
-        'serve the HTTP API for fault injection on this port (0 picks a free port)',
+        '--control <[host:]port>',
+        'serve the HTTP API for faults, brokers, /metrics and /ready (0 picks a free port); ' +
+          'beyond loopback it needs ORDEAL_CONTROL_TOKEN',
       ),
     )
     .addOption(new Option('--of-parent').hideHelp())
@@ -407,6 +410,24 @@ function addCluster(ordeal: Command, done: Done): void {
     .action(async (flags: ServeFlags) => {
       const { serve } = await import('./commands/serve.ts');
       done(await serve(flags));
+    });
+}
+
+function addControl(ordeal: Command, done: Done): void {
+  ordeal
+    .command('control')
+    .description('print the state of a running `serve --control`, or add or remove a broker')
+    .argument('<action>', 'state, add-broker or remove-broker')
+    .argument('[broker]', 'broker name or id, such as b4')
+    .addOption(
+      single('--url <address>', 'control API; its token is read from ORDEAL_CONTROL_TOKEN').default(
+        'http://127.0.0.1:9099',
+      ),
+    )
+    .option('--no-rebalance', 'with add-broker: move no replicas to the new broker')
+    .action(async (action: string, broker: string | undefined, flags: ControlFlags) => {
+      const { control } = await import('./commands/control.ts');
+      done(await control(action, broker, flags));
     });
 }
 

@@ -303,6 +303,8 @@ export type MetadataObservation =
       readonly name: string;
       readonly value: string | null;
     }
+  /** A committed setting has no effect. `warning` names it, and never contains its value. */
+  | { readonly kind: 'setting-ignored'; readonly node: NodeId; readonly warning: string }
   /**
    * Once per process: a way to ask, at any later time, what the node's image says then. Lines in
    * one canonical form and order; two images that say the same give the same lines.

@@ -78,10 +78,9 @@ export class StateOfCluster {
       ),
       process: this.#machines.get(id)!.state,
       pid: this.#machines.get(id)!.pid,
-      isServing: this.#isServing(id),
+      isServing: this.isServing(id),
     }));
-    const isHealthy =
-      brokers.every(({ isServing }) => isServing) && view.brokenPartition() === null;
+    const isHealthy = this.isReady && view.brokenPartition() === null;
     return {
       clusterId: layout.clusterId,
       bootstrap: brokers.map(({ address }) => address).join(','),
@@ -102,13 +101,22 @@ export class StateOfCluster {
     };
   }
 
+  /** Every broker is serving. A node that is only a controller has applied some metadata. */
+  get isReady(): boolean {
+    const layout = this.#layout();
+    const brokers = brokerIds(layout);
+    if (brokers.length > 0) return brokers.every((id) => this.isServing(id));
+    const runs = (id: NodeId): boolean => this.#machines.get(id)!.state === 'running';
+    return nodeIds(layout).every((id) => runs(id) && this.view.applied.has(id));
+  }
+
   #coordinatorOf(group: string): string | null {
     const stage = { roster: this.roster, view: this.view, lastStruck: [], seen: [] };
     return coordinatorOf.resolve(group, stage)[0] ?? null;
   }
 
   /** It also knows all that is committed, so that clients hear the same from every broker. */
-  #isServing(id: NodeId): boolean {
+  isServing(id: NodeId): boolean {
     const broker = this.view.brokers.get(id);
     if (broker === undefined || broker.fenced) return false;
     return (

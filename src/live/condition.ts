@@ -2,11 +2,11 @@
 import * as z from 'zod';
 import type { ClusterState } from './state.ts';
 
-const machine = z.string().regex(/^b\d{1,10}$/, 'expected a broker name: b1, b2, …');
+export const brokerName = z.string().regex(/^b\d{1,10}$/, 'expected a broker name: b1, b2, …');
 const partition = z.string().min(1).max(300);
 
 /** Who has a role: anybody where neither is given. */
-const whoever = { is: machine.optional(), not: machine.optional() };
+const whoever = { is: brokerName.optional(), not: brokerName.optional() };
 
 export const conditionSchema = z
   .strictObject({
@@ -17,7 +17,7 @@ export const conditionSchema = z
     coordinator: z.strictObject({ of: z.string().min(1).max(300), ...whoever }).optional(),
     controller: z.strictObject(whoever).optional(),
     isr: z.strictObject({ of: partition, size: z.int().min(0) }).optional(),
-    broker: z.strictObject({ name: machine, isServing: z.boolean() }).optional(),
+    broker: z.strictObject({ name: brokerName, isServing: z.boolean() }).optional(),
     group: z.strictObject({ name: z.string().min(1), members: z.int().min(0) }).optional(),
   })
   .refine((given) => Object.values(given).some((value) => value !== undefined), {

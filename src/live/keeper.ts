@@ -12,6 +12,7 @@ export class Keeper {
   readonly #held = new HoldCounts<LiveMachine>();
   readonly #paused = new HoldCounts<LiveMachine>();
   readonly #onStart: (machine: LiveMachine) => void;
+  readonly #retired = new Set<LiveMachine>();
   #isOver = false;
 
   constructor(onStart: (machine: LiveMachine) => void) {
@@ -20,6 +21,7 @@ export class Keeper {
 
   start(machine: LiveMachine): void {
     if (this.#isOver || this.#held.isHeld(machine) || machine.state !== 'dead') return;
+    if (this.#retired.has(machine)) return;
     this.#onStart(machine);
     machine.start();
     if (this.#paused.isHeld(machine)) machine.pause();
@@ -46,6 +48,11 @@ export class Keeper {
 
   resume(machine: LiveMachine): void {
     if (this.#paused.remove(machine)) machine.resume();
+  }
+
+  /** The machine is never started again. */
+  retire(machine: LiveMachine): void {
+    this.#retired.add(machine);
   }
 
   /** From now on nothing is started. */

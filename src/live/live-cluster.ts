@@ -3,6 +3,7 @@
  * state they show, and who waits for it. The same wherever its nodes run, each in a process of its
  * own or all in this one.
  */
+
 import type { NodeId } from '../base/ids.ts';
 import type { ActiveFault } from '../harness/faults/kind.ts';
 import type { KafkaClient } from '../kafka/client/client.ts';
@@ -14,10 +15,14 @@ import {
 import { realHost } from '../real/host.ts';
 import { StateOfCluster } from './cluster-state.ts';
 import { type Condition, missing } from './condition.ts';
+import { storeNodes } from './data/cluster-file.ts';
 import type { FaultContext } from './faults/arena.ts';
 import { Keeper } from './keeper.ts';
-import { brokerIds, type Layout, machineOf, nodeIds } from './layout.ts';
+import { brokerIds, type Layout, type LocalNode, machineOf, nodeIds } from './layout.ts';
 import type { LiveMachine, MachineEvents } from './machines/machine.ts';
+import { type Members, Membership } from './membership.ts';
+import type { Scrape } from './metrics/families.ts';
+import type { NodeSample } from './metrics/node-meter.ts';
 import { type Counts, controlClientId, type Order } from './node/orders.ts';
 import { ownClient } from './own-client.ts';
 import type { ClusterState } from './state.ts';
@@ -31,9 +36,12 @@ export interface NewTopic {
 }
 
 interface Waiter {
-  readonly condition: Condition;
+  /** What keeps it waiting; null if nothing does. */
+  readonly missing: (state: ClusterState) => string | null;
   readonly resolve: (state: ClusterState) => void;
 }
+
+type MakeMachine = (id: NodeId, events: MachineEvents) => LiveMachine;
 
 /** What was waited for did not come in time. */
 export class NotInTime extends Error {
@@ -44,38 +52,33 @@ const idOf = (machine: string): NodeId => Number(machine.slice(1));
 
 export class LiveCluster {
   readonly strikes: Strikes;
+  readonly membership: Membership;
   readonly #machines = new Map<NodeId, LiveMachine>();
   readonly #keeper: Keeper;
   readonly #state: StateOfCluster;
   readonly #effects = new Map<number, Counts>();
   readonly #waiters = new Set<Waiter>();
-  readonly #client: () => KafkaClient;
+  readonly #directory: string;
+  readonly #makeMachine: MakeMachine;
+  #ownClient: KafkaClient | null = null;
   #layout: Layout;
   #lastOrder = 0;
   #isLooking = false;
   #onAllEnded: (() => void) | null = null;
 
-  constructor(
-    layout: Layout,
-    directory: string,
-    machine: (id: NodeId, events: MachineEvents) => LiveMachine,
-  ) {
+  constructor(layout: Layout, directory: string, machine: MakeMachine) {
+    this.#directory = directory;
+    this.#makeMachine = machine;
     this.#layout = layout;
     this.#state = new StateOfCluster(() => this.#layout, this.#machines);
     this.#keeper = new Keeper((started) => this.#state.begins(idOf(started.name)));
     for (const id of nodeIds(layout)) this.#machines.set(id, machine(id, this.#events(id)));
     this.strikes = new Strikes(this.#arena(), this.#state);
-    let client: KafkaClient | null = null;
-    this.#client = () => {
-      const layout = this.#layout;
-      client ??= ownClient(
-        layout,
-        realHost({ machine: 'control', directory }),
-        controlClientId,
-        brokerIds(layout),
-      );
-      return client;
-    };
+    this.membership = new Membership(this.#members());
+  }
+
+  get isReady(): boolean {
+    return this.#state.isReady;
   }
 
   get layout(): Layout {
@@ -115,9 +118,23 @@ export class LiveCluster {
 
   /** Rejects with NotInTime. */
   waitFor(condition: Condition, timeoutMs: number): Promise<ClusterState> {
+    return this.#until((state) => missing(condition, state), timeoutMs);
+  }
+
+  async scrape(): Promise<Scrape> {
+    const samples = new Map<NodeId, NodeSample>();
+    const asked = [...this.#machines].map(
+      async ([id, machine]) => [id, await machine.sample()] as const,
+    );
+    for (const [id, sample] of await Promise.all(asked))
+      if (sample !== null) samples.set(id, sample);
+    return { state: this.state(), partitions: [...this.#state.view.partitions.values()], samples };
+  }
+
+  #until(missing: Waiter['missing'], timeoutMs: number): Promise<ClusterState> {
     return new Promise((resolve, reject) => {
       const waiter: Waiter = {
-        condition,
+        missing,
         resolve(state) {
           clearTimeout(timer);
           resolve(state);
@@ -125,7 +142,7 @@ export class LiveCluster {
       };
       const timer = setTimeout(() => {
         this.#waiters.delete(waiter);
-        const why = missing(condition, this.state());
+        const why = missing(this.state());
         reject(
           new NotInTime(
             `timed out after ${timeoutMs} ms: ${why ?? 'the condition was met too late'}`,
@@ -139,6 +156,50 @@ export class LiveCluster {
 
   async createTopics(topics: readonly NewTopic[]): Promise<void> {
     if (topics.length > 0) await this.#client().admin().createTopics(topics);
+  }
+
+  #client(): KafkaClient {
+    const layout = this.#layout;
+    this.#ownClient ??= ownClient(
+      layout,
+      realHost({ machine: 'control', directory: this.#directory }),
+      controlClientId,
+      brokerIds(layout),
+    );
+    return this.#ownClient;
+  }
+
+  #members(): Members {
+    return {
+      view: this.#state.view,
+      layout: () => this.#layout,
+      admin: () => this.#client().admin(),
+      setNodes: (nodes) => this.#setNodes(nodes),
+      shutDown: (id) => {
+        const machine = this.#machines.get(id)!;
+        this.#keeper.hold(machine);
+        if (machine.state !== 'dead') machine.stop();
+        return () => this.#keeper.release(machine);
+      },
+      isServing: (id) => this.#state.isServing(id),
+      isDown: (id) => this.#machines.get(id)!.state === 'dead',
+      until: (missing, timeoutMs) => this.#until(missing, timeoutMs),
+    };
+  }
+
+  #setNodes(nodes: readonly LocalNode[]): void {
+    storeNodes(this.#directory, nodes);
+    this.#layout = { ...this.#layout, nodes };
+    // Its bootstrap brokers may be gone.
+    this.#ownClient?.close();
+    this.#ownClient = null;
+    const ids = nodeIds(this.#layout);
+    for (const [id, machine] of this.#machines) if (!ids.includes(id)) this.#keeper.retire(machine);
+    for (const id of ids.filter((each) => !this.#machines.has(each))) {
+      const machine = this.#makeMachine(id, this.#events(id));
+      this.#machines.set(id, machine);
+      this.#keeper.start(machine);
+    }
   }
 
   #events(id: NodeId): MachineEvents {
@@ -167,7 +228,7 @@ export class LiveCluster {
       this.#isLooking = false;
       const state = this.state();
       for (const waiter of this.#waiters) {
-        if (missing(waiter.condition, state) !== null) continue;
+        if (waiter.missing(state) !== null) continue;
         this.#waiters.delete(waiter);
         waiter.resolve(state);
       }

@@ -76,6 +76,10 @@ describe('the control door of serve', () => {
       '/faults',
       '/faults/{id}',
       '/plans',
+      '/brokers',
+      '/brokers/{name}',
+      '/ready',
+      '/metrics',
     ]);
     const wrong: [method: string, path: string, body: unknown, status: number, error: string][] = [
       ['POST', '/faults', { kind: 'crash' }, 400, 'target: '],

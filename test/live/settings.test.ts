@@ -209,7 +209,7 @@ describe('broker settings', () => {
   });
 
   it.each([
-    [['num.partitions=many'], 'num.partitions: Not a number of type INT'],
+    [['num.partitions=many'], 'num.partitions: expected a whole number, at least 1'],
     [['num.partitions'], '--set number 1: expected name=value'],
     [['node.id=x'], 'node.id: expected a whole number'],
     [['listeners=9092'], 'entry 1 is not of the form NAME://host:port'],

@@ -8,10 +8,10 @@ import { SettingError } from '../../live/settings/given.ts';
 import { printable } from '../../report/printable.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { serveAll } from '../serve/all-nodes.ts';
-import { type ServeFlags, wholeNumber } from '../serve/flags.ts';
+import type { ServeFlags } from '../serve/flags.ts';
 import { serveOne } from '../serve/one-node.ts';
 import { prepare } from '../serve/prepare.ts';
-import { serveUnderControl } from '../serve/under-control.ts';
+import { controlOptions, serveUnderControl } from '../serve/under-control.ts';
 
 export async function serve(flags: ServeFlags): Promise<number> {
   if (flags.ofParent) {
@@ -22,8 +22,7 @@ export async function serve(flags: ServeFlags): Promise<number> {
   if (flags.node !== undefined && flags.control !== undefined) {
     throw new UsageError('--control cannot be combined with --node');
   }
-  const control =
-    flags.control === undefined ? null : wholeNumber('--control', flags.control, 0, 65_535);
+  const control = flags.control === undefined ? null : controlOptions(flags.control, flags.host);
   const { cluster, node, warnings } = await prepare(flags, process.env).catch((error: unknown) => {
     throw error instanceof SettingError ? new UsageError(printable(error.message)) : error;
   });

@@ -1,11 +1,14 @@
 /** `serve --node`: this process is the node. */
+
 import { join } from 'node:path';
 import type { Program, RunningProgram } from '../../host/host.ts';
 import { kafkaNode } from '../../kafka/broker/node.ts';
+import type { Observe } from '../../kafka/observation.ts';
 import { afterUpgrade } from '../../live/data/upgrade.ts';
 import { type Layout, nodeConfig } from '../../live/layout.ts';
 import type { OrdersOfParent } from '../../live/machines/child-process.ts';
 import { disturbedNode } from '../../live/node/node.ts';
+import { warnsOfSettings } from '../../live/settings/dynamic-warnings.ts';
 import { realHost } from '../../real/host.ts';
 import { LockedError, lockDirectory } from '../../real/lock.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
@@ -28,8 +31,15 @@ export async function serveOne(
   });
   try {
     const config = nodeConfig(cluster, id);
+    const warn = warnsOfSettings(cluster, id, (line) => process.stderr.write(`${line}\n`));
+    const observe: Observe = (observation) => {
+      warn(observation);
+      given?.observe(observation);
+    };
     const node =
-      given === null ? kafkaNode(config) : disturbedNode(config, given.observe, given.disturbances);
+      given === null
+        ? kafkaNode(config, observe)
+        : disturbedNode(config, observe, given.disturbances, given.meter);
     return await runNode(cluster, id, directory, afterUpgrade(config, node));
   } finally {
     lock.release();

@@ -22,6 +22,8 @@ export class ClusterView {
   readonly applied = new Map<NodeId, Offset>();
   /** By transactional id, as its newest coordinator told it last. */
   readonly transactions = new Map<string, TransactionObservation>();
+  /** The warnings about committed settings that have no effect. */
+  readonly ignoredSettings = new Set<string>();
   controller: NodeId = -1;
   controllerEpoch: LeaderEpoch = -1;
   /** What nodes that are behind tell of these is over. */
@@ -43,6 +45,9 @@ export class ClusterView {
         return;
       case 'topic-committed':
         if (observation.deleted) this.#forget(observation.topicId);
+        return;
+      case 'setting-ignored':
+        this.ignoredSettings.add(observation.warning);
         return;
       case 'metadata-applied':
         this.applied.set(observation.node, observation.offset);

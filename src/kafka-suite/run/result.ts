@@ -28,7 +28,7 @@ export interface TrialResult extends BaseResult {
   readonly violations: readonly ViolationReport[];
   /** The processes of the scenario's `machines`. */
   readonly processes?: readonly ProcessRecord[];
-  /** Anomalies of services that fail no trial. Only with `machines`, `load` or `expect`. */
+  /** Anomalies of services that fail no trial, and settings that have no effect. */
   readonly warnings?: readonly Warning[];
   /** The property in the scenario's `breaks`, or null. */
   readonly expected: PropertyName | null;

@@ -4,6 +4,7 @@ import { microsToMs } from '../../base/time.ts';
 import type { Summary } from '../../harness/system.ts';
 import type { History } from '../history/history.ts';
 import { ownMachinesOf } from '../services/own-machines.ts';
+import { Warnings } from '../services/warnings.ts';
 import type { Experiment } from './experiment.ts';
 import type { Traffic, TrialResult } from './result.ts';
 
@@ -19,9 +20,18 @@ export function summarize(experiment: Experiment): Summary {
     whyUnchecked: services?.context.findings.inconclusive[0] ?? whyNothingWasDone(history),
     extra: {
       ...processesOf(experiment),
-      ...(services === null ? {} : { warnings: services.warnings() }),
+      ...warningsOf(experiment),
     },
   };
+}
+
+function warningsOf({ services, view }: Experiment): Pick<TrialResult, 'warnings'> {
+  const ofSettings = new Warnings();
+  for (const message of view.ignoredSettings) {
+    ofSettings.add('setting-without-effect', 'cluster', message, 1, message);
+  }
+  const warnings = [...(services?.warnings() ?? []), ...ofSettings.all];
+  return services === null && warnings.length === 0 ? {} : { warnings };
 }
 
 export const whyNothingWasDone = (history: History): string | null =>

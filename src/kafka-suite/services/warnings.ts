@@ -27,6 +27,7 @@ const kinds = {
   'unexplained-exit': 'warning',
   'error-at-shutdown': 'warning',
   'uncommitted-offsets': 'warning',
+  'setting-without-effect': 'warning',
   'unknown-topic': 'warning',
   'load-not-sent': 'warning',
   'key-in-several-partitions': 'warning',

@@ -6,12 +6,14 @@
  */
 
 import { noNode } from '../../base/ids.ts';
+import type { Address } from '../../host/network.ts';
 import {
   defaultNodeSettings,
   defaultTopicSettings,
   logDirectoryName,
   type NodeConfig,
 } from '../config.ts';
+import type { ListenerConfig } from '../listeners.ts';
 import { absentConfigs } from './absent-configs.ts';
 import { byName, type ConfigDef, type ConfigKind, configType, valueProblem } from './config-def.ts';
 import {
@@ -25,6 +27,7 @@ import {
   ratio,
   short,
 } from './config-kinds.ts';
+import { isSecuritySetting } from './security-settings.ts';
 import { throttleConfigs } from './throttle-configs.ts';
 import { type TopicConfig, topicConfigs, unlimited } from './topic-configs.ts';
 import { settingText } from './topic-settings.ts';
@@ -101,13 +104,21 @@ const fixedHere = (setting: NodeSetting, kind: ConfigKind, about: string): Broke
 const roles = ['broker', 'controller'] as const;
 const rolesOf = (node: StartedNode) => roles.filter((role) => node.roles[role]);
 
-function listenersOf(node: StartedNode): string {
+function listenersOf(node: StartedNode, addressOf: (listener: ListenerConfig) => Address): string {
+  const plain = (name: string, port: number): ListenerConfig => {
+    const advertised = { host: node.advertisedHost, port };
+    return { name, protocol: 'PLAINTEXT', port, advertised };
+  };
   const listeners = {
-    broker: `PLAINTEXT://${node.advertisedHost}:${node.brokerPort}`,
-    controller: `CONTROLLER://${node.advertisedHost}:${node.controllerPort}`,
+    broker: node.listeners?.broker ?? [plain('PLAINTEXT', node.brokerPort)],
+    controller: [node.listeners?.controller ?? plain('CONTROLLER', node.controllerPort)],
   };
   return rolesOf(node)
-    .map((role) => listeners[role])
+    .flatMap((role) => listeners[role])
+    .map((listener) => {
+      const { host, port } = addressOf(listener);
+      return `${listener.name}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+    })
     .join(',');
 }
 
@@ -136,12 +147,17 @@ const nodeConfigs: readonly BrokerConfig[] = [
   identity('log.dir', anyText, 'The first of log.dirs.', (node) =>
     logDirectoryName(node.dataDirectory),
   ),
-  identity('listeners', anyText, 'The addresses on which the node listens.', listenersOf),
+  identity('listeners', anyText, 'The addresses on which the node listens.', (node) =>
+    listenersOf(node, ({ bindHost, port, advertised }) => ({
+      host: bindHost ?? advertised.host,
+      port,
+    })),
+  ),
   identity(
     'advertised.listeners',
     anyText,
     'The addresses that clients and other brokers are given.',
-    listenersOf,
+    (node) => listenersOf(node, ({ advertised }) => advertised),
   ),
   identity(
     'process.roles',
@@ -480,8 +496,9 @@ export const brokerConfig = (name: string): BrokerConfig | undefined => configBy
 export function brokerConfigsProblem(values: ReadonlyMap<string, string>): string | null {
   for (const [name, value] of values) {
     const config = configByName.get(name);
-    if (config === undefined) return `Unknown broker config name: ${name}`;
-    if (!config.dynamic) return `Cannot update these configs dynamically: ${name}`;
+    // Kafka keeps unknown names for its plugins. A security setting must not seem to be in force.
+    if (config === undefined && !isSecuritySetting(name)) continue;
+    if (!config?.dynamic) return `Cannot update these configs dynamically: ${name}`;
     const wrong = valueProblem(config, value);
     if (wrong !== null) return wrong;
   }

@@ -74,21 +74,51 @@ function startedValue({ setting, fallback }: TopicConfig, node: StartedNode): st
 }
 
 /** Everything about this node, sorted by name. */
-export const describeBroker = (image: MetadataImage, node: StartedNode): ConfigEntry[] =>
-  brokerConfigs.map((config) => {
+export function describeBroker(image: MetadataImage, node: StartedNode): ConfigEntry[] {
+  const known = brokerConfigs.map((config) => {
     const synonyms = brokerSynonyms(image, config, node, true);
     return entryOf(config, synonyms, config.started(node), !config.dynamic);
   });
+  return withUnknown(known, image, [String(node.nodeId), '']);
+}
 
 /** What is set for all brokers, sorted by name. */
 export function describeAllBrokers(image: MetadataImage, node: StartedNode): ConfigEntry[] {
   const shared = image.overridesOf(configResource.broker, '');
-  return brokerConfigs
+  const known = brokerConfigs
     .filter(({ name }) => shared.has(name))
     .map((config) => {
       const synonyms = brokerSynonyms(image, config, node, false);
       return entryOf(config, synonyms, null, !config.dynamic);
     });
+  return withUnknown(known, image, ['']);
+}
+
+/** Adds the unknown names that are set for these resources. Their values may be secrets. */
+function withUnknown(
+  known: readonly ConfigEntry[],
+  image: MetadataImage,
+  resources: readonly string[],
+): ConfigEntry[] {
+  const unknown = new Map<string, Synonym[]>();
+  for (const resource of resources) {
+    const source = resource === '' ? configSource.dynamicDefault : configSource.dynamicBroker;
+    for (const name of image.overridesOf(configResource.broker, resource).keys()) {
+      if (brokerConfig(name) !== undefined) continue;
+      unknown.set(name, [...(unknown.get(name) ?? []), { name, value: null, source }]);
+    }
+  }
+  const entries = [...unknown].map(([name, synonyms]) => ({
+    name,
+    value: null,
+    readOnly: true,
+    isSensitive: true,
+    configSource: synonyms[0]!.source,
+    configType: 0,
+    synonyms,
+    documentation: '',
+  }));
+  return [...known, ...entries].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 function brokerSynonyms(

@@ -7,6 +7,7 @@
 import { type NodeId, noNode, type Offset } from '../../base/ids.ts';
 import type { MetadataObservation, Observe } from '../observation.ts';
 import { configResource } from './config-def.ts';
+import { storedSettingWarning } from './config-warnings.ts';
 import { lostDirectory, lostReplicas } from './directories.ts';
 import type { MetadataDelta, MetadataImage } from './image.ts';
 import type { MetadataRecord } from './records.ts';
@@ -75,6 +76,8 @@ function observeSetting(
   node: NodeId,
   observe: Observe,
 ): void {
+  const warning = value === null ? null : storedSettingWarning(resourceType, name, value);
+  if (warning !== null) observe({ kind: 'setting-ignored', node, warning });
   const kind = 'setting-committed';
   if (resourceType === configResource.topic) {
     observe({ kind, node, offset, topic: resourceName, name, value });

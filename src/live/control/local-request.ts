@@ -5,4 +5,4 @@ import type { IncomingMessage } from 'node:http';
  * rebinding sends its own name. Any port is accepted, so that forwarded ports work.
  */
 export const hasLoopbackHost = ({ headers }: IncomingMessage): boolean =>
-  /^(127\.0\.0\.1|localhost|\[::1\])(:\d{1,5})?$/i.test(headers.host ?? '');
+  /^(127(\.\d{1,3}){3}|localhost|\[::1\])(:\d{1,5})?$/i.test(headers.host ?? '');

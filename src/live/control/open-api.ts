@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { operations } from './operations.ts';
+import { probes } from './probes.ts';
 
 const errorSchema = z.strictObject({ error: z.string() });
 
@@ -28,10 +29,16 @@ export function openApi(): object {
       },
     };
   }
+  for (const { path, does } of probes) {
+    const responses = { 200: { description: 'Success', content: { 'text/plain': {} } } };
+    paths[path] = { get: { operationId: path.slice(1), summary: does, responses } };
+  }
   return {
     openapi: '3.1.0',
     info: { title: 'Control API of `ordeal serve`', version: '1' },
     paths,
+    components: { securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },
+    security: [{}, { token: [] }],
   };
 }
 

@@ -3,12 +3,14 @@
  * --control`, over the channel to its process by `cluster()`. The description served is made from
  * these.
  */
+
 import * as z from 'zod';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { planVersion } from '../../harness/scenario/plan.ts';
-import { conditionSchema } from '../condition.ts';
+import { brokerName, conditionSchema } from '../condition.ts';
 import { liveFaultSchema, simulationOnly } from '../faults/registry.ts';
 import type { LiveCluster } from '../live-cluster.ts';
+import { mostNodeId } from '../settings/identity-settings.ts';
 import { stateSchema } from '../state.ts';
 import { reportSchema } from '../strikes.ts';
 
@@ -27,6 +29,7 @@ const operation = <In extends z.ZodType, Out extends z.ZodType>(
 ): Operation<In, Out> => one;
 
 const nothing = z.strictObject({});
+const changeTimeoutMs = z.int().min(1).max(600_000).default(120_000);
 const reports = z.array(reportSchema);
 
 export const operations = {
@@ -95,6 +98,32 @@ export const operations = {
     }),
     output: reports,
     run: ({ faults }, cluster) => cluster.strikes.play(faults),
+  }),
+  addBroker: operation({
+    method: 'POST',
+    path: '/brokers',
+    does: 'Starts a broker with the next id, or with `id`, and moves its share of the replicas to it unless `rebalance` is false. Returns the state when that is done',
+    input: z.strictObject({
+      id: z.int().min(0).max(mostNodeId).optional(),
+      rebalance: z.boolean().default(true),
+      timeoutMs: changeTimeoutMs,
+    }),
+    output: stateSchema,
+    async run({ id, rebalance, timeoutMs }, cluster) {
+      await cluster.membership.add(id, rebalance, timeoutMs);
+      return cluster.state();
+    },
+  }),
+  removeBroker: operation({
+    method: 'DELETE',
+    path: '/brokers/{name}',
+    does: 'Moves all replicas off a broker, stops it and unregisters it. A voter keeps running as a controller. Returns the state when that is done',
+    input: z.strictObject({ name: brokerName, timeoutMs: changeTimeoutMs }),
+    output: stateSchema,
+    async run({ name, timeoutMs }, cluster) {
+      await cluster.membership.remove(Number(name.slice(1)), timeoutMs);
+      return cluster.state();
+    },
   }),
 } as const;
 

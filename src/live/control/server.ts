@@ -1,15 +1,13 @@
-/**
- * The control door: the operations as HTTP and JSON, on loopback. A page in a browser of this
- * computer must not get in: its requests name an origin, or reach us by a name that is not ours.
- */
+/** The control API: the operations as HTTP and JSON, and the routes for monitoring. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { parseEditedJson } from '../../base/edited-json.ts';
-import { loopback as host } from '../addresses.ts';
+import { addressText, reachable } from '../addresses.ts';
 import { type LiveCluster, NotInTime } from '../live-cluster.ts';
-import { hasLoopbackHost } from './local-request.ts';
+import { type ControlOptions, denial } from './access.ts';
 import { openApi } from './open-api.ts';
 import { type OperationName, operations, perform, WrongInput } from './operations.ts';
+import { probes, type Reply } from './probes.ts';
 
 /** A plan of ten thousand faults fits. */
 const mostBodyBytes = 8 * 1024 * 1024;
@@ -20,14 +18,19 @@ export interface ControlDoor {
   close(): void;
 }
 
-/** Rejects where the port is not to be had; 0 takes a free one. */
-export async function listenForControl(cluster: LiveCluster, port: number): Promise<ControlDoor> {
+/** Rejects if the port cannot be bound. Check the options with `tokenProblem` first. */
+export async function listenForControl(
+  cluster: LiveCluster,
+  options: ControlOptions,
+): Promise<ControlDoor> {
   const server = createServer((request, response) => {
-    respond(cluster, request, response).catch(() => response.destroy());
+    answer(cluster, request, options.token)
+      .then((reply) => send(response, reply))
+      .catch(() => response.destroy());
   });
-  const actual = await listen(server, port);
+  const port = await listen(server, options);
   return {
-    url: `http://${host}:${actual}`,
+    url: `http://${addressText({ host: reachable(options.host), port })}`,
     close() {
       server.close();
       server.closeAllConnections();
@@ -35,38 +38,47 @@ export async function listenForControl(cluster: LiveCluster, port: number): Prom
   };
 }
 
-function listen(server: Server, port: number): Promise<number> {
+function listen(server: Server, { host, port }: ControlOptions): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen(port, host, () => resolve((server.address() as AddressInfo).port));
   });
 }
 
-async function respond(
-  cluster: LiveCluster,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
-  const [status, body] = await answer(cluster, request);
-  const bytes = Buffer.from(`${JSON.stringify(body, null, 2)}\n`);
+function send(response: ServerResponse, { status, type, text }: Reply): void {
+  const bytes = Buffer.from(text);
   response.writeHead(status, {
-    'content-type': 'application/json',
+    'content-type': type,
     'content-length': bytes.length,
     'cache-control': 'no-store',
+    ...(status === 401 && { 'www-authenticate': 'Bearer' }),
   });
   response.end(bytes);
 }
 
-type Answered = readonly [status: number, body: unknown];
+const json = (status: number, body: unknown): Reply => ({
+  status,
+  type: 'application/json',
+  text: `${JSON.stringify(body, null, 2)}\n`,
+});
 
-const problem = (status: number, error: string): Answered => [status, { error }];
+const problem = (status: number, error: string): Reply => json(status, { error });
 
-async function answer(cluster: LiveCluster, request: IncomingMessage): Promise<Answered> {
-  const foreign = foreignness(request);
-  if (foreign !== null) return problem(403, foreign);
+async function answer(
+  cluster: LiveCluster,
+  request: IncomingMessage,
+  token: string | undefined,
+): Promise<Reply> {
   const { pathname } = new URL(request.url ?? '/', 'http://localhost');
+  const probe = probes.find(({ path }) => path === pathname);
+  const denied = denial(request, token, probe?.isPublic ?? false);
+  if (denied !== null) return problem(...denied);
+  if (probe !== undefined) {
+    const reads = request.method === 'GET' || request.method === 'HEAD';
+    return reads ? probe.reply(cluster) : problem(405, 'only GET is allowed');
+  }
   if (pathname === '/' || pathname === '/openapi.json') {
-    return request.method === 'GET' ? [200, openApi()] : problem(405, 'only GET is allowed');
+    return request.method === 'GET' ? json(200, openApi()) : problem(405, 'only GET is allowed');
   }
   const found = operationAt(request.method ?? '', pathname);
   if (typeof found === 'string') return problem(404, found);
@@ -74,7 +86,7 @@ async function answer(cluster: LiveCluster, request: IncomingMessage): Promise<A
   if (body === null) return problem(413, `the request body exceeds ${mostBodyBytes} bytes`);
   try {
     const given = body === '' ? {} : (parseEditedJson(body) as object);
-    return [200, await perform(found.name, { ...given, ...found.fields }, cluster)];
+    return json(200, await perform(found.name, { ...given, ...found.fields }, cluster));
   } catch (error) {
     return problem(statusOf(error), (error as Error).message);
   }
@@ -85,14 +97,6 @@ function statusOf(error: unknown): number {
   if (error instanceof NotInTime) return 408;
   // What is well said, and cannot be just now.
   return error instanceof RangeError ? 409 : 500;
-}
-
-/** Why this does not come from a program of this computer; null when it does. */
-function foreignness(request: IncomingMessage): string | null {
-  const { headers } = request;
-  if (!hasLoopbackHost(request)) return `the Host header must be ${host}`;
-  const isOfPage = headers.origin !== undefined || headers['sec-fetch-site'] !== undefined;
-  return isOfPage ? 'requests from web pages are not allowed' : null;
 }
 
 interface Found {
@@ -110,6 +114,7 @@ function operationAt(method: string, pathname: string): Found | string {
     }
   }
   const all = Object.values(operations).map(({ method: own, path }) => `${own} ${path}`);
+  for (const { path } of probes) all.push(`GET ${path}`);
   return `there is no route ${method} ${pathname}. The routes are ${all.join(', ')} and GET /openapi.json`;
 }
 

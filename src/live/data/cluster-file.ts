@@ -96,3 +96,10 @@ export function identityProblem(kept: ClusterFile, wanted: WantedIdentity): stri
   if ((wanted.clusterId ?? kept.clusterId) === kept.clusterId) return null;
   return `belongs to the cluster ${kept.clusterId}, not ${wanted.clusterId}: use that CLUSTER_ID`;
 }
+
+/** Stores the nodes of the cluster in `directory`, after a broker has joined or left. */
+export function storeNodes(directory: string, nodes: ClusterFile['nodes']): void {
+  const kept = readClusterFile(directory);
+  if (kept === null) throw new RefusalError(`${join(directory, clusterFileName)} is missing`);
+  writeClusterFile(directory, { ...kept, nodes });
+}

@@ -2,18 +2,25 @@
  * A machine whose node runs in a process of its own: a crash is SIGKILL, a pause SIGSTOP. Orders go
  * over the channel between the two, and come back as what they did.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import type { NodeId } from '../../base/ids.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import { isWindows } from '../../real/windows.ts';
 import { type Layout, machineOf } from '../layout.ts';
+import { NodeMeter, type NodeSample } from '../metrics/node-meter.ts';
 import { Disturbances } from '../node/disturbances.ts';
 import type { Counts, Order } from '../node/orders.ts';
 import { isTold, type LiveMachine, type MachineEvents } from './machine.ts';
 
 /** What the node's process is told. It begins only when it has all orders that are in force. */
-type Told = { readonly begin: number; readonly order: Order } | { readonly end: number } | Start;
+type Told =
+  | { readonly begin: number; readonly order: Order }
+  | { readonly end: number }
+  | 'sample'
+  | Start;
 type Tells =
+  | { readonly sample: NodeSample }
   | { readonly observation: Observation }
   | { readonly id: number; readonly counts: Counts };
 
@@ -34,11 +41,14 @@ export interface ChildOptions {
   readonly signal: (child: ChildProcess, signal: NodeJS.Signals) => void;
 }
 
+const sampleTimeoutMs = 2_000;
+
 export class ChildMachine implements LiveMachine {
   readonly name: string;
   readonly #options: ChildOptions;
   readonly #events: MachineEvents;
   readonly #orders = new Map<number, Order>();
+  readonly #sampling = new Set<(sample: NodeSample | null) => void>();
   #child: ChildProcess | null = null;
   #isPaused = false;
   #wasAsked = false;
@@ -72,6 +82,7 @@ export class ChildMachine implements LiveMachine {
     child.on('message', (tells: Tells) => {
       if (child !== this.#child) return;
       if ('observation' in tells) this.#events.observe(tells.observation);
+      else if ('sample' in tells) for (const settle of this.#sampling) settle(tells.sample);
       else this.#events.effect(tells.id, tells.counts);
     });
     const ended = (how: string, isClean: boolean): void => {
@@ -113,6 +124,20 @@ export class ChildMachine implements LiveMachine {
     this.#tell({ end: id });
   }
 
+  sample(): Promise<NodeSample | null> {
+    if (this.#child === null || this.#isPaused) return Promise.resolve(null);
+    return new Promise((resolve) => {
+      const settle = (sample: NodeSample | null): void => {
+        clearTimeout(timer);
+        this.#sampling.delete(settle);
+        resolve(sample);
+      };
+      const timer = setTimeout(() => settle(null), sampleTimeoutMs);
+      this.#sampling.add(settle);
+      this.#tell('sample');
+    });
+  }
+
   #signal(signal: 'SIGKILL' | 'SIGTERM'): void {
     this.#wasAsked = true;
     if (this.#child !== null) this.#options.signal(this.#child, signal);
@@ -127,6 +152,7 @@ export class ChildMachine implements LiveMachine {
 export interface OrdersOfParent {
   readonly layout: Layout;
   readonly disturbances: Disturbances;
+  readonly meter: NodeMeter;
   readonly observe: (observation: Observation) => void;
 }
 
@@ -136,14 +162,16 @@ export function ordersOfParent(): Promise<OrdersOfParent> {
     if (process.connected) process.send!(tells, () => {});
   };
   const disturbances = new Disturbances((id, counts) => tell({ id, counts }));
+  const meter = new NodeMeter();
   const observe = (observation: Observation): void => {
     if (isTold(observation)) tell({ observation });
   };
   return new Promise((resolve) => {
     process.on('message', (told: Told) => {
-      if ('layout' in told) {
+      if (told === 'sample') tell({ sample: meter.sample() });
+      else if ('layout' in told) {
         const layout = { ...told.layout, properties: new Map(told.properties) };
-        resolve({ layout, disturbances, observe });
+        resolve({ layout, disturbances, meter, observe });
       } else if ('order' in told) disturbances.begin(told.begin, told.order);
       else disturbances.end(told.end);
     });

@@ -4,9 +4,11 @@ import type { Program } from '../../host/host.ts';
 import { RealMachine } from '../../real/machine.ts';
 import { afterUpgrade } from '../data/upgrade.ts';
 import { type Layout, machineOf, nodeConfig } from '../layout.ts';
+import { NodeMeter, type NodeSample } from '../metrics/node-meter.ts';
 import { Disturbances } from '../node/disturbances.ts';
 import { disturbedNode } from '../node/node.ts';
 import type { Order } from '../node/orders.ts';
+import { warnsOfSettings } from '../settings/dynamic-warnings.ts';
 import { isTold, type LiveMachine, type MachineEvents } from './machine.ts';
 
 export interface InProcessOptions {
@@ -24,6 +26,7 @@ export class InProcessMachine implements LiveMachine {
   readonly #program: Program;
   readonly #disturbances: Disturbances;
   readonly #events: MachineEvents;
+  #meter = new NodeMeter();
   #isStopping = false;
 
   constructor(node: NodeId, options: InProcessOptions, events: MachineEvents) {
@@ -31,12 +34,18 @@ export class InProcessMachine implements LiveMachine {
     this.name = machineOf(node);
     this.#events = events;
     this.#disturbances = new Disturbances(events.effect);
+    const warn = warnsOfSettings(layout(), node, log);
     const observe: MachineEvents['observe'] = (observation) => {
+      warn(observation);
       if (isTold(observation)) events.observe(observation);
     };
     this.#program = (host) => {
+      this.#meter = new NodeMeter();
       const config = nodeConfig(layout(), node);
-      return afterUpgrade(config, disturbedNode(config, observe, this.#disturbances))(host);
+      return afterUpgrade(
+        config,
+        disturbedNode(config, observe, this.#disturbances, this.#meter),
+      )(host);
     };
     this.#machine = new RealMachine({
       name: this.name,
@@ -80,6 +89,11 @@ export class InProcessMachine implements LiveMachine {
   stop(): void {
     this.#isStopping = true;
     this.#machine.stop();
+  }
+
+  sample(): Promise<NodeSample | null> {
+    const responds = this.state === 'running' || this.state === 'stopping';
+    return Promise.resolve(responds ? this.#meter.sample() : null);
   }
 
   begin(id: number, order: Order): void {

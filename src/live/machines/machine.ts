@@ -3,7 +3,9 @@
  * of its own (`child-process.ts`), where a crash is SIGKILL, or beside others in one (`in-
  * process.ts`).
  */
+
 import type { Observation } from '../../kafka/observation.ts';
+import type { NodeSample } from '../metrics/node-meter.ts';
 import type { OnEffect } from '../node/disturbances.ts';
 import type { Order } from '../node/orders.ts';
 
@@ -27,6 +29,8 @@ export interface LiveMachine {
   /** The order holds from now on, also for later processes of the machine. */
   begin(id: number, order: Order): void;
   end(id: number): void;
+  /** What its process has counted. Null if there is none, or if it does not respond. */
+  sample(): Promise<NodeSample | null>;
 }
 
 export interface MachineEvents {

@@ -3,12 +3,14 @@
  * its way out. What is held or slowed goes on in an event of the node's own process, so that
  * nothing reaches one that has ended.
  */
+
 import { msToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import { encodeRequest, encodeResponse } from '../../kafka/protocol/message.ts';
 import type { Api } from '../../kafka/protocol/schema.ts';
 import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
 import { errorAnswer } from '../../kafka/rpc/error-answers.ts';
+import type { NodeMeter } from '../metrics/node-meter.ts';
 import type { Disturbances, InForce } from './disturbances.ts';
 import { askerOf, isAmong, type Order } from './orders.ts';
 
@@ -23,15 +25,16 @@ interface Held {
 }
 
 /** For the listeners of one process. */
-export function disturbed(host: Host, disturbances: Disturbances): Intercept {
+export function disturbed(host: Host, disturbances: Disturbances, meter: NodeMeter): Intercept {
   const open = new Set<Passage>();
   disturbances.onChange(() => {
     for (const passage of open) passage.reconsider();
   });
   return (request, handle) => {
+    meter.request(request.api, request.body);
     const asker = askerOf(request.session);
     if (asker === null) handle(request);
-    else new Passage(host, disturbances, request, asker, open).arrive(handle);
+    else new Passage(host, disturbances, request, asker, open, meter).arrive(handle);
   };
 }
 
@@ -45,6 +48,7 @@ class Passage implements Request {
   readonly #request: Request;
   readonly #asker: NonNullable<ReturnType<typeof askerOf>>;
   readonly #open: Set<Passage>;
+  readonly #meter: NodeMeter;
   /** What waits for the end of an order. */
   #held: Held | null = null;
 
@@ -54,7 +58,9 @@ class Passage implements Request {
     request: Request,
     asker: NonNullable<ReturnType<typeof askerOf>>,
     open: Set<Passage>,
+    meter: NodeMeter,
   ) {
+    this.#meter = meter;
     this.#host = host;
     this.#disturbances = disturbances;
     this.#request = request;
@@ -111,6 +117,7 @@ class Passage implements Request {
   }
 
   #answer(body: unknown): void {
+    if ('client' in this.#asker) this.#meter.responseToClient(this.api, body);
     const then = (): void => this.#end(() => this.#request.respond(body as never));
     const { api, version, correlationId } = this;
     const length = () => encodeResponse(api, version, correlationId, body as never).length;

@@ -3,11 +3,14 @@
  * mocked clocks. It does what the test asks over its channel, and ends when that closes, however
  * the test's process came to its end; its temporary data go with it.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { lockDirectory } from '../../real/lock.ts';
+import { loopback } from '../addresses.ts';
+import { type ControlOptions, tokenProblem } from '../control/access.ts';
 import { type OperationName, perform } from '../control/operations.ts';
 import type { ControlDoor } from '../control/server.ts';
 import { brokerIds } from '../layout.ts';
@@ -49,7 +52,10 @@ async function answer({ call, does, input }: Call): Promise<Answer> {
 async function start(given: ClusterOptions): Promise<Started> {
   const parsed = clusterOptionsSchema.safeParse(given);
   if (!parsed.success) throw new RangeError(parsed.error.issues.map(issueInWords).join('; '));
-  const { data, topics, control } = parsed.data;
+  const { data, topics, host = loopback, control: port, controlToken: token } = parsed.data;
+  const control = port === undefined ? undefined : { host, port, token };
+  const problem = control === undefined ? null : tokenProblem(control, 'controlToken');
+  if (problem !== null) throw new RangeError(problem);
   const directory =
     data === undefined ? mkdtempSync(join(tmpdir(), 'ordeal-cluster-')) : resolve(data);
   if (data === undefined) releases.push(() => rmSync(directory, { recursive: true, force: true }));
@@ -59,8 +65,13 @@ async function start(given: ClusterOptions): Promise<Started> {
   const { layout, warnings } = await prepare(parsed.data, directory, lock);
   const log = (line: string): void => void process.stderr.write(`${line}\n`);
   for (const warning of warnings) log(`warning: ${warning}`);
-  const machineOptions = { layout: () => made.layout, directory, syncs: data !== undefined, log };
-  const made: LiveCluster = new LiveCluster(
+  const machineOptions = {
+    layout: () => cluster?.layout ?? layout,
+    directory,
+    syncs: data !== undefined,
+    log,
+  };
+  const made = new LiveCluster(
     layout,
     directory,
     (id, events) => new InProcessMachine(id, machineOptions, events),
@@ -100,7 +111,7 @@ async function createMissing(
 const startTimeoutMs = 30_000;
 
 /** Loaded only where it is wanted: HTTP takes longer to load than a node does to start. */
-async function openDoor(cluster: LiveCluster, port: number): Promise<ControlDoor> {
+async function openDoor(cluster: LiveCluster, options: ControlOptions): Promise<ControlDoor> {
   const { listenForControl } = await import('../control/server.ts');
-  return listenForControl(cluster, port);
+  return listenForControl(cluster, options);
 }

@@ -51,6 +51,20 @@ export interface Cluster extends AsyncDisposable {
   state(): Promise<ClusterState>;
   /** Resolves when the condition holds. Rejects after `timeoutMs`, 30 s by default. */
   waitFor(condition: Condition, options?: { readonly timeoutMs?: number }): Promise<ClusterState>;
+  /**
+   * Starts another broker and, unless `rebalance` is false, moves its share of the replicas to it.
+   * Resolves when that is done. The new broker is the last of `brokers`.
+   */
+  addBroker(options?: {
+    readonly id?: number;
+    readonly rebalance?: boolean;
+    readonly timeoutMs?: number;
+  }): Promise<ClusterState>;
+  /**
+   * Moves all replicas off a broker, such as `b4`, then stops and unregisters it. A voter keeps
+   * running as a controller. Rejects with a RangeError if too few brokers would remain.
+   */
+  removeBroker(name: string, options?: { readonly timeoutMs?: number }): Promise<ClusterState>;
   /** Stops the cluster and deletes its data directory if that is temporary. */
   close(): Promise<void>;
 }
@@ -79,7 +93,12 @@ function clusterOver(link: Link, started: Started): Cluster {
     const end = () => ask<FaultReport>('end', { id: report.id });
     return { ...report, end, [Symbol.asyncDispose]: async () => void (await end()) };
   };
-  return {
+  const change = async (does: string, input: object): Promise<ClusterState> => {
+    const after = await ask<ClusterState>(does, input);
+    Object.assign(made, addressesOf(after));
+    return after;
+  };
+  const made: Cluster = {
     ...addressesOf(state),
     warnings,
     data: directory,
@@ -91,9 +110,12 @@ function clusterOver(link: Link, started: Started): Cluster {
     endFaults: () => ask('endAll'),
     state: () => ask('state'),
     waitFor: (until, { timeoutMs } = {}) => ask('waitFor', { until, timeoutMs }),
+    addBroker: (options = {}) => change('addBroker', options),
+    removeBroker: (name, options) => change('removeBroker', { ...options, name }),
     close,
     [Symbol.asyncDispose]: close,
   };
+  return made;
 }
 
 function addressesOf({ brokers, bootstrap }: ClusterState) {

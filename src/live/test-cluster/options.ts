@@ -47,6 +47,8 @@ export const clusterOptionsSchema = z.strictObject({
    * The port of the HTTP control API, for use by other processes. 0 picks a free port.
    */
   control: z.int().min(0).max(65_535).optional(),
+  /** The bearer token of the control API. Required if `host` is not a loopback address. */
+  controlToken: z.string().optional(),
 });
 
 /** The options of `cluster()`. */

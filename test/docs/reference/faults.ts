@@ -5,8 +5,10 @@ import { faultKinds } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { targetKinds } from '../../../src/kafka-suite/faults/targets/registry.ts';
 import { operations } from '../../../src/live/control/operations.ts';
+import { probes } from '../../../src/live/control/probes.ts';
 import { liveKinds } from '../../../src/live/faults/registry.ts';
 import { liveTargets } from '../../../src/live/faults/targets.ts';
+import { families } from '../../../src/live/metrics/families.ts';
 import { clusterOptionsSchema } from '../../../src/live/test-cluster/options.ts';
 import { fieldsOf, fieldTable, parametersOf } from './fields.ts';
 import { code, glossary, page, table } from './markdown.ts';
@@ -78,7 +80,15 @@ export function livePage(sources: Sources): string {
     '`GET /openapi.json` describes the request and response bodies.',
     glossary(
       'request',
-      Object.values(operations).map(({ method, path, does }) => [`${method} ${path}`, does]),
+      [...Object.values(operations), ...probes.map((probe) => ({ ...probe, method: 'GET' }))].map(
+        ({ method, path, does }) => [`${method} ${path}`, does],
+      ),
+    ),
+    '## Metrics',
+    'The counters of a node start at zero with each of its processes. A node that is down or paused has no series of its own.',
+    glossary(
+      'metric',
+      families.map(({ name, help }) => [name, help]),
     ),
   );
 }
