@@ -6,8 +6,7 @@ import type { NodeId, Uuid } from '../base/ids.ts';
 import type { NodeListeners } from './listeners.ts';
 
 /**
- * A voter of the metadata quorum (controller.quorum.voters): where its controller listener is
- * reached.
+ * A voter of the metadata quorum, and where its controller listener is reached.
  */
 export interface Voter {
   readonly nodeId: NodeId;
@@ -32,6 +31,10 @@ export interface NodeConfig {
   readonly controllerPort: number;
   /** If absent, one PLAINTEXT listener on each of the two ports. */
   readonly listeners?: NodeListeners;
+  /**
+   * `controller.quorum.voters`: the voters of a new cluster. After a voter change the metadata log
+   * names the voters, and these are where a node first looks for the leader.
+   */
   readonly voters: readonly Voter[];
   /**
    * Folder on the node's disk, '' for its root: `<data>/meta.properties`,
@@ -125,6 +128,18 @@ export interface NodeSettings {
   readonly controllerQuorumRequestTimeoutMs: number;
   readonly controllerQuorumAppendLingerMs: number;
   readonly controllerQuorumRetryBackoffMs: number;
+  /** Size of the chunks in which a snapshot is fetched. */
+  readonly controllerQuorumFetchSnapshotMaxBytes: number;
+  /** A node takes a snapshot after this many bytes of metadata records. */
+  readonly metadataLogMaxRecordBytesBetweenSnapshots: number;
+  /** A node takes a snapshot of records that are this old; 0 turns that off. */
+  readonly metadataLogMaxSnapshotIntervalMs: number;
+  readonly metadataLogSegmentBytes: number;
+  readonly metadataLogSegmentMs: number;
+  /** Size of the metadata log and its snapshots above which old ones are deleted. */
+  readonly metadataMaxRetentionBytes: number;
+  /** Age at which a snapshot is deleted, with the log up to the next snapshot. */
+  readonly metadataMaxRetentionMs: number;
   // requests and connections
   readonly socketRequestMaxBytes: number;
   readonly maxConnections: number;
@@ -268,6 +283,13 @@ export const defaultNodeSettings: NodeSettings = {
   controllerQuorumRequestTimeoutMs: 2000,
   controllerQuorumAppendLingerMs: 25,
   controllerQuorumRetryBackoffMs: 20,
+  controllerQuorumFetchSnapshotMaxBytes: 1_048_576,
+  metadataLogMaxRecordBytesBetweenSnapshots: 20_971_520,
+  metadataLogMaxSnapshotIntervalMs: 3_600_000,
+  metadataLogSegmentBytes: 1_073_741_824,
+  metadataLogSegmentMs: 604_800_000,
+  metadataMaxRetentionBytes: 104_857_600,
+  metadataMaxRetentionMs: 604_800_000,
   socketRequestMaxBytes: 104_857_600,
   maxConnections: 2_147_483_647,
   queuedMaxRequestsPerConnection: 100,

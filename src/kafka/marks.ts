@@ -187,6 +187,11 @@ const quorum = {
     means: 'a quorum node gets a request before it has loaded its election state',
   },
   'voters-bound': { means: 'a voter’s directory id is recorded for the first time' },
+  'voter-added': { means: 'the leader of the quorum appends a voter set with one more voter' },
+  'voter-removed': { means: 'the leader of the quorum appends a voter set with one voter fewer' },
+  'snapshot-taken': { means: 'a node takes a snapshot of its metadata' },
+  'snapshot-fetched': { means: 'a node replaces its metadata log with its leader’s snapshot' },
+  'metadata-log-trimmed': { means: 'a node deletes its metadata log below a snapshot' },
   'quorum-disk-failed': { means: 'the metadata log’s disk fails and the node exits' },
 } as const;
 

@@ -28,6 +28,7 @@ export type Observation =
   | PartitionObservation
   | QuorumObservation
   | MetadataObservation
+  | SnapshotLoaded
   | GroupObservation
   | TransactionObservation
   | DirectoryObservation
@@ -217,7 +218,34 @@ export type PartitionObservation =
       readonly proposedIsr?: readonly NodeId[];
     });
 
+/** `found`: on the disk, by a process that starts. */
+export type SnapshotOrigin = 'taken' | 'fetched' | 'found';
+
 export type QuorumObservation =
+  /** The node has a durable snapshot of the metadata log below `endOffset`. */
+  | {
+      readonly kind: 'snapshot-stored';
+      readonly node: NodeId;
+      readonly origin: SnapshotOrigin;
+      readonly endOffset: Offset;
+      readonly epoch: LeaderEpoch;
+      readonly size: number;
+    }
+  /** The leader of `epoch` has appended a voter change at `offset`. */
+  | {
+      readonly kind: 'voters-appended';
+      readonly node: NodeId;
+      readonly offset: Offset;
+      readonly epoch: LeaderEpoch;
+      readonly voters: readonly NodeId[];
+    }
+  /** The node knows that these voters are committed, as of `offset`. Only after a voter change. */
+  | {
+      readonly kind: 'voters-committed';
+      readonly node: NodeId;
+      readonly offset: Offset;
+      readonly voters: readonly NodeId[];
+    }
   | {
       readonly kind: 'quorum-state';
       readonly node: NodeId;
@@ -247,6 +275,16 @@ export type QuorumObservation =
       readonly role: 'leader' | 'follower';
       readonly highWatermark: Offset;
     };
+
+/** A node has replaced its image with a snapshot of the log up to and including `offset`. */
+export interface SnapshotLoaded {
+  readonly kind: 'snapshot-loaded';
+  readonly node: NodeId;
+  readonly offset: Offset;
+  /** The content, in the form in which single records are reported. All have this `offset`. */
+  readonly brokers: readonly Extract<MetadataObservation, { kind: 'broker-committed' }>[];
+  readonly partitions: readonly Extract<MetadataObservation, { kind: 'partition-committed' }>[];
+}
 
 export type MetadataObservation =
   /**

@@ -61,6 +61,14 @@ const least: Readonly<Record<NumberNames, number>> = {
   controllerQuorumRequestTimeoutMs: 600,
   controllerQuorumAppendLingerMs: 0,
   controllerQuorumRetryBackoffMs: 5,
+  controllerQuorumFetchSnapshotMaxBytes: 64,
+  metadataLogMaxRecordBytesBetweenSnapshots: 1,
+  metadataLogMaxSnapshotIntervalMs: 0,
+  // The largest batch must fit.
+  metadataLogSegmentBytes: 8_388_608,
+  metadataLogSegmentMs: 1,
+  metadataMaxRetentionBytes: -1,
+  metadataMaxRetentionMs: -1,
   // Sessions of members are checked when they end, and no sooner than a heartbeat could come.
   groupMinSessionTimeoutMs: 10,
   groupMaxSessionTimeoutMs: 10,

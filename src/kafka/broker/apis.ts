@@ -1,5 +1,6 @@
 /**
- * What each listener serves: the broker's for clients and followers, the controller's for nodes.
+ * What each listener serves: the broker's for clients and followers, the controller's for nodes
+ * and administrators.
  */
 import { type Decider, decidedApis } from '../controller/served.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -43,14 +44,20 @@ import { servedListPartitionReassignments } from './handlers/46-list-partition-r
 import { servedOffsetDelete } from './handlers/47-offset-delete.ts';
 import { servedDescribeQuorum } from './handlers/55-describe-quorum.ts';
 import { servedUpdateFeatures } from './handlers/57-update-features.ts';
-import { servedDescribeCluster } from './handlers/60-describe-cluster.ts';
+import {
+  servedDescribeCluster,
+  servedDescribeControllers,
+} from './handlers/60-describe-cluster.ts';
 import { servedDescribeProducers } from './handlers/61-describe-producers.ts';
 import { servedUnregisterBroker } from './handlers/64-unregister-broker.ts';
 import { servedDescribeTransactions } from './handlers/65-describe-transactions.ts';
 import { servedListTransactions } from './handlers/66-list-transactions.ts';
 import { servedConsumerGroupHeartbeat } from './handlers/68-consumer-group-heartbeat.ts';
 import { servedConsumerGroupDescribe } from './handlers/69-consumer-group-describe.ts';
+import { servedListConfigResources } from './handlers/74-list-config-resources.ts';
 import { servedDescribeTopicPartitions } from './handlers/75-describe-topic-partitions.ts';
+import { servedAddRaftVoter } from './handlers/80-add-raft-voter.ts';
+import { servedRemoveRaftVoter } from './handlers/81-remove-raft-voter.ts';
 
 const brokerHandlers: readonly BrokerApi[] = [
   servedProduce,
@@ -96,7 +103,17 @@ const brokerHandlers: readonly BrokerApi[] = [
   servedUpdateFeatures,
   servedDescribeCluster,
   servedUnregisterBroker,
+  servedListConfigResources,
   servedDescribeTopicPartitions,
+  servedAddRaftVoter,
+  servedRemoveRaftVoter,
+];
+
+/** An admin client that bootstraps from the controllers reads these there (KIP-919). */
+const imageReaders = [
+  servedDescribeConfigs,
+  servedListPartitionReassignments,
+  servedListConfigResources,
 ];
 
 export const brokerApis = (context: BrokerContext): readonly ListedApi[] =>
@@ -107,4 +124,8 @@ export const controllerApis = (
   quorum: QuorumDoor,
   controller: Decider,
 ): readonly ListedApi[] =>
-  withApiVersions(image, [...bound(quorum, quorumApis), ...bound(controller, decidedApis)]);
+  withApiVersions(image, [
+    ...bound(quorum, [...quorumApis, servedDescribeControllers]),
+    ...bound(controller, decidedApis),
+    ...bound({ image, config: quorum.config }, imageReaders),
+  ]);

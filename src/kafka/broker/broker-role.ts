@@ -27,7 +27,7 @@ import { ReplicaManager } from '../replication/replica-manager.ts';
 import type { Intercept, OnFailure, Server } from '../rpc/contract.ts';
 import { brokerApis } from './apis.ts';
 import { AutoCreation } from './auto-creation.ts';
-import { ControllerChannel } from './controller-channel.ts';
+import { ControllerChannel, type ControllerChannelOptions } from './controller-channel.ts';
 import { groupCoordinator } from './coordination/group-coordination.ts';
 import { ProducerIds } from './coordination/producer-ids.ts';
 import { type Transactions, transactionsOf } from './coordination/transaction-coordination.ts';
@@ -48,6 +48,7 @@ export interface BrokerRoleOptions {
   readonly publisher: MetadataPublisher;
   /** The active controller as far as the quorum tells, −1 when it does not. */
   readonly controllerId: () => NodeId;
+  readonly endpointOf: ControllerChannelOptions['endpointOf'];
   /** The data directory first. */
   readonly directories: FoundDirectories;
   readonly rules: NodeRules;
@@ -289,11 +290,11 @@ export class BrokerRole {
   }
 
   #channel(clientId: string, attemptTimeoutUs: Micros): ControllerChannel {
-    const { host, config, controllerId } = this.#options;
+    const { host, controllerId, endpointOf } = this.#options;
     return new ControllerChannel({
       host,
       clientId,
-      voters: config.voters,
+      endpointOf,
       controllerId,
       attemptTimeoutUs,
       connectTimeoutUs,

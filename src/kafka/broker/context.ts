@@ -41,6 +41,9 @@ export interface BrokerContext {
   readonly autoCreation: Pick<AutoCreation, 'create'>;
 }
 
+/** What the handlers need that both listeners serve. */
+export type ImageContext = Pick<BrokerContext, 'image' | 'config'>;
+
 /** Answers one request, now or later, exactly once. */
 export type BrokerHandler<A extends Api> = Handler<BrokerContext, A>;
 

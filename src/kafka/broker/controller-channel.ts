@@ -26,7 +26,8 @@ export type OnControllerResponse<A extends Api> = (
 export interface ControllerChannelOptions {
   readonly host: Host;
   readonly clientId: string;
-  readonly voters: readonly Voter[];
+  /** Where a node's controller listener is, if that is known. */
+  readonly endpointOf: (node: NodeId) => Voter | undefined;
   /** The active controller as far as the quorum tells, −1 when it does not. */
   readonly controllerId: () => NodeId;
   /** Time for one attempt. */
@@ -142,7 +143,7 @@ export class ControllerChannel {
     const controllerId = this.#options.controllerId();
     if (controllerId === -1) return null;
     if (this.#channel !== null && this.#channelTo === controllerId) return this.#channel;
-    const voter = this.#options.voters.find((one) => one.nodeId === controllerId);
+    const voter = this.#options.endpointOf(controllerId);
     if (voter === undefined) return null;
     this.#dropChannel();
     this.#channelTo = controllerId;

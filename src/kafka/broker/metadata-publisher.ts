@@ -8,13 +8,14 @@
 import type { NodeId } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import { describeImage } from '../metadata/describe-image.ts';
-import { emptyDelta, type MetadataDelta, type MetadataImage } from '../metadata/image.ts';
-import { applyCommitted } from '../metadata/observe.ts';
+import { emptyDelta, type MetadataDelta, MetadataImage } from '../metadata/image.ts';
+import { noteDifference } from '../metadata/image-difference.ts';
+import { applyCommitted, snapshotLoaded } from '../metadata/observe.ts';
 import { decodeRecord } from '../metadata/records.ts';
 import type { PartitionState, TopicState } from '../metadata/state.ts';
 import type { Observe } from '../observation.ts';
 import { pass } from '../points.ts';
-import type { CommittedBatch } from '../raft/quorum.ts';
+import type { CommittedBatch, CommittedSnapshot } from '../raft/quorum.ts';
 
 export type OnMetadata = (image: MetadataImage, delta: MetadataDelta) => void;
 
@@ -45,10 +46,7 @@ export class MetadataPublisher {
    */
   apply(batch: CommittedBatch): void {
     const { baseOffset, lastOffset, leaderEpoch, records } = batch;
-    if (records.length > 0 && this.#isPublishing && this.#delta === null) {
-      this.#delta = emptyDelta();
-      this.#schedule();
-    }
+    if (records.length > 0) this.#beginDelta();
     let offset = baseOffset;
     for (const bytes of records) {
       applyCommitted(
@@ -63,6 +61,16 @@ export class MetadataPublisher {
     }
     this.image.advanceTo(lastOffset, leaderEpoch);
     this.#observe({ kind: 'metadata-applied', node: this.#node, offset: lastOffset });
+  }
+
+  /** Replaces the image with a later one. Throws a MalformedError as `apply` does. */
+  load({ endOffset, epoch, records }: CommittedSnapshot): void {
+    const loaded = MetadataImage.fromRecords(records.map(decodeRecord), endOffset - 1, epoch);
+    this.#beginDelta();
+    if (this.#delta !== null) noteDifference(this.image, loaded, this.#delta);
+    this.image.replaceWith(loaded);
+    this.#observe(snapshotLoaded(this.image, this.#node));
+    this.#observe({ kind: 'metadata-applied', node: this.#node, offset: endOffset - 1 });
   }
 
   /** Before `start`; listeners hear of each change in the order in which they came. */
@@ -80,6 +88,12 @@ export class MetadataPublisher {
     this.#isPublishing = false;
     this.#delta = null;
     this.#slices = [];
+  }
+
+  #beginDelta(): void {
+    if (!this.#isPublishing || this.#delta !== null) return;
+    this.#delta = emptyDelta();
+    this.#schedule();
   }
 
   #schedule(): void {

@@ -10,7 +10,10 @@ import { DiskError } from '../../host/disk.ts';
 import { type Host, type Program, tryAgainStatus } from '../../host/host.ts';
 import type { NodeConfig } from '../config.ts';
 import { Controller } from '../controller/controller.ts';
+import type { Decider } from '../controller/served.ts';
 import { MetadataImage } from '../metadata/image.ts';
+import { imageRecords } from '../metadata/image-records.ts';
+import { encodeRecord } from '../metadata/records.ts';
 import { type Observe, observeNothing } from '../observation.ts';
 import { MalformedError } from '../protocol/malformed.ts';
 import { Quorum, type QuorumListener } from '../raft/quorum.ts';
@@ -126,6 +129,7 @@ class KafkaNode {
         observe: this.#observe,
         publisher: this.#publisher,
         controllerId: () => quorum.leaderId,
+        endpointOf: (node) => quorum.endpoints.endpointOf(node),
         directories,
         rules: this.#rules,
         onFailure: this.#onFailure,
@@ -151,10 +155,17 @@ class KafkaNode {
       rules: this.#rules.controller,
     });
     this.#controller = controller;
+    const decider: Decider = {
+      decide(request, by) {
+        controller.decide(request, by);
+        // A single voter may get no fetches. Heartbeats then drive its snapshot deadlines.
+        quorum.maintain();
+      },
+    };
     const options = {
       listener: 'controller',
       port: controllerPort,
-      served: controllerApis(this.#publisher.image, quorum, controller),
+      served: controllerApis(this.#publisher.image, quorum, decider),
       settings,
       onFailure: this.#onFailure,
       intercept: this.#intercept,
@@ -175,6 +186,16 @@ class KafkaNode {
         }
         this.#controller?.onCommitted(batch.lastOffset);
       },
+      onSnapshot: (snapshot) => {
+        try {
+          this.#publisher.load(snapshot);
+        } catch (error) {
+          this.#fail(error);
+          return;
+        }
+        this.#controller?.onCommitted(snapshot.endOffset - 1);
+      },
+      snapshotRecords: () => imageRecords(this.#publisher.image).map(encodeRecord),
       onLeading: (epoch) => this.#controller?.onLeading(epoch),
       onNotLeading: () => this.#controller?.onNotLeading(),
       onLeaderChanged: () => this.#broker?.controllerChanged(),

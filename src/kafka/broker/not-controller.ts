@@ -26,12 +26,16 @@ const key = {
   electLeaders: 43,
   incrementalAlterConfigs: 44,
   describeQuorum: 55,
+  addRaftVoter: 80,
+  removeRaftVoter: 81,
 } as const;
+
+const ofQuorum: readonly number[] = [key.describeQuorum, key.addRaftVoter, key.removeRaftVoter];
 
 export function isNotController(apiKey: number, answer: unknown): boolean {
   const error = firstError(apiKey, answer as AnyAnswer);
   if (error === errorCode.notController) return true;
-  return apiKey === key.describeQuorum && error === errorCode.notLeaderOrFollower;
+  return ofQuorum.includes(apiKey) && error === errorCode.notLeaderOrFollower;
 }
 
 /**

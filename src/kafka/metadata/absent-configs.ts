@@ -121,17 +121,11 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['create.topic.policy.class.name', className, null],
   ]),
   family(
-    'How the metadata log and its snapshots are kept.',
-    'the metadata log is never trimmed and stays in the first log directory',
+    'How the metadata log is kept.',
+    'the metadata log stays in the first log directory and gets no idle records',
     [
       ['metadata.log.dir', anyText, null],
-      ['metadata.log.max.record.bytes.between.snapshots', long(1), '20971520'],
-      ['metadata.log.max.snapshot.interval.ms', long(0), '3600000'],
-      ['metadata.log.segment.bytes', int(8388608), '1073741824'],
-      ['metadata.log.segment.ms', long(), '604800000'],
       ['metadata.max.idle.interval.ms', int(0), '500'],
-      ['metadata.max.retention.bytes', long(), '104857600'],
-      ['metadata.max.retention.ms', long(), '604800000'],
     ],
   ),
   family(

@@ -8,7 +8,9 @@ import type { PartitionState } from './state.ts';
 export function describeImage(image: MetadataImage): readonly string[] {
   const lines = [`next producer id ${image.nextProducerId}`, `replicas ${image.replicaCount}`];
   for (const [name, level] of image.features) lines.push(`feature ${name} ${level}`);
-  for (const broker of image.brokers.values()) lines.push(`broker ${valuesOf(broker)}`);
+  // `registrationOffset` is a position in the log, which a snapshot does not keep.
+  for (const { registrationOffset: _, ...broker } of image.brokers.values())
+    lines.push(`broker ${valuesOf(broker)}`);
   for (const { id, name } of image.topicsByName.values()) lines.push(`name ${name} ${id}`);
   for (const { id, name, partitions } of image.topicsById.values()) {
     lines.push(`topic ${id} ${name} ${partitions.length}`);

@@ -1,7 +1,7 @@
 /**
  * Features of a cluster whose nodes must agree (KIP-584): which levels this software speaks, and
- * which one the metadata log has set. Only what is done here is named: no quorum that changes its
- * voters, and none that keeps no eligible leaders.
+ * which one the metadata log has set. Only implemented levels are listed: a cluster always keeps
+ * eligible leaders, and its quorum always accepts voter changes.
  */
 
 export interface FeatureRange {
@@ -16,9 +16,12 @@ export const metadataVersion = 25;
 /** From level 2 on each end of a transaction raises its producer's epoch (KIP-890). */
 export const transactionFeature = 'transaction.version';
 
+/** The quorum's feature. It is always at level 1 (KIP-853), and no FeatureLevelRecord sets it. */
+export const kraftFeature = 'kraft.version';
+
 export const supportedFeatures: readonly FeatureRange[] = [
   { name: 'eligible.leader.replicas.version', minVersion: 1, maxVersion: 1 },
-  { name: 'kraft.version', minVersion: 0, maxVersion: 0 },
+  { name: kraftFeature, minVersion: 0, maxVersion: 1 },
   { name: 'metadata.version', minVersion: metadataVersion, maxVersion: metadataVersion },
   { name: transactionFeature, minVersion: 0, maxVersion: 2 },
 ];

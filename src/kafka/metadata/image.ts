@@ -60,6 +60,22 @@ export class MetadataImage {
   #appliedOffset: Offset = -1;
   #appliedEpoch: LeaderEpoch = -1;
 
+  /** The image of a snapshot that contains the log up to `offset`, a record of `epoch`. */
+  static fromRecords(
+    records: readonly MetadataRecord[],
+    offset: Offset,
+    epoch: LeaderEpoch,
+  ): MetadataImage {
+    const image = new MetadataImage();
+    for (const [index, record] of records.entries()) image.apply(record, index);
+    // A snapshot does not record where a process repeated its registration.
+    for (const broker of image.#brokers.values())
+      image.#brokers.set(broker.id, { ...broker, registrationOffset: Number(broker.epoch) });
+    image.#appliedOffset = offset;
+    image.#appliedEpoch = epoch;
+    return image;
+  }
+
   get brokers(): ReadonlyMap<NodeId, BrokerState> {
     return this.#brokers;
   }
@@ -181,16 +197,22 @@ export class MetadataImage {
   /** An image of its own, equal to this one; shares the states, which do not change. */
   clone(): MetadataImage {
     const copy = new MetadataImage();
-    copy.#brokers = new Map(this.#brokers);
-    copy.#topicsByName = new Map(this.#topicsByName);
-    copy.#topicsById = new Map(this.#topicsById);
-    for (const [type, resources] of this.#configs) copy.#configs.set(type, new Map(resources));
-    copy.#features = new Map(this.#features);
-    copy.#nextProducerId = this.#nextProducerId;
-    copy.#replicaCount = this.#replicaCount;
-    copy.#appliedOffset = this.#appliedOffset;
-    copy.#appliedEpoch = this.#appliedEpoch;
+    copy.replaceWith(this);
     return copy;
+  }
+
+  /** Makes this image equal to `source`, in place. */
+  replaceWith(source: MetadataImage): void {
+    this.#brokers = new Map(source.#brokers);
+    this.#topicsByName = new Map(source.#topicsByName);
+    this.#topicsById = new Map(source.#topicsById);
+    this.#configs = new Map();
+    for (const [type, resources] of source.#configs) this.#configs.set(type, new Map(resources));
+    this.#features = new Map(source.#features);
+    this.#nextProducerId = source.#nextProducerId;
+    this.#replicaCount = source.#replicaCount;
+    this.#appliedOffset = source.#appliedOffset;
+    this.#appliedEpoch = source.#appliedEpoch;
   }
 
   #topic(id: Uuid): TopicState {

@@ -5,16 +5,18 @@
  */
 
 import { type NodeId, noNode, type Offset } from '../../base/ids.ts';
-import type { MetadataObservation, Observe } from '../observation.ts';
+import type { MetadataObservation, Observe, SnapshotLoaded } from '../observation.ts';
 import { configResource } from './config-def.ts';
 import { storedSettingWarning } from './config-warnings.ts';
 import { lostDirectory, lostReplicas } from './directories.ts';
 import type { MetadataDelta, MetadataImage } from './image.ts';
 import type { MetadataRecord } from './records.ts';
-import { type PartitionState, partitionName } from './state.ts';
+import { type BrokerState, type PartitionState, partitionName } from './state.ts';
 import { topicConfigs } from './topic-configs.ts';
 
-type Election = Extract<MetadataObservation, { kind: 'partition-committed' }>['election'];
+type PartitionCommitted = Extract<MetadataObservation, { kind: 'partition-committed' }>;
+type BrokerCommitted = Extract<MetadataObservation, { kind: 'broker-committed' }>;
+type Election = PartitionCommitted['election'];
 
 /** The node `node` applies `record`, which is committed at `offset`. */
 export function applyCommitted(
@@ -32,7 +34,7 @@ export function applyCommitted(
       const before = image.partition(topicId, partitionId);
       image.apply(record, offset, delta);
       const after = image.partition(topicId, partitionId);
-      if (after !== undefined) observePartition(before, after, offset, node, observe);
+      if (after !== undefined) observe(partitionCommitted(before, after, offset, node));
       return;
     }
     case 'remove-topic': {
@@ -57,10 +59,12 @@ export function applyCommitted(
       return;
     }
     case 'register-broker':
-    case 'broker-registration-change':
+    case 'broker-registration-change': {
       image.apply(record, offset, delta);
-      observeBroker(image, record.body.brokerId, offset, node, observe);
+      const broker = image.brokers.get(record.body.brokerId);
+      if (broker !== undefined) observe(brokerCommitted(broker, offset, node));
       return;
+    }
     case 'config':
       image.apply(record, offset, delta);
       observeSetting(record.body, offset, node, observe);
@@ -68,6 +72,16 @@ export function applyCommitted(
     default:
       image.apply(record, offset, delta);
   }
+}
+
+/** What `node` reports after it has loaded `image` from a snapshot. */
+export function snapshotLoaded(image: MetadataImage, node: NodeId): SnapshotLoaded {
+  const offset = image.appliedOffset;
+  const brokers = [...image.brokers.values()].map((one) => brokerCommitted(one, offset, node));
+  const partitions = [...image.topicsById.values()].flatMap((topic) =>
+    topic.partitions.map((one) => partitionCommitted(undefined, one, offset, node)),
+  );
+  return { kind: 'snapshot-loaded', node, offset, brokers, partitions };
 }
 
 function observeSetting(
@@ -88,15 +102,14 @@ function observeSetting(
   }
 }
 
-function observePartition(
+function partitionCommitted(
   before: PartitionState | undefined,
   after: PartitionState,
   offset: Offset,
   node: NodeId,
-  observe: Observe,
-): void {
+): PartitionCommitted {
   const lost = after.directories.includes(lostDirectory) ? lostReplicas(after) : null;
-  observe({
+  return {
     kind: 'partition-committed',
     node,
     offset,
@@ -112,7 +125,7 @@ function observePartition(
     leaderEpoch: after.leaderEpoch,
     partitionEpoch: after.partitionEpoch,
     election: before === undefined ? 'none' : electionOf(before, after),
-  });
+  };
 }
 
 /** How `after` came by its leader: read from what the new leader was before. */
@@ -125,23 +138,15 @@ export function electionOf(before: PartitionState, after: PartitionState): Elect
   return lastKnown === leader && others.length === 0 ? 'last-known-leader' : 'unclean';
 }
 
-function observeBroker(
-  image: MetadataImage,
-  broker: NodeId,
-  offset: Offset,
-  node: NodeId,
-  observe: Observe,
-): void {
-  const state = image.brokers.get(broker);
-  if (state === undefined) return;
-  observe({
+function brokerCommitted(state: BrokerState, offset: Offset, node: NodeId): BrokerCommitted {
+  return {
     kind: 'broker-committed',
     node,
     offset,
-    broker,
+    broker: state.id,
     brokerEpoch: state.epoch,
     incarnationId: state.incarnationId,
     fenced: state.fenced,
     inControlledShutdown: state.inControlledShutdown,
-  });
+  };
 }

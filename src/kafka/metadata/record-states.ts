@@ -32,6 +32,23 @@ export function brokerOf(record: RegisterBrokerRecord, offset: Offset): BrokerSt
   };
 }
 
+/** The inverse of `brokerOf`. */
+export function recordOfBroker(broker: BrokerState): RegisterBrokerRecord {
+  const { host, port, incarnationId, rack, fenced, inControlledShutdown, logDirs } = broker;
+  return {
+    brokerId: broker.id,
+    isMigratingZkBroker: false,
+    incarnationId,
+    brokerEpoch: broker.epoch,
+    endPoints: [{ name: 'PLAINTEXT', host, port, securityProtocol: 0 }],
+    features: [],
+    rack,
+    fenced,
+    inControlledShutdown,
+    logDirs: [...logDirs],
+  };
+}
+
 export function changedBroker(
   broker: BrokerState,
   record: BrokerRegistrationChangeRecord,
@@ -63,6 +80,26 @@ export function partitionOf(record: PartitionRecord, topic: string): PartitionSt
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
     recovering: record.leaderRecoveryState === recoveryState.recovering,
+  };
+}
+
+/** The inverse of `partitionOf`. */
+export function recordOfPartition(partition: PartitionState): PartitionRecord {
+  const { topicId, replicas, directories, isr, leader, leaderEpoch, partitionEpoch } = partition;
+  return {
+    partitionId: partition.index,
+    topicId,
+    replicas: [...replicas],
+    isr: [...isr],
+    removingReplicas: [...partition.removing],
+    addingReplicas: [...partition.adding],
+    leader,
+    leaderRecoveryState: partition.recovering ? recoveryState.recovering : recoveryState.recovered,
+    leaderEpoch,
+    partitionEpoch,
+    directories: [...directories],
+    eligibleLeaderReplicas: [...partition.elr],
+    lastKnownElr: [...partition.lastKnownElr],
   };
 }
 

@@ -42,6 +42,7 @@ import { endQuorumEpochApi } from './apis/54-end-quorum-epoch.ts';
 import { describeQuorumApi } from './apis/55-describe-quorum.ts';
 import { alterPartitionApi } from './apis/56-alter-partition.ts';
 import { updateFeaturesApi } from './apis/57-update-features.ts';
+import { fetchSnapshotApi } from './apis/59-fetch-snapshot.ts';
 import { describeClusterApi } from './apis/60-describe-cluster.ts';
 import { describeProducersApi } from './apis/61-describe-producers.ts';
 import { brokerRegistrationApi } from './apis/62-broker-registration.ts';
@@ -53,7 +54,10 @@ import { allocateProducerIdsApi } from './apis/67-allocate-producer-ids.ts';
 import { consumerGroupHeartbeatApi } from './apis/68-consumer-group-heartbeat.ts';
 import { consumerGroupDescribeApi } from './apis/69-consumer-group-describe.ts';
 import { assignReplicasToDirsApi } from './apis/73-assign-replicas-to-dirs.ts';
+import { listConfigResourcesApi } from './apis/74-list-config-resources.ts';
 import { describeTopicPartitionsApi } from './apis/75-describe-topic-partitions.ts';
+import { addRaftVoterApi } from './apis/80-add-raft-voter.ts';
+import { removeRaftVoterApi } from './apis/81-remove-raft-voter.ts';
 import type { Api } from './schema.ts';
 
 export const apis: readonly Api[] = [
@@ -98,6 +102,7 @@ export const apis: readonly Api[] = [
   describeQuorumApi,
   alterPartitionApi,
   updateFeaturesApi,
+  fetchSnapshotApi,
   describeClusterApi,
   describeProducersApi,
   brokerRegistrationApi,
@@ -109,7 +114,10 @@ export const apis: readonly Api[] = [
   consumerGroupHeartbeatApi,
   consumerGroupDescribeApi,
   assignReplicasToDirsApi,
+  listConfigResourcesApi,
   describeTopicPartitionsApi,
+  addRaftVoterApi,
+  removeRaftVoterApi,
 ];
 
 export const apiByKey: ReadonlyMap<number, Api> = new Map(apis.map((api) => [api.key, api]));

@@ -104,6 +104,7 @@ export const errorCode = {
   featureUpdateFailed: 96,
   principalDeserializationFailure: 97,
   snapshotNotFound: 98,
+  positionOutOfRange: 99,
   unknownTopicId: 100,
   duplicateBrokerRegistration: 101,
   brokerIdNotRegistered: 102,

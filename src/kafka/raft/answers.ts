@@ -2,13 +2,20 @@
 import type { Offset } from '../../base/ids.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { RaftCore } from './core.ts';
-import type { EpochEnd, FetchResponse, RaftRequest, RaftResponse } from './messages.ts';
+import type {
+  EpochEnd,
+  FetchResponse,
+  FetchSnapshotResponse,
+  RaftRequest,
+  RaftResponse,
+} from './messages.ts';
 import { noRecords } from './messages.ts';
 
 /** An answer that says no more than the error. */
 export function errorAnswer(core: RaftCore, kind: RaftRequest['kind'], code: number): RaftResponse {
   const { epoch, leaderId } = core;
   if (kind === 'fetch') return fetchAnswer(core, code);
+  if (kind === 'fetch-snapshot') return snapshotAnswer(core, code);
   if (kind === 'vote') return { kind, errorCode: code, epoch, leaderId, granted: false };
   return { kind, errorCode: code, epoch, leaderId };
 }
@@ -39,5 +46,19 @@ export function fetchAnswer(
     logStartOffset: core.log.startOffset,
     diverging,
     records,
+  };
+}
+
+/** A FetchSnapshot response without a chunk. */
+export function snapshotAnswer(core: RaftCore, code: number): FetchSnapshotResponse {
+  return {
+    kind: 'fetch-snapshot',
+    errorCode: code,
+    epoch: core.epoch,
+    leaderId: core.leaderId,
+    snapshotId: { endOffset: 0, epoch: 0 },
+    size: 0,
+    position: 0,
+    bytes: noRecords,
   };
 }

@@ -21,6 +21,7 @@ import { type ElectionState, noElection, type ReplicaKey } from './election-stat
 import type { RaftLog } from './raft-log.ts';
 import type { Role } from './roles.ts';
 import type { RaftRules } from './rules.ts';
+import type { VoterSet } from './voters/voter-set.ts';
 
 export interface RaftTiming {
   readonly electionTimeoutUs: Micros;
@@ -30,11 +31,13 @@ export interface RaftTiming {
   readonly appendLingerUs: Micros;
   readonly fetchMaxWaitUs: Micros;
   readonly fetchMaxBytes: number;
+  readonly snapshotChunkBytes: number;
 }
 
 export interface RaftOptions {
   readonly local: ReplicaKey;
-  readonly voterIds: readonly NodeId[];
+  /** The configured voters, which an observer asks for the leader whatever the log says. */
+  readonly bootstrapIds: readonly NodeId[];
   readonly timing: RaftTiming;
   readonly random: RandomStream;
   readonly log: RaftLog;
@@ -42,7 +45,7 @@ export interface RaftOptions {
   readonly emit: (effect: Effect) => void;
 }
 
-/** A voter as requests go to it: one at a time. */
+/** A replica as requests go to it: one at a time. */
 export interface Peer {
   /** Of the request in flight, 0 if there is none. */
   requestId: number;
@@ -52,7 +55,7 @@ export interface Peer {
 
 export class RaftCore {
   readonly local: ReplicaKey;
-  readonly voterIds: readonly NodeId[];
+  readonly bootstrapIds: readonly NodeId[];
   readonly timing: RaftTiming;
   readonly random: RandomStream;
   readonly log: RaftLog;
@@ -70,20 +73,39 @@ export class RaftCore {
   lastFlushId = 0;
   cutFlushId = 0;
   durableFlushId = 0;
+  /** True from the last chunk of a snapshot until it is stored. Nothing is fetched meanwhile. */
+  isStoringSnapshot = false;
+  /** `takesPart` as the last `role` effect had it. */
+  reportedAsVoter = false;
   shuttingDown = false;
   lastRequestId = 0;
 
   constructor(options: RaftOptions) {
     this.local = options.local;
-    this.voterIds = options.voterIds;
+    this.bootstrapIds = options.bootstrapIds;
     this.timing = options.timing;
     this.random = options.random;
     this.log = options.log;
     this.rules = options.rules;
     this.emit = options.emit;
-    for (const id of options.voterIds) {
-      if (id !== options.local.id) this.peers.set(id, { requestId: 0, retryAtUs: 0 });
+  }
+
+  peer(id: NodeId): Peer {
+    let peer = this.peers.get(id);
+    if (peer === undefined) {
+      peer = { requestId: 0, retryAtUs: 0 };
+      this.peers.set(id, peer);
     }
+    return peer;
+  }
+
+  /** By the newest voter set in the log, committed or not. */
+  get voterIds(): readonly NodeId[] {
+    return this.log.voters.ids;
+  }
+
+  get otherVoterIds(): NodeId[] {
+    return this.voterIds.filter((id) => id !== this.local.id);
   }
 
   get epoch(): LeaderEpoch {
@@ -104,17 +126,29 @@ export class RaftCore {
 
   /** A voter's identity as far as the log tells it. */
   voterKey(id: NodeId): ReplicaKey {
-    return { id, directoryId: this.log.voterDirectories.get(id) ?? zeroUuid };
+    return { id, directoryId: this.log.voters.directories.get(id) ?? zeroUuid };
   }
 
-  isVoter(key: ReplicaKey): boolean {
-    if (!this.voterIds.includes(key.id)) return false;
-    const known = this.log.voterDirectories.get(key.id);
+  isVoter(key: ReplicaKey, set: VoterSet = this.log.voters): boolean {
+    if (!set.ids.includes(key.id)) return false;
+    const known = set.directories.get(key.id);
     return known === undefined || this.rules.isSameReplica(known, key.directoryId);
   }
 
   get isLocalVoter(): boolean {
     return this.isVoter(this.local);
+  }
+
+  /**
+   * Whether it acts as a voter. A removed voter does until it knows that its removal is committed:
+   * it may hold the only copy of that record, and the others cannot win without its vote. Its own
+   * vote and log no longer count (section 4.2.2 of Ongaro's dissertation).
+   */
+  get takesPart(): boolean {
+    if (this.isLocalVoter) return true;
+    const { voters, previousVoters } = this.log;
+    if (previousVoters === null || voters.offset < this.highWatermark) return false;
+    return !voters.ids.includes(this.local.id) && this.isVoter(this.local, previousVoters);
   }
 
   /** End of what this replica may count as its own. */
@@ -124,7 +158,7 @@ export class RaftCore {
   }
 
   get countsOnlyFlushed(): boolean {
-    return this.rules.countsOnlyFlushed(this.isLocalVoter);
+    return this.rules.countsOnlyFlushed(this.takesPart);
   }
 
   /** Asks for what was appended to be made durable, where that counts. */
@@ -156,7 +190,8 @@ export class RaftCore {
   }
 
   emitRole(): void {
-    const { role, isLocalVoter, election } = this;
-    this.emit({ kind: 'role', role: role.name, isVoter: isLocalVoter, election });
+    const { role, takesPart, election } = this;
+    this.reportedAsVoter = takesPart;
+    this.emit({ kind: 'role', role: role.name, isVoter: takesPart, election });
   }
 }

@@ -1,13 +1,12 @@
 /** DescribeQuorum: what a leader knows of the replicas that fetch from it (KIP-595, KIP-836). */
-import type { Micros, WallMs } from '../../base/ids.ts';
+import type { Micros, NodeId, WallMs } from '../../base/ids.ts';
 import { microsToMs } from '../../base/time.ts';
-import type { NodeConfig } from '../config.ts';
 import type { describeQuorumApi } from '../protocol/apis/55-describe-quorum.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { RequestOf, ResponseInput } from '../protocol/schema.ts';
 import type { RaftMachine } from './machine.ts';
 import type { Progress } from './roles.ts';
-import { metadataTopic } from './wire.ts';
+import { listeners, metadataTopic, type Sender } from './wire.ts';
 
 type Body = RequestOf<typeof describeQuorumApi>;
 type Answer = ResponseInput<typeof describeQuorumApi>;
@@ -22,9 +21,9 @@ export interface Now {
 }
 
 export function describeQuorum(
-  config: NodeConfig,
+  sender: Sender,
   machine: RaftMachine,
-  local: { readonly directoryId: string; readonly endOffset: number },
+  local: { readonly id: NodeId; readonly directoryId: string; readonly endOffset: number },
   body: Body,
   now: Now,
 ): Answer {
@@ -39,32 +38,32 @@ export function describeQuorum(
   if (role.name !== 'leader') return failed(body, errorCode.notLeaderOrFollower);
 
   const self: ReplicaState = {
-    replicaId: config.nodeId,
+    replicaId: local.id,
     replicaDirectoryId: local.directoryId,
     logEndOffset: local.endOffset,
     lastFetchTimestamp: now.wallMs,
     lastCaughtUpTimestamp: now.wallMs,
   };
   const currentVoters = [
-    self,
+    ...(machine.isVoter ? [self] : []),
     ...[...role.voters.values()].map((voter) => describeReplica(voter, now)),
   ];
   const observers = [...role.observers.values()]
     .filter((observer) => observer.lastFetchUs > now.us - observerSessionUs)
     .map((observer) => describeReplica(observer, now));
+  if (!machine.isVoter) observers.push(self);
   const partition = {
     partitionIndex: 0,
     errorCode: errorCode.none,
-    leaderId: config.nodeId,
+    leaderId: local.id,
     leaderEpoch: machine.epoch,
     highWatermark: role.highWatermark,
     currentVoters,
     observers,
   };
-  const nodes = config.voters.map(({ nodeId, host, port }) => ({
-    nodeId,
-    listeners: [{ name: 'CONTROLLER', host, port }],
-  }));
+  const nodes = currentVoters
+    .map(({ replicaId: nodeId }) => ({ nodeId, listeners: listeners(sender, nodeId) }))
+    .sort((a, b) => a.nodeId - b.nodeId);
   return {
     errorCode: errorCode.none,
     errorMessage: '',

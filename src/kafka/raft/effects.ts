@@ -7,6 +7,7 @@ import type { LeaderEpoch, NodeId, Offset } from '../../base/ids.ts';
 import type { ElectionState, ReplicaKey } from './election-state.ts';
 import type { RaftRequest, RaftResponse, Respond } from './messages.ts';
 import type { RoleName } from './roles.ts';
+import type { SnapshotId } from './snapshots/snapshot-format.ts';
 
 export type Effect =
   | { readonly kind: 'persist'; readonly election: ElectionState }
@@ -37,5 +38,7 @@ export type Effect =
       readonly epoch: LeaderEpoch;
       readonly isLeader: boolean;
     }
+  /** Verify a downloaded snapshot, make it durable, then call `machine.snapshotStored`. */
+  | { readonly kind: 'store-snapshot'; readonly id: SnapshotId; readonly bytes: Uint8Array }
   /** This replica cannot go on without breaking a promise. */
   | { readonly kind: 'halt'; readonly reason: string };

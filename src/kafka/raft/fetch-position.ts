@@ -29,3 +29,8 @@ function endOfEpoch(log: RaftLog, epoch: LeaderEpoch): EpochEnd {
   // All that the log holds is of later epochs.
   return end.leaderEpoch < 0 ? { leaderEpoch: epoch, endOffset: log.startOffset } : end;
 }
+
+/** Whether the records at which that log would have to continue or be truncated are deleted. */
+export function needsSnapshot(log: RaftLog, offset: Offset, epoch: LeaderEpoch): boolean {
+  return offset < log.startOffset || epoch < log.startEpoch;
+}

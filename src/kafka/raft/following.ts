@@ -1,6 +1,7 @@
 /**
  * What a follower does with the answer to a fetch: append, or cut back to where its log and the
- * leader's agree, and raise its high watermark as far as its own log reaches (KIP-595).
+ * leader's agree, and raise its high watermark as far as its own log reaches (KIP-595). A response
+ * that names a snapshot starts its download.
  */
 
 import type { Micros } from '../../base/ids.ts';
@@ -15,7 +16,10 @@ import type { Follower } from './roles.ts';
 export function takeFetch(core: RaftCore, response: FetchResponse, nowUs: Micros): boolean {
   const { role } = core;
   if (role.name !== 'follower' || response.errorCode !== errorCode.none) return false;
-  if (response.diverging !== null) {
+  if (response.snapshotId !== undefined) {
+    if (response.snapshotId.endOffset <= core.highWatermark) return false;
+    role.download = { id: response.snapshotId, chunks: [], position: 0 };
+  } else if (response.diverging !== null) {
     if (!truncate(core, response.diverging)) return false;
   } else {
     if (response.records.length > 0) {

@@ -9,10 +9,17 @@ import { mark } from '../../base/mark.ts';
 import { errorCode } from '../protocol/errors.ts';
 import { errorAnswer, fetchAnswer } from './answers.ts';
 import type { RaftCore } from './core.ts';
-import { divergence } from './fetch-position.ts';
+import { divergence, needsSnapshot } from './fetch-position.ts';
 import type { FetchRequest, FetchResponse, RaftResponse, Respond } from './messages.ts';
-import { type Leader, newProgress, type Progress, type WaitingFetch } from './roles.ts';
-import { resign } from './transitions.ts';
+import {
+  type Leader,
+  newProgress,
+  observerName,
+  type Progress,
+  type WaitingFetch,
+} from './roles.ts';
+import type { SnapshotId } from './snapshots/snapshot-format.ts';
+import { resetCheckQuorum, resign } from './transitions.ts';
 
 export function serveFetch(
   core: RaftCore,
@@ -26,6 +33,10 @@ export function serveFetch(
     return;
   }
   const leader = core.role as Leader;
+  if (needsSnapshot(core.log, request.fetchOffset, request.lastFetchedEpoch)) {
+    core.emit({ kind: 'answer', respond, response: snapshotOffer(core, leader) });
+    return;
+  }
   const diverging = divergence(core.log, request.fetchOffset, request.lastFetchedEpoch);
   if (diverging !== null) {
     mark('quorum-log-diverges');
@@ -104,16 +115,25 @@ function refuse(core: RaftCore, request: FetchRequest): RaftResponse | null {
   const impossible =
     maxWaitUs < 0 || fetchOffset < 0 || lastFetchedEpoch < 0 || lastFetchedEpoch > epoch;
   if (impossible) return errorAnswer(core, 'fetch', errorCode.invalidRequest);
+  const code = leaderError(core, request);
+  return code === errorCode.none ? null : errorAnswer(core, 'fetch', code);
+}
+
+/** The error for a Fetch or FetchSnapshot unless this replica leads in the request's epoch. */
+export function leaderError(
+  core: RaftCore,
+  { epoch, replica }: Pick<FetchRequest, 'epoch' | 'replica'>,
+): number {
   if (epoch < core.epoch) {
     mark('quorum-fetch-fenced');
-    return errorAnswer(core, 'fetch', errorCode.fencedLeaderEpoch);
+    return errorCode.fencedLeaderEpoch;
   }
   if (epoch > core.epoch) {
     mark('quorum-fetch-ahead');
-    return errorAnswer(core, 'fetch', errorCode.unknownLeaderEpoch);
+    return errorCode.unknownLeaderEpoch;
   }
-  const leads = core.role.name === 'leader' && request.replica.id !== core.local.id;
-  return leads ? null : errorAnswer(core, 'fetch', errorCode.notLeaderOrFollower);
+  const leads = core.role.name === 'leader' && replica.id !== core.local.id;
+  return leads ? errorCode.none : errorCode.notLeaderOrFollower;
 }
 
 function hasNews(core: RaftCore, leader: Leader, request: FetchRequest): boolean {
@@ -129,9 +149,16 @@ function shownEnd(core: RaftCore, leader: Leader): Offset {
     : leader.lingerFrom;
 }
 
+function snapshotOffer(core: RaftCore, leader: Leader): FetchResponse {
+  const { endOffset, epoch } = core.log.latestSnapshot as SnapshotId;
+  const response = fetchAnswer(core, errorCode.none, leader.highWatermark);
+  return { ...response, snapshotId: { endOffset, epoch } };
+}
+
 function dataFor(core: RaftCore, leader: Leader, request: FetchRequest): FetchResponse {
   const { log } = core;
   const { fetchOffset, maxBytes } = request;
+  if (fetchOffset < log.startOffset) return snapshotOffer(core, leader);
   const records = fetchOffset < log.endOffset ? log.read(fetchOffset, maxBytes) : undefined;
   return fetchAnswer(core, errorCode.none, leader.highWatermark, null, records);
 }
@@ -141,7 +168,7 @@ function progressOf(core: RaftCore, leader: Leader, { replica }: FetchRequest): 
   if (replica.id < 0) return null;
   const voter = leader.voters.get(replica.id);
   if (voter !== undefined && core.isVoter(replica)) return voter;
-  const name = `${replica.id}/${replica.directoryId}`;
+  const name = observerName(replica);
   let observer = leader.observers.get(name);
   if (observer === undefined) {
     observer = newProgress(replica);
@@ -169,18 +196,16 @@ function recordFetch(
   if (leader.voters.get(replica.id) !== progress) return;
   const isNewcomer = progress.key.directoryId !== replica.directoryId;
   if (isNewcomer) progress.key = replica;
-  checkQuorum(core, leader, replica.id, nowUs);
+  hearFrom(core, leader, replica.id, nowUs);
   if (moved) advanceHighWatermark(core, leader);
   if (isNewcomer) bindVoters(core, leader);
 }
 
-/** With a majority, ourselves counted, heard since the deadline was set, it is set anew. */
-function checkQuorum(core: RaftCore, leader: Leader, from: number, nowUs: Micros): void {
-  leader.fetched.add(from);
-  if (leader.fetched.size < core.majority - 1) return;
-  leader.fetched.clear();
-  const timeoutUs = core.rules.checkQuorumTimeoutUs(core.timing.fetchTimeoutUs);
-  if (timeoutUs !== null) leader.checkQuorumDeadlineUs = nowUs + timeoutUs;
+/** Another voter has fetched. Once a majority has, the check-quorum deadline moves. */
+export function hearFrom(core: RaftCore, leader: Leader, voter: number, nowUs: Micros): void {
+  leader.fetched.add(voter);
+  const own = core.isLocalVoter ? 1 : 0;
+  if (leader.fetched.size + own >= core.majority) resetCheckQuorum(core, leader, nowUs);
 }
 
 /** True if it moved; then what waits for that has been answered. */
@@ -199,7 +224,8 @@ function advanceHighWatermark(core: RaftCore, leader: Leader): boolean {
 /** The highest offset that a majority of the voters has reached. */
 export function majorityOffset(core: RaftCore, leader: Leader): Offset {
   const ends = core.isLocalVoter ? [core.countedOffset] : [-1];
-  for (const voter of leader.voters.values()) ends.push(voter.endOffset);
+  for (const { endOffset, countsFrom } of leader.voters.values())
+    ends.push(endOffset >= countsFrom ? endOffset : -1);
   ends.sort((a, b) => b - a);
   return ends[core.majority - 1] ?? -1;
 }
@@ -211,8 +237,8 @@ export function majorityOffset(core: RaftCore, leader: Leader): Offset {
  */
 function bindVoters(core: RaftCore, leader: Leader): void {
   const { log, local } = core;
-  if (leader.highWatermark < 0 || log.votersOffset >= leader.highWatermark) return;
-  const known = log.voterDirectories;
+  if (leader.highWatermark < 0 || log.voters.offset >= leader.highWatermark) return;
+  const known = log.voters.directories;
   let news = false;
   const directories = new Map<number, string>();
   for (const id of core.voterIds) {
@@ -223,6 +249,6 @@ function bindVoters(core: RaftCore, leader: Leader): void {
   }
   if (!news) return;
   mark('voters-bound');
-  log.appendVoters(core.epoch, directories);
+  log.appendVoters(core.epoch, { ...log.voters, offset: log.endOffset, directories });
   core.flush();
 }

@@ -19,6 +19,8 @@ import { afterAppend, leaderDeadlineUs, lingerAppend, serveFetch, tickLeader } f
 import type { RaftRequest, RaftResponse, Respond } from './messages.ts';
 import { backOffFrom, sendDue, settleRequest } from './requests.ts';
 import type { Role } from './roles.ts';
+import type { SnapshotId } from './snapshots/snapshot-format.ts';
+import { installSnapshot, serveSnapshot, takeChunk } from './snapshots/transfer.ts';
 import {
   backOff,
   becomeUnattached,
@@ -27,6 +29,8 @@ import {
   initialize,
   resign,
 } from './transitions.ts';
+import { changeVoters, type Rejection, rejectionOf } from './voters/changing.ts';
+import type { VoterChange } from './voters/voter-set.ts';
 import { answerBegin, answerEnd, answerVote, learnFrom, takeVote } from './voting.ts';
 
 export class RaftMachine {
@@ -79,6 +83,9 @@ export class RaftMachine {
     switch (request.kind) {
       case 'fetch':
         serveFetch(core, request, respond, nowUs);
+        break;
+      case 'fetch-snapshot':
+        core.emit({ kind: 'answer', respond, response: serveSnapshot(core, request, nowUs) });
         break;
       case 'vote':
         core.emit({ kind: 'answer', respond, response: answerVote(core, request, nowUs) });
@@ -136,6 +143,28 @@ export class RaftMachine {
     role.settledEnd = this.#core.log.endOffset;
   }
 
+  /** The response to a `store-snapshot` effect: its id, or null if the snapshot was damaged. */
+  snapshotStored(id: SnapshotId | null, nowUs: Micros): void {
+    const core = this.#core;
+    core.isStoringSnapshot = false;
+    if (id !== null) installSnapshot(core, id);
+    else if (core.hasLeader) backOffFrom(core, core.leaderId, nowUs);
+    this.#settle(nowUs);
+  }
+
+  /** Why the voters cannot be changed in this way now; null if they can. */
+  rejectionOf(change: VoterChange, nowUs: Micros): Rejection | null {
+    return rejectionOf(this.#core, change, nowUs);
+  }
+
+  /** Appends a change that `rejectionOf` allows. */
+  changeVoters(change: VoterChange, nowUs: Micros): void {
+    const { role } = this.#core;
+    assert(role.name === 'leader', 'only a leader changes the voters');
+    changeVoters(this.#core, role, change, nowUs);
+    this.#settle(nowUs);
+  }
+
   /** Steps down, if it leads; the voters are told. */
   resign(nowUs: Micros): void {
     if (this.#core.role.name === 'leader') resign(this.#core, nowUs);
@@ -182,6 +211,8 @@ export class RaftMachine {
     switch (response.kind) {
       case 'fetch':
         return takeFetch(core, response, nowUs);
+      case 'fetch-snapshot':
+        return takeChunk(core, response, nowUs);
       case 'vote':
         takeVote(core, from, response, nowUs);
         return response.errorCode === errorCode.none;
@@ -199,14 +230,21 @@ export class RaftMachine {
     const core = this.#core;
     const { role } = core;
     if (role.name === 'leader' && role.settledEnd < core.log.endOffset) afterAppend(core, role);
+    // A leader that has removed itself leads until that is committed.
+    if (role.name === 'leader' && !core.takesPart) resign(core, nowUs);
+    if (core.log.voters.isDynamic && core.takesPart !== core.reportedAsVoter) core.emitRole();
     this.#retryAtUs = sendDue(core, nowUs);
   }
 
   /** Only voters stand for election; observers wait for news. */
   #roleDeadlineUs(): Micros {
-    const { role, isLocalVoter, shuttingDown } = this.#core;
+    const { role, takesPart, shuttingDown } = this.#core;
     if (role.name === 'leader') return leaderDeadlineUs(role);
-    if (!isLocalVoter || shuttingDown) return Number.POSITIVE_INFINITY;
+    if (shuttingDown) return Number.POSITIVE_INFINITY;
+    // A removed leader looks for its successor as soon as the voters know that it has resigned.
+    if (role.name === 'resigned' && !takesPart)
+      return role.unacknowledged.size === 0 ? 0 : role.electionDeadlineUs;
+    if (!takesPart) return Number.POSITIVE_INFINITY;
     switch (role.name) {
       case 'follower':
         return role.fetchDeadlineUs;

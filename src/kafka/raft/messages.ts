@@ -6,6 +6,7 @@
  */
 import type { LeaderEpoch, NodeId, Offset } from '../../base/ids.ts';
 import type { ReplicaKey } from './election-state.ts';
+import type { SnapshotId } from './snapshots/snapshot-format.ts';
 
 export interface VoteRequest {
   readonly kind: 'vote';
@@ -51,11 +52,22 @@ export interface FetchRequest {
   readonly highWatermark: Offset;
 }
 
+export interface FetchSnapshotRequest {
+  readonly kind: 'fetch-snapshot';
+  readonly epoch: LeaderEpoch;
+  readonly replica: ReplicaKey;
+  readonly snapshotId: SnapshotId;
+  /** In bytes. */
+  readonly position: number;
+  readonly maxBytes: number;
+}
+
 export type RaftRequest =
   | VoteRequest
   | BeginQuorumEpochRequest
   | EndQuorumEpochRequest
-  | FetchRequest;
+  | FetchRequest
+  | FetchSnapshotRequest;
 
 interface Answer {
   readonly errorCode: number;
@@ -87,13 +99,25 @@ export interface FetchResponse extends Answer {
    */
   readonly diverging: EpochEnd | null;
   readonly records: Uint8Array;
+  /** Set if the fetch position lies before the leader's log: the snapshot to fetch instead. */
+  readonly snapshotId?: SnapshotId;
+}
+
+export interface FetchSnapshotResponse extends Answer {
+  readonly kind: 'fetch-snapshot';
+  readonly snapshotId: SnapshotId;
+  /** Of the whole snapshot. */
+  readonly size: number;
+  readonly position: number;
+  readonly bytes: Uint8Array;
 }
 
 export type RaftResponse =
   | VoteResponse
   | BeginQuorumEpochResponse
   | EndQuorumEpochResponse
-  | FetchResponse;
+  | FetchResponse
+  | FetchSnapshotResponse;
 
 export interface EpochEnd {
   readonly leaderEpoch: LeaderEpoch;

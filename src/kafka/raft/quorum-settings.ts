@@ -9,13 +9,15 @@ import { metadataTopic } from './wire.ts';
 /** Kafka's own, not a setting there either. */
 const fetchMaxWaitMs = 500;
 
-/** Nothing of it may ever be deleted: there are no snapshots to make up for it. */
-export const metadataLogSettings: TopicSettings = {
+/** The log's own retention is off: only a snapshot allows records to be deleted. */
+export const metadataLogSettings = ({ settings }: NodeConfig): TopicSettings => ({
   ...defaultTopicSettings,
   maxMessageBytes: maxBatchBytes,
+  segmentBytes: settings.metadataLogSegmentBytes,
+  segmentMs: settings.metadataLogSegmentMs,
   retentionMs: -1,
   retentionBytes: -1,
-};
+});
 
 /** The quorum's directory in a data directory, and its election in there. */
 export const quorumDirectoryName = `${metadataTopic}-0`;
@@ -34,5 +36,6 @@ export function timingOf({ settings }: NodeConfig): RaftTiming {
     appendLingerUs: msToMicros(settings.controllerQuorumAppendLingerMs),
     fetchMaxWaitUs: msToMicros(fetchMaxWaitMs),
     fetchMaxBytes: maxBatchBytes,
+    snapshotChunkBytes: settings.controllerQuorumFetchSnapshotMaxBytes,
   };
 }

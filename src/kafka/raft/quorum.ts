@@ -14,10 +14,12 @@ import { msToMicros } from '../../base/time.ts';
 import { DiskError } from '../../host/disk.ts';
 import type { Host } from '../../host/host.ts';
 import type { Timer } from '../../host/timers.ts';
-import type { NodeConfig } from '../config.ts';
+import type { NodeConfig, Voter } from '../config.ts';
 import type { Observe } from '../observation.ts';
 import { pass } from '../points.ts';
 import type { describeQuorumApi } from '../protocol/apis/55-describe-quorum.ts';
+import { errorCode } from '../protocol/errors.ts';
+import { RefusalError } from '../refusal.ts';
 import type { Request } from '../rpc/contract.ts';
 import { Alarm } from './alarm.ts';
 import { Delivery, type QuorumListener } from './delivery.ts';
@@ -26,15 +28,20 @@ import type { Effect } from './effects.ts';
 import type { ElectionState } from './election-state.ts';
 import { RaftMachine } from './machine.ts';
 import type { RaftRequest, RaftResponse, Respond } from './messages.ts';
-import { MetadataLog } from './metadata-log.ts';
+import type { MetadataLog } from './metadata-log.ts';
 import { Peers } from './peers.ts';
 import { missingElection, openMetadataLog } from './quorum-directory.ts';
 import { metadataDirectory, timingOf } from './quorum-settings.ts';
 import { QuorumStateFile, type StoredElection } from './quorum-state-file.ts';
 import type { QuorumDoor } from './requests-in.ts';
 import { kafkaRaftRules, type RaftRules } from './rules.ts';
+import { Snapshotter } from './snapshots/snapshotter.ts';
+import { notLeader } from './voters/changing.ts';
+import { Endpoints } from './voters/endpoints.ts';
+import { type ChangingQuorum, VoterRequests } from './voters/voter-requests.ts';
+import { endpoints } from './wire.ts';
 
-export type { CommittedBatch, QuorumListener } from './delivery.ts';
+export type { CommittedBatch, CommittedSnapshot, QuorumListener } from './delivery.ts';
 
 export interface QuorumOptions {
   readonly host: Host;
@@ -49,6 +56,8 @@ export interface QuorumOptions {
 }
 
 export class Quorum implements QuorumDoor {
+  readonly endpoints: Endpoints;
+  readonly voterRequests: VoterRequests;
   readonly #host: Host;
   readonly #options: QuorumOptions;
   readonly #log: MetadataLog;
@@ -62,7 +71,12 @@ export class Quorum implements QuorumDoor {
   readonly #machine: RaftMachine;
   readonly #delivery: Delivery;
   readonly #peers: Peers;
+  readonly #snapshotter: Snapshotter;
   readonly #alarm: Alarm;
+  /** Offset of the last voter set that was reported as committed. */
+  #committedVotersOffset: Offset = -1;
+  /** The leader whose endpoint the listener is waiting for; −1 if none. */
+  #unreachableLeader: NodeId = noNode;
   #effects: Effect[] = [];
   #isPerforming = false;
   #isPersisting = false;
@@ -84,8 +98,7 @@ export class Quorum implements QuorumDoor {
     const stored = stateFile.read();
     if (stored === null && options.mustHaveElection === true) throw missingElection(stateFile.path);
     const log = openMetadataLog(options, directory, stored?.durableOffset ?? 0);
-    const metadataLog = new MetadataLog(log, config.voters, () => host.clock.wallMs());
-    return new Quorum(options, metadataLog, stateFile, stored);
+    return new Quorum(options, log, stateFile, stored);
   }
 
   private constructor(
@@ -104,21 +117,37 @@ export class Quorum implements QuorumDoor {
     this.#delivery = new Delivery(options.listener, log);
     this.#machine = new RaftMachine({
       local: { id: config.nodeId, directoryId: options.directoryId },
-      voterIds: config.voters.map((voter) => voter.nodeId),
+      bootstrapIds: config.voters.map((voter) => voter.nodeId),
       timing: timingOf(config),
       random: host.random.stream('raft'),
       log,
       rules: options.rules ?? kafkaRaftRules,
       emit: (effect) => this.#effects.push(effect),
     });
-    this.#peers = new Peers(host, config, (from, requestId, response) =>
-      this.#answered(from, requestId, response),
-    );
+    this.endpoints = new Endpoints(config, () => log.voters.voters);
+    this.#peers = new Peers(host, config, this.endpoints);
+    this.voterRequests = new VoterRequests(host.timers, config, this.#changing());
+    this.#snapshotter = new Snapshotter({
+      host,
+      settings: config.settings,
+      log,
+      delivery: this.#delivery,
+      records: () => options.listener.snapshotRecords(),
+      step: (input) => this.#step(input),
+      onStored: ({ endOffset, epoch, size }, origin) => {
+        const node = config.nodeId;
+        options.observe({ kind: 'snapshot-stored', node, origin, endOffset, epoch, size });
+      },
+      onFailure: (error) => this.#fail(error),
+    });
     this.#alarm = new Alarm(host, () => this.#step((machine, nowUs) => machine.tick(nowUs)));
   }
 
+  /** Throws a DiskError or a RefusalError if the snapshot cannot be read. */
   start(): void {
     const { disk } = this.#host;
+    this.#delivery.loadSnapshot();
+    this.#reportVoters();
     disk.syncDirectory(this.#options.config.dataDirectory).then(
       () => {
         if (this.#phase !== 'opening') return;
@@ -141,6 +170,7 @@ export class Quorum implements QuorumDoor {
     this.#peers.close();
     this.#effects = [];
     await this.#stateFile.settled;
+    if (this.#snapshotter.isWriting) await this.#snapshotter.settled;
     await this.#log.close();
   }
 
@@ -184,9 +214,8 @@ export class Quorum implements QuorumDoor {
    * listener hears.
    */
   append(records: readonly Uint8Array[]): Offset | null {
+    if (!this.#isActiveLeader) return null;
     const machine = this.#machine;
-    const leads = machine.role.name === 'leader' && this.#delivery.leadingEpoch === machine.epoch;
-    if (!leads || this.#phase !== 'running') return null;
     let baseOffset: Offset = -1;
     this.#step((_, nowUs) => {
       baseOffset = this.#log.append(machine.epoch, records);
@@ -198,6 +227,16 @@ export class Quorum implements QuorumDoor {
   /** Steps down, if it leads. */
   resign(): void {
     this.#step((machine, nowUs) => machine.resign(nowUs));
+  }
+
+  /** Takes a snapshot or trims the log if that is due. Every other input does this too. */
+  maintain(): void {
+    this.#step(() => {});
+  }
+
+  get controllers(): Voter[] {
+    const ids = new Set([...this.#log.voters.ids, this.leaderId]);
+    return [...ids].flatMap((id) => endpoints(this.endpoints, id));
   }
 
   get config(): NodeConfig {
@@ -216,9 +255,58 @@ export class Quorum implements QuorumDoor {
   describe(request: Request<typeof describeQuorumApi>): void {
     const { config, directoryId } = this.#options;
     const { clock } = this.#host;
-    const local = { directoryId, endOffset: this.#log.endOffset };
+    const local = { id: config.nodeId, directoryId, endOffset: this.#log.endOffset };
     const now = { us: clock.monotonicUs(), wallMs: clock.wallMs() };
-    request.respond(describeQuorum(config, this.#machine, local, request.body, now));
+    request.respond(describeQuorum(this.endpoints, this.#machine, local, request.body, now));
+  }
+
+  /** It leads, and the listener has been told. */
+  get #isActiveLeader(): boolean {
+    const { role, epoch } = this.#machine;
+    const leads = role.name === 'leader' && this.#delivery.leadingEpoch === epoch;
+    return leads && this.#phase === 'running';
+  }
+
+  #changing(): ChangingQuorum {
+    const { config, observe } = this.#options;
+    const node = config.nodeId;
+    return {
+      rejectionOf: (change) =>
+        this.#isActiveLeader
+          ? this.#machine.rejectionOf(change, this.#host.clock.monotonicUs())
+          : notLeader,
+      // Only a controller with that node id and directory id accepts this request.
+      probe: ({ key: voter, host, port }, done) =>
+        this.#peers.sendOnce(
+          { host, port },
+          { kind: 'begin-quorum-epoch', epoch: this.epoch, leaderId: node, voter },
+          (response) => done(response?.errorCode === errorCode.none),
+        ),
+      append: (change, appended) =>
+        this.#step((machine, nowUs) => {
+          machine.changeVoters(change, nowUs);
+          const { offset, ids: voters } = this.#log.voters;
+          observe({ kind: 'voters-appended', node, offset, epoch: this.epoch, voters });
+          appended(this.#log.endOffset);
+        }),
+    };
+  }
+
+  #reportVoters(): void {
+    const { offset, ids: voters, isDynamic } = this.#log.votersBelow(this.#delivery.nextOffset);
+    if (!isDynamic || offset <= this.#committedVotersOffset) return;
+    this.#committedVotersOffset = offset;
+    const { config, observe } = this.#options;
+    observe({ kind: 'voters-committed', node: config.nodeId, offset, voters });
+  }
+
+  /** A leader that is not among the known voters can be known before its endpoint is. */
+  #announceEndpoint(): void {
+    const { leaderId, epoch } = this;
+    const isKnown = leaderId === noNode || this.endpoints.endpointOf(leaderId) !== undefined;
+    const wasAwaited = leaderId !== noNode && leaderId === this.#unreachableLeader;
+    this.#unreachableLeader = isKnown ? noNode : leaderId;
+    if (isKnown && wasAwaited) this.#options.listener.onLeaderChanged(leaderId, epoch);
   }
 
   #answered(from: NodeId, requestId: number, response: RaftResponse | null): void {
@@ -232,8 +320,14 @@ export class Quorum implements QuorumDoor {
   #step(input: (machine: RaftMachine, nowUs: Micros) => void): void {
     if (this.#phase !== 'running') return;
     try {
-      input(this.#machine, this.#host.clock.monotonicUs());
+      const nowUs = this.#host.clock.monotonicUs();
+      input(this.#machine, nowUs);
       this.#perform();
+      // An input can arrive from the listener, in the middle of a delivery.
+      if (!this.#isPerforming && !this.#isPersisting && this.#phase === 'running') {
+        this.#snapshotter.maintain(nowUs);
+        this.#announceEndpoint();
+      }
     } catch (error) {
       this.#fail(error);
       return;
@@ -264,7 +358,9 @@ export class Quorum implements QuorumDoor {
     const node = config.nodeId;
     switch (effect.kind) {
       case 'send':
-        this.#peers.send(effect.to, effect.requestId, effect.request);
+        this.#peers.send(effect.to, effect.request, (response) =>
+          this.#answered(effect.to, effect.requestId, response),
+        );
         break;
       case 'answer':
         effect.respond(effect.response);
@@ -289,6 +385,11 @@ export class Quorum implements QuorumDoor {
         break;
       case 'committed':
         this.#commit(effect);
+        break;
+      case 'store-snapshot':
+        this.#snapshotter.storeDownloaded(effect.id, effect.bytes, (isStored) =>
+          this.#machine.snapshotStored(isStored ? effect.id : null, this.#host.clock.monotonicUs()),
+        );
         break;
       case 'halt':
         this.#halt(effect.reason);
@@ -365,6 +466,7 @@ export class Quorum implements QuorumDoor {
       leader: leaderId,
       votedFor: votedKey?.id ?? noNode,
     });
+    if (effect.role !== 'leader') this.voterRequests.notLeading();
     const isGone = effect.role === 'resigned' || effect.role === 'unattached';
     this.#delivery.leaderChanged(isGone ? noNode : leaderId, epoch, effect.role === 'leader');
   }
@@ -374,6 +476,8 @@ export class Quorum implements QuorumDoor {
     const role = isLeader ? 'leader' : 'follower';
     observe({ kind: 'quorum-high-watermark', node: config.nodeId, epoch, role, highWatermark });
     this.#delivery.committed(highWatermark);
+    this.#reportVoters();
+    if (isLeader) this.voterRequests.committed(highWatermark);
     this.#vouchSoon();
     const machine = this.#machine;
     if (isLeader && machine.role.name === 'leader' && machine.epoch === epoch)
@@ -390,6 +494,10 @@ export class Quorum implements QuorumDoor {
 
   /** A disk that failed ends the process; anything else is a bug in us. */
   #fail(error: unknown): void {
+    if (error instanceof RefusalError) {
+      this.#halt(error.message);
+      return;
+    }
     if (!(error instanceof DiskError)) throw error;
     mark('quorum-disk-failed');
     this.#halt(`the metadata log's disk failed: ${error.message}`);

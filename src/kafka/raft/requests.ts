@@ -3,8 +3,8 @@
  * missing requests are sent. One request to a voter at a time; after a failure the next waits for
  * the retry backoff.
  */
-import type { Micros, NodeId } from '../../base/ids.ts';
-import type { Peer, RaftCore } from './core.ts';
+import { type Micros, type NodeId, noNode } from '../../base/ids.ts';
+import type { RaftCore } from './core.ts';
 import type { RaftRequest } from './messages.ts';
 import type { Leader, Nominee, Resigned } from './roles.ts';
 
@@ -21,11 +21,11 @@ export function sendDue(core: RaftCore, nowUs: Micros): Micros {
     case 'resigned':
       return sendEnds(core, role, nowUs);
     case 'follower':
-      return core.isLocalVoter
+      return core.takesPart
         ? sendFetch(core, core.leaderId, nowUs)
         : sendObserverFetch(core, nowUs);
     case 'unattached':
-      return core.isLocalVoter ? Number.POSITIVE_INFINITY : sendObserverFetch(core, nowUs);
+      return core.takesPart ? Number.POSITIVE_INFINITY : sendObserverFetch(core, nowUs);
   }
 }
 
@@ -38,8 +38,7 @@ export function settleRequest(core: RaftCore, from: NodeId, requestId: number): 
 }
 
 export function backOffFrom(core: RaftCore, from: NodeId, nowUs: Micros): void {
-  const peer = core.peers.get(from);
-  if (peer !== undefined) peer.retryAtUs = nowUs + core.timing.retryBackoffUs;
+  core.peer(from).retryAtUs = nowUs + core.timing.retryBackoffUs;
 }
 
 /** Tells silent voters who leads; those who fetch know. */
@@ -65,7 +64,7 @@ function sendVotes(core: RaftCore, nominee: Nominee, nowUs: Micros): Micros {
   const { epoch, local, log } = core;
   const preVote = nominee.name === 'prospective';
   let retryAtUs = Number.POSITIVE_INFINITY;
-  for (const id of core.peers.keys()) {
+  for (const id of core.otherVoterIds) {
     if (nominee.granted.has(id) || nominee.rejected.has(id)) continue;
     const request = (): RaftRequest => ({
       kind: 'vote',
@@ -104,7 +103,14 @@ function sendEnds(core: RaftCore, resigned: Resigned, nowUs: Micros): Micros {
 function sendFetch(core: RaftCore, to: NodeId, nowUs: Micros): Micros {
   const { log, timing } = core;
   const isSettled = core.countedOffset >= log.endOffset && core.isCutDurable;
-  if (!isSettled) return Number.POSITIVE_INFINITY;
+  if (!isSettled || core.isStoringSnapshot) return Number.POSITIVE_INFINITY;
+  const { role } = core;
+  if (role.name === 'follower' && role.download !== null && to === core.leaderId) {
+    const { id: snapshotId, position } = role.download;
+    const chunk = { snapshotId, position, maxBytes: timing.snapshotChunkBytes };
+    const { epoch, local: replica } = core;
+    return send(core, to, nowUs, () => ({ kind: 'fetch-snapshot', epoch, replica, ...chunk }));
+  }
   return send(core, to, nowUs, () => ({
     kind: 'fetch',
     epoch: core.epoch,
@@ -118,20 +124,21 @@ function sendFetch(core: RaftCore, to: NodeId, nowUs: Micros): Micros {
 }
 
 /**
- * An observer fetches from the leader; while it knows none, or its leader fails, from any voter, to
- * be told.
+ * An observer fetches from the leader. While it knows none, or its leader fails, it asks any node
+ * that is or was configured as a voter.
  */
 function sendObserverFetch(core: RaftCore, nowUs: Micros): Micros {
   for (const peer of core.peers.values()) if (peer.requestId !== 0) return Number.POSITIVE_INFINITY;
   const { role } = core;
-  const leader = core.peers.get(core.leaderId);
   const trustsLeader = role.name === 'follower' && role.fetchDeadlineUs > nowUs;
-  if (trustsLeader && leader !== undefined && leader.retryAtUs <= nowUs) {
+  if (trustsLeader && core.peer(core.leaderId).retryAtUs <= nowUs) {
     return sendFetch(core, core.leaderId, nowUs);
   }
   const ready: NodeId[] = [];
   let retryAtUs = Number.POSITIVE_INFINITY;
-  for (const [id, peer] of core.peers) {
+  for (const id of new Set([...core.bootstrapIds, ...core.voterIds, core.leaderId])) {
+    if (id === noNode || id === core.local.id) continue;
+    const peer = core.peer(id);
     if (peer.retryAtUs <= nowUs) ready.push(id);
     else retryAtUs = Math.min(retryAtUs, peer.retryAtUs);
   }
@@ -140,8 +147,8 @@ function sendObserverFetch(core: RaftCore, nowUs: Micros): Micros {
 }
 
 function send(core: RaftCore, to: NodeId, nowUs: Micros, request: () => RaftRequest): Micros {
-  const peer: Peer | undefined = core.peers.get(to);
-  if (peer === undefined || peer.requestId !== 0) return Number.POSITIVE_INFINITY;
+  const peer = core.peer(to);
+  if (peer.requestId !== 0) return Number.POSITIVE_INFINITY;
   if (peer.retryAtUs > nowUs) return peer.retryAtUs;
   core.lastRequestId += 1;
   peer.requestId = core.lastRequestId;

@@ -5,6 +5,7 @@
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import type { ReplicaKey } from './election-state.ts';
 import type { FetchRequest, Respond } from './messages.ts';
+import type { SnapshotId } from './snapshots/snapshot-format.ts';
 
 export type Role = Unattached | Follower | Nominee | Leader | Resigned;
 export type RoleName = Role['name'];
@@ -23,6 +24,15 @@ export interface Follower {
   hasFetched: boolean;
   /** As the leader last told; ours follows as our log reaches it. */
   leaderHighWatermark: Offset;
+  /** Set while it fetches a snapshot instead of records. */
+  download: Download | null;
+}
+
+export interface Download {
+  readonly id: SnapshotId;
+  readonly chunks: Uint8Array[];
+  /** Bytes received. */
+  position: number;
 }
 
 /** Asks for votes: real ones (candidate), or whether it would get them (prospective, KIP-996). */
@@ -78,6 +88,8 @@ export interface Progress {
    * End of its log as it last told, all of it flushed if it is a voter; −1 before its first fetch.
    */
   endOffset: Offset;
+  /** `endOffset` counts towards a majority from here on. Above 0 only for a voter just added. */
+  countsFrom: Offset;
   lastFetchUs: Micros;
   lastCaughtUpUs: Micros;
   /** Leader's end at its last fetch: when it has reached that, it was caught up back then. */
@@ -90,10 +102,14 @@ export interface WaitingFetch {
   readonly deadlineUs: Micros;
 }
 
+/** The key of `Leader.observers`. */
+export const observerName = ({ id, directoryId }: ReplicaKey): string => `${id}/${directoryId}`;
+
 export function newProgress(key: ReplicaKey): Progress {
   return {
     key,
     endOffset: -1,
+    countsFrom: 0,
     lastFetchUs: -1,
     lastCaughtUpUs: -1,
     leaderEndAtLastFetch: -1,

@@ -22,6 +22,7 @@ export function initialize(core: RaftCore, stored: ElectionState | null, nowUs: 
     election = { epoch: core.log.latestEpoch, leaderId: noNode, votedKey: null };
   }
   core.election = election;
+  core.highWatermark = core.log.latestSnapshot?.endOffset ?? -1;
   let role: Role = unattached(core, nowUs);
   if (election.leaderId === core.local.id) role = resigned(core, [], nowUs);
   else if (election.leaderId !== noNode) role = follower(core, nowUs);
@@ -117,9 +118,8 @@ export function backOff(core: RaftCore, role: Nominee, nowUs: Micros): void {
 }
 
 function becomeLeader(core: RaftCore, nominee: Nominee, nowUs: Micros): void {
-  const { log, voterIds, local, timing, rules } = core;
+  const { log, voterIds, otherVoterIds, local } = core;
   const epochStart = log.endOffset;
-  const checkQuorumUs = rules.checkQuorumTimeoutUs(timing.fetchTimeoutUs);
   const role: Leader = {
     name: 'leader',
     epochStart,
@@ -127,22 +127,27 @@ function becomeLeader(core: RaftCore, nominee: Nominee, nowUs: Micros): void {
     voters: new Map(),
     observers: new Map(),
     fetched: new Set(),
-    checkQuorumDeadlineUs:
-      checkQuorumUs === null || voterIds.length === 1
-        ? Number.POSITIVE_INFINITY
-        : nowUs + checkQuorumUs,
-    beginDeadlineUs: voterIds.length === 1 ? Number.POSITIVE_INFINITY : nowUs,
+    checkQuorumDeadlineUs: Number.POSITIVE_INFINITY,
+    beginDeadlineUs: otherVoterIds.length === 0 ? Number.POSITIVE_INFINITY : nowUs,
     lingerDeadlineUs: Number.POSITIVE_INFINITY,
     lingerFrom: epochStart,
     settledEnd: epochStart,
     waiting: [],
   };
-  for (const id of voterIds)
-    if (id !== local.id) role.voters.set(id, newProgress(core.voterKey(id)));
+  for (const id of otherVoterIds) role.voters.set(id, newProgress(core.voterKey(id)));
+  resetCheckQuorum(core, role, nowUs);
   enter(core, role, { epoch: core.epoch, leaderId: local.id, votedKey: core.election.votedKey });
   const grantingVoters = [...nominee.granted].sort((a, b) => a - b);
   log.appendLeaderChange(core.epoch, { leaderId: local.id, voters: voterIds, grantingVoters });
   core.flush();
+}
+
+/** The leader must hear from a majority again before the new deadline. */
+export function resetCheckQuorum(core: RaftCore, leader: Leader, nowUs: Micros): void {
+  const timeoutUs = core.rules.checkQuorumTimeoutUs(core.timing.fetchTimeoutUs);
+  leader.fetched.clear();
+  leader.checkQuorumDeadlineUs =
+    timeoutUs === null || leader.voters.size === 0 ? Number.POSITIVE_INFINITY : nowUs + timeoutUs;
 }
 
 /** The leader steps down, and says who should come next: those who have most of the log. */
@@ -204,12 +209,13 @@ function follower(core: RaftCore, nowUs: Micros): Role {
     fetchDeadlineUs: nowUs + core.timing.fetchTimeoutUs,
     hasFetched: false,
     leaderHighWatermark: -1,
+    download: null,
   };
 }
 
 function nominee(core: RaftCore, name: Nominee['name'], attempt: number, nowUs: Micros): Nominee {
   const electionDeadlineUs = nowUs + core.randomElectionTimeoutUs();
-  const granted = new Set([core.local.id]);
+  const granted = new Set(core.isLocalVoter ? [core.local.id] : []);
   return {
     name,
     electionDeadlineUs,
@@ -225,7 +231,7 @@ function resigned(core: RaftCore, preferredCandidates: readonly ReplicaKey[], no
   return {
     name: 'resigned',
     electionDeadlineUs,
-    unacknowledged: new Set(core.peers.keys()),
+    unacknowledged: new Set(core.otherVoterIds),
     preferredCandidates,
   };
 }

@@ -3,7 +3,7 @@
  * partition, 0. What comes in is judged here as far as it needs no state: cluster id, topic,
  * partition.
  */
-import { type Uuid, zeroUuid } from '../../base/ids.ts';
+import { type NodeId, type Uuid, zeroUuid } from '../../base/ids.ts';
 import { microsPerMs } from '../../base/time.ts';
 import type { Voter } from '../config.ts';
 import type { fetchApi } from '../protocol/apis/01-fetch.ts';
@@ -26,7 +26,9 @@ type FetchApi = typeof fetchApi;
 /** Who we say we are. */
 export interface Sender {
   readonly clusterId: Uuid;
-  readonly voters: readonly Voter[];
+  /** The name of the controller listener. */
+  readonly listenerName: string;
+  endpointOf(node: NodeId): Voter | undefined;
 }
 
 export function voteRequest(
@@ -209,6 +211,7 @@ export function fetchResponse(
     logStartOffset,
     currentLeader: { leaderId, leaderEpoch: epoch },
     records,
+    snapshotId: response.snapshotId,
     divergingEpoch: diverging
       ? { epoch: diverging.leaderEpoch, endOffset: diverging.endOffset }
       : undefined,
@@ -254,6 +257,7 @@ export function readFetchResponse(body: ResponseOf<FetchApi>): RaftResponse | nu
       ? { leaderEpoch: divergingEpoch.epoch, endOffset: divergingEpoch.endOffset }
       : null,
     records: records ?? noRecords,
+    ...(partition.snapshotId.endOffset >= 0 && { snapshotId: partition.snapshotId }),
   };
 }
 
@@ -278,14 +282,16 @@ function onlyPartition<P extends { readonly partitionIndex: number }>(
   return partition;
 }
 
-function endpoints(
-  sender: Sender,
-  nodeId: number,
-): { nodeId: number; host: string; port: number }[] {
-  const voter = sender.voters.find((each) => each.nodeId === nodeId);
-  return voter === undefined ? [] : [{ nodeId, host: voter.host, port: voter.port }];
+/** The node's endpoint, if it is known. */
+export function endpoints(sender: Sender, nodeId: NodeId): Voter[] {
+  const voter = sender.endpointOf(nodeId);
+  return voter === undefined ? [] : [voter];
 }
 
-function listeners(sender: Sender, nodeId: number): { name: string; host: string; port: number }[] {
-  return endpoints(sender, nodeId).map(({ host, port }) => ({ name: 'CONTROLLER', host, port }));
+export function listeners(
+  sender: Sender,
+  nodeId: NodeId,
+): { name: string; host: string; port: number }[] {
+  const name = sender.listenerName;
+  return endpoints(sender, nodeId).map(({ host, port }) => ({ name, host, port }));
 }

@@ -5,13 +5,16 @@
  * 1: as commit 2ca8315d wrote it. 2: as commit 2ca0dccc wrote it. Neither release wrote
  * `format.json`, so a directory without it is recognised by the shape of its files. The file says 1
  * only while an upgrade is unfinished.
+ *
+ * 3: the metadata log may start at a snapshot, and may change the voters. A directory of format 2
+ * is valid as it is.
  */
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { Disk } from '../../host/disk.ts';
 import { writeText } from '../../kafka/log/durable-file.ts';
 import { RefusalError } from '../../kafka/refusal.ts';
 
-export const dataFormatVersion = 2;
+export const dataFormatVersion = 3;
 export const formatFileName = 'format.json';
 
 /** `path` names the file in errors. Throws a RefusalError for a newer version or a damaged file. */

@@ -51,7 +51,7 @@ async function aWorld(behaviour: (node: NodeId, request: Request) => void) {
   const channel = new ControllerChannel({
     host,
     clientId: 'test',
-    voters: [1, 2, 3].map((nodeId) => ({ nodeId, host: `m${nodeId}`, port: 9093 })),
+    endpointOf: (nodeId) => (nodeId > 3 ? undefined : { nodeId, host: `m${nodeId}`, port: 9093 }),
     controllerId: () => controllerId,
     attemptTimeoutUs: secondsToMicros(4),
     connectTimeoutUs: secondsToMicros(1),

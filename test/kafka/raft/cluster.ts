@@ -30,6 +30,7 @@ export interface ClusterOptions {
   readonly voters: number;
   readonly observers?: number;
   readonly rules?: Partial<RaftRules>;
+  readonly settings?: Partial<NodeConfig['settings']>;
 }
 
 export class QuorumNode {
@@ -161,15 +162,21 @@ export class Cluster {
     node.leadingEpoch = -1;
     node.leader = -1;
     node.exit = null;
+    const config = configOf(node.id, this.#options.voters);
     const quorum = Quorum.open({
       host,
-      config: configOf(node.id, this.#options.voters),
+      config: { ...config, settings: { ...config.settings, ...this.#options.settings } },
       mustHaveElection: node.mustHaveElection,
       directoryId: directoryId(host),
       observe: (observation) => this.#observe(observation),
       rules: { ...kafkaRaftRules, ...this.#options.rules },
       listener: {
         onCommitted: (batch) => this.#onCommitted(node, batch),
+        onSnapshot: ({ endOffset, records }) => {
+          node.nextOffset = endOffset;
+          node.delivered = records.map((record) => decoder.decode(record));
+        },
+        snapshotRecords: () => node.delivered.map((text) => encoder.encode(text)),
         onLeading: (epoch) => {
           node.leadingEpoch = epoch;
         },

@@ -22,6 +22,7 @@ export const timing: RaftTiming = {
   appendLingerUs: 25_000,
   fetchMaxWaitUs: 500_000,
   fetchMaxBytes: 1_000_000,
+  snapshotChunkBytes: 1_000,
 };
 
 /** Evenly spread, and the same in every run. */
@@ -132,7 +133,7 @@ export class LabNode {
   readonly lab: Lab;
   directoryId: Uuid;
   machine: RaftMachine | null = null;
-  log = new MemoryLog();
+  log: MemoryLog;
   incarnation = 0;
   /** Requests that it took and that wait for its answer. */
   readonly unanswered = new Set<Message>();
@@ -147,6 +148,7 @@ export class LabNode {
 
   constructor(lab: Lab, id: NodeId) {
     this.lab = lab;
+    this.log = new MemoryLog(lab.options.voters);
     this.id = id;
     this.directoryId = `d${id}`;
   }
@@ -164,7 +166,7 @@ export class LabNode {
     const { voters, rules, fetchEntries } = this.lab.options;
     const machine = new RaftMachine({
       local: { id: this.id, directoryId: this.directoryId },
-      voterIds: voters,
+      bootstrapIds: voters,
       timing: { ...timing, fetchMaxBytes: fetchEntries ?? timing.fetchMaxBytes },
       random: testRandom(this.id * 1000 + this.incarnation),
       log: this.log,
@@ -191,7 +193,7 @@ export class LabNode {
   /** An empty disk returns under the same node id. */
   wipe(): void {
     this.crash(true);
-    this.log = new MemoryLog();
+    this.log = new MemoryLog(this.lab.options.voters);
     this.durableOffset = 0;
     this.stored = null;
     this.directoryId = `${this.directoryId}'`;

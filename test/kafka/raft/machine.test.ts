@@ -168,11 +168,11 @@ describe('a replica of the quorum', () => {
   it.each([2, 9])('fetches after a cut only once the cut itself is on disk: node %i', (id) => {
     const sent: (FetchRequest & { requestId: number })[] = [];
     const flushes: number[] = [];
-    const log = new MemoryLog();
+    const log = new MemoryLog([1, 2, 3]);
     for (const text of ['a', 'b', 'cut']) log.append(1, text);
     const machine = new RaftMachine({
       local: { id, directoryId: `d${id}` },
-      voterIds: [1, 2, 3],
+      bootstrapIds: [1, 2, 3],
       timing,
       random: testRandom(1),
       log,

@@ -5,11 +5,12 @@
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../../src/base/ids.ts';
 import type { EpochEnd } from '../../../src/kafka/raft/messages.ts';
 import type { LeaderChange, RaftLog } from '../../../src/kafka/raft/raft-log.ts';
+import { configuredVoters, type VoterSet } from '../../../src/kafka/raft/voters/voter-set.ts';
 
 export interface Entry {
   readonly epoch: LeaderEpoch;
   readonly text: string;
-  readonly directories?: readonly (readonly [NodeId, Uuid])[];
+  readonly voters?: Omit<VoterSet, 'directories'> & { directories: [NodeId, Uuid][] };
 }
 
 const encoder = new TextEncoder();
@@ -21,7 +22,22 @@ export function decodeEntries(records: Uint8Array): (Entry & { offset: Offset })
 
 export class MemoryLog implements RaftLog {
   readonly startOffset = 0;
+  readonly startEpoch = 0;
+  readonly latestSnapshot = null;
   readonly entries: Entry[] = [];
+  readonly #configured: VoterSet;
+
+  constructor(voters: readonly NodeId[]) {
+    this.#configured = configuredVoters(voters.map((nodeId) => ({ nodeId, host: '', port: 0 })));
+  }
+
+  readSnapshot(): null {
+    return null;
+  }
+
+  restartAt(): void {
+    throw new Error('this log has no snapshots');
+  }
 
   get endOffset(): Offset {
     return this.entries.length;
@@ -67,12 +83,12 @@ export class MemoryLog implements RaftLog {
     });
   }
 
-  appendVoters(epoch: LeaderEpoch, directories: ReadonlyMap<NodeId, Uuid>): void {
-    const all = [...directories];
+  appendVoters(epoch: LeaderEpoch, set: VoterSet): void {
+    const all = [...set.directories];
     this.entries.push({
       epoch,
       text: `voters ${all.map(([id, at]) => `${id}@${at}`).join(' ')}`,
-      directories: all,
+      voters: { ...set, directories: all },
     });
   }
 
@@ -80,11 +96,17 @@ export class MemoryLog implements RaftLog {
     this.entries.length = Math.min(this.entries.length, offset);
   }
 
-  get votersOffset(): Offset {
-    return this.entries.findLastIndex((entry) => entry.directories !== undefined);
+  get voters(): VoterSet {
+    return this.#votersBelow(this.endOffset);
   }
 
-  get voterDirectories(): ReadonlyMap<NodeId, Uuid> {
-    return new Map(this.entries[this.votersOffset]?.directories ?? []);
+  get previousVoters(): VoterSet | null {
+    const { offset } = this.voters;
+    return offset < 0 ? null : this.#votersBelow(offset);
+  }
+
+  #votersBelow(end: Offset): VoterSet {
+    const set = this.entries.findLast(({ voters }, at) => voters && at < end)?.voters;
+    return set ? { ...set, directories: new Map(set.directories) } : this.#configured;
   }
 }

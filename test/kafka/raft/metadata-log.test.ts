@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../src/host/host.ts';
 import { Delivery } from '../../../src/kafka/raft/delivery.ts';
-import { MetadataLog } from '../../../src/kafka/raft/metadata-log.ts';
+import type { MetadataLog } from '../../../src/kafka/raft/metadata-log.ts';
 import {
   isPromise,
   moveQuorumAside,
@@ -19,28 +19,29 @@ function open(host: Host, directory: string, vouchedFor = 0, nodeId = 1) {
   const told: unknown[] = [];
   const listener = {
     onCommitted: (batch: unknown) => told.push(batch),
+    onSnapshot: (snapshot: unknown) => told.push(snapshot),
+    snapshotRecords: () => [],
     onLeading: (epoch: number) => told.push(`leading ${epoch}`),
     onNotLeading: () => told.push('not leading'),
     onLeaderChanged: (leader: number, epoch: number) => told.push(`${leader} in ${epoch}`),
   };
   const config = configOf(nodeId, 3);
   host.disk.makeDirectory(directory);
-  const options = { host, config, listener, directoryId: 'd1', observe: () => {} };
-  const log = new MetadataLog(
-    openMetadataLog(options, directory, vouchedFor),
-    config.voters,
-    () => 7,
-  );
+  const stopped = Object.create(host, { clock: { value: { wallMs: () => 7 } } });
+  const log = openMetadataLog({ host: stopped, config, observe: () => {} }, directory, vouchedFor);
   return { log, told, delivery: new Delivery(listener, log) };
 }
+
+const bind = (log: MetadataLog, epoch: number, directories: typeof one): void =>
+  log.appendVoters(epoch, { ...log.voters, offset: log.endOffset, directories });
 
 /** Voters at 0 and 4, a LeaderChange at 1, and data at 2 and 3. */
 function filled(host: Host) {
   const opened = open(host, 'data');
-  opened.log.appendVoters(1, one);
+  bind(opened.log, 1, one);
   opened.log.appendLeaderChange(2, { leaderId: 1, voters: [1, 2], grantingVoters: [2] });
   opened.log.append(2, [Uint8Array.of(5), Uint8Array.of(6)]);
-  opened.log.appendVoters(2, two);
+  bind(opened.log, 2, two);
   return opened;
 }
 
@@ -50,14 +51,14 @@ describe('the metadata log', () => {
       const { log } = filled(host);
       const follower = open(host, 'follower').log;
       expect(follower.appendAsFollower(log.read(2, all), 2)).toBe(false);
-      expect([follower.votersOffset, follower.latestEpoch]).toEqual([-1, 0]);
+      expect([follower.voters.offset, follower.latestEpoch]).toEqual([-1, 0]);
       expect(follower.appendAsFollower(log.read(0, all), 2)).toBe(true);
-      expect([log.votersOffset, log.voterDirectories]).toEqual([4, two]);
+      expect([log.voters.offset, log.voters.directories]).toEqual([4, two]);
       await log.close();
       for (const each of [follower, open(host, 'data').log]) {
         const voters = [5, 4, 0].map((end) => {
           each.truncateTo(end, 0);
-          return [each.votersOffset, each.voterDirectories];
+          return [each.voters.offset, each.voters.directories];
         });
         expect(voters).toEqual([
           [4, two],
@@ -71,8 +72,8 @@ describe('the metadata log', () => {
     onDisk((host) => {
       const follower = open(host, 'follower').log;
       follower.appendAsFollower(filled(host).log.read(0, all), 1);
-      const { endOffset, votersOffset, voterDirectories } = follower;
-      expect([endOffset, votersOffset, voterDirectories]).toEqual([1, 0, one]);
+      const { endOffset, voters } = follower;
+      expect([endOffset, voters.offset, voters.directories]).toEqual([1, 0, one]);
     }));
 
   it('writes a LeaderChange as Kafka does', () =>
@@ -94,10 +95,10 @@ describe('the metadata log', () => {
     onDisk(async (host) => {
       const { log } = filled(host);
       const flushed = log.flush();
-      log.appendVoters(2, two);
+      bind(log, 2, two);
       expect(log.flushReaches).toBe(5);
       log.truncateTo(4, 0);
-      log.appendVoters(3, two);
+      bind(log, 3, two);
       await flushed;
       expect(log.flushReaches).toBe(4);
     }));

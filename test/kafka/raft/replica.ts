@@ -33,7 +33,7 @@ export interface ReplicaLook extends Partial<ElectionState> {
 export type Answer = Partial<Omit<raft.FetchResponse, 'kind'> & { granted: boolean }>;
 
 export class Replica {
-  readonly log = new MemoryLog();
+  readonly log: MemoryLog;
   readonly machine: RaftMachine;
   nowUs: Micros = 1;
   #effects: Effect[] = [];
@@ -41,12 +41,14 @@ export class Replica {
   readonly #asked = new Map<NodeId, Effect & { kind: 'send' }>();
 
   constructor({ voters = [1, 2, 3], isBound = true, ...election }: ReplicaLook = {}) {
+    this.log = new MemoryLog(voters);
     this.log.append(1, 'a');
-    if (isBound) this.log.appendVoters(2, new Map(voters.map((id) => [id, `d${id}`])));
+    const directories = new Map(voters.map((id) => [id, `d${id}`]));
+    if (isBound) this.log.appendVoters(2, { ...this.log.voters, offset: 1, directories });
     else this.log.append(2, 'b');
     this.machine = new RaftMachine({
       local: key(1),
-      voterIds: voters,
+      bootstrapIds: voters,
       timing,
       random: { next: () => 0, int: (bound) => bound - 1 },
       log: this.log,
@@ -107,7 +109,13 @@ export class Replica {
     const usual = { ...emptyFetch, epoch: machine.epoch, leaderId: -1, granted: false };
     const { requestId, request } = asked;
     if (look === null) machine.requestFailed(from, requestId, nowUs);
-    else machine.response(from, requestId, { kind: request.kind, ...usual, ...look }, nowUs);
+    else
+      machine.response(
+        from,
+        requestId,
+        { kind: request.kind, ...usual, ...look } as raft.RaftResponse,
+        nowUs,
+      );
     return this;
   }
 

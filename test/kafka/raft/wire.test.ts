@@ -16,7 +16,11 @@ import type { RaftRequest, RaftResponse } from '../../../src/kafka/raft/messages
 import * as wire from '../../../src/kafka/raft/wire.ts';
 
 const clusterId = 'AAAAAAAAAAAAAAAAAAAACA';
-const sender = { clusterId, voters: [{ nodeId: 1, host: 'm1', port: 9093 }] };
+const sender = {
+  clusterId,
+  listenerName: 'CONTROLLER',
+  endpointOf: (nodeId: number) => (nodeId === 1 ? { nodeId, host: 'm1', port: 9093 } : undefined),
+};
 const one = { id: 1, directoryId: 'AAAAAAAAAAAAAAAAAAABAQ' };
 const two = { id: 2, directoryId: 'AAAAAAAAAAAAAAAAAAABAg' };
 

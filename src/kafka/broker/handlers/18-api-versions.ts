@@ -8,7 +8,7 @@
  * 3: the client names itself; features and the levels that the metadata log, as far as applied
  * here, has set (KIP-584). 4: features may start at 0 (KAFKA-17011); below, such are not named.
  */
-import { supportedFeatures } from '../../metadata/features.ts';
+import { kraftFeature, supportedFeatures } from '../../metadata/features.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { apiVersionsApi } from '../../protocol/apis/18-api-versions.ts';
 import { errorCode } from '../../protocol/errors.ts';
@@ -53,7 +53,9 @@ function answer({ image, apiKeys }: Context, request: Request<typeof apiVersions
 const servedApiVersions = serve(apiVersionsApi, [0, 4], answer);
 
 function featuresOf(image: MetadataImage, version: number) {
-  const finalized = [...image.features].filter(([, level]) => level > 0);
+  const finalized = [...new Map(image.features).set(kraftFeature, 1)].filter(
+    ([, level]) => level > 0,
+  );
   return {
     supportedFeatures: supportedFeatures.filter(({ minVersion }) => version >= 4 || minVersion > 0),
     finalizedFeaturesEpoch: image.appliedOffset,

@@ -24,8 +24,8 @@ import {
 import { describeConfigsApi } from '../../protocol/apis/32-describe-configs.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
-import { serve } from '../../rpc/served-api.ts';
-import type { BrokerContext, BrokerHandler } from '../context.ts';
+import { type Handler, serve } from '../../rpc/served-api.ts';
+import type { ImageContext } from '../context.ts';
 import { maxResourcesNamed } from '../request-bounds.ts';
 import { isTopicName } from '../topic-view.ts';
 
@@ -42,7 +42,10 @@ const invalid = (message: string): Problem => ({ code: errorCode.invalidRequest,
 
 const tooMany = invalid(`At most ${maxResourcesNamed} resources are described at once.`);
 
-const handleDescribeConfigs: BrokerHandler<typeof describeConfigsApi> = (context, request) => {
+const handleDescribeConfigs: Handler<ImageContext, typeof describeConfigsApi> = (
+  context,
+  request,
+) => {
   const { resources } = request.body;
   const isExcessive = resources.length > maxResourcesNamed;
   const results = resources.map((resource) => {
@@ -52,7 +55,7 @@ const handleDescribeConfigs: BrokerHandler<typeof describeConfigsApi> = (context
   request.respond({ throttleTimeMs: 0, results });
 };
 
-function describe(context: BrokerContext, resource: Resource): readonly ConfigEntry[] | Problem {
+function describe(context: ImageContext, resource: Resource): readonly ConfigEntry[] | Problem {
   const { image, config } = context;
   const { resourceType, resourceName: name } = resource;
   switch (resourceType) {
@@ -80,7 +83,7 @@ function describe(context: BrokerContext, resource: Resource): readonly ConfigEn
   }
 }
 
-function brokerProblem({ config }: BrokerContext, name: string): Problem | null {
+function brokerProblem({ config }: ImageContext, name: string): Problem | null {
   if (name === String(config.nodeId)) return null;
   return invalid(`Unexpected broker id, expected ${config.nodeId}, but received ${name}`);
 }

@@ -11,14 +11,14 @@ import {
   listPartitionReassignmentsApi,
 } from '../../protocol/apis/46-list-partition-reassignments.ts';
 import { serve } from '../../rpc/served-api.ts';
-import type { BrokerApi } from '../context.ts';
+import type { ImageContext } from '../context.ts';
 
 type Asked = NonNullable<ListPartitionReassignmentsRequest['topics']>[number];
 
-export const servedListPartitionReassignments: BrokerApi = serve(
+export const servedListPartitionReassignments = serve(
   listPartitionReassignmentsApi,
   [0, 0],
-  ({ image }, request) => {
+  ({ image }: ImageContext, request) => {
     request.respond({ topics: changing(image, request.body) });
   },
 );

@@ -1,12 +1,13 @@
 /**
  * The files of a data directory on which the next process relies: the identity, the checkpoints,
- * the quorum's log and election, and the replicas. Files that anybody else keeps there are none.
+ * the quorum's log, snapshots and election, and the replicas. Other files are ignored.
  */
 import { type Disk, DiskError } from '../../../host/disk.ts';
 import { pathIn } from '../../log/durable-file.ts';
 import { type Fingerprint, fingerprint } from '../../log/fingerprint.ts';
 import { isLogFile } from '../../log/names.ts';
 import { quorumDirectoryName, quorumStateName } from '../../raft/quorum-settings.ts';
+import { parseSnapshotFileName } from '../../raft/snapshots/snapshot-format.ts';
 import {
   kindOfDirectory,
   partitionMetadataName,
@@ -34,7 +35,10 @@ export function dataFiles(disk: Disk, directory: string): string[] {
 }
 
 const isReliedOn = (name: string): boolean =>
-  isLogFile(name) || name === partitionMetadataName || name === quorumStateName;
+  isLogFile(name) ||
+  parseSnapshotFileName(name) !== null ||
+  name === partitionMetadataName ||
+  name === quorumStateName;
 
 /** Null where there is no such file; a directory in its place is none. Throws a DiskError. */
 export function fingerprintOf(disk: Disk, path: string): Fingerprint | null {
