@@ -237,6 +237,8 @@ export type QuorumObservation =
       readonly node: NodeId;
       readonly offset: Offset;
       readonly epoch: LeaderEpoch;
+      readonly change: 'add' | 'remove';
+      readonly voter: NodeId;
       readonly voters: readonly NodeId[];
     }
   /** The node knows that these voters are committed, as of `offset`. Only after a voter change. */

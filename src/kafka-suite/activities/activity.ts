@@ -75,6 +75,8 @@ export interface ActivityKindInput<Name extends string, By extends Role, F exten
   readonly by: By;
   /** It is about consumer groups, and is drawn only where there are some. */
   readonly ofGroups?: true;
+  /** It is generated only for a cluster that has some. */
+  readonly needsSpareControllers?: true;
   /** So many times as often as others of the mix is it drawn; once where it is not given. */
   readonly weight?: number;
   readonly fields: F;
@@ -106,6 +108,7 @@ export interface AnyActivityKind {
   readonly does: string;
   readonly by: Role;
   readonly ofGroups?: true;
+  readonly needsSpareControllers?: true;
   readonly weight?: number;
   draw(random: RandomStream, stage: Stage): object | null;
   consequences?(activity: AnyActivity): Consequences;

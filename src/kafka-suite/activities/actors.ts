@@ -54,6 +54,8 @@ export interface AdministratorActor extends Actor {
   readonly directory: TopicDirectory;
   readonly groupAdmin: GroupAdmin;
   readonly brokers: readonly { readonly id: number; readonly address: Address }[];
+  /** All nodes with that role, by id, with their controller listeners. */
+  readonly controllers: AdministratorActor['brokers'];
   /** The id of a topic as the cluster tells it now; null where it tells none. */
   topicId(name: string): Promise<Uuid | null>;
   /** Where the cluster says that a partition is; null where it does not say. */

@@ -11,6 +11,7 @@ import { alterGroup } from './kinds/alter-group.ts';
 import { alterTopic } from './kinds/alter-topic.ts';
 import { burst } from './kinds/burst.ts';
 import { changeDirectory } from './kinds/change-directory.ts';
+import { changeVoters } from './kinds/change-voters.ts';
 import { commitAlone } from './kinds/commit-alone.ts';
 import { createTopic } from './kinds/create-topic.ts';
 import { deleteGroup } from './kinds/delete-group.ts';
@@ -77,6 +78,7 @@ const kinds = [
   deleteGroup,
   alterGroup,
   stallListener,
+  changeVoters,
 ] as const;
 
 type Schema = (typeof kinds)[number]['schema'];

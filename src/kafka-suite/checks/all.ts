@@ -56,6 +56,8 @@ const invariants: readonly CheckDefinition[] = [
   groups.stored,
   groups.reconciliation,
   groups.rejoins,
+  quorum.snapshots,
+  quorum.voterChanges,
 ];
 
 const checkers: readonly CheckDefinition[] = [
@@ -81,6 +83,7 @@ const checkers: readonly CheckDefinition[] = [
   transactions.results,
   transactions.isolation,
   groups.memberProtocol,
+  quorum.bounded,
 ];
 
 /** `custom`: the scenario's own checks. `timing`: those that depend on when the trial became calm. */

@@ -48,6 +48,7 @@ export interface NodeProbe {
 export interface CheckContext
   extends Pick<ClusterModel, 'logs' | 'lives' | 'settings' | 'elections' | 'groups' | 'served'> {
   readonly report: Report;
+  /** The configured voters. `logs.voters` knows the changes. */
   readonly voters: readonly NodeId[];
   readonly guarantees: Guarantees;
   readonly timeouts: Timeouts;

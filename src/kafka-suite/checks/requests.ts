@@ -16,10 +16,13 @@ import type { writeTxnMarkersApi } from '../../kafka/protocol/apis/27-write-txn-
 import type { voteApi } from '../../kafka/protocol/apis/52-vote.ts';
 import type { beginQuorumEpochApi } from '../../kafka/protocol/apis/53-begin-quorum-epoch.ts';
 import type { alterPartitionApi } from '../../kafka/protocol/apis/56-alter-partition.ts';
+import type { fetchSnapshotApi } from '../../kafka/protocol/apis/59-fetch-snapshot.ts';
 import type { brokerRegistrationApi } from '../../kafka/protocol/apis/62-broker-registration.ts';
 import type { brokerHeartbeatApi } from '../../kafka/protocol/apis/63-broker-heartbeat.ts';
 import type { unregisterBrokerApi } from '../../kafka/protocol/apis/64-unregister-broker.ts';
 import type { consumerGroupHeartbeatApi } from '../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
+import type { addRaftVoterApi } from '../../kafka/protocol/apis/80-add-raft-voter.ts';
+import type { removeRaftVoterApi } from '../../kafka/protocol/apis/81-remove-raft-voter.ts';
 import type { Api, RequestOf, ResponseInput } from '../../kafka/protocol/schema.ts';
 import type { Facts } from '../history/operations.ts';
 import type { Evidence } from './evidence.ts';
@@ -75,6 +78,9 @@ export interface StatementHandlers {
     statement: Statement<typeof consumerGroupHeartbeatApi>,
   ) => void;
   readonly Vote?: (statement: Statement<typeof voteApi>) => void;
+  readonly FetchSnapshot?: (statement: Statement<typeof fetchSnapshotApi>) => void;
+  readonly AddRaftVoter?: (statement: Statement<typeof addRaftVoterApi>) => void;
+  readonly RemoveRaftVoter?: (statement: Statement<typeof removeRaftVoterApi>) => void;
   readonly AlterPartition?: (statement: Statement<typeof alterPartitionApi>) => void;
   readonly BrokerHeartbeat?: (statement: Statement<typeof brokerHeartbeatApi>) => void;
 }

@@ -39,10 +39,12 @@ export function planCluster(scenario: Scenario): ClusterPlan {
   const { brokers: brokerCount, controllers, logDirectories, racks, settings } = scenario.cluster;
   const combined = controllers === 'combined';
   const brokers = numbered('b', brokerCount);
-  const separate = combined ? [] : numbered('k', controllers);
+  const dedicated = combined ? 0 : controllers;
+  const separate = numbered('k', dedicated + (scenario.cluster.spareControllers ?? 0));
+  const separateIds = separate.map((_, i) => firstControllerId + i + 1);
   const controllerIds = combined
     ? brokers.slice(0, mostCombinedVoters).map((_, i) => i + 1)
-    : separate.map((_, i) => firstControllerId + i + 1);
+    : separateIds.slice(0, dedicated);
   const machineOf = (node: NodeId): string =>
     node > firstControllerId ? separate[node - firstControllerId - 1]! : brokers[node - 1]!;
 
@@ -53,7 +55,10 @@ export function planCluster(scenario: Scenario): ClusterPlan {
   }));
   const configOf = (nodeId: NodeId): NodeConfig => ({
     nodeId,
-    roles: { broker: nodeId < firstControllerId, controller: controllerIds.includes(nodeId) },
+    roles: {
+      broker: nodeId < firstControllerId,
+      controller: nodeId > firstControllerId || controllerIds.includes(nodeId),
+    },
     clusterId,
     rack:
       nodeId < firstControllerId && racks.length > 0 ? racks[(nodeId - 1) % racks.length]! : null,
@@ -68,7 +73,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
   const { workload } = scenario;
   const members = membersOf(workload);
   const own = ownMachinesOf(scenario);
-  const ids = [...new Set([...brokers.map((_, i) => i + 1), ...controllerIds])];
+  const ids = [...new Set([...brokers.map((_, i) => i + 1), ...separateIds])];
   return {
     nodes: ids.map((nodeId) => ({ machine: machineOf(nodeId), config: configOf(nodeId) })),
     voters: controllerIds,
@@ -78,6 +83,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       servers: brokers,
       nodes: [...brokers, ...separate],
       voters: controllerIds.map(machineOf),
+      ...(separate.length > dedicated && { spareControllers: separate.slice(dedicated) }),
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,

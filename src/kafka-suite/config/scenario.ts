@@ -40,6 +40,8 @@ export const clusterSchema = z.strictObject({
    * dedicated controllers `k1`, `k2`, ….
    */
   controllers: z.union([z.literal('combined'), z.int().min(1).max(7)]).default('combined'),
+  /** Further dedicated controllers. They start as observers, and `change-voters` can add them. */
+  spareControllers: z.int().min(0).max(4).optional(),
   /** Log directories per broker. Each acts as a separate disk (JBOD). */
   logDirectories: z.int().min(1).max(8).default(1),
   /** Rack names, assigned to the brokers in turn. */
@@ -161,6 +163,8 @@ export const scenarioSchema = z.strictObject({
    * with a `name`.
    */
   sometimes: sometimesSchema.default([]),
+  /** What must happen in a trial for it to pass. Otherwise it is inconclusive. */
+  requires: z.array(z.enum(['snapshot-fetched', 'voters-changed'])).optional(),
   /** Custom properties, checkers and invariants. They run in addition to the built-in ones. */
   checks: judgeSchema.optional(),
   /** Alias of `checks`. */

@@ -66,9 +66,16 @@ export class Budget implements FaultBudget {
     if (!this.#concerns(machines)) return null;
     if (kindOf(fault, this.#kinds).harm === 'replaces-disk' && needs !== 'nothing') {
       const replaced = new Set([...this.#replaced, ...machines]);
-      const { voters } = this.#roster;
-      const lost = voters.filter((voter) => replaced.has(voter)).length;
-      if (lost > 0 && !sparesVoter(voters.length, lost))
+      const { voters, spareControllers = [], machineOf } = this.#roster;
+      const isController = (name: string) => [...voters, ...spareControllers].includes(name);
+      if (spareControllers.length > 0 && machines.some(isController))
+        return overBudget('the voters may change', 'a voter change may rely on this controller');
+      // Configured voters with empty disks could also form a quorum of their own.
+      const breaks = (set: readonly string[]): boolean => {
+        const lost = set.filter((voter) => replaced.has(voter)).length;
+        return lost > 0 && !sparesVoter(set.length, lost);
+      };
+      if (breaks(voters) || breaks(this.#view.voters?.map(machineOf) ?? []))
         return overBudget(
           'so many other voters have new disks',
           'too many voters have replaced disks',

@@ -76,9 +76,12 @@ function drawMoments(
   return moments.filter(({ atMs }) => atMs < chaosMs).sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Without groups there is nothing to draw of what is about them. */
-const fits = (kind: ActivityKindName, { workload }: Scenario): boolean =>
-  groupsOf(workload).length > 0 || activityKindOf({ kind }).ofGroups !== true;
+/** Whether the scenario has the groups or the spare controllers that the kind is about. */
+function fits(kind: ActivityKindName, { cluster, workload }: Scenario): boolean {
+  const { ofGroups, needsSpareControllers } = activityKindOf({ kind });
+  if (needsSpareControllers === true) return (cluster.spareControllers ?? 0) > 0;
+  return groupsOf(workload).length > 0 || ofGroups !== true;
+}
 
 function drawActivity(
   name: ActivityKindName,

@@ -15,6 +15,7 @@ import { withLimits } from './limits.ts';
 import { drawLimp } from './limp.ts';
 import { drawPoints, type PlannedPoint } from './points.ts';
 import { drawProducers } from './producers.ts';
+import { withSnapshots, withVoterChanges } from './quorum.ts';
 import { drawServiceFaults } from './service-faults.ts';
 import { drawConfiguration, isFastNetwork } from './swarm.ts';
 import { withDisruptions, withFailures, withTransactions } from './transactions.ts';
@@ -81,7 +82,11 @@ function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
     withFailures(disrupted, random.stream('transaction-failures')),
     random.stream('cleanup'),
   );
-  const drawn = withLimits(cleaned, random.stream('limits'));
+  const limited = withLimits(cleaned, random.stream('limits'));
+  const drawn = withVoterChanges(
+    withSnapshots(limited, random.stream('snapshots')),
+    random.stream('voter-changes'),
+  );
   const { faults } = scenario;
   if (faults.random === undefined) return drawn;
   const paced = { ...faults.random, everyMs: pace.everyMs, durationMs: [...pace.durationMs] };

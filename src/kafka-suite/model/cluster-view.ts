@@ -6,6 +6,7 @@ import type { LeaderEpoch, NodeId, Offset } from '../../base/ids.ts';
 import type {
   MetadataObservation,
   Observation,
+  SnapshotLoaded,
   TransactionObservation,
 } from '../../kafka/observation.ts';
 
@@ -26,6 +27,11 @@ export class ClusterView {
   readonly ignoredSettings = new Set<string>();
   controller: NodeId = -1;
   controllerEpoch: LeaderEpoch = -1;
+  /** The committed voters; null while they are those of the configuration. */
+  voters: readonly NodeId[] | null = null;
+  #votersOffset: Offset = -1;
+  /** The records up to here came as a snapshot. Nodes that replay them report nothing new. */
+  #snapshotOffset: Offset = -1;
   /** What nodes that are behind tell of these is over. */
   readonly #deleted = new Set<string>();
 
@@ -33,12 +39,14 @@ export class ClusterView {
     switch (observation.kind) {
       case 'partition-committed':
         if (this.#deleted.has(observation.topicId)) return;
+        if (observation.offset <= this.#snapshotOffset) return;
         if (isNewer(observation, this.partitions.get(observation.partition))) {
           this.partitions.set(observation.partition, observation);
           this.everNamed.add(observation.partition);
         }
         return;
       case 'broker-committed':
+        if (observation.offset <= this.#snapshotOffset) return;
         if (isNewer(observation, this.brokers.get(observation.broker))) {
           this.brokers.set(observation.broker, observation);
         }
@@ -48,6 +56,14 @@ export class ClusterView {
         return;
       case 'setting-ignored':
         this.ignoredSettings.add(observation.warning);
+        return;
+      case 'snapshot-loaded':
+        this.#load(observation);
+        return;
+      case 'voters-committed':
+        if (observation.offset <= this.#votersOffset) return;
+        this.#votersOffset = observation.offset;
+        this.voters = observation.voters;
         return;
       case 'metadata-applied':
         this.applied.set(observation.node, observation.offset);
@@ -104,6 +120,16 @@ export class ClusterView {
       }
     }
     return null;
+  }
+
+  /** A snapshot is news only to a view that began after its records, as in a restarted `serve`. */
+  #load({ offset, brokers, partitions }: SnapshotLoaded): void {
+    if (offset <= this.newestApplied()) return;
+    const topicIds = new Set(partitions.map(({ topicId }) => topicId));
+    for (const known of [...this.partitions.values()])
+      if (known.offset <= offset && !topicIds.has(known.topicId)) this.#forget(known.topicId);
+    for (const one of [...brokers, ...partitions]) this.observe(one);
+    this.#snapshotOffset = Math.max(this.#snapshotOffset, offset);
   }
 
   #forget(topicId: string): void {

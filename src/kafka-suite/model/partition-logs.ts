@@ -3,15 +3,24 @@
  * watermark has passed, in the form in which it first passed it. The metadata log is such a
  * partition too.
  */
-import type { LeaderEpoch, Micros, NodeId, Offset, Uuid } from '../../base/ids.ts';
+import {
+  type LeaderEpoch,
+  type Micros,
+  type NodeId,
+  type Offset,
+  type Uuid,
+  zeroUuid,
+} from '../../base/ids.ts';
 import type { LogObservation } from '../../kafka/observation.ts';
 import type { Incarnations } from './incarnations.ts';
 import { topicOf } from './incarnations.ts';
+import { MetadataHistory } from './metadata-history.ts';
 import { OpenTransactions } from './open-transactions.ts';
 import { type BatchFact, ReplicaLog } from './replica-log.ts';
-import type { Handlers } from './seen.ts';
+import type { Handlers, SeenOf } from './seen.ts';
 import { CommittedKeys } from './stored/committed-keys.ts';
 import { noStorage, type Place, type Storage } from './stored/storage.ts';
+import { VoterHistory } from './voter-history.ts';
 
 export const metadataPartition = '__cluster_metadata-0';
 
@@ -184,6 +193,8 @@ export class ClusterLogs {
   readonly shortened = new Set<string>();
   readonly incarnations: Incarnations;
   readonly storage: Storage;
+  readonly metadata: MetadataHistory;
+  readonly voters: VoterHistory;
   readonly #partitions = new Map<string, PartitionLogs>();
   /** The same by topic and as nodes call them: nearly every observation is looked up here. */
   readonly #ofTopic = new Map<Uuid, Map<string, PartitionLogs>>();
@@ -191,6 +202,9 @@ export class ClusterLogs {
   constructor(incarnations: Incarnations, storage: Storage = noStorage) {
     this.incarnations = incarnations;
     this.storage = storage;
+    const metadataLogs = (): PartitionLogs => this.partition(metadataPartition, zeroUuid);
+    this.metadata = new MetadataHistory(metadataLogs, storage);
+    this.voters = new VoterHistory(metadataLogs);
   }
 
   /** All of them, those of deleted topics too. */
@@ -243,7 +257,7 @@ export class ClusterLogs {
       logs.replica(node).moveStart(start);
       if (start > logs.deletedBelow) logs.starts.push({ atUs, start });
       logs.deletedBelow = Math.max(logs.deletedBelow, start);
-      if (start > 0) this.shortened.add(topicOf(partition));
+      if (start > 0 && partition !== metadataPartition) this.shortened.add(topicOf(partition));
     },
     'settings-used': ({ observation }) => {
       if (observation.by === 'log') this.#replica(observation).use(observation.settings);
@@ -251,17 +265,24 @@ export class ClusterLogs {
     'topic-committed': ({ atUs, observation }) => {
       if (observation.deleted) this.incarnations.deleted(observation.topicId, atUs);
     },
-    'partition-committed': ({ observation }) => {
-      const { partition, topicId, node, replicas, leaderEpoch, lost = [] } = observation;
-      const holding = lost.length === 0 ? replicas : replicas.filter((id) => !lost.includes(id));
-      this.partition(partition, topicId).assigned(node, holding, leaderEpoch);
+    'partition-committed': ({ observation }) => this.#assigned(observation),
+    'snapshot-loaded': ({ observation }) => {
+      for (const partition of observation.partitions) this.#assigned(partition);
     },
+    'snapshot-stored': (seen) => this.metadata.snapshotStored(seen),
+    'voters-appended': ({ observation }) => this.voters.appended(observation),
     'log-deleted': ({ observation: { partition, topicId, node } }) => {
       const logs = this.partition(partition, topicId);
       logs.replica(node).noteDamage(this.storage.pastOf(node));
       logs.remove(node);
     },
   };
+
+  #assigned(observation: SeenOf<'partition-committed'>['observation']): void {
+    const { partition, topicId, node, replicas, leaderEpoch, lost = [] } = observation;
+    const holding = lost.length === 0 ? replicas : replicas.filter((id) => !lost.includes(id));
+    this.partition(partition, topicId).assigned(node, holding, leaderEpoch);
+  }
 
   #meet(partition: string, topicId: Uuid): PartitionLogs {
     const name = this.incarnations.nameOfPartition(partition, topicId);
@@ -274,6 +295,7 @@ export class ClusterLogs {
 
   #opened(opened: Extract<LogObservation, { kind: 'log-opened' }>, boot: number): void {
     const { node, partition, topicId, start, end, clean } = opened;
+    if (partition === metadataPartition) this.metadata.newestSnapshots.delete(node);
     const place = this.storage.opened?.(node, partition, topicId) ?? null;
     this.partition(partition, topicId).opens(node, place, end);
     const replica = this.#replica(opened);

@@ -4,8 +4,10 @@ import type { Topology } from '../../harness/faults/topology.ts';
 /** Names of the machines of a trial, and which node runs on which. */
 export interface Roster extends Topology {
   readonly brokers: readonly string[];
-  /** Those whose votes make the quorum; a broker may be one. */
+  /** The voters at the start; a broker may be one. `ClusterView.voters` follows the changes. */
   readonly voters: readonly string[];
+  /** Controllers that start as observers. */
+  readonly spareControllers?: readonly string[];
   /** The brokers of each rack, by its name. */
   readonly racks: ReadonlyMap<string, readonly string[]>;
   /** The machines of each consumer group's members, by its name. */

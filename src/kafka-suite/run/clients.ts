@@ -140,6 +140,12 @@ function startOperator(experiment: Experiment, share: ActivityShare, orders: Ord
     name: administratorName,
     bootstrap: cluster.bootstrap,
     brokers: brokersOf(experiment),
+    controllers: cluster.nodes
+      .filter(({ config }) => config.roles.controller)
+      .map(({ machine: host, config }) => ({
+        id: config.nodeId,
+        address: { host, port: config.controllerPort },
+      })),
     history,
     directory,
     now: () => world.now,

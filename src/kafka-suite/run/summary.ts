@@ -17,7 +17,10 @@ export function summarize(experiment: Experiment): Summary {
       acknowledged: history.acknowledged + own.acknowledged,
       consumed: history.consumed + own.delivered,
     },
-    whyUnchecked: services?.context.findings.inconclusive[0] ?? whyNothingWasDone(history),
+    whyUnchecked:
+      services?.context.findings.inconclusive[0] ??
+      whyNothingWasDone(history) ??
+      unmetRequirement(experiment),
     extra: {
       ...processesOf(experiment),
       ...warningsOf(experiment),
@@ -36,6 +39,14 @@ function warningsOf({ services, view }: Experiment): Pick<TrialResult, 'warnings
 
 export const whyNothingWasDone = (history: History): string | null =>
   gotAnythingDone(history) ? null : whyNothingWasAcknowledged(history);
+
+function unmetRequirement({ scenario, model: { logs } }: Experiment): string | null {
+  const { requires = [] } = scenario;
+  if (requires.includes('snapshot-fetched') && logs.metadata.fetchedSnapshots === 0)
+    return 'no node fetched a snapshot';
+  const lacksChange = requires.includes('voters-changed') && logs.voters.committed.length === 0;
+  return lacksChange ? 'no voter change was committed' : null;
+}
 
 /** By the workload, or by processes of the scenario's own. */
 function gotAnythingDone(history: History): boolean {

@@ -61,6 +61,7 @@ export interface OperatorRole extends ActivityShare {
   readonly bootstrap: readonly Address[];
   readonly versionsBack: number;
   readonly brokers: AdministratorActor['brokers'];
+  readonly controllers: AdministratorActor['controllers'];
   readonly history: History;
   readonly directory: TopicDirectory;
   readonly now: () => Micros;
@@ -99,7 +100,7 @@ export function operatorProgram(role: OperatorRole): Program {
 function actorOf(
   client: KafkaClient,
   performer: Performer,
-  { brokers, directory }: OperatorRole,
+  { brokers, controllers, directory }: OperatorRole,
 ): AdministratorActor {
   const admin = client.admin();
   return {
@@ -107,6 +108,7 @@ function actorOf(
     groupAdmin: client.groupAdmin(),
     directory,
     brokers,
+    controllers,
     async topicId(topic) {
       try {
         const [found] = await admin.describeTopics([topic], { timeoutMs: lookTimeoutMs });

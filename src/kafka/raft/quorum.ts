@@ -286,7 +286,8 @@ export class Quorum implements QuorumDoor {
         this.#step((machine, nowUs) => {
           machine.changeVoters(change, nowUs);
           const { offset, ids: voters } = this.#log.voters;
-          observe({ kind: 'voters-appended', node, offset, epoch: this.epoch, voters });
+          const what = { change: change.kind, voter: change.key.id, voters };
+          observe({ kind: 'voters-appended', node, offset, epoch: this.epoch, ...what });
           appended(this.#log.endOffset);
         }),
     };

@@ -47,6 +47,8 @@ const told: ReadonlySet<string> = new Set<Observation['kind']>([
   'broker-committed',
   'topic-committed',
   'metadata-applied',
+  'snapshot-loaded',
+  'voters-committed',
   'quorum-state',
   'vote-granted',
   'leader-started',

@@ -66,6 +66,13 @@ const sentences: Readonly<Record<string, Sentence>> = {
     role === 'leader'
       ? `becomes the active controller, in epoch ${epoch}`
       : `is ${role} in epoch ${epoch} of the quorum`,
+  'snapshot-stored': ({ origin, endOffset }) =>
+    `has ${origin} a snapshot of the metadata below offset ${endOffset}`,
+  'snapshot-loaded': ({ offset }) => `loads a snapshot of the metadata up to offset ${offset}`,
+  'voters-appended': ({ change, voter, offset }, nameOf) =>
+    `appends a record at offset ${offset} to ${change} voter ${nameOf(voter as number)}`,
+  'voters-committed': ({ voters }, nameOf) =>
+    `learns that the voters are ${listed(voters, nameOf)}`,
   'vote-granted': ({ candidate, epoch }, nameOf) =>
     `votes for ${nameOf(candidate as number)} in epoch ${epoch}`,
   'quorum-high-watermark': ({ highWatermark, epoch, role }) =>

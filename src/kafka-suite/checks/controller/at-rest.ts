@@ -6,10 +6,6 @@
 import type { NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { NodeConfig } from '../../../kafka/config.ts';
-import { describeImage } from '../../../kafka/metadata/describe-image.ts';
-import { MetadataImage } from '../../../kafka/metadata/image.ts';
-import { decodeRecord } from '../../../kafka/metadata/records.ts';
-import { isControl } from '../../../kafka/records/batch.ts';
 import { readRecords } from '../../../kafka/records/reader.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import type { MetadataCopies, MetadataCopy } from '../../model/metadata-copies.ts';
@@ -25,7 +21,8 @@ import { ifDamaged } from '../storage/excuses.ts';
 import { compactionSafe, recoveredAsWritten } from '../storage/properties.ts';
 import { wrongBytes } from '../storage/wrong-bytes.ts';
 import { metadataAsLogged, settingsAsCommitted } from './properties.ts';
-import { CommittedValues, wrongSetting } from './wrong-setting.ts';
+import { imageDifference, type Replay, replay as replayHistory } from './replay.ts';
+import { type CommittedValues, wrongSetting } from './wrong-setting.ts';
 
 /** A node that runs at the end. */
 export interface LiveNode {
@@ -125,34 +122,12 @@ function checkMetadata(given: AtRest, report: Report): void {
   }
 }
 
-/** What the metadata log says up to an offset, as an image would describe it. */
-interface Replay {
-  readonly lines: readonly string[];
-  /** Worked out apart, so that no image has to be right about them. */
-  readonly values: CommittedValues;
-}
-
 /** Null where no disk tells. */
 function replayUpTo({ logs, live, copies }: AtRest, upTo: Offset): Replay | null {
-  const { storage } = logs;
-  for (const { config } of live) {
-    const node = config.nodeId;
-    if (storage.pastOf(node).damages > 0 || (copies.of(node)?.applied ?? -1) < upTo) continue;
-    const image = new MetadataImage();
-    const values = new CommittedValues();
-    storage.eachBatch(node, metadataPartition, (bytes, position) => {
-      if (isControl(bytes, position)) return;
-      for (const { offset, value } of readRecords(bytes, position)) {
-        if (offset > upTo || value === null) continue;
-        const record = decodeRecord(value);
-        image.apply(record, offset);
-        values.apply(record);
-      }
-    });
-    const others = describeImage(image).filter((line) => !line.startsWith('config '));
-    return { values, lines: [...others, ...values.lines()] };
-  }
-  return null;
+  for (const { config } of live)
+    if ((copies.of(config.nodeId)?.applied ?? -1) >= upTo)
+      logs.metadata.copyFrom(config.nodeId, upTo + 1);
+  return replayHistory(logs.metadata, upTo);
 }
 
 function checkImage(
@@ -162,22 +137,14 @@ function checkImage(
   atUs: number,
   report: Report,
 ): void {
-  const own = describe();
-  const has = firstBeyond(own, logged);
-  const lacks = firstBeyond(logged, own);
-  if (has === '' && lacks === '') return;
+  const difference = imageDifference(describe(), logged);
+  if (difference === null) return;
   report(metadataAsLogged, {
-    about: { node, offset, has, lacks },
+    about: { node, offset, ...difference },
     atUs,
     partition: null,
     evidence: [seenEvidence(shown)],
   });
-}
-
-/** The first of `lines` that is not among `others`; '' where all are. */
-function firstBeyond(lines: readonly string[], others: readonly string[]): string {
-  const known = new Set(others);
-  return lines.find((line) => !known.has(line)) ?? '';
 }
 
 function checkSettings(

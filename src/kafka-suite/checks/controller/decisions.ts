@@ -53,6 +53,7 @@ export function controllerStatements(context: CheckContext): Invariant {
       },
       'partition-committed': applies,
       'topic-committed': applies,
+      'snapshot-loaded': ({ observation: { node, offset } }) => void applied.set(node, offset),
       'broker-committed': (seen) => {
         applied.set(seen.observation.node, seen.observation.offset);
         applies(seen);

@@ -82,11 +82,11 @@ export function reportOverdue(
 
 /** A voter that returned with another disk is none any more, and the quorum spares fewer. */
 function isSpared(
-  { cluster, plan, faultReports, scenario }: Experiment,
+  { cluster, plan, faultReports, scenario, view }: Experiment,
   machine: string,
   wanted: readonly string[],
 ): boolean {
-  const { voters } = cluster.roster;
+  const voters = view.voters?.map(cluster.roster.machineOf) ?? cluster.roster.voters;
   if (!voters.includes(machine)) return true;
   const gone = new Set(wanted.filter((name) => voters.includes(name)));
   for (const { id, struck } of faultReports()) {

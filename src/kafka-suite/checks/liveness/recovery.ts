@@ -11,8 +11,15 @@ import { property } from '../property.ts';
 import { failOverBoundMs, headlessPartition, obstacleToConvergence } from './convergence.ts';
 import { failsOverInTime } from './properties.ts';
 
-export const whyUnhealthy = ({ cluster, view, arena }: Setting): string | null =>
-  obstacleToConvergence(cluster, view, arena.health);
+export const whyUnhealthy = ({ cluster, view, arena, history }: Setting): string | null =>
+  obstacleToConvergence(cluster, view, arena.health) ?? pendingVoterChange(history);
+
+function pendingVoterChange({ operations }: Setting['history']): string | null {
+  const pending = operations.all.find(
+    ({ kind, outcome }) => kind === 'change-voters' && outcome === 'pending',
+  );
+  return pending === undefined ? null : `the request to ${pending.about.change} a voter is pending`;
+}
 
 export function reportNotConverged({ report, model, world }: Setting, obstacle: string): void {
   const evidence = model.standing.proof(null);

@@ -1,18 +1,35 @@
 /** The checks of this subject, each with the properties that it reports. */
 
-import { invariant } from '../definition.ts';
+import { checker, invariant } from '../definition.ts';
 import { quorumStatements } from './leadership.ts';
 import * as p from './properties.ts';
+import { checkBounded, snapshotsInvariant } from './snapshots.ts';
+import { voterChangesInvariant } from './voter-changes.ts';
 import { voteStatements } from './votes.ts';
 
 export const leadership = invariant(
   'quorum/leadership',
   [p.askedBeforeElected, p.healthyControllerStays, p.leadsWithMajority],
-  ({ voters, timeouts, momentOf, report }) =>
-    quorumStatements({ voters, momentOf, fetchTimeoutMs: timeouts.quorumFetchMs }, report),
+  ({ logs, voters, timeouts, momentOf, report }) => {
+    const votersOf = (node: number): readonly number[] => logs.voters.of(node, voters);
+    return quorumStatements({ votersOf, momentOf, fetchTimeoutMs: timeouts.quorumFetchMs }, report);
+  },
 );
 export const votes = invariant(
   'quorum/votes',
   [p.onlyVotersVote, p.voteIsKept, p.votesForCompleteLogs],
   (c) => voteStatements(c.logs, c.voters, c.report),
+);
+export const voterChanges = invariant(
+  'quorum/voter-changes',
+  [p.oneVoterAtATime, p.voterChangeCommitted],
+  (c) => voterChangesInvariant(c.logs, c.voters, c.report),
+);
+export const snapshots = invariant(
+  'quorum/snapshots',
+  [p.snapshotAsLogged, p.trimsBelowSnapshot],
+  (c) => snapshotsInvariant(c.logs, c.report),
+);
+export const bounded = checker('quorum/bounded', [p.metadataLogBounded], (_, report, { atRest }) =>
+  checkBounded(atRest, report),
 );

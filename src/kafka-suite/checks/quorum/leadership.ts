@@ -24,7 +24,8 @@ import {
 import { askedBeforeElected, healthyControllerStays, leadsWithMajority } from './properties.ts';
 
 export interface QuorumTiming {
-  readonly voters: readonly NodeId[];
+  /** The voters by that node's log. */
+  readonly votersOf: (node: NodeId) => readonly NodeId[];
   /** `controller.quorum.fetch.timeout.ms`. */
   readonly fetchTimeoutMs: number;
   readonly momentOf: MomentOf;
@@ -48,7 +49,8 @@ interface Tenure {
   readonly node: NodeId;
   readonly epoch: LeaderEpoch;
   readonly heard: Map<NodeId, Heard>;
-  readonly sinceUs: Micros;
+  /** When it was elected, or last changed the voters. */
+  sinceUs: Micros;
   /** When it first answered as controller though its time was over; null while it is not. */
   overdueUs: Micros | null;
   /** Its last sign of life as controller. */
@@ -100,6 +102,10 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
           tenures.set(node, { node, epoch, heard: new Map(), ...began });
         }
       },
+      'voters-appended': ({ atUs, observation }) => {
+        const tenure = tenures.get(observation.node);
+        if (tenure !== undefined) tenure.sinceUs = atUs;
+      },
       'batch-appended': (seen) => checkAppend(tenures, seen, timing, report),
     },
     demands: { BeginQuorumEpoch: (demand) => checkClaim(tenures, demand, timing, report) },
@@ -117,13 +123,13 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         const { node, request, answer, atUs } = statement;
         const { topicId, partitions } = answer.responses[0] ?? {};
         if (topicId !== metadataTopicId || partitions?.[0]?.errorCode !== 0) return;
-        const { replicaId } = request.replicaState;
-        const heard = tenures.get(node)?.heard;
-        const before = heard?.get(replicaId);
-        if (before !== undefined) before.lastUs = atUs;
-        else heard?.set(replicaId, { sinceUs: atUs, lastUs: atUs });
+        hear(tenures.get(node), request.replicaState.replicaId, atUs);
         // Observers stay with whoever answers them as the leader.
         actsAsLeader('Fetch', statement);
+      },
+      FetchSnapshot: ({ node, request, answer, atUs }) => {
+        if (answer.topics[0]?.partitions[0]?.errorCode === 0)
+          hear(tenures.get(node), request.replicaId, atUs);
       },
       BrokerHeartbeat: (statement) => {
         if (statement.answer.errorCode === 0) actsAsLeader('BrokerHeartbeat', statement);
@@ -132,8 +138,18 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
   };
 }
 
-/** So many voters beside one make a majority with it. */
-const othersNeeded = ({ voters }: QuorumTiming): number => Math.floor(voters.length / 2);
+function hear(tenure: Tenure | undefined, replica: NodeId, atUs: Micros): void {
+  const before = tenure?.heard.get(replica);
+  if (before !== undefined) before.lastUs = atUs;
+  else tenure?.heard.set(replica, { sinceUs: atUs, lastUs: atUs });
+}
+
+/** The other voters by the node's log, and how many of them it needs for a majority. */
+function othersOf(node: NodeId, timing: QuorumTiming): { others: NodeId[]; needed: number } {
+  const voters = timing.votersOf(node);
+  const others = voters.filter((voter) => voter !== node);
+  return { others, needed: Math.floor(voters.length / 2) + (voters.includes(node) ? 0 : 1) };
+}
 
 function checkCandidate(
   seen: SeenOf<'quorum-state'>,
@@ -142,8 +158,8 @@ function checkCandidate(
   report: Report,
 ): void {
   const { node, epoch } = seen.observation;
-  const would = [...(supporters ?? [])].filter((voter) => voter !== node);
-  const needed = othersNeeded(timing);
+  const { others, needed } = othersOf(node, timing);
+  const would = [...(supporters ?? [])].filter((voter) => others.includes(voter));
   if (needed > 0) atRisk(askedBeforeElected);
   if (would.length >= needed) return;
   report(askedBeforeElected, {
@@ -173,10 +189,11 @@ function checkHealthy(
     if (known === undefined) return false;
     return known.lastUs >= decidedUs - timeoutUs / 2 && known.sinceUs <= decidedUs - 3 * timeoutUs;
   };
-  const others = timing.voters.filter((voter) => voter !== node && voter !== leader);
+  const { others: all, needed } = othersOf(node, timing);
+  const others = all.filter((voter) => voter !== leader);
   const refusing = others.filter(refuses);
   if (refusing.length > 0) atRisk(healthyControllerStays);
-  if (others.length - refusing.length >= othersNeeded(timing)) return;
+  if (others.length - refusing.length >= needed) return;
   report(healthyControllerStays, {
     about: { node, epoch, leader, refusing },
     atUs: seen.atUs,
@@ -198,11 +215,10 @@ function checkTenure(
 ): void {
   if (tenure === undefined) return;
   const { node } = tenure;
-  const needed = othersNeeded(timing);
+  const { others, needed } = othersOf(node, timing);
   if (needed === 0) return;
-  const heardUs = timing.voters
-    .filter((voter) => voter !== node)
-    .map((voter) => tenure.heard.get(voter)?.lastUs ?? tenure.sinceUs)
+  const heardUs = others
+    .map((voter) => Math.max(tenure.heard.get(voter)?.lastUs ?? 0, tenure.sinceUs))
     .sort((a, b) => b - a)[needed - 1]!;
   const timeoutUs = msToMicros(1.5 * timing.fetchTimeoutMs);
   const before = tenure.sign;

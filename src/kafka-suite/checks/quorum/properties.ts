@@ -78,3 +78,54 @@ export const singleVote = property({
   say: (c: { node: number; epoch: number; first: number; second: number }) =>
     `node ${c.node} voted for node ${c.first} and for node ${c.second} in epoch ${c.epoch}`,
 });
+
+export const snapshotAsLogged = property({
+  name: 'snapshot-as-logged',
+  headline: 'A snapshot differs from the metadata log',
+  sentence: "a node's metadata after loading a snapshot differed from the log up to that offset",
+  risk: 'a node loads a snapshot',
+  pledge: 'always',
+  say: (c: { node: number; offset: number; has: string; lacks: string }) =>
+    `node ${c.node} has loaded a snapshot of the metadata log up to ${c.offset}, and ` +
+    (c.has === '' ? `lacks "${c.lacks}"` : `says "${c.has}"`) +
+    (c.has === '' || c.lacks === '' ? '' : ` instead of "${c.lacks}"`),
+});
+
+export const trimsBelowSnapshot = property({
+  name: 'trims-below-snapshot',
+  sentence: 'a node deleted metadata records that none of its durable snapshots contains',
+  risk: 'a node deletes the start of its metadata log',
+  pledge: 'always',
+  say: (c: { node: number; start: number; covered: number }) =>
+    `node ${c.node} deleted its metadata log below offset ${c.start}, but its newest snapshot ` +
+    `ends at ${c.covered}`,
+});
+
+export const metadataLogBounded = property({
+  name: 'metadata-log-bounded',
+  sentence: "at the end, a node's metadata log was overdue for a snapshot or for deletion",
+  risk: 'a node that has a snapshot is up at the end',
+  pledge: 'always',
+  say: (c: { node: number; setting: string; bytes: number; limit: number }) =>
+    `node ${c.node} keeps ${c.bytes} bytes of metadata, although ${c.setting} is ${c.limit}`,
+});
+
+export const oneVoterAtATime = property({
+  name: 'one-voter-at-a-time',
+  sentence:
+    'a leader changed several voters at once, or changed one before its epoch and the previous ' +
+    'change were committed',
+  risk: 'a leader changes the voters',
+  pledge: 'always',
+  say: (c: { node: number; voters: readonly number[]; problem: string }) =>
+    `node ${c.node} changed the voters to ${c.voters.join(', ')}, although ${c.problem}`,
+});
+
+export const voterChangeCommitted = property({
+  name: 'voter-change-committed',
+  sentence: 'a voter change was acknowledged before it was committed',
+  risk: 'a voter change is acknowledged',
+  pledge: 'always',
+  say: (c: { change: string; voter: number }) =>
+    `the request to ${c.change} voter ${c.voter} succeeded, but no such change is committed`,
+});

@@ -41,9 +41,12 @@ export function voteStatements(
         if (role === 'candidate' || role === 'leader')
           stranger(seen.atUs, node, epoch, `is ${role}`, seenEvidence(seen));
       },
+      'voters-appended': ({ observation: { change, voter } }) => {
+        if (change === 'add') replaced.delete(voter);
+      },
     },
     diskReplaced: (node) => {
-      if (!voters.includes(node)) return;
+      if (!(logs.voters.committed.at(-1)?.voters ?? voters).includes(node)) return;
       atRisk(onlyVotersVote);
       replaced.add(node);
     },

@@ -108,6 +108,10 @@ const differ = (a: BatchFact | undefined, b: BatchFact | undefined, start: numbe
 function checkCut(logs: ClusterLogs, seen: SeenOf<'log-truncated'>, report: Report): void {
   const replica = replicaOf(logs, seen);
   const cut = replica.lastCut;
+  const snapshot = logs.metadata.newestSnapshots.get(replica.node)?.observation;
+  // A fetched snapshot replaces the whole metadata log.
+  if (replica.partition === metadataPartition && seen.observation.to < (snapshot?.endOffset ?? 0))
+    return;
   const followed = leaderOf(logs, seen, replica);
   if (followed === null || cut === null) return;
   const { leader, from } = followed;

@@ -66,6 +66,10 @@ export function isrTimingInvariant(context: CheckContext): Invariant {
       'log-deleted': end,
       'log-directory-offline': ({ observation }) => led.delete(observation.node),
       'metadata-image': ({ observation }) => led.delete(observation.node),
+      'snapshot-loaded': (seen) => {
+        for (const observation of seen.observation.brokers)
+          brokers.set(`${observation.node} ${observation.broker}`, { ...seen, observation });
+      },
       'broker-committed': (seen) =>
         brokers.set(`${seen.observation.node} ${seen.observation.broker}`, seen),
     },

@@ -48,7 +48,8 @@ export function logsInvariant(context: CheckContext): Invariant {
         highWatermarkMoved(logs.partition(partition, topicId), seen, context);
       },
       'quorum-high-watermark': (seen) => {
-        quorumHighWatermarkMoved(metadata(), seen, voters, report);
+        const current = logs.voters.of(seen.observation.node, voters);
+        quorumHighWatermarkMoved(metadata(), seen, current, report);
       },
       'leader-started': (seen) => {
         const { partition, topicId, node, leaderEpoch } = seen.observation;

@@ -7,7 +7,11 @@ import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';
 import { type Guarantees, topicGuarantees } from '../../config/guarantees.ts';
-import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
+import {
+  type ClusterLogs,
+  metadataPartition,
+  type PartitionLogs,
+} from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { OffsetRange, StoredBatch } from '../../model/stored/storage.ts';
 import type { Invariant, Report } from '../contract.ts';
@@ -46,6 +50,8 @@ export function retentionInvariant(logs: ClusterLogs, owed: Owed, report: Report
         const known = logs.partition(seen.observation.partition, topicId);
         // What is committed of a topic that goes is followed no longer.
         if (known.isDeleted) return;
+        // Snapshots govern the metadata log; see `quorum/snapshots.ts`.
+        if (known.plainName === metadataPartition) return;
         if (start > 0) atRisk(retentionSafe, known);
         const range = begins(known, start);
         const asked = owed.deletableBelow(known.plainName);

@@ -33,7 +33,6 @@ export function syncedInvariant(
   guarantees: Guarantees,
   report: Report,
 ): Invariant {
-  const majority = Math.floor(voters.length / 2) + 1;
   return {
     on: {
       'log-flushed': (seen) =>
@@ -50,11 +49,12 @@ export function syncedInvariant(
         checkSynced(given, maximalIsr, maximalIsr.length, seen, report);
       },
       'quorum-high-watermark': (seen) => {
-        const { role, highWatermark, epoch: leaderEpoch } = seen.observation;
+        const { node, role, highWatermark, epoch: leaderEpoch } = seen.observation;
         if (role !== 'leader') return;
         const metadata = logs.partition(metadataPartition, zeroUuid);
         const given = { logs: metadata, highWatermark, leaderEpoch };
-        checkSynced(given, voters, majority, seen, report);
+        const current = logs.voters.of(node, voters);
+        checkSynced(given, current, Math.floor(current.length / 2) + 1, seen, report);
       },
     },
   };

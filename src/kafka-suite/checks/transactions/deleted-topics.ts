@@ -1,5 +1,6 @@
 /** Whether a coordinator could take a topic for deleted during a transaction. */
 import type { Micros, NodeId } from '../../../base/ids.ts';
+import { topicOf } from '../../model/incarnations.ts';
 import type { SeenOf } from '../../model/seen.ts';
 
 type Change = SeenOf<'topic-committed'>;
@@ -17,6 +18,16 @@ export class DeletedTopics {
     if (offset > (this.#newest.get(topic)?.observation.offset ?? -1))
       this.#newest.set(topic, change);
     this.#applied.set(`${node} ${topic}`, change);
+  }
+
+  /** The node now has the topics of a snapshot, whatever it had applied before. */
+  loaded(seen: SeenOf<'snapshot-loaded'>): void {
+    const { node, offset, partitions } = seen.observation;
+    const present = new Set(partitions.map(({ partition }) => topicOf(partition)));
+    for (const [topic, newest] of this.#newest) {
+      const observation = { ...newest.observation, node, offset, deleted: !present.has(topic) };
+      this.#applied.set(`${node} ${topic}`, { ...seen, observation });
+    }
   }
 
   wasAbsent(topic: string, node: NodeId, sinceUs: Micros): boolean {

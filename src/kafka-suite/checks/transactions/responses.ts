@@ -57,6 +57,7 @@ function markers(logs: ClusterLogs, report: Report): Invariant {
           marked.highWatermark = Math.max(highWatermark, marked.highWatermark);
       },
       'topic-committed': (seen) => deleted.observe(seen),
+      'snapshot-loaded': (seen) => deleted.loaded(seen),
       transaction(seen) {
         const { node, status, transactionalId } = seen.observation;
         if (status === 'Ongoing' && !openedUs.has(transactionalId))

@@ -49,6 +49,6 @@ export const controller = plainTarget<Stage>('controller', {
   means: 'the active controller',
   many: false,
   resolve: ({ view, roster }) => (view.controller < 0 ? [] : [roster.machineOf(view.controller)]),
-  candidates: (roster) => roster.voters,
+  candidates: (roster) => [...roster.voters, ...(roster.spareControllers ?? [])],
   drawn: true,
 });

@@ -16,6 +16,10 @@ export class Coordinators {
     if (isOf(seen, 'partition-committed')) {
       const { leaderEpoch, node, partition } = seen.observation;
       if (partition.startsWith(offsetsTopic)) this.#epochs.set(`${node} ${partition}`, leaderEpoch);
+    } else if (isOf(seen, 'snapshot-loaded')) {
+      for (const { leaderEpoch, node, partition } of seen.observation.partitions)
+        if (partition.startsWith(offsetsTopic))
+          this.#epochs.set(`${node} ${partition}`, leaderEpoch);
     } else if (isOf(seen, 'groups-loaded')) {
       const { coordinator, leaderEpoch } = seen.observation;
       this.#reigns.begins(coordinator, seen, leaderEpoch);

@@ -66,6 +66,7 @@ export class GroupLogs {
       'groups-unloaded',
       'topic-committed',
       'partition-committed',
+      'snapshot-loaded',
       ...kept,
     ].map((kind) => [kind, (seen: Seen) => this.#take(seen)]),
   );

@@ -25,6 +25,7 @@ import { listOffsets, type OffsetAnswer, type OffsetQuery } from '../consume/off
 import { ClientError } from '../errors.ts';
 import type { PartitionInfo } from '../metadata/metadata-cache.ts';
 import { AdminCall } from './admin-call.ts';
+import { listConfigResources } from './config-resources.ts';
 import { eachNamed } from './each-named.ts';
 import { type FeatureChange, updateFeature } from './features.ts';
 import {
@@ -32,6 +33,14 @@ import {
   type LogDirectoryDescription,
   moveReplica,
 } from './log-directories.ts';
+import {
+  addVoter,
+  describeQuorum,
+  type NewVoter,
+  type QuorumDescription,
+  removeVoter,
+  type VoterKey,
+} from './quorum.ts';
 import {
   alterReassignments,
   listReassignments,
@@ -205,6 +214,24 @@ export class Admin {
       if (response !== null) throw new ClientError('invalid-argument', 'more than one page');
       await call.pause();
     }
+  }
+
+  describeQuorum(options: AdminOptions = {}): Promise<QuorumDescription> {
+    return describeQuorum(this.#call('describing the quorum', options));
+  }
+
+  /** Makes a controller that has caught up as an observer a voter. */
+  addVoter(voter: NewVoter, options: AdminOptions = {}): Promise<void> {
+    return addVoter(this.#call('adding a voter', options), voter);
+  }
+
+  removeVoter(voter: VoterKey, options: AdminOptions = {}): Promise<void> {
+    return removeVoter(this.#call('removing a voter', options), voter);
+  }
+
+  /** The names of all topics, of the live brokers, or of the groups that have settings. */
+  listConfigResources(type: ConfigResource['type'], options: AdminOptions = {}): Promise<string[]> {
+    return listConfigResources(this.#call('listing resources', options), resourceTypes[type]);
   }
 
   async describeCluster(options: AdminOptions = {}): Promise<ClusterDescription> {

@@ -84,12 +84,13 @@ const hasNewDisk = ({ logs }: Truth, node: NodeId): boolean =>
 function quorumOf(truth: Truth): Said {
   const { cluster, view } = truth;
   const others = cluster.nodes.map(({ config }) => config.nodeId);
+  const voters = view.voters ?? cluster.voters;
   // A voter whose disk was replaced is none any more, and fetches as an observer (KIP-853).
-  const isObserver = (id: NodeId): boolean => !cluster.voters.includes(id) || hasNewDisk(truth, id);
+  const isObserver = (id: NodeId): boolean => !voters.includes(id) || hasNewDisk(truth, id);
   return new Map([
     ['the leader of the quorum', String(view.controller)],
     ['its epoch', String(view.controllerEpoch)],
-    ['voters', listed(cluster.voters)],
+    ['voters', listed(voters)],
     ['observers', listed(others.filter(isObserver))],
     ['lagging nodes', 'none'],
     ['the committed metadata', 'all applied metadata'],

@@ -1,0 +1,82 @@
+/**
+ * Verifies that a loaded snapshot equals the log that it replaces, that a node deletes only what a
+ * durable snapshot contains, and that the log stays within its size settings. It does not verify a
+ * snapshot that no node loads, or the settings that go by time.
+ */
+import { type NodeId, zeroUuid } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
+import type { Invariant, Report } from '../contract.ts';
+import type { AtRest, LiveNode } from '../controller/at-rest.ts';
+import { imageDifference, replay } from '../controller/replay.ts';
+import { seenEvidence } from '../evidence.ts';
+import { metadataLogBounded, snapshotAsLogged, trimsBelowSnapshot } from './properties.ts';
+
+export function snapshotsInvariant({ metadata }: ClusterLogs, report: Report): Invariant {
+  const images = new Map<NodeId, () => readonly string[]>();
+  return {
+    on: {
+      'metadata-image': ({ observation: { node, describe } }) => void images.set(node, describe),
+      'snapshot-loaded': (seen) => {
+        const { node, offset } = seen.observation;
+        const logged = replay(metadata, offset);
+        const describe = images.get(node);
+        if (logged === null || describe === undefined) return;
+        atRisk(snapshotAsLogged);
+        const difference = imageDifference(describe(), logged.lines);
+        if (difference === null) return;
+        report(snapshotAsLogged, {
+          about: { node, offset, ...difference },
+          atUs: seen.atUs,
+          partition: null,
+          evidence: [seenEvidence(metadata.newestSnapshots.get(node) ?? seen)],
+        });
+      },
+      'log-start-moved': (seen) => {
+        const { node, partition, start } = seen.observation;
+        if (partition !== metadataPartition || start === 0) return;
+        atRisk(trimsBelowSnapshot);
+        const covered = metadata.newestSnapshots.get(node)?.observation.endOffset ?? 0;
+        if (start <= covered) return;
+        const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
+        report(trimsBelowSnapshot, { about: { node, start, covered }, ...found });
+      },
+    },
+  };
+}
+
+/** Time for a node to write a snapshot after its last record, on a healthy disk. */
+const snapshotWithinUs = 3_000_000;
+
+export function checkBounded(given: AtRest, report: Report): void {
+  if (given.isSettled) for (const node of given.live) checkNode(given, node, report);
+}
+
+function checkNode({ logs, copies, endUs }: AtRest, { config }: LiveNode, report: Report): void {
+  const { nodeId: node, settings } = config;
+  const copy = copies.of(node);
+  if (copy === undefined || copy.shown.atUs > endUs - snapshotWithinUs) return;
+  const snapshot = logs.metadata.newestSnapshots.get(node)?.observation;
+  const covered = snapshot?.endOffset ?? 0;
+  const { start } = logs.partition(metadataPartition, zeroUuid).replica(node);
+  const batches = logs.storage.logOf(node, metadataPartition)?.batches ?? [];
+  const bytesFrom = (from: number): number =>
+    batches
+      .filter(({ baseOffset, lastOffset }) => baseOffset >= from && lastOffset <= copy.applied)
+      .reduce((sum, { size }) => sum + size, 0);
+  const exceeds = (setting: string, bytes: number, limit: number): void =>
+    report(metadataLogBounded, {
+      about: { node, setting, bytes, limit },
+      atUs: endUs,
+      partition: null,
+      evidence: [seenEvidence(copy.shown)],
+    });
+  if (snapshot !== undefined) atRisk(metadataLogBounded);
+  const between = settings.metadataLogMaxRecordBytesBetweenSnapshots;
+  if (bytesFrom(covered) >= between)
+    exceeds('metadata.log.max.record.bytes.between.snapshots', bytesFrom(covered), between);
+  const retained = bytesFrom(start) + (snapshot?.size ?? 0);
+  const retention = settings.metadataMaxRetentionBytes;
+  if (start < covered && retention >= 0 && retained > retention)
+    exceeds('metadata.max.retention.bytes', retained, retention);
+}

@@ -1,0 +1,70 @@
+/**
+ * Verifies that the voters change by one at a time, each change after the previous one and the
+ * leader's epoch are committed, and that a successful response means a committed change. It does
+ * not verify elections and commits under the new set, which the other checks of the quorum do.
+ */
+import { type NodeId, zeroUuid } from '../../../base/ids.ts';
+import { atRisk } from '../../../base/mark.ts';
+import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
+import type { AppendedChange } from '../../model/voter-history.ts';
+import type { Invariant, Report } from '../contract.ts';
+import { type Evidence, seenEvidence } from '../evidence.ts';
+import { statementEvidence } from '../requests.ts';
+import { oneVoterAtATime, voterChangeCommitted } from './properties.ts';
+
+export function voterChangesInvariant(
+  logs: ClusterLogs,
+  configured: readonly NodeId[],
+  report: Report,
+): Invariant {
+  const acknowledged = (change: 'add' | 'remove', voter: NodeId, atUs: number, by: Evidence) => {
+    atRisk(voterChangeCommitted);
+    if (logs.voters.committed.some((one) => one.change === change && one.voter === voter)) return;
+    const found = { atUs, partition: null, evidence: [by] } as const;
+    report(voterChangeCommitted, { about: { change, voter }, ...found });
+  };
+  return {
+    on: {
+      'voters-appended': (seen) => {
+        const { node, voters } = seen.observation;
+        atRisk(oneVoterAtATime);
+        const problem = problemOf(logs, configured, seen.observation);
+        if (problem === null) return;
+        const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
+        report(oneVoterAtATime, { about: { node, voters, problem }, ...found });
+      },
+    },
+    statements: {
+      AddRaftVoter: (statement) => {
+        const { voterId, ackWhenCommitted } = statement.request;
+        if (statement.answer.errorCode !== 0 || !ackWhenCommitted) return;
+        const says = statementEvidence('AddRaftVoter', statement, { voterId });
+        acknowledged('add', voterId, statement.atUs, says);
+      },
+      RemoveRaftVoter: (statement) => {
+        const { voterId } = statement.request;
+        if (statement.answer.errorCode !== 0) return;
+        const says = statementEvidence('RemoveRaftVoter', statement, { voterId });
+        acknowledged('remove', voterId, statement.atUs, says);
+      },
+    },
+  };
+}
+
+function problemOf(
+  logs: ClusterLogs,
+  configured: readonly NodeId[],
+  { node, offset, epoch, voters }: AppendedChange,
+): string | null {
+  const previous = logs.voters.lastOf(node, offset);
+  const before = previous?.voters ?? configured;
+  const differing = [...before, ...voters].filter(
+    (id) => before.includes(id) !== voters.includes(id),
+  );
+  if (differing.length !== 1) return `they were ${before.join(', ')}`;
+  if (previous !== undefined && !logs.voters.isCommitted(previous))
+    return `the change at offset ${previous.offset} is not committed`;
+  const { committed } = logs.partition(metadataPartition, zeroUuid);
+  const hasOwnEpoch = committed.batches.some(({ leaderEpoch }) => leaderEpoch === epoch);
+  return hasOwnEpoch ? null : `no record of epoch ${epoch} is committed`;
+}
