@@ -187,7 +187,7 @@ describe.each(endings)('the upgrade of a directory of 2ca8315d (%s)', (ending) =
     const whole = await new Node(data).installed();
     await whole.upgrade();
     const expected = whole.files;
-    expect(expected['data/format.json']).toBe('{"version":2}\n');
+    expect(expected['data/format.json']).toBe('{"version":3}\n');
     let step = 0;
     for (let isFinished = false; !isFinished; step++) {
       for (const failure of ['crash', 'powerLoss'] as const) {
@@ -223,7 +223,7 @@ describe('a directory that is refused', () => {
   });
 
   it.each([
-    ['b1/format.json', '{"version":3}', /format version 3.*up to 2\. Upgrade Ordeal/],
+    ['b1/format.json', '{"version":4}', /format version 4.*up to 3\. Upgrade Ordeal/],
     ['b1/format.json', '{"vers', /format\.json is damaged/],
     ['b1/meta.properties', data.files['b2/meta.properties']!, /node\.id=2/],
   ])('stays as it is: %s', async (path, text, message) => {

@@ -3,7 +3,13 @@
  * the key is a version and a type, 16 bits each. LeaderChange opens each leader's epoch.
  * KRaftVersion and Voters record the voter set (KIP-853). A header and a footer enclose a snapshot.
  */
-import { type LeaderEpoch, type Offset, type WallMs, zeroUuid } from '../../base/ids.ts';
+import {
+  type LeaderEpoch,
+  type NodeId,
+  type Offset,
+  type WallMs,
+  zeroUuid,
+} from '../../base/ids.ts';
 import { decodeMessage, encodeMessage } from '../protocol/message.ts';
 import {
   arrayOfStructs,
@@ -17,12 +23,17 @@ import {
   uuid,
 } from '../protocol/schema.ts';
 import { buildBatch } from '../records/builder.ts';
-import type { LeaderChange } from './raft-log.ts';
 import { type VoterSet, voterSet } from './voters/voter-set.ts';
 
 export interface ControlRecord {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
+}
+
+export interface LeaderChange {
+  readonly leaderId: NodeId;
+  readonly voters: readonly NodeId[];
+  readonly grantingVoters: readonly NodeId[];
 }
 
 const types = { leaderChange: 2, header: 3, footer: 4, kraftVersion: 5, voters: 6 } as const;

@@ -16,12 +16,13 @@ import { RefusalError } from '../refusal.ts';
 import {
   type ControlRecord,
   controlBatch,
+  type LeaderChange,
   leaderChangeRecord,
   readVoters,
   votersRecords,
 } from './control-records.ts';
 import type { EpochEnd } from './messages.ts';
-import type { LeaderChange, RaftLog } from './raft-log.ts';
+import type { RaftLog } from './raft-log.ts';
 import {
   type SnapshotContent,
   type SnapshotId,

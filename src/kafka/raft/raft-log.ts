@@ -3,7 +3,8 @@
  * asked before. What is durable is told to the machine separately. `fetch-position.ts` judges
  * positions in it.
  */
-import type { LeaderEpoch, NodeId, Offset } from '../../base/ids.ts';
+import type { LeaderEpoch, Offset } from '../../base/ids.ts';
+import type { LeaderChange } from './control-records.ts';
 import type { EpochEnd } from './messages.ts';
 import type { SnapshotId } from './snapshots/snapshot-format.ts';
 import type { SnapshotChunk } from './snapshots/snapshot-store.ts';
@@ -39,10 +40,4 @@ export interface RaftLog {
   readSnapshot(id: SnapshotId, position: number, maxBytes: number): SnapshotChunk | null;
   /** Empties the log, which then continues this stored snapshot. */
   restartAt(id: SnapshotId): void;
-}
-
-export interface LeaderChange {
-  readonly leaderId: NodeId;
-  readonly voters: readonly NodeId[];
-  readonly grantingVoters: readonly NodeId[];
 }

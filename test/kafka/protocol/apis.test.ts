@@ -140,12 +140,12 @@ describe('error codes', () => {
     expect(errorName(-1)).toBe('UNKNOWN_SERVER_ERROR');
     expect(errorName(6)).toBe('NOT_LEADER_OR_FOLLOWER');
     expect(errorName(errorCode.invalidTopicException)).toBe('INVALID_TOPIC_EXCEPTION');
-    expect(errorName(99)).toBe('UNKNOWN(99)');
+    expect(errorName(999)).toBe('UNKNOWN(999)');
   });
 
-  it('run from −1 to 133, without 99', () => {
+  it('run from −1 to 133', () => {
     const codes = Object.values(errorCode).sort((left, right) => left - right);
-    const expected = Array.from({ length: 135 }, (_, i) => i - 1).filter((code) => code !== 99);
+    const expected = Array.from({ length: 135 }, (_, i) => i - 1);
     expect(codes).toEqual(expected);
   });
 

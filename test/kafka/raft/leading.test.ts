@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { describeQuorum } from '../../../src/kafka/raft/describe-quorum.ts';
 import type { FetchRequest } from '../../../src/kafka/raft/messages.ts';
+import { Endpoints } from '../../../src/kafka/raft/voters/endpoints.ts';
 import { configOf } from './cluster.ts';
 import { emptyFetch, key, leading, Replica } from './replica.ts';
 
@@ -102,9 +103,9 @@ describe('a leader', () => {
 describe('the description of the quorum', () => {
   const topic = { topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] };
   const described = ({ machine, log, nowUs }: Replica, topics = [topic]) => {
-    const local = { directoryId: 'd1', endOffset: log.endOffset };
+    const local = { id: 1, directoryId: 'd1', endOffset: log.endOffset };
     const now = { us: nowUs, wallMs: 5000 + nowUs / 1000 };
-    return describeQuorum(configOf(1, 3), machine, local, { topics }, now);
+    return describeQuorum(new Endpoints(configOf(1, 3), () => []), machine, local, { topics }, now);
   };
   const partitionOf = (replica: Replica) => described(replica).topics[0]?.partitions[0];
   const state = (id: number, logEndOffset: number, fetched: number, caughtUp: number) => ({

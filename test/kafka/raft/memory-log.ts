@@ -3,8 +3,9 @@
  * All of it survives a crash of the process; of a power loss, what was flushed.
  */
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../../src/base/ids.ts';
+import type { LeaderChange } from '../../../src/kafka/raft/control-records.ts';
 import type { EpochEnd } from '../../../src/kafka/raft/messages.ts';
-import type { LeaderChange, RaftLog } from '../../../src/kafka/raft/raft-log.ts';
+import type { RaftLog } from '../../../src/kafka/raft/raft-log.ts';
 import { configuredVoters, type VoterSet } from '../../../src/kafka/raft/voters/voter-set.ts';
 
 export interface Entry {

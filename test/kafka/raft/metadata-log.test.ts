@@ -27,7 +27,10 @@ function open(host: Host, directory: string, vouchedFor = 0, nodeId = 1) {
   };
   const config = configOf(nodeId, 3);
   host.disk.makeDirectory(directory);
-  const stopped = Object.create(host, { clock: { value: { wallMs: () => 7 } } });
+  const stopped = Object.create(host, {
+    clock: { value: { wallMs: () => 7 } },
+    log: { value: () => {} },
+  });
   const log = openMetadataLog({ host: stopped, config, observe: () => {} }, directory, vouchedFor);
   return { log, told, delivery: new Delivery(listener, log) };
 }

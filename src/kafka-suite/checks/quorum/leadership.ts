@@ -94,18 +94,12 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
         }
         if (role !== 'leader') tenures.delete(node);
         else if (tenures.get(node)?.epoch !== epoch) {
-          const began = {
-            sinceUs: seen.atUs,
-            sign: timing.momentOf(node, seen.atUs),
-            overdueUs: null,
-          };
+          const sign = timing.momentOf(node, seen.atUs);
+          const began = { sinceUs: seen.atUs, sign, overdueUs: null };
           tenures.set(node, { node, epoch, heard: new Map(), ...began });
         }
       },
-      'voters-appended': ({ atUs, observation }) => {
-        const tenure = tenures.get(observation.node);
-        if (tenure !== undefined) tenure.sinceUs = atUs;
-      },
+      'voters-appended': ({ atUs, observation }) => restart(tenures.get(observation.node), atUs),
       'batch-appended': (seen) => checkAppend(tenures, seen, timing, report),
     },
     demands: { BeginQuorumEpoch: (demand) => checkClaim(tenures, demand, timing, report) },
@@ -136,6 +130,11 @@ export function quorumStatements(timing: QuorumTiming, report: Report): Invarian
       },
     },
   };
+}
+
+/** A leader gives a new voter set a whole timeout. */
+function restart(tenure: Tenure | undefined, atUs: Micros): void {
+  if (tenure !== undefined) tenure.sinceUs = atUs;
 }
 
 function hear(tenure: Tenure | undefined, replica: NodeId, atUs: Micros): void {

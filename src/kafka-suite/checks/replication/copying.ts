@@ -79,7 +79,7 @@ function checkCopy(logs: ClusterLogs, seen: SeenOf<'batch-appended'>, report: Re
   const { leader, from, excusedBy } = followed;
   const { batches } = replica;
   const own = batches[batches.length - 1]!;
-  if (own.baseOffset < from) return;
+  if (own.baseOffset < from || opensEpochAlone(logs, replica, own)) return;
   const at = leader.indexOf(own.baseOffset);
   const theirs = leader.batch(at);
   const before = batches[batches.length - 2];
@@ -95,6 +95,13 @@ function checkCopy(logs: ClusterLogs, seen: SeenOf<'batch-appended'>, report: Re
     const evidence = [seenEvidence(seen), ...stands] as const;
     report(copiesItsLeader, { about, atUs: seen.atUs, partition, evidence, excusedBy });
   }
+}
+
+/** The last voter elects itself in one step, and appends before it reports its new role. */
+function opensEpochAlone(logs: ClusterLogs, replica: ReplicaLog, own: BatchFact): boolean {
+  if (replica.partition !== metadataPartition || own.leaderEpoch <= replica.copiesIn) return false;
+  const voters = logs.voters.of(replica.node, []);
+  return voters.length === 1 && voters[0] === replica.node;
 }
 
 /** Both are there, and are not the same. */

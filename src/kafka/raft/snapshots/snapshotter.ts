@@ -112,7 +112,7 @@ export class Snapshotter {
     this.#writing = this.#writing.then(write).catch(onFailure);
   }
 
-  /** Moves the log start from one snapshot to the next, while there is too much or it is too old. */
+  /** Moves the log start from one snapshot to the next while retention is exceeded. */
   #applyRetention(): void {
     const { host, log, settings } = this.#options;
     const { metadataMaxRetentionBytes: maxBytes, metadataMaxRetentionMs: maxMs } = settings;
