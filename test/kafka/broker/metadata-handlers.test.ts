@@ -230,7 +230,7 @@ describe('ApiVersions', () => {
     expect(table.get(23)).toEqual([2, 4]);
     expect([...table.keys()]).toEqual([
       0, 1, 2, 3, 8, 9, 10, 11, 12, 13, 14, 15, 16, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 32,
-      33, 34, 35, 37, 42, 43, 44, 45, 46, 47, 55, 57, 60, 61, 64, 65, 66, 68, 69, 75,
+      33, 34, 35, 37, 42, 43, 44, 45, 46, 47, 55, 57, 60, 61, 64, 65, 66, 68, 69, 74, 75, 80, 81,
     ]);
   });
 
@@ -248,12 +248,13 @@ describe('ApiVersions', () => {
     const answer = featuresIn(4);
     expect(answer.supportedFeatures).toEqual([
       { name: 'eligible.leader.replicas.version', minVersion: 1, maxVersion: 1 },
-      { name: 'kraft.version', minVersion: 0, maxVersion: 0 },
+      { name: 'kraft.version', minVersion: 0, maxVersion: 1 },
       { name: 'metadata.version', minVersion: 25, maxVersion: 25 },
       { name: 'transaction.version', minVersion: 0, maxVersion: 2 },
     ]);
     expect(answer.finalizedFeatures).toEqual([
       { name: 'metadata.version', maxVersionLevel: 25, minVersionLevel: 25 },
+      { name: 'kraft.version', maxVersionLevel: 1, minVersionLevel: 1 },
     ]);
     expect(answer.finalizedFeaturesEpoch).toBe(image.appliedOffset);
     expect(featuresIn(3).supportedFeatures.map(({ name }) => name)).toEqual([

@@ -71,6 +71,7 @@ describe('the API tables', () => {
         "55 DescribeQuorum 0-2",
         "56 AlterPartition 2-3",
         "57 UpdateFeatures 0-2",
+        "59 FetchSnapshot 0-1",
         "60 DescribeCluster 0-2",
         "61 DescribeProducers 0-0",
         "62 BrokerRegistration 0-4",
@@ -82,7 +83,10 @@ describe('the API tables', () => {
         "68 ConsumerGroupHeartbeat 0-1",
         "69 ConsumerGroupDescribe 0-1",
         "73 AssignReplicasToDirs 0-0",
+        "74 ListConfigResources 0-1",
         "75 DescribeTopicPartitions 0-0",
+        "80 AddRaftVoter 0-1",
+        "81 RemoveRaftVoter 0-0",
       ]
     `);
   });
