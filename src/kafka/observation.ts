@@ -340,6 +340,8 @@ export type MetadataObservation =
       readonly node: NodeId;
       readonly offset: Offset;
       readonly topic: string | null;
+      /** Only for a throttle rate: the broker's id, or an empty string for all brokers. */
+      readonly broker?: string;
       readonly name: string;
       readonly value: string | null;
     }

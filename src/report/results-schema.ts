@@ -100,6 +100,12 @@ const run = z.looseObject({
     .array(z.looseObject({ check: z.string(), properties: z.array(z.string()), error: z.string() }))
     .optional()
     .describe('checks that threw; their properties are inconclusive'),
+  partitionLoad: z
+    .array(z.looseObject({ topic: z.string(), skewed: z.boolean(), records: z.array(count) }))
+    .optional()
+    .describe(
+      'acknowledged records by topic and partition index; omitted from later passing runs of a long sweep',
+    ),
   processes: z
     .array(z.looseObject({ machine: z.string(), started: count, output: z.array(z.string()) }))
     .optional()

@@ -12,6 +12,7 @@ import { checkedOf } from './checked.ts';
 import { coverageTables } from './coverage.ts';
 import { atSecond, counted, duration, grouped, inShort, table } from './format.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
+import { skewTable } from './partition-load.ts';
 import { printable } from './printable.ts';
 import {
   type Difference,
@@ -68,9 +69,10 @@ export function terminalReporter(options: TerminalOptions): Reporter {
         coverage === '' ? anomalyLine(checked, end.records, '--coverage lists them') : '';
       const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
       const summary = end.records.length === 0 ? '' : `${summaryTable(end.records)}\n\n`;
+      const skew = skewTable(end.records);
       const warnings = warningLines(end.records);
       const services = `${serviceTable(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
-      return `\n${summary}${services}${coverage}${failures}${anomalies}${closing(end, planned)}`;
+      return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${closing(end, planned)}`;
     },
   };
 }

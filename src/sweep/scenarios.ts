@@ -27,12 +27,16 @@ export function stockScenarioNames(): string[] {
 /** Where a user keeps scenarios that once failed, in the folder that the command is run in. */
 export const regressionsFolder = join('scenarios', 'regressions');
 
-/** What runs where nothing is named: the stock scenarios, and the user's regressions. */
+/** Stock scenarios that run only when they are named. */
+const slowScenarios: readonly string[] = ['hundred-brokers'];
+
+/** What runs where nothing is named: the other stock scenarios, and the user's regressions. */
 export function scenariosOfProject(): string[] {
   const own = existsSync(regressionsFolder)
     ? readdirSync(regressionsFolder).filter((name) => /\.[cm]?[jt]s$/.test(name))
     : [];
-  return [...stockScenarioNames(), ...own.sort().map((name) => join(regressionsFolder, name))];
+  const stock = stockScenarioNames().filter((name) => !slowScenarios.includes(name));
+  return [...stock, ...own.sort().map((name) => join(regressionsFolder, name))];
 }
 
 /**

@@ -77,6 +77,11 @@ export interface ActivityKindInput<Name extends string, By extends Role, F exten
   readonly ofGroups?: true;
   /** It is generated only for a cluster that has some. */
   readonly needsSpareControllers?: true;
+  /**
+   * It adds or removes a broker. Seeds generate these apart from the others, and they continue
+   * after a restart of the admin client and after chaos.
+   */
+  readonly changesBrokers?: true;
   /** So many times as often as others of the mix is it drawn; once where it is not given. */
   readonly weight?: number;
   readonly fields: F;
@@ -109,6 +114,7 @@ export interface AnyActivityKind {
   readonly by: Role;
   readonly ofGroups?: true;
   readonly needsSpareControllers?: true;
+  readonly changesBrokers?: true;
   readonly weight?: number;
   draw(random: RandomStream, stage: Stage): object | null;
   consequences?(activity: AnyActivity): Consequences;

@@ -4,11 +4,13 @@ import type { Address } from '../../host/network.ts';
 import type { Timers } from '../../host/timers.ts';
 import type { Admin, AdminOptions } from '../../kafka/client/admin/admin.ts';
 import type { GroupAdmin } from '../../kafka/client/admin/group-admin.ts';
+import type { PlannedBroker, ReplicaPlacement } from '../../kafka/client/admin/replica-plans.ts';
 import type { KafkaClient } from '../../kafka/client/client.ts';
 import type { SeekTarget } from '../../kafka/client/consume/consumer-types.ts';
 import type { GroupProtocol } from '../config/group.ts';
 import type { History } from '../history/history.ts';
 import type { Change, Facts } from '../history/operations.ts';
+import type { BrokerChange } from '../model/membership.ts';
 import type { TopicDirectory } from './topic-directory.ts';
 
 export type Role = 'administrator' | 'producer' | 'consumer' | 'member';
@@ -28,6 +30,27 @@ export interface Placement {
   readonly wanted: readonly NodeId[];
   readonly isr: readonly NodeId[];
   readonly leader: NodeId;
+}
+
+/** The replicas of a partition in the committed metadata, including those that come and go. */
+export interface CommittedReplicas extends ReplicaPlacement {
+  readonly adding: readonly NodeId[];
+  readonly removing: readonly NodeId[];
+}
+
+/** What an operator has besides the admin API: the machines, and monitoring that is never stale. */
+export interface BrokerControls {
+  changeOf(kind: string, broker: NodeId): BrokerChange;
+  members(): readonly PlannedBroker[];
+  partitions(): readonly CommittedReplicas[];
+  /** Starts a spare broker. A second call does nothing. */
+  start(broker: NodeId): void;
+  /** Shuts a broker down permanently. A second call does nothing. */
+  stop(broker: NodeId): void;
+  isUnfenced(broker: NodeId): boolean;
+  isUp(broker: NodeId): boolean;
+  /** Notes for the final audit that its unregistration is about to be requested. */
+  unregisters(broker: NodeId): void;
 }
 
 interface Actor {
@@ -53,9 +76,11 @@ interface Actor {
 export interface AdministratorActor extends Actor {
   readonly directory: TopicDirectory;
   readonly groupAdmin: GroupAdmin;
+  /** Those that belong to the cluster now. */
   readonly brokers: readonly { readonly id: number; readonly address: Address }[];
   /** All nodes with that role, by id, with their controller listeners. */
   readonly controllers: AdministratorActor['brokers'];
+  readonly controls: BrokerControls;
   /** The id of a topic as the cluster tells it now; null where it tells none. */
   topicId(name: string): Promise<Uuid | null>;
   /** Where the cluster says that a partition is; null where it does not say. */

@@ -5,6 +5,7 @@
 
 import * as z from 'zod';
 import type { AnyActivityKind } from './activity.ts';
+import { addBroker } from './kinds/add-broker.ts';
 import { addPartitions } from './kinds/add-partitions.ts';
 import { alterBroker } from './kinds/alter-broker.ts';
 import { alterGroup } from './kinds/alter-group.ts';
@@ -30,6 +31,7 @@ import { newProducer } from './kinds/new-producer.ts';
 import { pauseReading } from './kinds/pause-reading.ts';
 import { readMetadata } from './kinds/read-metadata.ts';
 import { recreateTopic } from './kinds/recreate-topic.ts';
+import { removeBroker } from './kinds/remove-broker.ts';
 import { resetOffsets } from './kinds/reset-offsets.ts';
 import { rest } from './kinds/rest.ts';
 import { resubscribe } from './kinds/resubscribe.ts';
@@ -79,6 +81,8 @@ const kinds = [
   alterGroup,
   stallListener,
   changeVoters,
+  addBroker,
+  removeBroker,
 ] as const;
 
 type Schema = (typeof kinds)[number]['schema'];
@@ -100,6 +104,11 @@ const byName = new Map<string, AnyActivityKind>(activityKinds.map((kind) => [kin
 export function activityKindOf({ kind }: { readonly kind: string }): AnyActivityKind {
   return byName.get(kind)!;
 }
+
+export type BrokerChangeActivity = Extract<Activity, { kind: 'add-broker' | 'remove-broker' }>;
+
+export const isBrokerChange = (activity: Activity): activity is BrokerChangeActivity =>
+  activityKindOf(activity).changesBrokers === true;
 
 /** Those that are about consumer groups. */
 export const groupActivityNames: readonly ActivityKindName[] = activityKindNames.filter(

@@ -58,6 +58,7 @@ const invariants: readonly CheckDefinition[] = [
   groups.rejoins,
   quorum.snapshots,
   quorum.voterChanges,
+  replication.throttles,
 ];
 
 const checkers: readonly CheckDefinition[] = [

@@ -46,7 +46,10 @@ export interface NodeProbe {
 }
 
 export interface CheckContext
-  extends Pick<ClusterModel, 'logs' | 'lives' | 'settings' | 'elections' | 'groups' | 'served'> {
+  extends Pick<
+    ClusterModel,
+    'logs' | 'lives' | 'settings' | 'elections' | 'groups' | 'served' | 'throttles'
+  > {
   readonly report: Report;
   /** The configured voters. `logs.voters` knows the changes. */
   readonly voters: readonly NodeId[];

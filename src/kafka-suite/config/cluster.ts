@@ -29,6 +29,8 @@ export function castOf(scenario: Scenario): Cast {
 export interface ClusterPlan {
   readonly nodes: readonly { readonly machine: string; readonly config: NodeConfig }[];
   readonly voters: readonly NodeId[];
+  /** The brokers among `nodes` that are off at the start. */
+  readonly spares: readonly NodeId[];
   nodeOf(machine: string): NodeId;
   readonly roster: Roster;
   /** Where clients find brokers. */
@@ -38,12 +40,13 @@ export interface ClusterPlan {
 export function planCluster(scenario: Scenario): ClusterPlan {
   const { brokers: brokerCount, controllers, logDirectories, racks, settings } = scenario.cluster;
   const combined = controllers === 'combined';
-  const brokers = numbered('b', brokerCount);
+  const brokers = numbered('b', brokerCount + (scenario.cluster.spareBrokers ?? 0));
+  const initial = brokers.slice(0, brokerCount);
   const dedicated = combined ? 0 : controllers;
   const separate = numbered('k', dedicated + (scenario.cluster.spareControllers ?? 0));
   const separateIds = separate.map((_, i) => firstControllerId + i + 1);
   const controllerIds = combined
-    ? brokers.slice(0, mostCombinedVoters).map((_, i) => i + 1)
+    ? initial.slice(0, mostCombinedVoters).map((_, i) => i + 1)
     : separateIds.slice(0, dedicated);
   const machineOf = (node: NodeId): string =>
     node > firstControllerId ? separate[node - firstControllerId - 1]! : brokers[node - 1]!;
@@ -77,6 +80,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
   return {
     nodes: ids.map((nodeId) => ({ machine: machineOf(nodeId), config: configOf(nodeId) })),
     voters: controllerIds,
+    spares: brokers.map((_, i) => i + 1).slice(brokerCount),
     nodeOf: (machine) => ids.find((id) => machineOf(id) === machine) ?? noNode,
     roster: {
       brokers,
@@ -104,7 +108,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       ],
       machineOf,
     },
-    bootstrap: brokers.map((host) => ({ host, port: brokerPort })),
+    bootstrap: initial.map((host) => ({ host, port: brokerPort })),
   };
 }
 

@@ -35,6 +35,8 @@ export { type Workload, workloadSchema };
 export const clusterSchema = z.strictObject({
   /** The number of brokers, named `b1`, `b2`, …. */
   brokers: z.int().min(1).max(mostBrokers).default(3),
+  /** Further brokers, numbered after the others. Each is off until an `add-broker` activity. */
+  spareBrokers: z.int().min(0).max(mostBrokers).optional(),
   /**
    * With `combined`, the first three brokers are also controllers. A number creates that many
    * dedicated controllers `k1`, `k2`, ….

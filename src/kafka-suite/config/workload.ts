@@ -23,7 +23,15 @@ const producerFields = {
   compression: z.enum(compressions).default('none'),
 };
 
+/** The exponent of a Zipf distribution. */
+export const skewSchema = z.number().min(0).max(10);
+
 const shapeFields = {
+  /**
+   * Key number k is used in proportion to 1 / k^`keySkew` (Zipf). Of 1,000 keys, the first gets
+   * 13 % of the records at 1 and 61 % at 2. Default: 0, which is uniform.
+   */
+  keySkew: skewSchema.optional(),
   /** Records per thousand without a key. */
   nullKeysPerMille: perMille.optional(),
   /** Records per thousand without a value. */

@@ -64,6 +64,10 @@ export class Budget implements FaultBudget {
   unmetNeed(fault: Fault, machines: readonly string[]): Skip | null {
     const { needs } = fault;
     if (!this.#concerns(machines)) return null;
+    if (!machines.some((machine) => this.#wholeness.isInUse(machine))) {
+      const reason = `${machines[0]} is not in the cluster at that time`;
+      return { label: reason, reason };
+    }
     if (kindOf(fault, this.#kinds).harm === 'replaces-disk' && needs !== 'nothing') {
       const replaced = new Set([...this.#replaced, ...machines]);
       const { voters, spareControllers = [], machineOf } = this.#roster;

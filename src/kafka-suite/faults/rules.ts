@@ -32,7 +32,12 @@ export function kafkaFaultRules(
     kindOf: (fault) => kindOf(fault, custom),
     isCustom: ({ kind }) => custom.some(({ name }) => name === kind),
     complete: (fault) => completeFault(fault as Fault, custom),
-    resolve: (target, stage) => resolveTarget(target, { ...stage, roster, view }),
+    resolve(target, stage) {
+      const machines = resolveTarget(target, { ...stage, roster, view });
+      const inUse = machines.filter((machine) => context.health.isInUse(machine));
+      // If none is in use, the budget skips the fault and gives the reason.
+      return inUse.length > 0 ? inUse : machines;
+    },
     place: (fault, machines) => placeOnKafka(kindOf(fault, custom), fault, machines, roster),
     beforeRequest(fault, machines, inject) {
       const kind = kindOf(fault, custom);

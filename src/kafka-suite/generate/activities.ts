@@ -78,7 +78,9 @@ function drawMoments(
 
 /** Whether the scenario has the groups or the spare controllers that the kind is about. */
 function fits(kind: ActivityKindName, { cluster, workload }: Scenario): boolean {
-  const { ofGroups, needsSpareControllers } = activityKindOf({ kind });
+  const { changesBrokers, ofGroups, needsSpareControllers } = activityKindOf({ kind });
+  // These come from `broker-changes.ts`.
+  if (changesBrokers === true) return false;
   if (needsSpareControllers === true) return (cluster.spareControllers ?? 0) > 0;
   return groupsOf(workload).length > 0 || ofGroups !== true;
 }

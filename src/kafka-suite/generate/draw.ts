@@ -7,6 +7,7 @@ import { guaranteesOf } from '../config/guarantees-of.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { drawActivities } from './activities.ts';
+import { withBrokerChanges } from './broker-changes.ts';
 import { drawChurn } from './churn.ts';
 import { withCleanup } from './cleanup.ts';
 import { drawFaults } from './faults/draw-faults.ts';
@@ -23,12 +24,17 @@ import { withDisruptions, withFailures, withTransactions } from './transactions.
 /** Draws all that the seed decides before the trial begins, from streams of their own. */
 export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
   const shape = scenario.swarm ? swarmOf(scenario, random) : scenario;
-  const activities = [
+  const script = [
     ...shape.activities.script,
     ...drawActivities(shape, random.stream('activities')),
     ...drawChurn(shape, random.stream('churn')),
   ].sort((a, b) => a.atMs - b.atMs);
-  const drawn = { ...shape, activities: { script: activities } };
+  const drawn = withBrokerChanges(
+    { ...shape, activities: { script } },
+    shape.activities.random?.kinds ?? [],
+    random.stream('broker-changes'),
+  );
+  const activities = drawn.activities.script;
   const { cluster, topics, phases, network, workload, faults } = drawn;
   const strikes = [
     ...(faults.random === undefined ? [] : drawFaults(drawn, guaranteesUnder(drawn), random)),

@@ -20,11 +20,13 @@ import { MetadataCopies } from './metadata-copies.ts';
 import { ClusterLogs } from './partition-logs.ts';
 import { Standing } from './standing.ts';
 import type { Storage } from './stored/storage.ts';
+import { Throttles } from './throttles.ts';
 
 export class ClusterModel {
   readonly logs: ClusterLogs;
   readonly lives = new Lives();
   readonly copies = new MetadataCopies();
+  readonly throttles = new Throttles();
   readonly standing: Standing;
   readonly deposed: DeposedLeaders;
   readonly groups: GroupLogs;
@@ -57,6 +59,7 @@ export class ClusterModel {
     const { logs, lives, copies, standing, deposed, groups, settings, elections } = this;
     for (const part of [logs, lives, copies, standing, deposed, groups, settings, elections])
       events.subscribe(observationsTo(part));
+    events.subscribe(observationsTo(this.throttles));
     events.subscribe({ 'node started': ({ node, former }) => lives.started(node, former) });
   }
 

@@ -10,6 +10,7 @@ import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
 import type { Observation } from '../../kafka/observation.ts';
 import type { World } from '../../sim/world.ts';
 import type { ClusterView } from './cluster-view.ts';
+import { Membership } from './membership.ts';
 
 export interface WatchedNode {
   readonly machine: string;
@@ -28,6 +29,7 @@ export class Wholeness {
   /** How often a broker has yet to find nothing before its records count as good. */
   readonly #damaged = new Map<NodeId, number>();
   readonly #healsDamage: boolean;
+  readonly #membership: Membership;
 
   /** `healsDamage`: brokers read their records again soon enough for a trial. */
   constructor(
@@ -36,7 +38,9 @@ export class Wholeness {
     supervisor: Supervisor,
     nodes: readonly WatchedNode[],
     healsDamage: boolean,
+    membership: Membership = new Membership(),
   ) {
+    this.#membership = membership;
     this.#healsDamage = healsDamage;
     this.#world = world;
     this.#view = view;
@@ -71,10 +75,16 @@ export class Wholeness {
   /** What keeps it from being whole, in words; null when it is. */
   obstacle(): string | null {
     for (const node of this.#nodes) {
-      const absent = this.#absence(node);
+      const absent = this.#membership.has(node.nodeId) ? this.#absence(node) : null;
       if (absent !== null) return absent;
     }
     return this.#view.brokenPartition();
+  }
+
+  /** False for a spare broker that has not been added, and for a removed one. */
+  isInUse(machine: string): boolean {
+    const node = this.#nodes.find((one) => one.machine === machine);
+    return node === undefined || this.#membership.has(node.nodeId);
   }
 
   /** A broker whose process runs, has registered and is unfenced. */

@@ -11,6 +11,7 @@ import { consumerProgram } from '../workload/consumer.ts';
 import { groupMemberProgram } from '../workload/group-member.ts';
 import type { ActivityShare } from '../workload/performer.ts';
 import { producerProgram } from '../workload/producer.ts';
+import { brokerControls } from './broker-controls.ts';
 import type { Experiment } from './experiment.ts';
 import { ForeignClients } from './foreign-clients.ts';
 
@@ -139,7 +140,8 @@ function startOperator(experiment: Experiment, share: ActivityShare, orders: Ord
     ...share,
     name: administratorName,
     bootstrap: cluster.bootstrap,
-    brokers: brokersOf(experiment),
+    brokers: () => brokersOf(experiment),
+    controls: brokerControls(experiment),
     controllers: cluster.nodes
       .filter(({ config }) => config.roles.controller)
       .map(({ machine: host, config }) => ({
@@ -168,6 +170,11 @@ function sharesOf(experiment: Experiment): (name: string) => ActivityShare | nul
 const chaosBegins = ({ scenario, world }: Experiment): Micros =>
   Math.max(world.now, msToMicros(scenario.phases.warmUpMs));
 
-export function brokersOf({ cluster }: Experiment) {
-  return cluster.bootstrap.map((address) => ({ id: cluster.nodeOf(address.host), address }));
+/** Those that belong to the cluster now. */
+export function brokersOf({ cluster, membership }: Experiment) {
+  return cluster.nodes.flatMap(({ config: { nodeId: id, roles, advertisedHost, brokerPort } }) =>
+    roles.broker && membership.has(id)
+      ? [{ id, address: { host: advertisedHost, port: brokerPort } }]
+      : [],
+  );
 }

@@ -3,6 +3,7 @@
 import { faultControls } from '../../harness/faults/context.ts';
 import type { TrialContext } from '../../harness/system.ts';
 import { RpcTap } from '../../kafka/rpc/tap.ts';
+import { isBrokerChange } from '../activities/registry.ts';
 import { TopicDirectory } from '../activities/topic-directory.ts';
 import { planCluster } from '../config/cluster.ts';
 import { resultTopics } from '../config/group.ts';
@@ -18,6 +19,7 @@ import type { KafkaEvents } from '../model/events.ts';
 import { observationsTo } from '../model/events.ts';
 import type { NodeFacts } from '../model/groups/served/served-groups.ts';
 import { Incarnations } from '../model/incarnations.ts';
+import { Membership } from '../model/membership.ts';
 import type { Seen } from '../model/seen.ts';
 import { SimStorage } from '../model/stored/storage.ts';
 import { Wholeness } from '../model/wholeness.ts';
@@ -53,7 +55,9 @@ export function clusterParts(
     return { machine, nodeId, isBroker: roles.broker };
   });
   const healsDamage = findsDamage(scenario.cluster.settings);
-  const health = new Wholeness(world, view, controls.supervisor, watched, healsDamage);
+  const changes = (plan.activities ?? []).filter(isBrokerChange).sort((a, b) => a.atMs - b.atMs);
+  const membership = new Membership(cluster.spares, changes);
+  const health = new Wholeness(world, view, controls.supervisor, watched, healsDamage, membership);
   const observe = ({ observation }: Seen): void => {
     view.observe(observation);
     health.observe(observation);
@@ -67,7 +71,7 @@ export function clusterParts(
     settingsOf: (node) => nodes.settingsOf(roster.machineOf(node)),
   };
   return {
-    ...{ cluster, nodes, view, incarnations, tap, clientRules },
+    ...{ cluster, nodes, membership, view, incarnations, tap, clientRules },
     history: new History(incarnations),
     directory: new TopicDirectory(scenario.topics, resultTopics(plan.workload)),
     guarantees: guaranteesOf(scenario, plan),

@@ -23,7 +23,7 @@ export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
   const context: CheckContext = {
     ...{ report, guarantees, logs: model.logs, lives: model.lives, voters: cluster.voters },
     ...{ settings: model.settings, elections: model.elections, momentOf: momentsOf(trial) },
-    ...{ groups: model.groups, served: model.served },
+    ...{ groups: model.groups, served: model.served, throttles: model.throttles },
     hasOwnClients: plan.workload.client === undefined,
     deletableBelow: (partition) => history.operations.deletableBelow(partition),
     timeouts: {

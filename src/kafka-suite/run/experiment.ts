@@ -16,6 +16,7 @@ import type { ClusterModel } from '../model/cluster-model.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import type { KafkaEvents } from '../model/events.ts';
 import type { Incarnations } from '../model/incarnations.ts';
+import type { Membership } from '../model/membership.ts';
 import type { Coverage } from '../search/coverage/coverage.ts';
 import type { RulesOnTrial } from '../search/coverage/decisions.ts';
 import type { Observer } from '../services/observe/observer.ts';
@@ -35,6 +36,7 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
 export interface ClusterParts {
   readonly cluster: ClusterPlan;
   readonly nodes: Nodes;
+  readonly membership: Membership;
   readonly view: ClusterView;
   readonly incarnations: Incarnations;
   readonly history: History;

@@ -50,7 +50,9 @@ export class Nodes {
   start(world: World): void {
     for (const { machine: name, config } of this.#cluster.nodes) {
       const machine = world.addMachine(name);
-      this.#supervisor.run(machine, this.#program(machine, config));
+      const program = this.#program(machine, config);
+      if (this.#cluster.spares.includes(config.nodeId)) this.#supervisor.runLater(machine, program);
+      else this.#supervisor.run(machine, program);
     }
   }
 

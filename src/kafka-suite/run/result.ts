@@ -30,8 +30,19 @@ export interface TrialResult extends BaseResult {
   readonly processes?: readonly ProcessRecord[];
   /** Anomalies of services that fail no trial, and settings that have no effect. */
   readonly warnings?: readonly Warning[];
+  /** Missing in results of earlier releases, and in later passing runs of a long sweep. */
+  readonly partitionLoad?: readonly TopicLoad[];
   /** The property in the scenario's `breaks`, or null. */
   readonly expected: PropertyName | null;
+}
+
+/** The load of one topic. A topic that was created again counts under the same name. */
+export interface TopicLoad {
+  readonly topic: string;
+  /** Whether the scenario asks for skewed keys. */
+  readonly skewed: boolean;
+  /** Acknowledged records, by partition index. */
+  readonly records: readonly number[];
 }
 
 /** What a machine sent to the brokers and got from them. Retries and redeliveries count again. */

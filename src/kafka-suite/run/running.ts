@@ -17,6 +17,7 @@ import { groupsRest } from '../checks/groups/groups-rest.ts';
 import { watchClosing } from '../checks/groups/members/calm-members.ts';
 import { groupsCatchUp } from '../checks/groups/members/catch-up.ts';
 import { promisesOf, reportUnder } from '../checks/guaranteed.ts';
+import { brokerChangesComplete } from '../checks/liveness/broker-changes.ts';
 import { Calm } from '../checks/liveness/calm.ts';
 import { lastArrivalUs } from '../checks/liveness/convergence.ts';
 import { keepsHouse } from '../checks/liveness/keeps-house.ts';
@@ -121,6 +122,7 @@ export class KafkaRunning implements Running {
   async settle(): Promise<void> {
     const { experiment } = this;
     const { world, plan, times } = experiment;
+    await brokerChangesComplete(experiment);
     if (plan.limp !== undefined) {
       // What delay points held when chaos ended may be held still.
       const heldUs = pointSettings(plan.points ?? []).map(({ maxUs }) => maxUs);

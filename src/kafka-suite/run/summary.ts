@@ -6,6 +6,7 @@ import type { History } from '../history/history.ts';
 import { ownMachinesOf } from '../services/own-machines.ts';
 import { Warnings } from '../services/warnings.ts';
 import type { Experiment } from './experiment.ts';
+import { partitionLoadOf } from './partition-load.ts';
 import type { Traffic, TrialResult } from './result.ts';
 
 export function summarize(experiment: Experiment): Summary {
@@ -22,6 +23,7 @@ export function summarize(experiment: Experiment): Summary {
       whyNothingWasDone(history) ??
       unmetRequirement(experiment),
     extra: {
+      partitionLoad: partitionLoadOf(experiment),
       ...processesOf(experiment),
       ...warningsOf(experiment),
     },

@@ -4,13 +4,14 @@
  * other.
  */
 import type { Micros } from '../../base/ids.ts';
+import { msToMicros } from '../../base/time.ts';
 import type { Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import { ClientError } from '../../kafka/client/errors.ts';
 import { errorCode } from '../../kafka/protocol/errors.ts';
 import type { AdministratorActor } from '../activities/actors.ts';
-import { type Activity, activityKindOf } from '../activities/registry.ts';
+import { type Activity, activityKindOf, isBrokerChange } from '../activities/registry.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
 import type { Scenario } from '../config/scenario.ts';
 import type { History } from '../history/history.ts';
@@ -60,7 +61,8 @@ export interface OperatorRole extends ActivityShare {
   readonly name: string;
   readonly bootstrap: readonly Address[];
   readonly versionsBack: number;
-  readonly brokers: AdministratorActor['brokers'];
+  readonly brokers: () => AdministratorActor['brokers'];
+  readonly controls: AdministratorActor['controls'];
   readonly controllers: AdministratorActor['controllers'];
   readonly history: History;
   readonly directory: TopicDirectory;
@@ -80,14 +82,20 @@ export function operatorProgram(role: OperatorRole): Program {
     const client = new KafkaClient({ host, clientId: name, bootstrap, versionsBack });
     const actor = actorOf(client, performer, role);
     let last: Promise<void> = Promise.resolve();
-    performer.begin(role, (activity: Activity) => {
+    const isUnfinishedChange = (one: Activity): boolean =>
+      isBrokerChange(one) && !role.controls.changeOf(one.kind, one.broker).isDone;
+    const enqueue = (activity: Activity): void => {
       last = last.then(async () => {
-        if (finished()) return;
+        if (isBrokerChange(activity) ? !isUnfinishedChange(activity) : finished()) return;
         history.operations.works(name);
         await activityKindOf(activity).run(activity, actor);
         history.operations.rests(name);
       });
-    });
+    };
+    // A change of brokers continues if the previous process began it or was down at its time.
+    for (const activity of role.activities.filter(isUnfinishedChange))
+      if (role.beganUs + msToMicros(activity.atMs) < role.now()) enqueue(activity);
+    performer.begin(role, enqueue);
     return {
       stop() {
         client.close();
@@ -100,14 +108,17 @@ export function operatorProgram(role: OperatorRole): Program {
 function actorOf(
   client: KafkaClient,
   performer: Performer,
-  { brokers, controllers, directory }: OperatorRole,
+  { brokers, controllers, controls, directory }: OperatorRole,
 ): AdministratorActor {
   const admin = client.admin();
   return {
     ...performer.actor(admin),
     groupAdmin: client.groupAdmin(),
     directory,
-    brokers,
+    controls,
+    get brokers() {
+      return brokers();
+    },
     controllers,
     async topicId(topic) {
       try {

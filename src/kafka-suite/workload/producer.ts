@@ -4,6 +4,7 @@
  */
 import type { Micros, WallMs } from '../../base/ids.ts';
 import { microsPerSecond, msToMicros } from '../../base/time.ts';
+import { Zipf } from '../../base/zipf.ts';
 import type { Host, Program } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import type { RandomStream } from '../../host/random.ts';
@@ -85,6 +86,8 @@ class Writer {
   readonly #client: KafkaClient;
   readonly #random: RandomStream;
   readonly #keys: Keys;
+  /** Null if all keys are equally likely. */
+  readonly #skewedKeys: Zipf | null;
   readonly #nextIncarnation: () => number;
   #incarnation: number;
   #producer: Producer;
@@ -108,6 +111,8 @@ class Writer {
     this.#transacting = workload.transactions ? this.#transact(workload.transactions) : null;
     this.#random = host.random.stream('workload');
     this.#keys = new Keys(`p${index}-`);
+    const { keySkew = 0, keysPerProducer } = workload;
+    this.#skewedKeys = keySkew > 0 ? new Zipf(keysPerProducer, keySkew) : null;
   }
 
   /** Takes up its share of the plan. */
@@ -185,7 +190,7 @@ class Writer {
     const random = this.#random;
     const names = topics();
     const topic = names[random.int(names.length)]!;
-    const number = random.int(workload.keysPerProducer);
+    const number = this.#skewedKeys?.draw(random) ?? random.int(workload.keysPerProducer);
     this.#sendTo(topic, this.#chance(workload.nullKeysPerMille) ? null : number, recordBytes);
   }
 

@@ -12,6 +12,7 @@ import { lostDirectory, lostReplicas } from './directories.ts';
 import type { MetadataDelta, MetadataImage } from './image.ts';
 import type { MetadataRecord } from './records.ts';
 import { type BrokerState, type PartitionState, partitionName } from './state.ts';
+import { isThrottleRate } from './throttle-configs.ts';
 import { topicConfigs } from './topic-configs.ts';
 
 type PartitionCommitted = Extract<MetadataObservation, { kind: 'partition-committed' }>;
@@ -95,6 +96,8 @@ function observeSetting(
   const kind = 'setting-committed';
   if (resourceType === configResource.topic) {
     observe({ kind, node, offset, topic: resourceName, name, value });
+  } else if (resourceType === configResource.broker && isThrottleRate(name)) {
+    observe({ kind, node, offset, topic: null, broker: resourceName, name, value });
   } else if (resourceType === configResource.broker && resourceName === '') {
     const config = topicConfigs.find(({ broker }) => broker === name);
     if (config !== undefined)

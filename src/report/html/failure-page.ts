@@ -10,6 +10,7 @@ import type { RunRecord, ViolationReport } from '../../kafka-suite/run/result.ts
 import { checkedOf } from '../checked.ts';
 import { explanationInWords } from '../explanation.ts';
 import { counted } from '../format.ts';
+import { loadSums } from '../partition-load.ts';
 import { stepsOf } from '../services.ts';
 import type { Story } from '../story/moment.ts';
 import { momentInWords } from '../story/words.ts';
@@ -25,6 +26,7 @@ import { checkedSection } from './checked.ts';
 import { course } from './course.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { dataElement, html, Markup } from './markup.ts';
+import { loadSection } from './partition-load.ts';
 import { sourceSection } from './source.ts';
 
 export interface FailurePage {
@@ -62,6 +64,7 @@ ${windowNote(page)}
 <section id="explorer" aria-label="The whole trial" aria-busy="true">
   <noscript><p>The timeline of the trial needs JavaScript.</p></noscript>
 </section>
+${loadSection(loadSums([record]))}
 ${checkedSection(checkedOf({ records: [record] }))}
 </main>
 <footer><p>${page.madeBy} · digest ${record.digest}</p></footer>

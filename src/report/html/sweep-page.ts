@@ -10,6 +10,7 @@ import { checkedOf } from '../checked.ts';
 import { withLabels } from '../coverage.ts';
 import { counted, duration, grouped } from '../format.ts';
 import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';
+import { loadSums } from '../partition-load.ts';
 import {
   type DistinctFailure,
   groupByScenario,
@@ -23,6 +24,7 @@ import { headlineOf, propertyLabel, violationInWords } from '../text/words.ts';
 import { checkedSection, head } from './checked.ts';
 import { documentOf, type PageAssets } from './document.ts';
 import { html, Markup } from './markup.ts';
+import { loadSection } from './partition-load.ts';
 
 /** Where the page of a trial lies, seen from the page of the sweep. */
 export type PageOf = (record: RunRecord) => string;
@@ -62,6 +64,7 @@ ${speed} times as fast as real time.</p></section>
 ${problems(end)}
 ${bugs(end, links)}
 ${scenarios(records)}
+${loadSection(loadSums(records).filter(({ skewed }) => skewed))}
 ${checkedSection(checkedOf(end))}
 ${faultMap(records)}
 ${coverage === null ? null : marks(coverage)}

@@ -12,13 +12,16 @@ const mostEntries = 100_000;
 export function shortener(most = mostEntries): (result: JobResult) => JobResult {
   let entries = 0;
   let counts = 0;
+  let partitions = 0;
   const withoutCounts = countsRemover();
   return (result) => {
     const { verdict, faults, violations, exercised = {}, anomalies = [] } = result.record;
     if (verdict !== 'pass') return result;
     entries += faults.length + violations.length;
     counts += Object.keys(exercised).length + anomalies.length;
-    const kept = entries > most ? brief(result) : result;
+    for (const { records } of result.record.partitionLoad ?? []) partitions += records.length;
+    const slim = partitions > most ? withoutLoad(result) : result;
+    const kept = entries > most ? brief(slim) : slim;
     return counts > most ? withoutCounts(kept) : kept;
   };
 }
@@ -52,6 +55,11 @@ export function countsOf(results: readonly JobResult[]): CheckedSum {
     else if (counts !== null) sum.add(counts);
   }
   return sum;
+}
+
+function withoutLoad(result: JobResult): JobResult {
+  const { partitionLoad: _, ...record } = result.record;
+  return { ...result, record };
 }
 
 function brief(result: JobResult): JobResult {

@@ -24,6 +24,19 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
       expect(polls('c1').some(({ partition }) => partition === 'stock-1')).toBe(true);
     },
   },
+  'add-broker': {
+    activity: { ...admin, kind: 'add-broker', atMs: 11_900, broker: 4 },
+    shows({ led }) {
+      expect(led.some(({ node }) => node === 4)).toBe(true);
+    },
+  },
+  'remove-broker': {
+    activity: { ...admin, kind: 'remove-broker', atMs: 12_000, broker: 4 },
+    shows({ of, outcome }) {
+      expect(of('remove-broker').at(-1)!.about).toEqual({ broker: 4, step: 'done' });
+      expect(outcome.history.views.at(-1)!.brokers.toSorted()).toEqual([1, 2, 3]);
+    },
+  },
   'delete-topic': {
     activity: { ...admin, kind: 'delete-topic', atMs: 2_000, topic: 'audit' },
     shows({ final, sends, of }) {
@@ -458,7 +471,11 @@ describe('every kind of activity', () => {
       name: 'busy',
       description: 'One activity of each kind.',
       topics: ['orders', 'payments', 'audit'].map((name) => ({ name, partitions: 3, configs })),
-      cluster: { logDirectories: 2, settings: { groupInitialRebalanceDelayMs: 200 } },
+      cluster: {
+        spareBrokers: 1,
+        logDirectories: 2,
+        settings: { groupInitialRebalanceDelayMs: 200 },
+      },
       workload: {
         consumers: 4,
         recordsPerSecond: 100,

@@ -49,6 +49,7 @@ export class Judge {
       ...{ settings: this.#model.settings, elections: this.#model.elections },
       momentOf: options.momentOf ?? exactTime,
       ...{ groups: this.#model.groups, served: this.#model.served },
+      throttles: this.#model.throttles,
       hasOwnClients: true,
       deletableBelow: options.deletableBelow ?? (() => 0),
       timeouts: options.timeouts ?? {

@@ -13,7 +13,7 @@ function budgetWhile(adding: number[], removing: number[]): Budget {
 
 function budgetOf(state: object, isPresent: (node: number) => boolean): Budget {
   const arena = {
-    wholeness: { isPresent },
+    wholeness: { isInUse: () => true, isPresent },
     view: { partitions: new Map([['orders-0', state]]) },
     roster: { nodes: ['b1', 'b2', 'b3'], machineOf: (node: number) => `b${node}` },
   } as unknown as FaultContext;

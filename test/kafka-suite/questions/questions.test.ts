@@ -55,6 +55,7 @@ import { History } from '../../../src/kafka-suite/history/history.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { GroupLogs } from '../../../src/kafka-suite/model/groups/group-logs.ts';
 import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
+import { Membership } from '../../../src/kafka-suite/model/membership.ts';
 import { MetadataCopies } from '../../../src/kafka-suite/model/metadata-copies.ts';
 import { ClusterLogs } from '../../../src/kafka-suite/model/partition-logs.ts';
 import { topicId } from '../checks/scenes.ts';
@@ -171,7 +172,8 @@ function truth(): Truth {
   const signature = { memberId: 'm', epoch: 1 };
   const partitions = ['orders-0'];
   history.groups.owns({ stay: stay.id, does: 'assigned', atUs: 1, signature, partitions });
-  return { cluster, copies, view, groups, history, logs, nowUs: () => 5000 };
+  const membership = new Membership();
+  return { cluster, membership, copies, view, groups, history, logs, nowUs: () => 5000 };
 }
 
 /** What the broker answers, by API and by what the group admin is asked. */

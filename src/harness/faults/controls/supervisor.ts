@@ -28,6 +28,17 @@ export class Supervisor {
 
   /** Starts the program now, and again whenever its process ends, which `onExit` is told. */
   run(machine: Machine, program: Program, onExit?: Machine['onExit']): void {
+    this.#adopt(machine, program, onExit);
+    machine.start(program);
+  }
+
+  /** As `run`, but the machine is held down until `release`. */
+  runLater(machine: Machine, program: Program): void {
+    this.#adopt(machine, program);
+    this.hold(machine);
+  }
+
+  #adopt(machine: Machine, program: Program, onExit?: Machine['onExit']): void {
     this.#programs.set(machine, program);
     machine.onExit = (code, reason) => {
       onExit?.(code, reason);
@@ -36,7 +47,6 @@ export class Supervisor {
         this.#startIfDown(machine),
       );
     };
-    machine.start(program);
   }
 
   /** The next process of the machine runs this program. */

@@ -28,7 +28,8 @@ export const alterBroker = activityKind({
     return { broker, configs: { [config]: drawOne(choices[config]!, random) } };
   },
   consequences: ({ configs }) => ({ configures: { topic: null, configs } }),
-  async run({ broker, configs }, { admin, perform }) {
+  async run({ broker, configs }, { admin, brokers, perform }) {
+    if (broker !== '' && !brokers.some(({ id }) => id === Number(broker))) return;
     await perform(
       {
         kind: 'alter-broker',

@@ -23,14 +23,14 @@ export async function lookAround(
   name: string,
   questions: readonly Question[],
 ): Promise<void> {
-  const { cluster, history, model, view, world } = experiment;
+  const { cluster, history, membership, model, view, world } = experiment;
   const { copies, groups, logs } = model;
   let done: string | null | undefined;
   atRisk(tellsWhatIs);
   const program = operatorsLook({
     questions,
     brokers: brokersOf(experiment),
-    truth: { cluster, copies, groups, history, logs, view, nowUs: () => world.now },
+    truth: { cluster, copies, groups, history, logs, membership, view, nowUs: () => world.now },
     onWrong: (difference) => reportDifference(experiment, difference),
     onDone: (problem) => {
       done = problem;

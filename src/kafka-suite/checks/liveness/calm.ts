@@ -88,7 +88,9 @@ export class Calm {
   #noteLateFollower({ machine, peer }: RpcMessage): void {
     const { cluster, times, world } = this.#trial;
     const follower = cluster.nodes.find((node) => node.machine === machine);
-    const isOfLeader = cluster.bootstrap.some(({ host, port }) => peer === `${host}:${port}`);
+    const isOfLeader = cluster.nodes.some(
+      ({ config }) => peer === `${config.advertisedHost}:${config.brokerPort}`,
+    );
     if (follower === undefined || !isOfLeader) return;
     const { replicaFetchBackoffMs, replicaSocketTimeoutMs } = follower.config.settings;
     const askedUs = world.now - msToMicros(replicaSocketTimeoutMs);

@@ -15,7 +15,8 @@ export function obstacleToConvergence(
   const newest = view.newestApplied();
   for (const { machine, config } of cluster.nodes) {
     const applied = view.applied.get(config.nodeId) ?? -1;
-    if (applied < newest) return `${machine} has applied metadata up to ${applied} of ${newest}`;
+    if (applied < newest && wholeness.isInUse(machine))
+      return `${machine} has applied metadata up to ${applied} of ${newest}`;
   }
   return wholeness.obstacle();
 }

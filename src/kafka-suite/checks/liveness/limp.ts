@@ -26,7 +26,9 @@ const answerMs = 5_000;
 /** Runs until the machines are released; they are not back yet then. */
 export async function limp(experiment: Experiment, wanted: readonly string[]): Promise<void> {
   const { world, cluster, arena } = experiment;
-  const down = wanted.filter((machine) => isSpared(experiment, machine, wanted));
+  const down = wanted.filter(
+    (machine) => arena.health.isInUse(machine) && isSpared(experiment, machine, wanted),
+  );
   if (down.length === 0) return;
   atRisk(servesWithout);
   const beganUs = world.now;

@@ -136,3 +136,15 @@ export const respondsAtTimeout = property({
     `node ${c.node} ${c.ms < c.timeoutMs ? 'timed out' : 'had not responded to'} a ${c.api} ` +
     `request after ${c.ms} ms; its timeout is ${c.timeoutMs} ms`,
 });
+
+export const brokerChangeCompletes = property({
+  name: 'broker-change-completes',
+  headline: 'A broker is not added or removed',
+  sentence:
+    'after healing, an added broker did not get its replicas in time, or a removed broker was ' +
+    'not drained, stopped and unregistered',
+  risk: 'the plan adds or removes a broker',
+  pledge: 'always',
+  say: (c: { kind: string; broker: number; step: string; withinMs: number }) =>
+    `${c.kind} of broker ${c.broker} was still ${c.step} after a further ${c.withinMs} ms`,
+});

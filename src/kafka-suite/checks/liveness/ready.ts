@@ -17,10 +17,14 @@ export interface Ready {
 
 const readCommitted = 1;
 
-/** The first returned batch ends the wait, or the last change if the fetch has a `minBytes`. */
+/**
+ * The first returned batch ends the wait, or the last change if the fetch has a `minBytes`. Records
+ * that a throttle may have held back from a follower do not end it.
+ */
 export function fetchReady(
   times: OffsetTimes,
   { node, request, answer }: Statement<typeof fetchApi>,
+  isThrottled: (partition: string, follower: NodeId) => boolean,
 ): Ready | null {
   const { minBytes, isolationLevel } = request;
   const isFollower = replicaOf(request) >= 0;
@@ -34,6 +38,7 @@ export function fetchReady(
       const replica = times.find(node, topicId, topic, partitionIndex);
       // After a compaction, the response does not show how many bytes were there before it.
       if (replica === undefined || (minBytes > 1 && replica.wasCompacted)) return null;
+      if (isFollower && isThrottled(replica.logs.plainName, replicaOf(request))) continue;
       const timeline = isFollower ? replica.end : replica.highWatermark;
       // The last stable offset is not known here. It moves only when something else changes.
       const isStable = !isFollower && isolationLevel === readCommitted && replica.hasTransactions;

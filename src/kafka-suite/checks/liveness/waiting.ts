@@ -54,7 +54,11 @@ export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'o
       'receive DeleteRecords': (message) =>
         requests.add(message, (message.request as DeleteRecordsRequest).timeoutMs),
       'response Fetch': (message) =>
-        requests.complete(message, false, () => fetchReady(times, message as never)),
+        requests.complete(message, false, (sinceUs) =>
+          fetchReady(times, message as never, (partition, follower) =>
+            context.throttles.mayHaveHeldBack(message.node!, partition, follower, sinceUs),
+          ),
+        ),
       'response Produce': (message) => {
         const statement = message as Statement as Parameters<typeof produceReady>[1];
         // With acks=1, the loss of leadership is also reported as a timeout.
@@ -94,7 +98,11 @@ class WaitingRequests {
     this.#nodes.get(node)!.set(peer, { node, api, correlationId, since, timeoutUs });
   }
 
-  complete(message: RpcMessage, timedOut: boolean, readyOf: () => Ready | null): void {
+  complete(
+    message: RpcMessage,
+    timedOut: boolean,
+    readyOf: (sinceUs: Micros) => Ready | null,
+  ): void {
     const { node = -1, peer, correlationId, atUs } = message;
     const ofNode = this.#nodes.get(node);
     const waiting = ofNode?.get(peer);
@@ -103,7 +111,7 @@ class WaitingRequests {
     if (atUs === waiting.since.atUs) return;
     const now = this.#context.momentOf(node, atUs);
     this.#checkTimeout(waiting, now, timedOut);
-    const ready = readyOf();
+    const ready = readyOf(waiting.since.atUs);
     if (ready !== null) this.#checkWoken(waiting, ready, now);
   }
 

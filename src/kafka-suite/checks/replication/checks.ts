@@ -10,6 +10,7 @@ import { leadersInvariant } from './leaders.ts';
 import { logsInvariant } from './logs.ts';
 import * as p from './properties.ts';
 import { partitionStatements } from './responses.ts';
+import { throttlesInvariant } from './throttles.ts';
 
 export const leaders = invariant(
   'replication/leaders',
@@ -55,6 +56,11 @@ export const responses = invariant(
     p.showsWhatIsDecided,
   ],
   (c) => partitionStatements(c.logs, c.timeouts.replicaLagMs, c.report),
+);
+export const throttles = invariant(
+  'replication/throttles',
+  [p.throttleRespected],
+  throttlesInvariant,
 );
 export const isrTiming = invariant(
   'replication/isr-timing',

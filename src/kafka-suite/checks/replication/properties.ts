@@ -320,3 +320,23 @@ export const caughtUpRejoins = property({
     `leader ${c.node} of ${c.partition} has not added node ${c.follower} to the ISR, although ` +
     `it caught up ${c.ms} ms ago`,
 });
+
+export const throttleRespected = property({
+  name: 'throttle-respected',
+  headline: 'A broker exceeds its replication throttle',
+  sentence:
+    'a broker sent or fetched records for a throttled, out-of-sync replica while its throttled ' +
+    'traffic exceeded the rate',
+  risk: 'a throttled, out-of-sync replica is sent records or fetches them',
+  pledge: 'always',
+  say: (c: {
+    node: number;
+    side: string;
+    partition: string;
+    bytes: number;
+    ms: number;
+    rate: number;
+  }) =>
+    `broker ${c.node} kept replicating ${c.partition} as a ${c.side} after ${c.bytes} throttled ` +
+    `bytes in ${c.ms} ms, although its rate is ${c.rate} bytes per second`,
+});

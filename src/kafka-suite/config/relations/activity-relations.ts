@@ -8,7 +8,12 @@ import { groupConfigProblem } from '../../../kafka/metadata/group-configs.ts';
 import { offsetsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { topicConfigsProblem } from '../../../kafka/metadata/topic-configs.ts';
 import type { Consequences } from '../../activities/activity.ts';
-import { type Activity, activityKindOf, initialOf } from '../../activities/registry.ts';
+import {
+  type Activity,
+  activityKindOf,
+  initialOf,
+  isBrokerChange,
+} from '../../activities/registry.ts';
 import { groupsOf, membersOf } from '../group.ts';
 import type { Scenario } from '../scenario.ts';
 import { mostPartitions } from '../size.ts';
@@ -117,10 +122,11 @@ function topicProblems(
 }
 
 function brokerProblems(activity: Activity, field: string, { cluster }: Scenario): string[] {
-  if (!('broker' in activity)) return [];
+  if (!('broker' in activity) || isBrokerChange(activity)) return [];
   const { broker } = activity;
-  if (broker === '' || (Number(broker) >= 1 && Number(broker) <= cluster.brokers)) return [];
-  return [`${field}.broker: ${broker} is not between 1 and ${cluster.brokers}`];
+  const count = cluster.brokers + (cluster.spareBrokers ?? 0);
+  if (broker === '' || (Number(broker) >= 1 && Number(broker) <= count)) return [];
+  return [`${field}.broker: ${broker} is not between 1 and ${count}`];
 }
 
 function groupProblems(

@@ -8,6 +8,7 @@ import { type Workload, workloadSchema } from '../workload.ts';
 const ours: readonly (keyof Workload)[] = [
   'lingerMs',
   'compression',
+  'keySkew',
   'nullKeysPerMille',
   'nullValuesPerMille',
   'headers',

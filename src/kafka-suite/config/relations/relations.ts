@@ -13,7 +13,7 @@ import { groupsOf } from '../group.ts';
 import type { Scenario } from '../scenario.ts';
 import { serviceProblems } from '../service-fields.ts';
 import { nodeSettings, type SettingsOverrides } from '../settings.ts';
-import { mostPartitions } from '../size.ts';
+import { mostBrokers, mostPartitions } from '../size.ts';
 import { sometimesProblems } from '../sometimes.ts';
 import {
   hasTransactions,
@@ -23,6 +23,7 @@ import {
   type Workload,
 } from '../workload.ts';
 import { activityProblems, drawnActivityProblems, loadOf } from './activity-relations.ts';
+import { brokerChangeProblems } from './broker-changes.ts';
 import { clientProblems } from './foreign-relations.ts';
 import { groupProblems } from './group-problems.ts';
 
@@ -44,6 +45,7 @@ export function relationProblems(
   activities: readonly Activity[] = scenario.activities.script,
 ): string[] {
   return [
+    ...spareProblems(scenario),
     ...topicProblems(scenario),
     ...settingProblems(scenario.cluster.settings, 'cluster.settings'),
     ...faults.flatMap((fault, index) => reconfigureProblems(fault, index, scenario)),
@@ -62,6 +64,7 @@ export function relationProblems(
     ...transactionProblems(scenario),
     ...loadProblems(scenario, faults, activities),
     ...activityProblems(scenario, activities),
+    ...brokerChangeProblems(scenario, activities),
     ...drawnActivityProblems(scenario),
     ...faultProblems(scenario),
     ...sometimesProblems(scenario.sometimes),
@@ -188,6 +191,12 @@ function loadProblems(
     );
   }
   return problems;
+}
+
+function spareProblems({ cluster: { brokers, spareBrokers = 0 } }: Scenario): string[] {
+  if (brokers + spareBrokers <= mostBrokers) return [];
+  const problem = `${spareBrokers} and cluster.brokers (${brokers}) exceed ${mostBrokers} together`;
+  return [`cluster.spareBrokers: ${problem}: use at most ${mostBrokers - brokers}`];
 }
 
 function topicProblems({ topics, cluster }: Scenario): string[] {

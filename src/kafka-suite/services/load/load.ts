@@ -1,6 +1,7 @@
 /** The `load` of a scenario: the user's own records, written at a steady rate. */
 import * as z from 'zod';
 import type { RecordHeader } from '../../../kafka/client/produce/producer-types.ts';
+import { skewSchema } from '../../config/workload.ts';
 import { aFunction } from '../flow/flow.ts';
 import type { FileAddress } from '../own-machines.ts';
 
@@ -21,6 +22,8 @@ export interface LoadContext {
   random(): number;
   /** The virtual wall clock, in milliseconds since 1970. */
   readonly nowMs: number;
+  /** The number that `keys` has drawn for this record; 0 is the most frequent. Null without it. */
+  readonly key: number | null;
 }
 
 /** `n` counts from 0. */
@@ -36,6 +39,13 @@ export const loadSchema = z.strictObject({
   /** A JSON Lines file. Each line is `{ key, value, headers, partition }`, or else is the value. */
   file: z
     .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
+    .optional(),
+  /**
+   * Draws a key from 0 to `count` − 1 for each record, with the Zipf exponent `skew` (0 is uniform).
+   * `record` gets it as `context.key`, and a record that has no key is sent with it.
+   */
+  keys: z
+    .strictObject({ count: z.int().min(1).max(1_000_000), skew: skewSchema.default(0) })
     .optional(),
   /** The most records to write. By default, `record` goes on to the end and `file` is sent once. */
   count: z.int().min(1).max(2_000_000).optional(),

@@ -1,5 +1,6 @@
 /** The program that writes the load, with an idempotent producer and `acks=all`. */
 import { microsPerSecond } from '../../../base/time.ts';
+import { Zipf } from '../../../base/zipf.ts';
 import type { Host, Program } from '../../../host/host.ts';
 import type { Address } from '../../../host/network.ts';
 import { KafkaClient } from '../../../kafka/client/client.ts';
@@ -40,15 +41,20 @@ export function loadProgram(role: LoadRole): Program {
 
 function write(host: Host, producer: Producer, role: LoadRole, index: number): void {
   const { state } = role;
-  const { topic, perSecond, record, file, count } = role.loads[index]!;
+  const { topic, perSecond, record, file, count, keys } = role.loads[index]!;
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);
   const { partitions } = role.topics.find(({ name }) => name === topic)!;
   const pace = host.random.stream(`pace/${index}`);
   const contents = host.random.stream(`contents/${index}`);
-  const make = (n: number): EncodedRecord =>
-    lines?.[n] ??
-    encodeRecord(record!(n, { random: () => contents.next(), nowMs: host.clock.wallMs() }));
+  const ranks = keys === undefined ? null : new Zipf(keys.count, keys.skew);
+  const make = (n: number): EncodedRecord => {
+    const key = ranks?.draw(host.random.stream(`keys/${index}`)) ?? null;
+    const context = { random: () => contents.next(), nowMs: host.clock.wallMs(), key };
+    const made = lines?.[n] ?? encodeRecord(record!(n, context));
+    if (key === null || made.key !== null) return made;
+    return { ...made, key: new TextEncoder().encode(String(key)) };
+  };
   let next = 0;
   const send = (n: number): void => {
     const fail = (error: unknown): void => {

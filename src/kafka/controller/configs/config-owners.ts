@@ -12,6 +12,7 @@ import {
 } from '../../metadata/group-configs.ts';
 import type { ConfigOverrides } from '../../metadata/image.ts';
 import { isReservedTopic } from '../../metadata/internal-topics.ts';
+import { isThrottledReplicas } from '../../metadata/throttle-configs.ts';
 import { topicConfig, topicConfigsProblem } from '../../metadata/topic-configs.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { DecisionContext } from '../decision.ts';
@@ -34,7 +35,7 @@ const invalid = (problem: string | null): Refusal | null =>
 
 const topics: ConfigOwner = {
   find: topicConfig,
-  problem({ image }, topic, after) {
+  problem({ image }, topic, after, changes) {
     if (topic === '') {
       return refusal(errorCode.invalidRequest, 'Default topic resources are not allowed.');
     }
@@ -46,7 +47,8 @@ const topics: ConfigOwner = {
       const message = `The topic '${topic}' does not exist.`;
       return refusal(errorCode.unknownTopicOrPartition, message);
     }
-    return isReservedTopic(topic)
+    // The reassignment tool throttles internal topics like any other.
+    return isReservedTopic(topic) && ![...changes.keys()].every(isThrottledReplicas)
       ? refusal(errorCode.invalidRequest, `Settings of internal topic ${topic} are not altered.`)
       : null;
   },

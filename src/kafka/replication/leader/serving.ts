@@ -126,9 +126,8 @@ export class Serving {
     return isReservedTopic(this.#options.hosted.topicOf(part) ?? '');
   }
 
-  fetch(work: FetchWork, respond: (results: FetchResult[]) => void): void {
-    const { completions, deadlines, hosted, throttle } = this.#options;
-    const done = isFollower(work) && throttle.isSet ? metered(throttle, respond) : respond;
+  fetch(work: FetchWork, done: (results: FetchResult[]) => void): void {
+    const { completions, deadlines, hosted } = this.#options;
     const hasNews = this.#takeArrival(work);
     const mayWait = work.maxWaitMs > 0 && work.partitions.length > 0;
     // Most fetches that arrive find nothing, and are read for only when something has come.
@@ -264,7 +263,16 @@ export class Serving {
       if (saysMore(result)) isUrgent = true;
     }
     const isDue = isUrgent || bytes >= work.minBytes || this.#hasReachedLimits(work, results);
+    if (isDue && bytes > 0 && isFollower(work)) this.#meter(results);
     return { results, isDue };
+  }
+
+  /** Counts the records of a response to a follower towards the leader-side throttle. */
+  #meter(results: readonly FetchResult[]): void {
+    const { throttle } = this.#options;
+    if (!throttle.isSet) return;
+    for (const result of results)
+      if (throttle.covers(result)) throttle.record(result.records.length);
   }
 
   /** Whether limits, not a want of records, keep this fetch below its least number of bytes. */
@@ -312,15 +320,6 @@ export class Serving {
     return failedFetch(part, read, hinted.has(read) ? hosted.leaderOf(part) : null);
   }
 }
-
-/** Counts the records of a response to a follower towards the leader-side throttle. */
-const metered =
-  (throttle: ReplicationThrottle, respond: (results: FetchResult[]) => void) =>
-  (results: FetchResult[]): void => {
-    for (const result of results)
-      if (throttle.covers(result)) throttle.record(result.records.length);
-    respond(results);
-  };
 
 /** Something beside records, which should not wait for them. */
 const saysMore = ({

@@ -13,7 +13,7 @@ interface Sample {
 
 const sampleUs = microsPerSecond;
 /** A sample is dropped this long after its last bytes were recorded. */
-export const rateWindowUs: Micros = 11 * sampleUs;
+const rateWindowUs: Micros = 11 * sampleUs;
 
 export class ByteRate {
   /** Oldest first. */

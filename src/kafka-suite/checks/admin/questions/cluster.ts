@@ -5,7 +5,9 @@ import { describeClusterApi } from '../../../../kafka/protocol/apis/60-describe-
 import { differences, listed, type Question, type Said, type Truth } from './question.ts';
 
 export const whichBrokers: Question = async ({ ask, brokers }, { cluster }) => {
-  const nodes = cluster.nodes.map(({ config }) => config).filter(({ roles }) => roles.broker);
+  const nodes = cluster.nodes
+    .map(({ config }) => config)
+    .filter(({ nodeId }) => brokers.includes(nodeId));
   const is = new Map([
     ['the cluster', String(nodes[0]?.clusterId)],
     ['the controller for clients', 'a broker'],
@@ -33,6 +35,22 @@ export const whichBrokers: Question = async ({ ask, brokers }, { cluster }) => {
   return (await Promise.all(found)).flat();
 };
 
+/** A removed broker is not even listed as fenced, unless a late request registered it again. */
+export const whichBrokersAreRemoved: Question = async ({ ask, brokers }, { membership, view }) => {
+  const removed = [...membership.unregistered]
+    .filter(([id, epoch]) => view.brokers.get(id)?.brokerEpoch === epoch)
+    .map(([id]) => id);
+  if (removed.length === 0) return [];
+  const found = brokers.map(async (broker) => {
+    const body = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
+    const { brokers: registered } = await ask(broker, describeClusterApi, body);
+    return removed
+      .filter((id) => registered.some(({ brokerId }) => brokerId === id))
+      .map((id) => ({ broker, what: `broker ${id}`, told: 'registered', is: 'unregistered' }));
+  });
+  return (await Promise.all(found)).flat();
+};
+
 const place = (host: string, port: number, rack: string | null): string =>
   `${host}:${port}${rack === null ? '' : ` in rack ${rack}`}`;
 
@@ -51,7 +69,9 @@ export const howTheQuorumStands: Question = async ({ ask, brokers }, truth) => {
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
     const answer = (await ask(broker, describeQuorumApi, { topics })).topics[0]?.partitions[0];
     if (answer === undefined) return [];
-    const { currentVoters, highWatermark, leaderId, observers } = answer;
+    const { currentVoters, highWatermark, leaderId } = answer;
+    // The leader lists a removed broker for five minutes after its last fetch.
+    const observers = answer.observers.filter(({ replicaId }) => truth.membership.has(replicaId));
     const nowMs = currentVoters.find(({ replicaId }) => replicaId === leaderId);
     const isBehind = ({ lastCaughtUpTimestamp, logEndOffset }: Replica): boolean =>
       logEndOffset < highWatermark ||
@@ -83,7 +103,9 @@ const hasNewDisk = ({ logs }: Truth, node: NodeId): boolean =>
 
 function quorumOf(truth: Truth): Said {
   const { cluster, view } = truth;
-  const others = cluster.nodes.map(({ config }) => config.nodeId);
+  const others = cluster.nodes
+    .map(({ config }) => config.nodeId)
+    .filter((id) => truth.membership.has(id));
   const voters = view.voters ?? cluster.voters;
   // A voter whose disk was replaced is none any more, and fetches as an observer (KIP-853).
   const isObserver = (id: NodeId): boolean => !voters.includes(id) || hasNewDisk(truth, id);

@@ -10,12 +10,14 @@ import type { History } from '../../../history/history.ts';
 import type { ClusterView, CommittedPartition } from '../../../model/cluster-view.ts';
 import type { GroupLogs } from '../../../model/groups/group-logs.ts';
 import { topicOf } from '../../../model/incarnations.ts';
+import type { Membership } from '../../../model/membership.ts';
 import type { MetadataCopies } from '../../../model/metadata-copies.ts';
 import type { ClusterLogs } from '../../../model/partition-logs.ts';
 
 /** What is so by the time at which an answer is there. */
 export interface Truth {
   readonly cluster: ClusterPlan;
+  readonly membership: Membership;
   readonly view: ClusterView;
   readonly logs: ClusterLogs;
   readonly copies: MetadataCopies;

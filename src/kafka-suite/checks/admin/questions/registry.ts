@@ -1,6 +1,6 @@
 import { whatIsAborted } from './aborts.ts';
 import { whichChangesAreRefused } from './changes-refused.ts';
-import { howTheQuorumStands, whichBrokers } from './cluster.ts';
+import { howTheQuorumStands, whichBrokers, whichBrokersAreRemoved } from './cluster.ts';
 import { whatGroupsCommitted, whoHasVanished, whoIsInGroups } from './groups.ts';
 import { howLargeLogsAre, whereLogsEnd, whoWrites } from './logs.ts';
 import { whatLeadersFind } from './look-ups.ts';
@@ -32,6 +32,7 @@ export const ofAllElse: readonly Question[] = [
   whoMayNotActForProducers,
   whoGivesProducerIds,
   whichBrokers,
+  whichBrokersAreRemoved,
   howTheQuorumStands,
   whoLeads,
   whoLeadsForOlderClients,
