@@ -12,6 +12,7 @@ export interface Network {
     port: number,
     accept: (connection: Connection) => ConnectionHandler,
     ready: (error: Error | null) => void,
+    options?: ListenOptions,
   ): Listener;
 
   /**
@@ -19,7 +20,26 @@ export interface Network {
    * had: `refused` or `timed-out`.
    * Writes made before it is up are kept and sent once it is.
    */
-  connect(address: Address, handler: ConnectionHandler): Connection;
+  connect(address: Address, handler: ConnectionHandler, tls?: TlsOptions): Connection;
+}
+
+/** For real networks. The simulated one has one interface a machine and does not encrypt. */
+export interface ListenOptions {
+  readonly bindHost?: string | undefined;
+  readonly tls?: TlsOptions | undefined;
+  readonly onTlsError?: (peer: string, reason: string) => void;
+}
+
+/** PEM text, apart from `pfx`. */
+export interface TlsOptions {
+  readonly key?: string;
+  readonly cert?: string;
+  /** A PKCS #12 keystore in base64, in place of `key` and `cert`. */
+  readonly pfx?: string;
+  readonly passphrase?: string;
+  /** The issuers of accepted client certificates. */
+  readonly ca?: string;
+  readonly clientAuth: 'none' | 'requested' | 'required';
 }
 
 /** `host` is a machine's name in simulation, a loopback address or host name outside. */
@@ -69,6 +89,8 @@ export interface Connection {
   readonly peer: string;
   /** The port of this end. Only the simulated network tells it. */
   readonly port?: number;
+  /** The RFC 2253 subject of the peer's verified TLS certificate. */
+  readonly peerSubject?: string | undefined;
   /**
    * Sends bytes; the connection owns the array from here on. False when more than 1 MiB waits
    * unsent: a sender with manners then waits for `onDrain`. Dropped without a word once the

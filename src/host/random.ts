@@ -11,3 +11,6 @@ export interface RandomSource {
   /** The stream of this name; the same name gives the same stream object within one process. */
   stream(name: string): RandomStream;
 }
+
+/** The stream for nonces. On a real host it is cryptographically secure. */
+export const secretStream = 'secrets';

@@ -2,8 +2,10 @@
  * Settings of a node and of a topic, under Kafka's names in camel case, with Kafka 4.x's defaults.
  * Durations in milliseconds, sizes in bytes; −1 means unlimited where Kafka says so.
  */
+
 import type { NodeId, Uuid } from '../base/ids.ts';
 import type { NodeListeners } from './listeners.ts';
+import type { SecurityConfig } from './security/config.ts';
 
 /**
  * A voter of the metadata quorum, and where its controller listener is reached.
@@ -31,6 +33,8 @@ export interface NodeConfig {
   readonly controllerPort: number;
   /** If absent, one PLAINTEXT listener on each of the two ports. */
   readonly listeners?: NodeListeners;
+  /** If absent, nobody authenticates and everything is allowed. */
+  readonly security?: SecurityConfig;
   /**
    * `controller.quorum.voters`: the voters of a new cluster. After a voter change the metadata log
    * names the voters, and these are where a node first looks for the leader.

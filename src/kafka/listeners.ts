@@ -21,3 +21,28 @@ export interface NodeListeners {
   /** Its port is `controllerPort`. */
   readonly controller: ListenerConfig;
 }
+
+export const usesSasl = (protocol: SecurityProtocol): boolean => protocol.startsWith('SASL_');
+export const usesTls = (protocol: SecurityProtocol): boolean => protocol.endsWith('SSL');
+
+interface Ports {
+  readonly listeners?: NodeListeners;
+  readonly advertisedHost: string;
+  readonly brokerPort: number;
+  readonly controllerPort: number;
+}
+
+export function listenersOf(config: Ports): NodeListeners {
+  const plain = (name: string, port: number): ListenerConfig => ({
+    name,
+    protocol: 'PLAINTEXT',
+    port,
+    advertised: { host: config.advertisedHost, port },
+  });
+  return (
+    config.listeners ?? {
+      broker: [plain('PLAINTEXT', config.brokerPort)],
+      controller: plain('CONTROLLER', config.controllerPort),
+    }
+  );
+}

@@ -1,8 +1,9 @@
 /**
  * The port's network on TCP. A machine name is resolved by `resolve`, so that a cluster's nodes can
- * be given names; everything listens on `listenAddress` alone. Nagle is off: frames are small and
+ * be given names; listeners bind `listenAddress` by default. Nagle is off: frames are small and
  * somebody waits.
  */
+
 import { createServer, connect as openSocket, type Socket } from 'node:net';
 import type {
   Address,
@@ -11,7 +12,9 @@ import type {
   ConnectionHandler,
   Listener,
   Network,
+  TlsOptions,
 } from '../host/network.ts';
+import { connectTls, createTlsServer, nameOf } from './tls.ts';
 
 export interface RealNetworkOptions {
   readonly listenAddress: string;
@@ -29,27 +32,31 @@ export interface RealNetwork extends Network {
   cutOff(): void;
 }
 
-/** A peer that has reset its connection before it was accepted has no address any more. */
-const nameOf = ({ remoteAddress, remotePort }: Socket): string =>
-  remoteAddress === undefined ? 'a peer that is gone' : `${remoteAddress}:${remotePort}`;
-
 export function realNetwork(options: RealNetworkOptions): RealNetwork {
   const { closeTimeoutMs = 30_000 } = options;
   const open = new Set<{ cutOff(): void }>();
   let ended = false;
   return {
-    listen(port, accept, ready) {
+    listen(port, accept, ready, { bindHost, tls, onTlsError } = {}) {
       if (ended) return { port, close: () => {} };
-      const server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => {
-        const connection = new RealConnection(socket, nameOf(socket), closeTimeoutMs);
+      const onSocket = (socket: Socket, subject?: string): void => {
+        if (ended) {
+          socket.destroy();
+          return;
+        }
+        const connection = new RealConnection(socket, nameOf(socket), closeTimeoutMs, subject);
         track(open, socket, connection);
         connection.attach(accept(connection));
-      });
+      };
+      const server =
+        tls === undefined
+          ? createServer({ noDelay: true, allowHalfOpen: true }, onSocket)
+          : createTlsServer(tls, onTlsError, onSocket);
       const entry = { cutOff: () => void server.close() };
       open.add(entry);
       server.once('close', () => open.delete(entry));
       server.once('error', ready);
-      server.listen(port, options.listenAddress, () => {
+      server.listen(port, bindHost ?? options.listenAddress, () => {
         server.off('error', ready);
         server.on('error', () => {});
         ready(null);
@@ -63,15 +70,15 @@ export function realNetwork(options: RealNetworkOptions): RealNetwork {
       } satisfies Listener;
     },
 
-    connect(address: Address, handler: ConnectionHandler) {
+    connect(address: Address, handler: ConnectionHandler, tls?: TlsOptions) {
       if (ended) return deadConnection(`${address.host}:${address.port}`);
       const connect = options.connect ?? openSocket;
-      const socket = connect({
-        host: options.resolve(address.host),
-        port: address.port,
-        noDelay: true,
-        allowHalfOpen: true,
-      });
+      const { port } = address;
+      const host = options.resolve(address.host);
+      const socket =
+        tls === undefined
+          ? connect({ host, port, noDelay: true, allowHalfOpen: true })
+          : connectTls(host, port, tls);
       const peer = `${address.host}:${address.port}`;
       const connection = new RealConnection(socket, peer, closeTimeoutMs);
       track(open, socket, connection);
@@ -111,13 +118,15 @@ const mostUnsent = 1 << 20;
 
 class RealConnection implements Connection {
   readonly peer: string;
+  readonly peerSubject: string | undefined;
   readonly #socket: Socket;
   readonly #closeTimeoutMs: number;
   #reason: CloseReason | null = null;
   #isUp: boolean;
   #silent = false;
 
-  constructor(socket: Socket, peer: string, closeTimeoutMs: number) {
+  constructor(socket: Socket, peer: string, closeTimeoutMs: number, peerSubject?: string) {
+    this.peerSubject = peerSubject;
     this.#socket = socket;
     this.#closeTimeoutMs = closeTimeoutMs;
     this.peer = peer;
@@ -195,7 +204,8 @@ class RealConnection implements Connection {
 
   reset(): void {
     this.#reason ??= 'closed';
-    if (this.#socket.connecting) this.#socket.destroy();
+    // A TLS socket cannot send a reset.
+    if (this.#socket.connecting || 'encrypted' in this.#socket) this.#socket.destroy();
     else this.#socket.resetAndDestroy();
   }
 

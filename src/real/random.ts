@@ -1,5 +1,6 @@
+import { randomInt } from 'node:crypto';
 import { assert } from '../base/assert.ts';
-import type { RandomSource, RandomStream } from '../host/random.ts';
+import { type RandomSource, type RandomStream, secretStream } from '../host/random.ts';
 
 const systemStream: RandomStream = {
   next: () => Math.random(),
@@ -9,7 +10,12 @@ const systemStream: RandomStream = {
   },
 };
 
+const secureStream: RandomStream = {
+  next: () => randomInt(0x1_0000_0000) / 0x1_0000_0000,
+  int: (bound) => randomInt(bound),
+};
+
 /** The system's chance: streams need no separation where nothing is replayed. */
 export function realRandom(): RandomSource {
-  return { stream: () => systemStream };
+  return { stream: (name) => (name === secretStream ? secureStream : systemStream) };
 }

@@ -1,5 +1,6 @@
 import type { Host } from '../../host/host.ts';
 import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
+import { withEnds } from '../../kafka/rpc/request.ts';
 import { showAnswered, tapOf } from '../../kafka/rpc/tap.ts';
 import type { Roster } from '../model/roster.ts';
 
@@ -87,22 +88,6 @@ export function involves(
 ): boolean {
   const sender = machineOfPeer(request.session.peer);
   return machines.includes(host.machine) || (machines.includes(sender) && !nodes.includes(sender));
-}
-
-/** The same request with other ways to end it. */
-export function withEnds(
-  request: Request,
-  ends: Partial<Pick<Request, 'respond' | 'respondNothing' | 'disconnect'>>,
-): Request {
-  const { api, version, correlationId, body, session } = request;
-  return {
-    ...{ api, version, correlationId, body, session },
-    respond: request.respond.bind(request),
-    respondNothing: request.respondNothing.bind(request),
-    disconnect: request.disconnect.bind(request),
-    guard: request.guard.bind(request),
-    ...ends,
-  };
 }
 
 /** The same request; in place of its answer, whichever, `end` runs. Checkers still see that. */

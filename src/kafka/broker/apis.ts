@@ -2,10 +2,13 @@
  * What each listener serves: the broker's for clients and followers, the controller's for nodes
  * and administrators.
  */
+
+import { decidedSecurityApis } from '../controller/security/served.ts';
 import { type Decider, decidedApis } from '../controller/served.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { type QuorumDoor, quorumApis } from '../raft/requests-in.ts';
 import { bound, type ListedApi } from '../rpc/served-api.ts';
+import { securityApis } from '../security/served.ts';
 import type { BrokerApi, BrokerContext } from './context.ts';
 import { servedProduce } from './handlers/00-produce.ts';
 import { servedFetch } from './handlers/01-fetch.ts';
@@ -58,6 +61,7 @@ import { servedListConfigResources } from './handlers/74-list-config-resources.t
 import { servedDescribeTopicPartitions } from './handlers/75-describe-topic-partitions.ts';
 import { servedAddRaftVoter } from './handlers/80-add-raft-voter.ts';
 import { servedRemoveRaftVoter } from './handlers/81-remove-raft-voter.ts';
+import { securityHandlers } from './handlers/security.ts';
 
 const brokerHandlers: readonly BrokerApi[] = [
   servedProduce,
@@ -105,6 +109,7 @@ const brokerHandlers: readonly BrokerApi[] = [
   servedUnregisterBroker,
   servedListConfigResources,
   servedDescribeTopicPartitions,
+  ...securityHandlers,
   servedAddRaftVoter,
   servedRemoveRaftVoter,
 ];
@@ -126,6 +131,6 @@ export const controllerApis = (
 ): readonly ListedApi[] =>
   withApiVersions(image, [
     ...bound(quorum, [...quorumApis, servedDescribeControllers]),
-    ...bound(controller, decidedApis),
-    ...bound({ image, config: quorum.config }, imageReaders),
+    ...bound(controller, [...decidedApis, ...decidedSecurityApis]),
+    ...bound({ image, config: quorum.config }, [...imageReaders, ...securityApis]),
   ]);

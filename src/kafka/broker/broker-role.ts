@@ -24,7 +24,7 @@ import { assignReplicasToDirsApi } from '../protocol/apis/73-assign-replicas-to-
 import type { ControllerLink } from '../replication/contract.ts';
 import type { LogDirectory } from '../replication/directories/replica-store.ts';
 import { ReplicaManager } from '../replication/replica-manager.ts';
-import type { Intercept, OnFailure, Server } from '../rpc/contract.ts';
+import type { Intercept, OnFailure } from '../rpc/contract.ts';
 import { brokerApis } from './apis.ts';
 import { AutoCreation } from './auto-creation.ts';
 import { ControllerChannel, type ControllerChannelOptions } from './controller-channel.ts';
@@ -37,7 +37,7 @@ import { firstHeldBack } from './holding-back.ts';
 import type { FormerShutdown } from './lifecycle/clean-shutdown.ts';
 import { BrokerLifecycle } from './lifecycle/lifecycle.ts';
 import { type FoundDirectories, formerOfAll } from './lifecycle/log-directories.ts';
-import { cannotListen, startListener } from './listener.ts';
+import { type Listeners, startListeners } from './listener.ts';
 import type { MetadataPublisher } from './metadata-publisher.ts';
 import type { NodeRules } from './node-rules.ts';
 
@@ -77,7 +77,7 @@ export class BrokerRole {
   readonly #groups: GroupCoordinator;
   readonly #producerIds: ProducerIds;
   readonly #transactions: Transactions;
-  #server: Server | null = null;
+  #server: Listeners | null = null;
   /** Partitions that have less here than they had. */
   #incomplete: ReadonlySet<string> = new Set();
   #recovered = false;
@@ -258,14 +258,19 @@ export class BrokerRole {
       transactions: this.#transactions.coordinator,
       verifier: this.#transactions.verifier,
     });
-    const ready = (error: Error | null): void => {
-      if (error !== null) halt(cannotListen(config.brokerPort, error));
-      this.#isListening = error === null;
+    const options = {
+      role: 'broker',
+      config,
+      image: publisher.image,
+      served,
+      onFailure,
+      intercept,
+    } as const;
+    this.#server = startListeners(host, options, (problem) => {
+      if (problem !== null) halt(problem);
+      this.#isListening = problem === null;
       this.#askToUnfence();
-    };
-    const { brokerPort: port } = config;
-    const options = { listener: 'broker', port, served, settings, onFailure, intercept } as const;
-    this.#server = startListener(host, options, ready);
+    });
   }
 
   /** At most once, as soon as it serves and nothing speaks against its leading. */

@@ -1,58 +1,80 @@
-/**
- * One of a node's listeners: a server with a table of APIs and the node's limits on requests and
- * connections.
- */
+/** The listeners of one of a node's roles: servers with a table of APIs and the node's limits. */
 import { assert } from '../../base/assert.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
-import type { NodeSettings } from '../config.ts';
+import type { NodeConfig } from '../config.ts';
+import { listenersOf } from '../listeners.ts';
+import type { MetadataImage } from '../metadata/image.ts';
 import type { Intercept, OnFailure, Request, Server } from '../rpc/contract.ts';
 import type { ListedApi } from '../rpc/served-api.ts';
 import { startServer } from '../rpc/server.ts';
 import { showTakenUp } from '../rpc/tap.ts';
+import { Gate } from '../security/gate.ts';
 
-export const cannotListen = (port: number, error: Error): string =>
+const cannotListen = (port: number, error: Error): string =>
   `cannot listen on port ${port}: ${error.message}: stop what listens there, or take another port`;
 
 export interface ListenerOptions {
-  readonly listener: 'broker' | 'controller';
-  readonly port: number;
+  readonly role: 'broker' | 'controller';
+  readonly config: NodeConfig;
+  readonly image: MetadataImage;
   readonly served: readonly ListedApi[];
-  readonly settings: NodeSettings;
   readonly onFailure: OnFailure;
   readonly intercept: Intercept | null;
 }
 
-/**
- * `ready` runs once: with null when connections are accepted, or with why the port is not to be
- * had.
- */
-export function startListener(
+export type Listeners = Pick<Server, 'close'>;
+
+/** `ready` gets null once all listeners accept connections, or the problem of each that cannot. */
+export function startListeners(
   host: Host,
-  { listener, port, served, settings, onFailure, intercept }: ListenerOptions,
-  ready: (error: Error | null) => void,
-): Server {
+  { role, config, image, served, onFailure, intercept }: ListenerOptions,
+  ready: (problem: string | null) => void,
+): Listeners {
+  const { settings, security } = config;
   const byKey = new Map(served.map((one) => [one.api.key, one]));
-  const handle = (request: Request): void => {
+  const gate = new Gate(host, config, image);
+  const serve = (request: Request): void => {
     const api = byKey.get(request.api.key);
     assert(api !== undefined, 'a server passes on only what is served');
     showTakenUp(host, request);
-    api.handle(request);
+    const authorized = gate.authorize(request);
+    if (authorized !== null) api.handle(authorized);
   };
-  return startServer(
-    host,
-    {
-      port,
-      listener,
-      apis: byKey,
-      maxRequestBytes: settings.socketRequestMaxBytes,
-      maxConnections: settings.maxConnections,
-      maxQueuedRequestsPerConnection: settings.queuedMaxRequestsPerConnection,
-      maxQueuedRequestBytes: settings.queuedMaxRequestBytes,
-      maxIdleUs: msToMicros(settings.connectionsMaxIdleMs),
-      handle: intercept === null ? handle : (request) => intercept(request, handle),
-      onFailure,
-    },
-    ready,
+  const handle = intercept === null ? serve : (request: Request): void => intercept(request, serve);
+  const onTlsError = (peer: string, reason: string): void =>
+    host.log('warn', `${peer} failed the TLS handshake: ${reason}`);
+  const listeners = [listenersOf(config)[role]].flat();
+  let starting = listeners.length;
+  let accepted = 0;
+  const servers = listeners.map(({ name, port, bindHost }) =>
+    startServer(
+      host,
+      {
+        port,
+        listener: role,
+        listenerName: name,
+        listen: { bindHost, tls: security?.listeners.get(name)?.tls, onTlsError },
+        nextOrdinal: () => ++accepted,
+        apis: byKey,
+        maxRequestBytes: settings.socketRequestMaxBytes,
+        maxConnections: settings.maxConnections,
+        maxQueuedRequestsPerConnection: settings.queuedMaxRequestsPerConnection,
+        maxQueuedRequestBytes: settings.queuedMaxRequestBytes,
+        maxIdleUs: msToMicros(settings.connectionsMaxIdleMs),
+        handle,
+        open: (connection) => gate.open(connection, handle),
+        onFailure,
+      },
+      (error) => {
+        if (error !== null) ready(cannotListen(port, error));
+        else if (--starting === 0) ready(null);
+      },
+    ),
   );
+  return {
+    close() {
+      for (const server of servers) server.close();
+    },
+  };
 }

@@ -5,6 +5,7 @@
  * the broker hands over and closes, the quorum steps down, then the mark is written. Whatever the
  * disk refuses ends the process without a mark.
  */
+
 import type { BrokerEpoch } from '../../base/ids.ts';
 import { DiskError } from '../../host/disk.ts';
 import { type Host, type Program, tryAgainStatus } from '../../host/host.ts';
@@ -18,7 +19,8 @@ import { type Observe, observeNothing } from '../observation.ts';
 import { MalformedError } from '../protocol/malformed.ts';
 import { Quorum, type QuorumListener } from '../raft/quorum.ts';
 import { RefusalError } from '../refusal.ts';
-import type { Intercept, OnFailure, Server } from '../rpc/contract.ts';
+import type { Intercept, OnFailure } from '../rpc/contract.ts';
+import { securedHost } from '../security/secured-host.ts';
 import { controllerApis } from './apis.ts';
 import { BrokerRole } from './broker-role.ts';
 import { readFormerShutdown, removeCleanShutdownMark } from './lifecycle/clean-shutdown.ts';
@@ -31,7 +33,7 @@ import {
   markCleanShutdown,
   openDirectories,
 } from './lifecycle/log-directories.ts';
-import { cannotListen, startListener } from './listener.ts';
+import { type Listeners, startListeners } from './listener.ts';
 import { MetadataPublisher } from './metadata-publisher.ts';
 import { kafkaNodeRules, type NodeRules } from './node-rules.ts';
 import { requestFailures } from './request-failures.ts';
@@ -59,7 +61,7 @@ class KafkaNode {
   readonly #publisher: MetadataPublisher;
   #quorum: Quorum | null = null;
   #controller: Controller | null = null;
-  #controllerServer: Server | null = null;
+  #controllerServer: Listeners | null = null;
   #broker: BrokerRole | null = null;
   #directories: FoundDirectories | null = null;
   #started: Promise<void> = Promise.resolve();
@@ -72,13 +74,14 @@ class KafkaNode {
     rules: NodeRules,
     intercept: Intercept | null,
   ) {
-    this.#host = host;
+    const image = new MetadataImage();
+    this.#host = securedHost(host, config, image);
     this.#config = config;
     this.#observe = observe;
     this.#rules = rules;
     this.#intercept = intercept;
     this.#onFailure = requestFailures(host, config.nodeId, observe);
-    this.#publisher = new MetadataPublisher(host, config.nodeId, new MetadataImage(), observe);
+    this.#publisher = new MetadataPublisher(host, config.nodeId, image, observe);
   }
 
   start(): void {
@@ -146,7 +149,6 @@ class KafkaNode {
   }
 
   #startController(quorum: Quorum): void {
-    const { controllerPort, settings } = this.#config;
     const controller = new Controller({
       host: this.#host,
       config: this.#config,
@@ -163,15 +165,15 @@ class KafkaNode {
       },
     };
     const options = {
-      listener: 'controller',
-      port: controllerPort,
+      role: 'controller',
+      config: this.#config,
+      image: this.#publisher.image,
       served: controllerApis(this.#publisher.image, quorum, decider),
-      settings,
       onFailure: this.#onFailure,
       intercept: this.#intercept,
     } as const;
-    this.#controllerServer = startListener(this.#host, options, (error) => {
-      if (error !== null) this.#halt(cannotListen(controllerPort, error));
+    this.#controllerServer = startListeners(this.#host, options, (problem) => {
+      if (problem !== null) this.#halt(problem);
     });
   }
 

@@ -15,16 +15,22 @@ interface AnyAnswer {
   readonly replicaElectionResults?: readonly {
     readonly partitionResult: readonly { readonly errorCode?: number }[];
   }[];
+  readonly filterResults?: readonly { readonly errorCode?: number }[];
+  readonly entries?: readonly { readonly errorCode?: number }[];
   readonly results?: readonly { readonly errorCode?: number }[];
 }
 
 const key = {
   createTopics: 19,
   deleteTopics: 20,
+  createAcls: 30,
+  deleteAcls: 31,
   alterConfigs: 33,
   createPartitions: 37,
   electLeaders: 43,
   incrementalAlterConfigs: 44,
+  alterClientQuotas: 49,
+  alterUserScramCredentials: 51,
   describeQuorum: 55,
   addRaftVoter: 80,
   removeRaftVoter: 81,
@@ -51,7 +57,13 @@ function firstError(apiKey: number, answer: AnyAnswer): number | undefined {
     case key.incrementalAlterConfigs:
       return answer.responses?.[0]?.errorCode;
     case key.createPartitions:
+    case key.createAcls:
+    case key.alterUserScramCredentials:
       return answer.results?.[0]?.errorCode;
+    case key.deleteAcls:
+      return answer.filterResults?.[0]?.errorCode;
+    case key.alterClientQuotas:
+      return answer.entries?.[0]?.errorCode;
     case key.electLeaders:
       return answer.replicaElectionResults?.[0]?.partitionResult[0]?.errorCode ?? answer.errorCode;
     case key.describeQuorum:

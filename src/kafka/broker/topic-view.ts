@@ -1,9 +1,11 @@
 /**
  * What clients are told of brokers and topics; shared by the handlers that describe the cluster.
  */
+
 import type { NodeId } from '../../base/ids.ts';
 import { directoryOf, isOnline } from '../metadata/directories.ts';
 import type { BrokerState, MetadataImage, PartitionState } from '../metadata/image.ts';
+import type { Session } from '../rpc/session.ts';
 import type { BrokerContext } from './context.ts';
 
 /** Fenced brokers are not shown: nobody should connect to them. */
@@ -60,13 +62,22 @@ export interface NodeEndpoint {
   readonly rack: string | null;
 }
 
-/** Where the new leaders are reached, each once. */
-export function endpointsOf(image: MetadataImage, leaders: readonly NodeId[]): NodeEndpoint[] {
-  const endpoints: NodeEndpoint[] = [];
-  for (const id of new Set(leaders)) {
-    const broker = image.brokers.get(id);
-    if (broker === undefined) continue;
-    endpoints.push({ nodeId: id, host: broker.host, port: broker.port, rack: broker.rack });
-  }
-  return endpoints;
+/** The broker as a client of this listener reaches it. Undefined if it has no such listener. */
+export function endpointOf(
+  broker: BrokerState,
+  { listenerName }: Session,
+): NodeEndpoint | undefined {
+  const found = broker.endPoints.find(({ name }) => name === listenerName);
+  return found && { nodeId: broker.id, host: found.host, port: found.port, rack: broker.rack };
 }
+
+/** Where the new leaders are reached, each once. */
+export const endpointsOf = (
+  image: MetadataImage,
+  leaders: readonly NodeId[],
+  session: Session,
+): NodeEndpoint[] =>
+  [...new Set(leaders)].flatMap((id) => {
+    const broker = image.brokers.get(id);
+    return (broker && endpointOf(broker, session)) ?? [];
+  });

@@ -131,7 +131,8 @@ export class Controller implements Decider {
     );
     this.#tenure = tenure;
     this.#host.log('info', `active controller of epoch ${epoch}`);
-    if (!this.#write(tenure, bootstrapRecords(tenure.image, this.#config.settings))) return;
+    const { settings, security } = this.#config;
+    if (!this.#write(tenure, bootstrapRecords(tenure.image, settings, security?.bootstrap))) return;
     this.#armSessionTimer(tenure);
     this.#armBalanceTimer(tenure);
   }

@@ -3,12 +3,14 @@
  * as soon as it is appended, and the soft state that begins anew with each. It ends with the
  * leadership and takes with it whatever was not committed.
  */
+
 import type { Micros, Offset, ProducerId } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { NodeConfig, NodeSettings } from '../config.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
+import { noSecurity, type SecurityConfig } from '../security/config.ts';
 import { BrokerSessions } from './brokers/sessions.ts';
 import type { ControllerRules } from './rules.ts';
 import type { PlacingContext } from './topics/assignment.ts';
@@ -17,6 +19,7 @@ export class Tenure implements PlacingContext {
   readonly image: MetadataImage;
   readonly sessions: BrokerSessions;
   readonly settings: NodeSettings;
+  readonly security: SecurityConfig;
   readonly clusterId: string;
   readonly rules: ControllerRules;
   readonly random: RandomStream;
@@ -35,6 +38,7 @@ export class Tenure implements PlacingContext {
   ) {
     this.image = image;
     this.settings = config.settings;
+    this.security = config.security ?? noSecurity;
     this.clusterId = config.clusterId;
     this.rules = rules;
     this.random = random;

@@ -25,6 +25,14 @@ const bodiesByType: { readonly [T in MetadataRecord['type']]: Bodies<T> | null }
     ),
   'producer-ids': ({ nextProducerId }) =>
     nextProducerId === 0 ? [] : [{ brokerId: noNode, brokerEpoch: -1, nextProducerId }],
+  acl: ({ security }) => [...security.acls.values()],
+  'scram-credential': ({ security }) => [...security.credentials],
+  'client-quota': ({ security }) =>
+    [...security.quotas.values()].flatMap(({ entity, values }) =>
+      [...values].map(([key, value]) => ({ entity: [...entity], key, value, remove: false })),
+    ),
+  'remove-acl': null,
+  'remove-scram-credential': null,
   'unregister-broker': null,
   'broker-registration-change': null,
   'partition-change': null,

@@ -3,6 +3,7 @@
  * active controller a second one that runs ahead by what it has appended.
  * Records come in log order. States are replaced, never mutated; `clone` copies only the maps.
  */
+
 import { assert } from '../../base/assert.ts';
 import {
   type LeaderEpoch,
@@ -17,6 +18,7 @@ import { configResource } from './config-def.ts';
 import { brokerOf, changedBroker, changedPartition, partitionOf } from './record-states.ts';
 import type { ConfigRecord } from './records/04-config.ts';
 import type { MetadataRecord } from './records.ts';
+import { SecurityImage } from './security-image.ts';
 import type { BrokerState, PartitionState, TopicState } from './state.ts';
 import { settingsOf, topicValues } from './topic-settings.ts';
 
@@ -55,6 +57,7 @@ export class MetadataImage {
   /** By type of resource, then by its name. */
   #configs = new Map<number, Map<string, ConfigOverrides>>();
   #features = new Map<string, number>();
+  #security = new SecurityImage();
   #nextProducerId: ProducerId = 0;
   #replicaCount = 0;
   #appliedOffset: Offset = -1;
@@ -98,6 +101,9 @@ export class MetadataImage {
   }
   get features(): ReadonlyMap<string, number> {
     return this.#features;
+  }
+  get security(): SecurityImage {
+    return this.#security;
   }
   /** First producer id that no block has been given out for. */
   get nextProducerId(): ProducerId {
@@ -178,6 +184,8 @@ export class MetadataImage {
         break;
       case 'no-op':
         break;
+      default:
+        this.#security.apply(record);
     }
   }
 
@@ -209,6 +217,7 @@ export class MetadataImage {
     this.#configs = new Map();
     for (const [type, resources] of source.#configs) this.#configs.set(type, new Map(resources));
     this.#features = new Map(source.#features);
+    this.#security = source.#security.clone();
     this.#nextProducerId = source.#nextProducerId;
     this.#replicaCount = source.#replicaCount;
     this.#appliedOffset = source.#appliedOffset;

@@ -35,6 +35,10 @@ export const coordinatorClientId = (node: NodeId): string => `broker-${node}-coo
 export const isCoordinatorClient = (clientId: string | null): boolean =>
   clientId !== null && /^broker-\d+-coordinator$/.test(clientId);
 
+/** The client id of a broker's own connection. */
+export const isNodeClient = (clientId: string | null): boolean =>
+  /^broker-\d+-/.test(clientId ?? '');
+
 /** Not to be created, deleted, altered, grown or written to by clients. */
 export const isReservedTopic = (name: string): boolean =>
   name === quorumTopic || isInternalTopic(name);

@@ -25,6 +25,7 @@ export function brokerOf(record: RegisterBrokerRecord, offset: Offset): BrokerSt
     incarnationId: record.incarnationId,
     host: endPoint?.host ?? '',
     port: endPoint?.port ?? 0,
+    endPoints: record.endPoints,
     rack: record.rack,
     fenced: record.fenced,
     inControlledShutdown: record.inControlledShutdown,
@@ -34,13 +35,13 @@ export function brokerOf(record: RegisterBrokerRecord, offset: Offset): BrokerSt
 
 /** The inverse of `brokerOf`. */
 export function recordOfBroker(broker: BrokerState): RegisterBrokerRecord {
-  const { host, port, incarnationId, rack, fenced, inControlledShutdown, logDirs } = broker;
+  const { endPoints, incarnationId, rack, fenced, inControlledShutdown, logDirs } = broker;
   return {
     brokerId: broker.id,
     isMigratingZkBroker: false,
     incarnationId,
     brokerEpoch: broker.epoch,
-    endPoints: [{ name: 'PLAINTEXT', host, port, securityProtocol: 0 }],
+    endPoints,
     features: [],
     rack,
     fenced,

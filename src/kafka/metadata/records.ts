@@ -4,6 +4,7 @@
  * unknown type, or bytes that are none, mean a log of other software or a damaged one:
  * MalformedError.
  */
+
 import { MalformedError } from '../protocol/malformed.ts';
 import { type RecordSchema, recordHeader } from '../protocol/record-schema.ts';
 import { type RegisterBrokerRecord, registerBrokerRecord } from './records/00-register-broker.ts';
@@ -19,13 +20,27 @@ import {
   partitionChangeRecord,
 } from './records/05-partition-change.ts';
 import { type RemoveTopicRecord, removeTopicRecord } from './records/09-remove-topic.ts';
+import {
+  type UserScramCredentialRecord,
+  userScramCredentialRecord,
+} from './records/11-scram-credential.ts';
 import { type FeatureLevelRecord, featureLevelRecord } from './records/12-feature-level.ts';
+import { type ClientQuotaRecord, clientQuotaRecord } from './records/14-client-quota.ts';
 import { type ProducerIdsRecord, producerIdsRecord } from './records/15-producer-ids.ts';
 import {
   type BrokerRegistrationChangeRecord,
   brokerRegistrationChangeRecord,
 } from './records/17-broker-registration-change.ts';
+import { type AccessControlEntryRecord, accessControlEntryRecord } from './records/18-acl.ts';
+import {
+  type RemoveAccessControlEntryRecord,
+  removeAccessControlEntryRecord,
+} from './records/19-remove-acl.ts';
 import { type NoOpRecord, noOpRecord } from './records/20-no-op.ts';
+import {
+  type RemoveUserScramCredentialRecord,
+  removeUserScramCredentialRecord,
+} from './records/22-remove-scram-credential.ts';
 
 export type MetadataRecord =
   | { readonly type: 'register-broker'; readonly body: RegisterBrokerRecord }
@@ -38,6 +53,11 @@ export type MetadataRecord =
   | { readonly type: 'feature-level'; readonly body: FeatureLevelRecord }
   | { readonly type: 'producer-ids'; readonly body: ProducerIdsRecord }
   | { readonly type: 'broker-registration-change'; readonly body: BrokerRegistrationChangeRecord }
+  | { readonly type: 'scram-credential'; readonly body: UserScramCredentialRecord }
+  | { readonly type: 'client-quota'; readonly body: ClientQuotaRecord }
+  | { readonly type: 'acl'; readonly body: AccessControlEntryRecord }
+  | { readonly type: 'remove-acl'; readonly body: RemoveAccessControlEntryRecord }
+  | { readonly type: 'remove-scram-credential'; readonly body: RemoveUserScramCredentialRecord }
   | { readonly type: 'no-op'; readonly body: NoOpRecord };
 
 const schemas: { readonly [T in MetadataRecord['type']]: RecordSchema } = {
@@ -51,6 +71,11 @@ const schemas: { readonly [T in MetadataRecord['type']]: RecordSchema } = {
   'feature-level': featureLevelRecord,
   'producer-ids': producerIdsRecord,
   'broker-registration-change': brokerRegistrationChangeRecord,
+  'scram-credential': userScramCredentialRecord,
+  'client-quota': clientQuotaRecord,
+  acl: accessControlEntryRecord,
+  'remove-acl': removeAccessControlEntryRecord,
+  'remove-scram-credential': removeUserScramCredentialRecord,
   'no-op': noOpRecord,
 };
 

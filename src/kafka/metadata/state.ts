@@ -3,6 +3,7 @@
  * replaced and never mutated, so that one picked up from an image stays true for as long as it is
  * kept.
  */
+
 import type {
   BrokerEpoch,
   LeaderEpoch,
@@ -11,6 +12,7 @@ import type {
   PartitionEpoch,
   Uuid,
 } from '../../base/ids.ts';
+import type { RegisterBrokerRecord } from './records/00-register-broker.ts';
 
 export interface BrokerState {
   readonly id: NodeId;
@@ -22,6 +24,8 @@ export interface BrokerState {
   readonly incarnationId: Uuid;
   readonly host: string;
   readonly port: number;
+  /** All its listeners. `host` and `port` are those of the first, which other brokers use. */
+  readonly endPoints: RegisterBrokerRecord['endPoints'];
   readonly rack: string | null;
   /** A fenced broker leads nothing, is in no ISR and is not shown to clients. */
   readonly fenced: boolean;

@@ -1,6 +1,7 @@
 /**
  * Every API key that this protocol can speak. What a listener serves is its own choice among these.
  */
+
 import { produceApi } from './apis/00-produce.ts';
 import { fetchApi } from './apis/01-fetch.ts';
 import { listOffsetsApi } from './apis/02-list-offsets.ts';
@@ -14,6 +15,7 @@ import { leaveGroupApi } from './apis/13-leave-group.ts';
 import { syncGroupApi } from './apis/14-sync-group.ts';
 import { describeGroupsApi } from './apis/15-describe-groups.ts';
 import { listGroupsApi } from './apis/16-list-groups.ts';
+import { saslHandshakeApi } from './apis/17-sasl-handshake.ts';
 import { apiVersionsApi } from './apis/18-api-versions.ts';
 import { createTopicsApi } from './apis/19-create-topics.ts';
 import { deleteTopicsApi } from './apis/20-delete-topics.ts';
@@ -25,10 +27,14 @@ import { addOffsetsToTxnApi } from './apis/25-add-offsets-to-txn.ts';
 import { endTxnApi } from './apis/26-end-txn.ts';
 import { writeTxnMarkersApi } from './apis/27-write-txn-markers.ts';
 import { txnOffsetCommitApi } from './apis/28-txn-offset-commit.ts';
+import { describeAclsApi } from './apis/29-describe-acls.ts';
+import { createAclsApi } from './apis/30-create-acls.ts';
+import { deleteAclsApi } from './apis/31-delete-acls.ts';
 import { describeConfigsApi } from './apis/32-describe-configs.ts';
 import { alterConfigsApi } from './apis/33-alter-configs.ts';
 import { alterReplicaLogDirsApi } from './apis/34-alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from './apis/35-describe-log-dirs.ts';
+import { saslAuthenticateApi } from './apis/36-sasl-authenticate.ts';
 import { createPartitionsApi } from './apis/37-create-partitions.ts';
 import { deleteGroupsApi } from './apis/42-delete-groups.ts';
 import { electLeadersApi } from './apis/43-elect-leaders.ts';
@@ -36,6 +42,10 @@ import { incrementalAlterConfigsApi } from './apis/44-incremental-alter-configs.
 import { alterPartitionReassignmentsApi } from './apis/45-alter-partition-reassignments.ts';
 import { listPartitionReassignmentsApi } from './apis/46-list-partition-reassignments.ts';
 import { offsetDeleteApi } from './apis/47-offset-delete.ts';
+import { describeClientQuotasApi } from './apis/48-describe-client-quotas.ts';
+import { alterClientQuotasApi } from './apis/49-alter-client-quotas.ts';
+import { describeUserScramCredentialsApi } from './apis/50-describe-user-scram-credentials.ts';
+import { alterUserScramCredentialsApi } from './apis/51-alter-user-scram-credentials.ts';
 import { voteApi } from './apis/52-vote.ts';
 import { beginQuorumEpochApi } from './apis/53-begin-quorum-epoch.ts';
 import { endQuorumEpochApi } from './apis/54-end-quorum-epoch.ts';
@@ -74,6 +84,7 @@ export const apis: readonly Api[] = [
   syncGroupApi,
   describeGroupsApi,
   listGroupsApi,
+  saslHandshakeApi,
   apiVersionsApi,
   createTopicsApi,
   deleteTopicsApi,
@@ -85,10 +96,14 @@ export const apis: readonly Api[] = [
   endTxnApi,
   writeTxnMarkersApi,
   txnOffsetCommitApi,
+  describeAclsApi,
+  createAclsApi,
+  deleteAclsApi,
   describeConfigsApi,
   alterConfigsApi,
   alterReplicaLogDirsApi,
   describeLogDirsApi,
+  saslAuthenticateApi,
   createPartitionsApi,
   deleteGroupsApi,
   electLeadersApi,
@@ -96,6 +111,10 @@ export const apis: readonly Api[] = [
   alterPartitionReassignmentsApi,
   listPartitionReassignmentsApi,
   offsetDeleteApi,
+  describeClientQuotasApi,
+  alterClientQuotasApi,
+  describeUserScramCredentialsApi,
+  alterUserScramCredentialsApi,
   voteApi,
   beginQuorumEpochApi,
   endQuorumEpochApi,

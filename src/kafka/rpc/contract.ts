@@ -6,7 +6,7 @@
  * means.
  */
 import type { Micros } from '../../base/ids.ts';
-import type { Address } from '../../host/network.ts';
+import type { Address, ListenOptions } from '../../host/network.ts';
 import type {
   Api,
   RequestInput,
@@ -15,7 +15,7 @@ import type {
   ResponseOf,
 } from '../protocol/schema.ts';
 import type { OfferedApi } from './served-api.ts';
-import type { Session } from './session.ts';
+import type { ConnectionSession, Session } from './session.ts';
 
 /**
  * `refused`, `connect-timeout`: never sent, safe to retry. `disconnected`, `timeout`: the peer may
@@ -97,8 +97,26 @@ export type OnFailure = (doing: string, error: unknown) => void;
  */
 export type Intercept = (request: Request, handle: (request: Request) => void) => void;
 
+/** What authentication needs of an accepted connection. */
+export interface ConnectionControl {
+  readonly session: ConnectionSession;
+  readonly peerSubject: string | undefined;
+  /** Lowers the maximum frame size; null restores it. */
+  limitFrames(bytes: number | null): void;
+  /** Passes the next frames on undecoded, each after `sendToken`; null returns to requests. */
+  readTokens(onToken: ((token: Uint8Array) => void) | null): void;
+  sendToken(token: Uint8Array): void;
+  close(): void;
+}
+
 export interface ServerOptions {
   readonly port: number;
+  readonly listen?: ListenOptions;
+  readonly listenerName?: string;
+  /** Numbers the connections of listeners that share a role. */
+  readonly nextOrdinal?: () => number;
+  /** Called for each new connection. It returns what handles its requests in place of `handle`. */
+  readonly open?: (connection: ConnectionControl) => (request: Request) => void;
   /** What sessions call this listener. */
   readonly listener: string;
   /**

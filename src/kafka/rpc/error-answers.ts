@@ -3,6 +3,7 @@
  * thing that was asked for carries the code where answers are given per thing, else the answer
  * itself does. As Kafka's `getErrorResponse` has it.
  */
+
 import { zeroUuid } from '../../base/ids.ts';
 import { produceApi } from '../protocol/apis/00-produce.ts';
 import { fetchApi } from '../protocol/apis/01-fetch.ts';
@@ -20,10 +21,13 @@ import { offsetForLeaderEpochApi } from '../protocol/apis/23-offset-for-leader-e
 import { addPartitionsToTxnApi } from '../protocol/apis/24-add-partitions-to-txn.ts';
 import { writeTxnMarkersApi } from '../protocol/apis/27-write-txn-markers.ts';
 import { txnOffsetCommitApi } from '../protocol/apis/28-txn-offset-commit.ts';
+import { createAclsApi } from '../protocol/apis/30-create-acls.ts';
+import { deleteAclsApi } from '../protocol/apis/31-delete-acls.ts';
 import { describeConfigsApi } from '../protocol/apis/32-describe-configs.ts';
 import { alterConfigsApi } from '../protocol/apis/33-alter-configs.ts';
 import { alterReplicaLogDirsApi } from '../protocol/apis/34-alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from '../protocol/apis/35-describe-log-dirs.ts';
+import { saslAuthenticateApi } from '../protocol/apis/36-sasl-authenticate.ts';
 import { createPartitionsApi } from '../protocol/apis/37-create-partitions.ts';
 import { deleteGroupsApi } from '../protocol/apis/42-delete-groups.ts';
 import { type ElectLeadersRequest, electLeadersApi } from '../protocol/apis/43-elect-leaders.ts';
@@ -32,10 +36,15 @@ import {
   type AlterPartitionReassignmentsRequest,
   alterPartitionReassignmentsApi,
 } from '../protocol/apis/45-alter-partition-reassignments.ts';
+import { offsetDeleteApi } from '../protocol/apis/47-offset-delete.ts';
+import { alterClientQuotasApi } from '../protocol/apis/49-alter-client-quotas.ts';
+import { describeUserScramCredentialsApi } from '../protocol/apis/50-describe-user-scram-credentials.ts';
+import { alterUserScramCredentialsApi } from '../protocol/apis/51-alter-user-scram-credentials.ts';
 import { describeProducersApi } from '../protocol/apis/61-describe-producers.ts';
 import { describeTransactionsApi } from '../protocol/apis/65-describe-transactions.ts';
 import { consumerGroupDescribeApi } from '../protocol/apis/69-consumer-group-describe.ts';
 import { describeTopicPartitionsApi } from '../protocol/apis/75-describe-topic-partitions.ts';
+import { errorCode as codes } from '../protocol/errors.ts';
 import type { Api, RequestOf, ResponseInput } from '../protocol/schema.ts';
 
 type Make = (body: unknown, code: number, version: number) => unknown;
@@ -104,6 +113,18 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
     topics: version >= 2 ? [] : (topics ?? []).map((topic) => failedOffsets(topic, errorCode)),
     groups: groups.map(({ groupId }) => ({ groupId, topics: [], errorCode })),
   })),
+  row(offsetDeleteApi, ({ topics }, errorCode) =>
+    // Only an error about a topic is reported by partition.
+    errorCode === codes.topicAuthorizationFailed
+      ? {
+          errorCode: codes.none,
+          topics: topics.map(({ name, partitions }) => ({
+            name,
+            partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+          })),
+        }
+      : { errorCode, topics: [] },
+  ),
   row(syncGroupApi, (_, errorCode) => ({ errorCode, assignment: noBytes })),
   row(describeGroupsApi, ({ groups }, errorCode) => ({
     groups: groups.map((groupId) => ({
@@ -232,6 +253,24 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
       topics: [],
     })),
   })),
+  row(createAclsApi, ({ creations }, errorCode) => ({
+    results: creations.map(() => ({ errorCode })),
+  })),
+  row(deleteAclsApi, ({ filters }, errorCode) => ({
+    filterResults: filters.map(() => ({ errorCode, matchingAcls: [] })),
+  })),
+  row(saslAuthenticateApi, (_, errorCode) => ({ errorCode, authBytes: noBytes })),
+  row(alterClientQuotasApi, ({ entries }, errorCode) => ({
+    entries: entries.map(({ entity }) => ({ errorCode, entity })),
+  })),
+  row(describeUserScramCredentialsApi, ({ users }, errorCode) => ({
+    errorCode,
+    results: (users ?? []).map(() => ({ user: '', errorCode, credentialInfos: [] })),
+  })),
+  row(alterUserScramCredentialsApi, ({ deletions, upsertions }, errorCode) => {
+    const users = new Set([...deletions, ...upsertions].map(({ name }) => name));
+    return { results: [...users].sort().map((user) => ({ user, errorCode })) };
+  }),
   row(describeTopicPartitionsApi, ({ topics }, errorCode) => ({
     topics: topics.map(({ name }) => ({ errorCode, name, topicId: zeroUuid, partitions: [] })),
   })),

@@ -8,6 +8,11 @@ import { cutBytes } from '../../base/slab.ts';
 import { MalformedError } from '../protocol/malformed.ts';
 
 const lengthBytes = 4;
+/** The first two bytes of a TLS ClientHello. */
+const tlsHandshake = 0x1603;
+const tlsHint =
+  'it is a TLS handshake, but this listener does not use TLS. Turn off TLS in the client, or ' +
+  'use an SSL or SASL_SSL listener';
 
 export class FrameSplitter {
   /** The current frame: `bytes` from `start` to `end`. */
@@ -15,7 +20,8 @@ export class FrameSplitter {
   start = 0;
   end = 0;
 
-  readonly #maxFrameBytes: number;
+  maxFrameBytes: number;
+
   /** Position in `bytes` behind the current frame. */
   #at = 0;
   /** Chunks that follow `bytes`, and how many bytes they hold. */
@@ -23,7 +29,7 @@ export class FrameSplitter {
   #laterBytes = 0;
 
   constructor(maxFrameBytes: number) {
-    this.#maxFrameBytes = maxFrameBytes;
+    this.maxFrameBytes = maxFrameBytes;
   }
 
   /** Takes the next bytes of the stream. */
@@ -44,8 +50,10 @@ export class FrameSplitter {
     const at = this.#at;
     const length =
       (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
-    if (length < 0 || length > this.#maxFrameBytes) {
-      throw new MalformedError(`a frame of ${length} bytes`);
+    if (length < 0 || length > this.maxFrameBytes) {
+      throw new MalformedError(
+        length >> 16 === tlsHandshake ? tlsHint : `a frame of ${length} bytes`,
+      );
     }
     if (!this.#has(lengthBytes + length)) return false;
     this.start = this.#at + lengthBytes;

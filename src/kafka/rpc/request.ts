@@ -42,3 +42,19 @@ export function request<A extends Api>(
 export function isRequestOf<A extends Api>(request: Request, api: A): request is Request<A> {
   return request.api.key === api.key;
 }
+
+/** The same request with another body or other ways to end it. */
+export function withEnds(
+  request: Request,
+  ends: Partial<Pick<Request, 'body' | 'respond' | 'respondNothing' | 'disconnect'>>,
+): Request {
+  const { api, version, correlationId, body, session } = request;
+  return {
+    ...{ api, version, correlationId, body, session },
+    respond: request.respond.bind(request),
+    respondNothing: request.respondNothing.bind(request),
+    disconnect: request.disconnect.bind(request),
+    guard: request.guard.bind(request),
+    ...ends,
+  };
+}

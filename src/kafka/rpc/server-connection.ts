@@ -1,7 +1,8 @@
 /**
  * One accepted connection: frames in, requests out one by one, answers back in order. Its states:
  * idle (the next frame is handled at once), busy (a request is being handled; frames wait),
- * blocked (the peer does not take its answers; frames wait), closed (nothing more happens, late
+ * blocked (the peer does not take its answers; frames wait), muted (throttled; frames wait),
+ * closed (nothing more happens, late
  * answers are dropped). Nothing that happens on a connection throws: whatever goes wrong with a
  * request is that request's answer, or the end of its connection.
  */
@@ -10,6 +11,7 @@ import type { Micros } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import type { Host } from '../../host/host.ts';
 import type { Connection, ConnectionHandler } from '../../host/network.ts';
+import type { Timer } from '../../host/timers.ts';
 import { pass } from '../points.ts';
 import { apiVersionsApi } from '../protocol/apis/18-api-versions.ts';
 import { apiByKey } from '../protocol/apis.ts';
@@ -25,7 +27,7 @@ import {
 import type { Api } from '../protocol/schema.ts';
 import { unsupportedVersionAnswer } from './api-table.ts';
 import type { Arrivals, Reader } from './arrivals.ts';
-import type { ServerOptions } from './contract.ts';
+import type { ConnectionControl, Request, ServerOptions } from './contract.ts';
 import { FrameSplitter } from './framing.ts';
 import { ServerRequest } from './server-request.ts';
 import { ConnectionSession } from './session.ts';
@@ -39,7 +41,7 @@ interface Frame {
 
 const lengthBytes = 4;
 
-export class ServerConnection implements ConnectionHandler, Reader {
+export class ServerConnection implements ConnectionHandler, ConnectionControl, Reader {
   readonly session: ConnectionSession;
   /** When bytes last arrived. */
   lastArrival: Micros;
@@ -58,6 +60,9 @@ export class ServerConnection implements ConnectionHandler, Reader {
   #busy = false;
   #blocked = false;
   #closed = false;
+  #muted: Timer | null = null;
+  #onToken: ((token: Uint8Array) => void) | null = null;
+  readonly #onRequest: (request: Request) => void;
   /** In `#run`: an answer given inside the handler must not start a second loop. */
   #running = false;
 
@@ -75,9 +80,41 @@ export class ServerConnection implements ConnectionHandler, Reader {
     this.#arrivals = arrivals;
     this.#onGone = onGone;
     const { listener } = options;
-    this.session = new ConnectionSession(listener, number, connection.peer);
+    this.session = new ConnectionSession(listener, number, connection.peer, options.listenerName);
+    this.session.onMute = (durationUs) => this.#mute(durationUs);
     this.lastArrival = host.clock.monotonicUs();
     this.#frames = new FrameSplitter(options.maxRequestBytes);
+    this.#onRequest = options.open?.(this) ?? options.handle;
+  }
+
+  get peerSubject(): string | undefined {
+    return this.#connection.peerSubject;
+  }
+
+  limitFrames(bytes: number | null): void {
+    const { maxRequestBytes } = this.#options;
+    this.#frames.maxFrameBytes = Math.min(bytes ?? maxRequestBytes, maxRequestBytes);
+  }
+
+  readTokens(onToken: ((token: Uint8Array) => void) | null): void {
+    this.#onToken = onToken;
+  }
+
+  sendToken(token: Uint8Array): void {
+    const frame = new Uint8Array(lengthBytes + token.length);
+    new DataView(frame.buffer).setInt32(0, token.length);
+    frame.set(token, lengthBytes);
+    this.answered(frame);
+  }
+
+  #mute(durationUs: Micros): void {
+    if (this.#closed) return;
+    this.#muted?.cancel();
+    this.#muted = this.#host.timers.after(durationUs, () => {
+      this.#muted = null;
+      this.lastArrival = this.#host.clock.monotonicUs();
+      this.#run();
+    });
   }
 
   onData(bytes: Uint8Array): void {
@@ -107,6 +144,7 @@ export class ServerConnection implements ConnectionHandler, Reader {
   #gone(): void {
     if (this.#closed) return;
     this.#closed = true;
+    this.#muted?.cancel();
     this.#waiting.length = 0;
     this.#arrivals.leave(this);
     this.#arrivals.gone(this.#heldBytes);
@@ -159,10 +197,16 @@ export class ServerConnection implements ConnectionHandler, Reader {
   /** Handles frames until one must be waited for, then queues what else has arrived. */
   #run(): void {
     this.#running = true;
-    while (!this.#closed && !this.#busy && !this.#blocked) {
+    while (!this.#closed && !this.#busy && !this.#blocked && this.#muted === null) {
       const frame = this.#waiting.length > 0 ? this.#waiting.shift() : this.#nextFrame();
       if (frame === undefined || frame === null) break;
       this.#frameBytes = frame.end - frame.start + lengthBytes;
+      if (this.#onToken !== null) {
+        this.#busy = true;
+        this.#onToken(frame.bytes.subarray(frame.start, frame.end));
+        continue;
+      }
+      this.session.requestBytes = this.#frameBytes;
       const request = this.#decode(frame);
       if (request === null) continue;
       this.#busy = true;
@@ -176,7 +220,7 @@ export class ServerConnection implements ConnectionHandler, Reader {
     tell('received', this, request);
     pass(this.#host, 'request-queued', () => {
       try {
-        this.#options.handle(request);
+        this.#onRequest(request);
       } catch (error) {
         request.fail(error);
       }
@@ -191,7 +235,7 @@ export class ServerConnection implements ConnectionHandler, Reader {
       if (frame === null) break;
       this.#waiting.push({ bytes: frame.bytes, start: frame.start, end: frame.end });
     }
-    const isWorking = this.#busy || this.#blocked;
+    const isWorking = this.#busy || this.#blocked || this.#muted !== null;
     const full = (this.#waiting.length >= most && isWorking) || this.#mustHoldOn(isWorking);
     if (this.#closed || full === this.#paused) return;
     this.#paused = full;

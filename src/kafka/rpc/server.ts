@@ -40,6 +40,7 @@ class ListeningServer implements Server {
       options.port,
       (connection) => this.#accept(connection),
       ready,
+      options.listen,
     );
   }
 
@@ -66,7 +67,7 @@ class ListeningServer implements Server {
       return refusedHandler;
     }
     const arrivals = this.#arrivals;
-    const number = ++this.#accepted;
+    const number = this.#options.nextOrdinal?.() ?? ++this.#accepted;
     const options = this.#options;
     const onGone = (): void => {
       this.#open.delete(served);

@@ -1,16 +1,29 @@
 /**
- * Who is at the other end of a connection, as far as what came over it tells: every request of the
- * connection carries the same one. Nothing here is proven; clients say of themselves what they
- * like.
+ * The peer of a connection, shared by all its requests. Only `principal` is verified; the client
+ * chooses its id and software name.
  */
+import type { Micros } from '../../base/ids.ts';
+import type { Access } from '../security/acl/model.ts';
+
+export const anonymous = 'User:ANONYMOUS';
 
 export interface Session {
   /** Names the connection among all that its node has had: `broker-17`. */
   readonly connectionId: string;
   /** Rises with each connection that its listener accepts. */
   readonly ordinal: number;
-  /** The listener it came in by. */
+  /** The role of the listener: `broker` or `controller`. */
   readonly listener: string;
+  /** The listener's name in `listeners`. */
+  readonly listenerName: string;
+  /** `User:alice`. */
+  readonly principal: string;
+  /** What the principal may do; null if nothing restricts it. */
+  readonly access: Access | null;
+  /** The size of the request that is being handled. */
+  readonly requestBytes: number;
+  /** Holds back the connection's next request. Call it before responding. */
+  mute(durationUs: Micros): void;
   /** Name of the sender, `host:port`. */
   readonly peer: string;
   /** As the request that is being handled says. */
@@ -27,11 +40,17 @@ export class ConnectionSession implements Session {
   readonly ordinal: number;
   readonly listener: string;
   readonly peer: string;
+  readonly listenerName: string;
   clientId: string | null = null;
+  principal: string = anonymous;
+  access: Access | null = null;
+  requestBytes = 0;
+  onMute: ((durationUs: Micros) => void) | null = null;
   #softwareName = '';
   #softwareVersion = '';
 
-  constructor(listener: string, ordinal: number, peer: string) {
+  constructor(listener: string, ordinal: number, peer: string, listenerName = 'PLAINTEXT') {
+    this.listenerName = listenerName;
     this.connectionId = `${listener}-${ordinal}`;
     this.ordinal = ordinal;
     this.listener = listener;
@@ -43,6 +62,10 @@ export class ConnectionSession implements Session {
   }
   get softwareVersion(): string {
     return this.#softwareVersion;
+  }
+
+  mute(durationUs: Micros): void {
+    this.onMute?.(durationUs);
   }
 
   nameSoftware(name: string, version: string): void {

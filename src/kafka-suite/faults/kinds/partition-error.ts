@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { drawOne } from '../../../base/draw.ts';
 import type { Request } from '../../../kafka/rpc/contract.ts';
+import { withEnds } from '../../../kafka/rpc/request.ts';
 import { kafkaKind } from '../kind.ts';
 import { type FailingApi, partitionFailures } from '../partition-errors.ts';
-import { catchRequestsOf, withEnds } from '../requests.ts';
+import { catchRequestsOf } from '../requests.ts';
 import { withoutApi } from '../unsupported.ts';
 
 const apis = Object.keys(partitionFailures) as [FailingApi, ...FailingApi[]];

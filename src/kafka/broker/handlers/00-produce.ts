@@ -18,6 +18,7 @@
  * 5: log start offset; 7: zstd; 8: error messages; 10: where the leader is now (KIP-951); 11:
  * TRANSACTION_ABORTABLE; 12: adds partitions to the transaction (KIP-890); 13: topic ids.
  */
+
 import { type NodeId, type Uuid, zeroUuid } from '../../../base/ids.ts';
 import { produceApi } from '../../protocol/apis/00-produce.ts';
 import { errorCode, errorName } from '../../protocol/errors.ts';
@@ -26,6 +27,7 @@ import { isTransactional } from '../../records/batch.ts';
 import type { ProducePartition, ProduceResult } from '../../replication/contract.ts';
 import type { Request } from '../../rpc/contract.ts';
 import { serve } from '../../rpc/served-api.ts';
+import type { Session } from '../../rpc/session.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
 import { type Checked, verifyBatches } from '../coordination/transactional-batches.ts';
 import { isProblem, type Problem, producedBatch } from '../produced-batch.ts';
@@ -138,7 +140,7 @@ function answer(
   results: readonly ProduceResult[],
 ): void {
   if (request.body.acks !== 0) {
-    request.respond(fullAnswer(context, topicData, problems, results));
+    request.respond(fullAnswer(context, request.session, topicData, problems, results));
     return;
   }
   const failed =
@@ -151,6 +153,7 @@ function answer(
 /** Results stand for the partitions without a problem, in their order. */
 function fullAnswer(
   context: BrokerContext,
+  session: Session,
   topicData: TopicData,
   problems: readonly (Problem | null)[],
   results: readonly ProduceResult[],
@@ -169,7 +172,7 @@ function fullAnswer(
     }),
   }));
   if (leaders.length === 0) return { responses };
-  return { responses, nodeEndpoints: endpointsOf(context.image, leaders) };
+  return { responses, nodeEndpoints: endpointsOf(context.image, leaders, session) };
 }
 
 const unanswered: Problem = { code: errorCode.unknownServerError, message: null };

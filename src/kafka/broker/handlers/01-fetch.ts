@@ -14,6 +14,7 @@
  * leader of now; 13: topic ids, with UNKNOWN_TOPIC_ID; 15: the follower's broker epoch (KIP-903);
  * 16: endpoints of leaders (KIP-951), for consumers; brokers know each other.
  */
+
 import type { NodeId } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { fetchApi } from '../../protocol/apis/01-fetch.ts';
@@ -24,6 +25,7 @@ import type { Request } from '../../rpc/contract.ts';
 import { errorAnswer } from '../../rpc/error-answers.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
+import { authorizeFetch } from '../fetch/fetch-access.ts';
 import { askedPartitions, forgottenPartitions } from '../fetch/fetch-asked.ts';
 import type { SessionTurn } from '../fetch/fetch-sessions.ts';
 import { endpointsOf } from '../topic-view.ts';
@@ -51,9 +53,12 @@ const handleFetch: BrokerHandler<typeof fetchApi> = (context, request) => {
     partitions: askedPartitions(body),
     forgotten: forgottenPartitions(body),
   });
-  const { partitions } = turn;
+  const { access } = request.session;
+  const authorized =
+    access && authorizeFetch(access, context.image, replicaId >= 0, turn.partitions);
+  const partitions = authorized?.allowed ?? turn.partitions;
   if (partitions.length === 0) {
-    respond(context, request, turn, []);
+    respond(context, request, turn, authorized?.complete([]) ?? []);
     return;
   }
   const isLevel = body.isolationLevel === 0 || body.isolationLevel === readCommittedLevel;
@@ -75,7 +80,9 @@ const handleFetch: BrokerHandler<typeof fetchApi> = (context, request) => {
   };
   context.replicas.fetch(
     work,
-    request.guard((results) => respond(context, request, turn, results)),
+    request.guard((results) =>
+      respond(context, request, turn, authorized?.complete(results) ?? results),
+    ),
   );
 };
 
@@ -100,7 +107,7 @@ function isKnown({ image }: BrokerContext, { topicId, topic, index }: FetchParti
 
 function answerOf(
   context: BrokerContext,
-  { body, version }: Request<typeof fetchApi>,
+  { body, version, session }: Request<typeof fetchApi>,
   code: number,
   sessionId: number,
   results: readonly FetchResult[],
@@ -121,7 +128,7 @@ function answerOf(
   }
   const isFollower = replicaIdOf(body, version) >= 0;
   if (leaders.length === 0 || isFollower) return { errorCode: code, sessionId, responses };
-  const nodeEndpoints = endpointsOf(context.image, leaders);
+  const nodeEndpoints = endpointsOf(context.image, leaders, session);
   return { errorCode: code, sessionId, responses, nodeEndpoints };
 }
 

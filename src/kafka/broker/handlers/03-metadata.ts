@@ -12,7 +12,7 @@
  * - The controller named is any live broker: clients' requests are forwarded (KIP-590).
  * Version 0 hides replicas that are down and says REPLICA_NOT_AVAILABLE instead; 1: controller,
  * racks, internal topics; 2: cluster id; 5: offline replicas; 7: leader epochs; 8: authorized
- * operations (there is no authorizer, so all there are); 10: topic ids; 12: look-up by id; 13:
+ * operations (all; the API's guard narrows them); 10: topic ids; 12: look-up by id; 13:
  * top-level error.
  */
 import type { NodeId, Uuid } from '../../../base/ids.ts';
@@ -28,6 +28,7 @@ import { maxTopicsNamed } from '../request-bounds.ts';
 import {
   anyLiveBroker,
   clusterOperations,
+  endpointOf,
   isTopicName,
   liveBrokers,
   offlineReplicas,
@@ -50,12 +51,7 @@ const handleMetadata: BrokerHandler<typeof metadataApi> = (context, request) => 
   }
   const clusterOps = body.includeClusterAuthorizedOperations ? clusterOperations : operationsUntold;
   request.respond({
-    brokers: liveBrokers(image).map((broker) => ({
-      nodeId: broker.id,
-      host: broker.host,
-      port: broker.port,
-      rack: broker.rack,
-    })),
+    brokers: liveBrokers(image).flatMap((broker) => endpointOf(broker, request.session) ?? []),
     clusterId: config.clusterId,
     controllerId: anyLiveBroker(context),
     topics: isExcessive ? [] : topicAnswers(context, body, version),

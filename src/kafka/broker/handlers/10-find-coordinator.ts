@@ -10,10 +10,13 @@
  *   key of a share group that is not `group:topicId:partition`.
  * 1: key type and error message; 4: many keys in one request (KIP-699); 6: share groups (KIP-932).
  */
+
 import { findCoordinatorApi } from '../../protocol/apis/10-find-coordinator.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import { serve } from '../../rpc/served-api.ts';
+import type { Session } from '../../rpc/session.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
+import { endpointOf } from '../topic-view.ts';
 
 const groupType = 0;
 const shareType = 2;
@@ -35,7 +38,8 @@ const notYet = refused(errorCode.coordinatorNotAvailable, 'The coordinator is no
 const handleFindCoordinator: BrokerHandler<typeof findCoordinatorApi> = (context, request) => {
   const { version, body } = request;
   const isKnown = body.keyType >= 0 && body.keyType <= (version >= 6 ? shareType : 1);
-  const find = (key: string) => (isKnown ? coordinatorOf(context, body.keyType, key) : unknownType);
+  const find = (key: string) =>
+    isKnown ? coordinatorOf(context, request.session, body.keyType, key) : unknownType;
   if (version < 4) request.respond(find(body.key));
   else {
     const coordinators = body.coordinatorKeys.map((key) => ({ key, ...find(key) }));
@@ -43,13 +47,14 @@ const handleFindCoordinator: BrokerHandler<typeof findCoordinatorApi> = (context
   }
 };
 
-function coordinatorOf(context: BrokerContext, keyType: number, key: string) {
+function coordinatorOf(context: BrokerContext, session: Session, keyType: number, key: string) {
   const { groups, image, transactions } = context;
   if (keyType === shareType) return isShareKey(key) ? noShareGroups : badShareKey;
   const partition = (keyType === groupType ? groups : transactions).partitionOf(key);
   const broker = partition === null ? undefined : image.brokers.get(partition.leader);
-  if (broker === undefined || broker.fenced) return notYet;
-  const { host, id: nodeId, port } = broker;
+  const endpoint = broker?.fenced === false ? endpointOf(broker, session) : undefined;
+  if (endpoint === undefined) return notYet;
+  const { host, nodeId, port } = endpoint;
   return { errorCode: errorCode.none, errorMessage: null, nodeId, host, port };
 }
 

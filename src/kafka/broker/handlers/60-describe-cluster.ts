@@ -1,7 +1,7 @@
 /**
  * DescribeCluster, versions 0–2.
  * - Lists live brokers; the controller named is any of them (see Metadata).
- * - Authorized operations, where asked for, are all there are: there is no authorizer.
+ * - Authorized operations, where asked for, are all there are; the API's guard narrows them.
  * - The controller listener lists the voters and the leader of the quorum instead.
  * - The endpoint type of the other listener is MISMATCHED_ENDPOINT_TYPE, and an unknown one is
  *   UNSUPPORTED_ENDPOINT_TYPE. Version 0 has neither code, and gets INVALID_REQUEST.
@@ -13,7 +13,13 @@ import type { QuorumDoor } from '../../raft/requests-in.ts';
 import type { Request } from '../../rpc/contract.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerHandler } from '../context.ts';
-import { anyLiveBroker, clusterOperations, liveBrokers, operationsUntold } from '../topic-view.ts';
+import {
+  anyLiveBroker,
+  clusterOperations,
+  endpointOf,
+  liveBrokers,
+  operationsUntold,
+} from '../topic-view.ts';
 
 const brokersEndpoint = 1;
 const controllersEndpoint = 2;
@@ -38,13 +44,10 @@ const handleDescribeCluster: BrokerHandler<typeof describeClusterApi> = (context
     errorCode: errorCode.none,
     clusterId: config.clusterId,
     controllerId: anyLiveBroker(context),
-    brokers: brokers.map((broker) => ({
-      brokerId: broker.id,
-      host: broker.host,
-      port: broker.port,
-      rack: broker.rack,
-      isFenced: broker.fenced,
-    })),
+    brokers: brokers.flatMap((broker) => {
+      const endpoint = endpointOf(broker, request.session);
+      return endpoint ? { ...endpoint, brokerId: broker.id, isFenced: broker.fenced } : [];
+    }),
     clusterAuthorizedOperations: includeClusterAuthorizedOperations
       ? clusterOperations
       : operationsUntold,

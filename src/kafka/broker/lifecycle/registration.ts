@@ -1,11 +1,10 @@
 /** What a broker tells of itself when it registers. */
+
 import type { BrokerEpoch, Uuid } from '../../../base/ids.ts';
 import type { NodeConfig } from '../../config.ts';
+import { listenersOf, securityProtocols } from '../../listeners.ts';
 import type { brokerRegistrationApi } from '../../protocol/apis/62-broker-registration.ts';
 import type { RequestInput } from '../../protocol/schema.ts';
-
-/** Name of the only listener; the security protocol is 0, PLAINTEXT. */
-export const listenerName = 'PLAINTEXT';
 
 export function registrationOf(
   config: NodeConfig,
@@ -17,14 +16,11 @@ export function registrationOf(
     brokerId: config.nodeId,
     clusterId: config.clusterId,
     incarnationId,
-    listeners: [
-      {
-        name: listenerName,
-        host: config.advertisedHost,
-        port: config.brokerPort,
-        securityProtocol: 0,
-      },
-    ],
+    listeners: listenersOf(config).broker.map(({ name, advertised, protocol }) => ({
+      name,
+      ...advertised,
+      securityProtocol: securityProtocols.indexOf(protocol),
+    })),
     features: [],
     rack: config.rack,
     isMigratingZkBroker: false,
