@@ -110,6 +110,28 @@ describe.each(endings)('a data directory (%s)', (ending) => {
   });
 });
 
+describe.each(['2ca8315d', '2ca0dccc'])('a data directory of %s', (commit) => {
+  it.each(endings)('gets a snapshot an hour later, and restarts from it (%s)', async (ending) => {
+    const data = released(commit, ending);
+    const cluster = clusterOn(data, 3_600_000);
+    await cluster.run(25);
+    const files = { ...data.files };
+    for (const name of Object.keys(files)) if (/^b\d\//.test(name)) delete files[name];
+    for (const node of cluster.brokers) {
+      for (const [path, bytes] of new Files(cluster.machine(node).disk).copy('data'))
+        files[`b${node}/${path.slice('data/'.length)}`] = Buffer.from(bytes).toString('latin1');
+    }
+    expect(Object.keys(files).filter((name) => name.endsWith('.checkpoint'))).toHaveLength(3);
+    expect(files['b1/format.json']).toBe('{"version":3}\n');
+    const restarted = clusterOn({ ...data, files }, 3_630_000);
+    await restarted.run(25);
+    const loaded = restarted.observations.filter(({ kind }) => kind === 'snapshot-loaded');
+    expect([loaded.length, restarted.exits]).toEqual([3, []]);
+    expect(await read(restarted, 'orders', 0)).toEqual(numbered('order', [0, 2, 4, 6, 8, 10]));
+    expect(await configsOf(restarted)).toMatchObject({ 'min.insync.replicas': '2' });
+  });
+});
+
 /** One node's disk, with a stored directory on it. */
 class Node {
   readonly world: World;

@@ -44,8 +44,8 @@ export async function install({ files }: Released, node: NodeId, disk: Disk): Pr
   await Promise.all([...syncs, ...[...directories].map((path) => disk.syncDirectory(path))]);
 }
 
-/** Three simulated nodes that start on the stored files, a second after these were written. */
-export function clusterOn(data: Released): TestCluster {
+/** Three simulated nodes that start on the stored files, `afterMs` after these were written. */
+export function clusterOn(data: Released, afterMs = 1_000): TestCluster {
   const { clusterId } = JSON.parse(data.files['cluster.json']!);
   class OnReleasedData extends TestCluster {
     override config(id: NodeId): NodeConfig {
@@ -68,7 +68,7 @@ export function clusterOn(data: Released): TestCluster {
   }
   const cluster = new OnReleasedData();
   for (const { clock } of cluster.world.machines) {
-    clock.jump(data.writtenAtMs + 1_000 - wallEpochMs);
+    clock.jump(data.writtenAtMs + afterMs - wallEpochMs);
   }
   return cluster;
 }

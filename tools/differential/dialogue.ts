@@ -22,6 +22,8 @@ export type Body<A extends Api> = RequestInput<A> | ((scene: Scene) => RequestIn
 export interface StepOptions extends Manner {
   /** The node that is asked: 1 unless given. */
   readonly node?: number;
+  /** Asks its controller listener. */
+  readonly controller?: boolean;
   /** Asks the node that coordinates this group. */
   readonly coordinatorOf?: string;
   /** Asks the node that coordinates the transactions of this id. */

@@ -3,6 +3,7 @@
  * and path match; one that no longer explains anything is stale, and the run says so.
  */
 import type { Difference, DifferenceKind } from './differences.ts';
+import { quorumExplanations } from './explained-quorum.ts';
 
 export type Standing = 'better' | 'beyond' | 'not yet';
 
@@ -19,6 +20,7 @@ export interface Explanation {
 }
 
 export const explanations: readonly Explanation[] = [
+  ...quorumExplanations,
   {
     standing: 'better',
     what: 'Produce with null records',

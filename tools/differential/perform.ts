@@ -111,7 +111,8 @@ export class Partner {
 
   async #exchange(each: Step, answers: readonly unknown[]): Promise<Exchange> {
     const node = await this.#nodeOf(each);
-    const got = await exchange(this.#port(node), frameOf(each, this.#scene(answers)), each);
+    const port = each.controller ? this.cluster.controllerPorts[node - 1]! : this.#port(node);
+    const got = await exchange(port, frameOf(each, this.#scene(answers)), each);
     // A dead node is the fault of a case before; those that follow shall have it again.
     if (got.ending === 'refused') await this.#revive(node);
     return got;

@@ -45,3 +45,5 @@ export function imageRecords(image: MetadataImage): MetadataRecord[] {
     (bodies?.(image) ?? []).map((body) => ({ type, body }) as MetadataRecord),
   );
 }
+
+export const recordTypes = Object.keys(bodiesByType) as readonly MetadataRecord['type'][];

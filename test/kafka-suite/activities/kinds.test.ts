@@ -37,6 +37,12 @@ const cases: Record<ActivityKindName, { activity: ActivityInput; shows: (seen: S
       expect(outcome.history.views.at(-1)!.brokers.toSorted()).toEqual([1, 2, 3]);
     },
   },
+  'change-voters': {
+    activity: { ...admin, kind: 'change-voters', atMs: 11_500, change: 'remove', node: 3 },
+    shows({ of }) {
+      expect(of('change-voters')).toMatchObject([{ outcome: 'ok', result: { node: 3 } }]);
+    },
+  },
   'delete-topic': {
     activity: { ...admin, kind: 'delete-topic', atMs: 2_000, topic: 'audit' },
     shows({ final, sends, of }) {

@@ -175,11 +175,28 @@ export class TestCluster {
     return result as unknown as ResponseOf<A> | string;
   }
 
+  /** One request to a node's controller listener, on a connection of its own. */
+  async callController<A extends Api>(
+    to: NodeId,
+    api: A,
+    version: number,
+    body: RequestInput<A>,
+  ): Promise<ResponseOf<A>> {
+    const channel = this.connect(to, controllerPort);
+    const responses: (ResponseOf<A> | null)[] = [];
+    channel.send(api, version, body, requestTimeoutUs, (response) => responses.push(response));
+    await this.until(`a response to ${api.name}`, () => responses.length > 0);
+    channel.close();
+    const [response = null] = responses;
+    assert(response !== null, `${api.name} gets a response`);
+    return response;
+  }
+
   /** A connection of its own to a broker, for one who does not wait for answers. */
-  connect(to: NodeId): Channel {
+  connect(to: NodeId, port = brokerPort): Channel {
     assert(this.#client !== null, 'the client runs');
     const options = { clientId: 'test', connectTimeoutUs: secondsToMicros(5) };
-    return openChannel(this.#client, { host: `m${to}`, port: brokerPort }, options);
+    return openChannel(this.#client, { host: `m${to}`, port }, options);
   }
 
   /** What `asker` tells of the cluster. */

@@ -20,6 +20,7 @@ import { alterConfigs, describeConfigs } from './32-configs.ts';
 import { logDirectories } from './34-log-directories.ts';
 import { reassignments } from './45-reassignments.ts';
 import { consumerGroups, consumerRefusals } from './68-consumer-groups.ts';
+import { quorumChanges } from './80-quorum.ts';
 import {
   apiVersions,
   describeTopicPartitions,
@@ -56,6 +57,7 @@ export const groups = (): readonly Group[] => [
   findCoordinator(),
   initProducerId(),
   quorumAndCluster(),
+  quorumChanges(),
   describeTopicPartitions(),
   offsetCommit(),
   offsetFetch(),
