@@ -91,14 +91,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,
-      transactional: [
-        ...numbered('p', workload.producers).filter(
-          (_, i) => producerWorkload(workload, i + 1).transactions,
-        ),
-        ...members.flatMap(({ group, machine }) =>
-          group.commits === 'with-results' ? [machine] : [],
-        ),
-      ],
+      transactional: transactionalOf(workload, members),
       clients: [
         ...numbered('p', workload.producers),
         ...numbered('c', workload.consumers),
@@ -110,6 +103,18 @@ export function planCluster(scenario: Scenario): ClusterPlan {
     },
     bootstrap: initial.map((host) => ({ host, port: brokerPort })),
   };
+}
+
+function transactionalOf(
+  workload: Scenario['workload'],
+  members: readonly GroupMember[],
+): string[] {
+  return [
+    ...numbered('p', workload.producers).filter(
+      (_, i) => producerWorkload(workload, i + 1).transactions,
+    ),
+    ...members.flatMap(({ group, machine }) => (group.commits === 'with-results' ? [machine] : [])),
+  ];
 }
 
 const hasActivities = ({ activities }: Scenario): boolean => activities.script.length > 0;

@@ -23,6 +23,13 @@ export function describeImage(image: MetadataImage): readonly string[] {
       }
     }
   }
+  const { acls, credentials, quotas } = image.security;
+  for (const acl of acls.values()) lines.push(`acl ${valuesOf(acl)}`);
+  // These lines reach reports, so they leave out the keys and the salt.
+  for (const { name, mechanism, iterations } of credentials)
+    lines.push(`credential ${valuesOf({ name, mechanism, iterations })}`);
+  for (const [entity, { values }] of quotas)
+    for (const [key, value] of values) lines.push(`quota ${entity} ${key}=${value}`);
   return lines.sort();
 }
 

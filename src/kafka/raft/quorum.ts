@@ -38,6 +38,7 @@ import { kafkaRaftRules, type RaftRules } from './rules.ts';
 import { Snapshotter } from './snapshots/snapshotter.ts';
 import { notLeader } from './voters/changing.ts';
 import { Endpoints } from './voters/endpoints.ts';
+import { VoterNews } from './voters/voter-news.ts';
 import { type ChangingQuorum, VoterRequests } from './voters/voter-requests.ts';
 import { endpoints } from './wire.ts';
 
@@ -73,10 +74,7 @@ export class Quorum implements QuorumDoor {
   readonly #peers: Peers;
   readonly #snapshotter: Snapshotter;
   readonly #alarm: Alarm;
-  /** Offset of the last voter set that was reported as committed. */
-  #committedVotersOffset: Offset = -1;
-  /** The leader whose endpoint the listener is waiting for; −1 if none. */
-  #unreachableLeader: NodeId = noNode;
+  readonly #news: VoterNews;
   #effects: Effect[] = [];
   #isPerforming = false;
   #isPersisting = false;
@@ -125,6 +123,7 @@ export class Quorum implements QuorumDoor {
       emit: (effect) => this.#effects.push(effect),
     });
     this.endpoints = new Endpoints(config, () => log.voters.voters);
+    this.#news = new VoterNews(config.nodeId, options.observe, this.endpoints);
     this.#peers = new Peers(host, config, this.endpoints);
     this.voterRequests = new VoterRequests(host.timers, config, this.#changing());
     this.#snapshotter = new Snapshotter({
@@ -147,7 +146,7 @@ export class Quorum implements QuorumDoor {
   start(): void {
     const { disk } = this.#host;
     this.#delivery.loadSnapshot();
-    this.#reportVoters();
+    this.#news.committed(this.#log.votersBelow(this.#delivery.nextOffset));
     disk.syncDirectory(this.#options.config.dataDirectory).then(
       () => {
         if (this.#phase !== 'opening') return;
@@ -293,23 +292,6 @@ export class Quorum implements QuorumDoor {
     };
   }
 
-  #reportVoters(): void {
-    const { offset, ids: voters, isDynamic } = this.#log.votersBelow(this.#delivery.nextOffset);
-    if (!isDynamic || offset <= this.#committedVotersOffset) return;
-    this.#committedVotersOffset = offset;
-    const { config, observe } = this.#options;
-    observe({ kind: 'voters-committed', node: config.nodeId, offset, voters });
-  }
-
-  /** A leader that is not among the known voters can be known before its endpoint is. */
-  #announceEndpoint(): void {
-    const { leaderId, epoch } = this;
-    const isKnown = leaderId === noNode || this.endpoints.endpointOf(leaderId) !== undefined;
-    const wasAwaited = leaderId !== noNode && leaderId === this.#unreachableLeader;
-    this.#unreachableLeader = isKnown ? noNode : leaderId;
-    if (isKnown && wasAwaited) this.#options.listener.onLeaderChanged(leaderId, epoch);
-  }
-
   #answered(from: NodeId, requestId: number, response: RaftResponse | null): void {
     this.#step((machine, nowUs) => {
       if (response === null) machine.requestFailed(from, requestId, nowUs);
@@ -327,7 +309,8 @@ export class Quorum implements QuorumDoor {
       // An input can arrive from the listener, in the middle of a delivery.
       if (!this.#isPerforming && !this.#isPersisting && this.#phase === 'running') {
         this.#snapshotter.maintain(nowUs);
-        this.#announceEndpoint();
+        if (this.#news.hasBecomeReachable(this.leaderId))
+          this.#options.listener.onLeaderChanged(this.leaderId, this.epoch);
       }
     } catch (error) {
       this.#fail(error);
@@ -477,7 +460,7 @@ export class Quorum implements QuorumDoor {
     const role = isLeader ? 'leader' : 'follower';
     observe({ kind: 'quorum-high-watermark', node: config.nodeId, epoch, role, highWatermark });
     this.#delivery.committed(highWatermark);
-    this.#reportVoters();
+    this.#news.committed(this.#log.votersBelow(this.#delivery.nextOffset));
     if (isLeader) this.voterRequests.committed(highWatermark);
     this.#vouchSoon();
     const machine = this.#machine;

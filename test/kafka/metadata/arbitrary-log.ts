@@ -18,7 +18,7 @@ interface Step {
 }
 
 const step: fc.Arbitrary<Step> = fc.record({
-  kind: fc.nat(10),
+  kind: fc.nat(12),
   node: fc.constantFrom(...nodes),
   topic: fc.nat(topicIds.length - 1),
   index: fc.nat(3),
@@ -64,6 +64,7 @@ class Model {
     if (kind === 5)
       return [{ type: 'feature-level', body: { name: `f${node}`, featureLevel: index } }];
     if (kind === 6) return [{ type: 'no-op', body: {} }];
+    if (kind >= 11) return [securityRecord(index, node % 2, flag)];
     if (partitions === undefined) {
       this.topics.set(topic, index + 1);
       const all = Array.from({ length: index + 1 }, (_, i) => partitionRecord(topicId, i, members));
@@ -84,6 +85,27 @@ class Model {
     }
     return [partitionChange(topicId, index % partitions, members, node, flag)];
   }
+}
+
+function securityRecord(which: number, key: number, remove: boolean): MetadataRecord {
+  const name = `user-${key}`;
+  if (which === 0) {
+    const id = topicIds[key] ?? '';
+    const resource = { resourceType: 2, resourceName: name, patternType: 3 };
+    const right = { principal: `User:${name}`, host: '*', operation: 3, permissionType: 3 };
+    return remove
+      ? { type: 'remove-acl', body: { id } }
+      : { type: 'acl', body: { id, ...resource, ...right } };
+  }
+  if (which === 1) {
+    const [salt, storedKey, serverKey] = [1, 2, 3].map((byte) => Uint8Array.of(byte, key));
+    const secrets = { salt: salt!, storedKey: storedKey!, serverKey: serverKey!, iterations: 4096 };
+    return remove
+      ? { type: 'remove-scram-credential', body: { name, mechanism: 1 } }
+      : { type: 'scram-credential', body: { name, mechanism: 1, ...secrets } };
+  }
+  const entity = [{ entityType: 'user', entityName: key === 0 ? null : name }];
+  return { type: 'client-quota', body: { entity, key: `rate-${which}`, value: 1.5, remove } };
 }
 
 const registration = (node: number, fenced: boolean): MetadataRecord => ({

@@ -22,6 +22,9 @@ function throughSnapshot(image: MetadataImage): MetadataImage {
   return MetadataImage.fromRecords(records, image.appliedOffset, image.appliedEpoch);
 }
 
+/** These say how the image came about, and not what it contains. */
+const history = ['registrationOffset', 'aclChanges'];
+
 /** Every field and getter, recursively, so that a new part of the image is compared too. */
 function contents(value: unknown): unknown {
   if (value instanceof Uint8Array || typeof value !== 'object' || value === null) return value;
@@ -30,11 +33,11 @@ function contents(value: unknown): unknown {
     const entries = [...value].filter(([, one]) => !(one instanceof Map && one.size === 0));
     return new Map(entries.map(([key, one]) => [key, contents(one)]));
   }
-  if (Array.isArray(value) || value instanceof Set) return [...value].map(contents);
+  if (Symbol.iterator in value) return [...(value as Iterable<unknown>)].map(contents);
   const getters = Object.entries(Object.getOwnPropertyDescriptors(Object.getPrototypeOf(value)))
     .filter(([name, { get }]) => get !== undefined && name !== '__proto__')
     .map(([name]) => name);
-  const names = [...Object.keys(value), ...getters].filter((name) => name !== 'registrationOffset');
+  const names = [...Object.keys(value), ...getters].filter((name) => !history.includes(name));
   return Object.fromEntries(names.map((name) => [name, contents(Reflect.get(value, name))]));
 }
 

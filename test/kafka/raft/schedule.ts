@@ -10,27 +10,33 @@ export interface Outcome {
   readonly broken: string | null;
   readonly committed: number;
   readonly epoch: number;
+  /** Voter changes that leaders appended. */
+  readonly changes: number;
 }
 
 export function runSchedule(
   voters: number,
   steps: readonly Step[],
   rules: Partial<RaftRules> = {},
+  spares = 0,
 ): Outcome {
   const invariants = new Invariants();
   const ids = Array.from({ length: voters }, (_, index) => index + 1);
   const lab = new Lab({
     voters: ids,
+    observers: Array.from({ length: spares }, (_, index) => voters + index + 1),
     rules,
     fetchEntries: 2,
     onEffect: (node, effect) => invariants.onEffect(node, effect),
   });
   const nodes = [...lab.nodes.values()];
+  let changes = 0;
   let broken: string | null = null;
   try {
     for (const node of nodes) node.start();
     for (const [index, step] of steps.entries()) {
       perform(lab, nodes, step, index);
+      if (spares > 0 && step[0] % 10 === 0) changes += changeVoters(nodes, step[1]);
       if (index % 8 === 0) invariants.checkLogMatching(lab);
     }
     invariants.checkLogMatching(lab);
@@ -39,7 +45,21 @@ export function runSchedule(
     broken = error.message;
   }
   const epoch = Math.max(...nodes.map((node) => node.machine?.epoch ?? 0));
-  return { broken, committed: invariants.committed.length, epoch };
+  return { broken, committed: invariants.committed.length, epoch, changes };
+}
+
+/** Each leader, deposed or not, tries to add or remove one node. Returns how many did. */
+function changeVoters(nodes: readonly LabNode[], pick: number): number {
+  const { id, directoryId } = nodes[pick % nodes.length] as LabNode;
+  let changes = 0;
+  for (const leader of nodes) {
+    const kind = leader.log.voters.ids.includes(id) ? 'remove' : 'add';
+    const change = { kind, key: { id, directoryId }, host: '', port: 0 } as const;
+    if (leader.machine?.rejectionOf(change, leader.nowUs) !== null) continue;
+    leader.run((machine) => machine.changeVoters(change, leader.nowUs));
+    changes += 1;
+  }
+  return changes;
 }
 
 function perform(lab: Lab, nodes: readonly LabNode[], [kind, pick]: Step, index: number): void {
