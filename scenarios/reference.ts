@@ -9,5 +9,7 @@ export default scenario({
     'everything. The guarantees of RF 3 and min.insync.replicas 2 must hold.',
   topics: [{ name: 'orders', configs: { 'min.insync.replicas': '2' } }],
   phases: { chaosMs: 120_000 },
-  faults: { random: { everyMs: 10_000, kinds: [...faultKindNames] } },
+  faults: {
+    random: { everyMs: 10_000, kinds: faultKindNames.filter((kind) => kind !== 'throttle') },
+  },
 });

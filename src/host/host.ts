@@ -21,8 +21,11 @@ export interface Host {
   readonly points: Points;
   /** Lets a simulation observe what programs send each other. The programs define its type. */
   readonly tap?: object | undefined;
-  /** Writes a log line. In a simulation it goes to the trace. */
-  log(level: LogLevel, message: string): void;
+  /**
+   * Writes a log line. In a simulation it goes to the trace. `peer` is set if the line says why a
+   * client was rejected.
+   */
+  log(level: LogLevel, message: string, peer?: string): void;
   /**
    * Exits this process: 0 after a requested clean shutdown, `tryAgainStatus` after an unrequested
    * one, any other code for a halt. Connections are reset as in a crash. Code after the call may

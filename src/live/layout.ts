@@ -1,4 +1,5 @@
 /** A cluster on this computer: its nodes, their ports and what each of them is started with. */
+
 import type { NodeId, Uuid } from '../base/ids.ts';
 import type { Address } from '../host/network.ts';
 import {
@@ -10,6 +11,8 @@ import {
 } from '../kafka/config.ts';
 import type { ListenerConfig, NodeListeners } from '../kafka/listeners.ts';
 import { loopback, reachable } from './addresses.ts';
+import { nodeSecurity } from './security/node-security.ts';
+import type { SecuritySettings } from './security/settings.ts';
 
 export interface LocalNode {
   readonly id: NodeId;
@@ -30,8 +33,8 @@ export interface Layout {
   /** Of each node; 1 by default. */
   readonly logDirectories?: number;
   readonly settings?: Partial<NodeSettings>;
-  /** All settings that the user gave, by dotted name. Never print, log or store the values. */
-  readonly properties?: ReadonlyMap<string, string>;
+  /** It holds private keys and verifiers. Never print, log or store it. */
+  readonly security?: SecuritySettings;
   /** Of the node in slot 0. */
   readonly listeners?: NodeListeners;
   readonly rack?: string | null;
@@ -147,6 +150,7 @@ export function nodeConfig(layout: Layout, id: NodeId): NodeConfig {
     brokerPort: interBroker.port,
     controllerPort: listeners.controller.port,
     listeners,
+    ...(layout.security && { security: nodeSecurity(layout.security) }),
     voters: member?.voters ?? voterIds(layout).map(voter),
     dataDirectory: '',
     moreLogDirectories: moreLogDirectories(logDirectories),

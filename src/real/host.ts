@@ -1,5 +1,5 @@
 /** A Host on this computer: sockets, files under one folder, system time and chance. */
-import type { Host, LogLevel } from '../host/host.ts';
+import type { Host } from '../host/host.ts';
 import { immediatePoints } from '../host/points.ts';
 import { realClock } from './clock.ts';
 import { realDisk } from './disk.ts';
@@ -23,7 +23,7 @@ export interface RealHostOptions {
   readonly connect?: RealNetworkOptions['connect'];
   /** Address of a machine name; the name itself by default. */
   readonly resolve?: (host: string) => string;
-  readonly log?: (level: LogLevel, message: string) => void;
+  readonly log?: Host['log'];
   /** The process ended itself; its network and timers are already cut off. */
   readonly onExit?: (code: number, reason: string) => void;
 }
@@ -46,7 +46,7 @@ export function realHost(options: RealHostOptions): Host {
     network,
     disk,
     points: immediatePoints,
-    log: (level, message) => options.log?.(level, message),
+    log: (level, message, peer) => options.log?.(level, message, peer),
     exit(code, reason) {
       if (exited) return;
       exited = true;

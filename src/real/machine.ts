@@ -13,7 +13,7 @@ export interface RealMachineOptions {
   readonly directory: string;
   /** Whether its data must outlive a loss of power. */
   readonly syncs: boolean;
-  readonly log: (level: LogLevel, message: string) => void;
+  readonly log: (level: LogLevel, message: string, peer?: string) => void;
   /** The program has ended itself; a crash is not told. */
   readonly onExit: (code: number, reason: string) => void;
 }

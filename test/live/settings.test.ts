@@ -205,7 +205,7 @@ describe('broker settings', () => {
       '--set: replica.fetch.backoff.ms is outside the range that Ordeal supports, so 10 is used',
     ]);
     expect(node.settings.replicaFetchBackoffMs).toBe(10);
-    expect(layout.properties?.get('ssl.key.password')).toBe('hunter2');
+    expect(JSON.stringify(layout)).not.toContain('hunter2');
   });
 
   it.each([

@@ -1,4 +1,5 @@
 /** From the flags, files and variables of `serve` to a cluster. Nothing is stored if one is wrong. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../base/ids.ts';
@@ -6,6 +7,7 @@ import { identityFileName } from '../../kafka/broker/lifecycle/identity.ts';
 import { allInterfaces, isHost } from '../../live/addresses.ts';
 import { withIds } from '../../live/data/cluster-file.ts';
 import { nodeIds, openListeners } from '../../live/layout.ts';
+import { withNodeSecret } from '../../live/security/node-secret.ts';
 import { chooseIds, configure } from '../../live/settings/configure.ts';
 import {
   GivenSettings,
@@ -69,7 +71,11 @@ export async function prepare(
   if (kept === null) await checkPorts(directory, planned);
   await checkNotServed(directory, node);
   const stored = localCluster(directory, ids.length, port, logDirectories, { ids, clusterId });
-  return { cluster: { ...stored, ...layout }, node, warnings: given.warnings };
+  return {
+    cluster: withNodeSecret({ ...stored, ...layout }, directory),
+    node,
+    warnings: given.warnings,
+  };
 }
 
 const optional = (flag: string, text: string | undefined, most: number): number | undefined =>

@@ -4,6 +4,7 @@
  * filled in. Every number has bounds: whatever is taken here ends with a verdict. What must go
  * together stands in `relations.ts`.
  */
+
 import * as z from 'zod';
 import { isProperty } from '../../harness/check/property.ts';
 import { isFaultKind } from '../../harness/faults/kind.ts';
@@ -20,6 +21,7 @@ import type { OwnProperty } from '../checks/property.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import type { AnyFaultKind } from '../faults/kind.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
+import { securitySchema } from '../security/schema.ts';
 import { flowSchema } from '../services/flow/flow.ts';
 import { loadSchema } from '../services/load/load.ts';
 import { machinesSchema } from '../services/own-machines.ts';
@@ -137,6 +139,8 @@ export const scenarioSchema = z.strictObject({
   workload: workloadSchema.prefault({}),
   /** Your services and other processes, by name. */
   machines: machinesSchema.default({}),
+  /** Credentials, ACLs and quotas for the `machines`. Without it, any credentials are accepted. */
+  security: securitySchema.optional(),
   /** Your own records, written at a steady rate. It turns the built-in workload off by default. */
   load: z.array(loadSchema).max(20).default([]),
   /** What the services must do with their inputs: a list of `flow({ … })`. */

@@ -3,6 +3,7 @@
  * new kind is a file in `kinds/` and a line here; a scenario brings kinds of its own, which have
  * the same shape and are handed to whoever asks for one by its name.
  */
+
 import * as z from 'zod';
 import * as general from '../../harness/faults/general-kinds.ts';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
@@ -11,6 +12,7 @@ import { commonFields } from './fields.ts';
 import type { AnyFaultKind } from './kind.ts';
 import { onKafka } from './kind.ts';
 import { bitRot } from './kinds/bit-rot.ts';
+import { expiredSessions, revokedCredentials } from './kinds/credentials.ts';
 import { failedDirectory } from './kinds/failed-directory.ts';
 import { lateRequest } from './kinds/late-request.ts';
 import { lostAnswer, lostResponse } from './kinds/lost-response.ts';
@@ -19,6 +21,7 @@ import { partitionError } from './kinds/partition-error.ts';
 import { reconfigure } from './kinds/reconfigure.ts';
 import { replacedDisk } from './kinds/replaced-disk.ts';
 import { stragglers } from './kinds/stragglers.ts';
+import { throttle } from './kinds/throttle.ts';
 import { unreadableSector } from './kinds/unreadable-sector.ts';
 
 /** The order is part of what a seed generates. */
@@ -59,6 +62,9 @@ const kinds = [
   failedDirectory,
   onKafka(general.ignoredSync),
   partitionError,
+  throttle,
+  expiredSessions,
+  revokedCredentials,
 ] as const;
 
 const withAliases = [...kinds, onKafka(general.cutLink), lostAnswer] as const;
@@ -80,9 +86,10 @@ export const faultKinds: readonly AnyFaultKind[] = kinds;
 /** One name for each kind, spelled as the plans of built-in scenarios store it. */
 export const faultKindNames = kinds.map(({ name }) => storedName(name)) as readonly FaultKindName[];
 
-/** The kinds that seeds can generate, except `partition-error`: scenarios opt in to that one. */
+/** The kinds that seeds can generate, except two that scenarios opt in to. */
 export const drawnKindNames: readonly FaultKindName[] = faultKindNames.filter(
-  (name, at) => kinds[at]!.notDrawn === undefined && name !== partitionError.name,
+  (name, at) =>
+    kinds[at]!.notDrawn === undefined && name !== partitionError.name && name !== throttle.name,
 );
 
 const byName = new Map<string, AnyFaultKind>(withAliases.map((kind) => [kind.name, kind]));

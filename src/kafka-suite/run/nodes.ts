@@ -1,4 +1,5 @@
 /** The nodes of the cluster: what each machine runs, with which configuration. */
+
 import type { NodeId } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
@@ -14,6 +15,7 @@ import type { ClusterPlan } from '../config/cluster.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { nodeSettings, type SettingsOverrides } from '../config/settings.ts';
 import { RequestsUnderFault } from '../faults/requests.ts';
+import { Credentials } from '../security/credentials.ts';
 
 /** What is told of the nodes. */
 export interface NodesWatch {
@@ -25,6 +27,7 @@ export interface NodesWatch {
 
 export class Nodes {
   readonly requests = new RequestsUnderFault();
+  readonly credentials: Credentials;
   readonly #cluster: ClusterPlan;
   readonly #scenario: Scenario;
   readonly #supervisor: Supervisor;
@@ -40,6 +43,7 @@ export class Nodes {
     watch: NodesWatch,
     rules: Partial<NodeRules> = {},
   ) {
+    this.credentials = new Credentials(scenario);
     this.#cluster = cluster;
     this.#scenario = scenario;
     this.#supervisor = supervisor;
@@ -91,7 +95,8 @@ export class Nodes {
     return (host) => {
       this.#running.set(machine.name, config);
       this.#watch.started(config.nodeId, machine.lastEnd);
-      return kafkaNode(config, observe, this.#rules, this.requests.interceptOf(host))(host);
+      const secured = { ...config, security: this.credentials.config };
+      return kafkaNode(secured, observe, this.#rules, this.requests.interceptOf(host))(host);
     };
   }
 }

@@ -201,6 +201,7 @@ class Instance {
         this.#current.printed(text, now());
       },
       provide: { 'ordeal/process': () => trial },
+      onKeyDerived: (salt, key) => experiment.nodes.credentials.keyDerived(salt, key),
       onCrash: (crash) => void Object.assign(this.#current, { crash }),
       onExitCall: (_, exitSite) => void Object.assign(this.#current, { exitSite }),
       ...(experiment.findsCallSites ? { probe } : {}),

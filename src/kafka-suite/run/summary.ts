@@ -30,12 +30,16 @@ export function summarize(experiment: Experiment): Summary {
   };
 }
 
-function warningsOf({ services, view }: Experiment): Pick<TrialResult, 'warnings'> {
+function warningsOf({ nodes, services, view }: Experiment): Pick<TrialResult, 'warnings'> {
   const ofSettings = new Warnings();
   for (const message of view.ignoredSettings) {
     ofSettings.add('setting-without-effect', 'cluster', message, 1, message);
   }
-  const warnings = [...(services?.warnings() ?? []), ...ofSettings.all];
+  const warnings = [
+    ...nodes.credentials.rejections.all,
+    ...(services?.warnings() ?? []),
+    ...ofSettings.all,
+  ];
   return services === null && warnings.length === 0 ? {} : { warnings };
 }
 

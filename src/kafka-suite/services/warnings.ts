@@ -28,6 +28,7 @@ const kinds = {
   'error-at-shutdown': 'warning',
   'uncommitted-offsets': 'warning',
   'setting-without-effect': 'warning',
+  'rejected-by-broker': 'warning',
   'unknown-topic': 'warning',
   'load-not-sent': 'warning',
   'key-in-several-partitions': 'warning',

@@ -43,7 +43,7 @@ export function startListeners(
   };
   const handle = intercept === null ? serve : (request: Request): void => intercept(request, serve);
   const onTlsError = (peer: string, reason: string): void =>
-    host.log('warn', `${peer} failed the TLS handshake: ${reason}`);
+    host.log('warn', `${peer} failed the TLS handshake: ${reason}`, peer);
   const listeners = [listenersOf(config)[role]].flat();
   let starting = listeners.length;
   let accepted = 0;

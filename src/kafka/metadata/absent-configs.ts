@@ -100,7 +100,7 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['replication.quota.window.num', int(1), '11'],
     ['replication.quota.window.size.seconds', int(1), '1'],
   ]),
-  family('How quotas are measured.', 'there are no quotas', [
+  family('How quotas are measured.', 'only quota.window.* of serve and cluster() changes that', [
     ['client.quota.callback.class', className, null],
     ['controller.quota.window.num', int(1), '11'],
     ['controller.quota.window.size.seconds', int(1), '1'],

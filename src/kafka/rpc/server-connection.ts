@@ -316,7 +316,8 @@ export class ServerConnection implements ConnectionHandler, ConnectionControl, R
   }
 
   #warn(what: string): void {
-    this.#host.log('warn', `${this.session.peer} ${what}; its connection is closed`);
+    const { peer } = this.session;
+    this.#host.log('warn', `${peer} ${what}; its connection is closed`, peer);
   }
 }
 

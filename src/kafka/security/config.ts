@@ -60,6 +60,8 @@ export interface TokenSettings {
   readonly audiences?: readonly string[];
   /** Verifies a signed token. If absent, only unsigned tokens are accepted, as in Kafka. */
   readonly verify?: (token: string) => Promise<Claims>;
+  /** A trial has no keys. It checks the claims of a token, signed or not. */
+  readonly ignoresSignature?: boolean;
 }
 
 export interface AuthorizerSettings {
@@ -81,6 +83,9 @@ export interface TrialSecurity {
   isRevoked(host: string): boolean;
   /** Increases when the sessions of a machine expire. */
   sessionEpoch(host: string): number;
+  /** A connection is closed because its session is of an earlier epoch. */
+  expired(host: string): void;
+  rejected(host: string, what: string): void;
 }
 
 export const unsignedTokens: TokenSettings = { principalClaim: 'sub', clockSkewMs: 0 };

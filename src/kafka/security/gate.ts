@@ -11,11 +11,11 @@ import type { ConnectionControl, Request } from '../rpc/contract.ts';
 import { anonymous, hostOf } from '../rpc/session.ts';
 import { Authorizer } from './acl/authorizer.ts';
 import { noSecurity } from './config.ts';
+import { logRejection, type SecurityContext } from './context.ts';
 import { authorize } from './guards/all.ts';
 import { Limiter } from './quota/limiter.ts';
 import { Authenticator } from './sasl/authenticator.ts';
 import { quoted } from './sasl/encoding.ts';
-import type { SecurityContext } from './sasl/mechanisms.ts';
 
 type Handle = (request: Request) => void;
 
@@ -29,46 +29,47 @@ export class Gate {
     const { security = noSecurity } = config;
     this.#context = { host, security, image };
     this.#config = config;
-    this.#authorizer = security.authorizer && new Authorizer(host, image, security.authorizer);
+    this.#authorizer = security.authorizer && new Authorizer(image, security.authorizer);
     this.#limiter = new Limiter(host, image, security.quotaWindow);
   }
 
   /** Returns what takes the requests of a new connection, and passes those that it admits on. */
   open(connection: ConnectionControl, handle: Handle): Handle {
-    const { host, security } = this.#context;
+    const { security } = this.#context;
     const { session, peerSubject } = connection;
     const address = hostOf(session).replace(/^::ffff:/, '');
     if (security.trial?.isTrusted(address)) return handle;
-    const listener = security.listeners.get(session.listenerName);
-    let isNode = false;
+    const { sasl, userOfSubject = String } = security.listeners.get(session.listenerName) ?? {};
+    const log = (what: string): void => logRejection(this.#context, session, what);
+    let peer: 'client' | 'node' | 'unmapped' = 'client';
     const identify = (user: string | null): void => {
-      isNode = user === null;
+      peer = user === null ? 'node' : 'client';
       session.principal = user === null ? anonymous : `User:${user}`;
-      session.access = isNode
-        ? null
-        : (this.#authorizer?.accessOf(session.principal, address) ?? null);
+      session.access =
+        user === null
+          ? null
+          : (this.#authorizer?.accessOf(session.principal, address, log) ?? null);
     };
-    const user =
-      peerSubject === undefined || listener?.sasl?.isRequired
-        ? 'ANONYMOUS'
-        : (listener?.userOfSubject ?? String)(peerSubject);
-    identify(user ?? 'ANONYMOUS');
-    const authenticator = new Authenticator(this.#context, listener?.sasl, connection, identify);
-    let isAdmitted = false;
+    const certified = peerSubject === undefined ? 'ANONYMOUS' : userOfSubject(peerSubject);
+    identify(certified ?? 'ANONYMOUS');
+    if (certified === null) peer = 'unmapped';
+    const authenticator = new Authenticator(this.#context, sasl, connection, identify);
+    let isCounted = false;
     return (request) => {
       if (!authenticator.admits(request)) return;
-      if (isNode) handle(request);
-      else if (user === null && session.principal === anonymous) {
-        const subject = quoted(peerSubject ?? '');
-        host.log(
-          'warn',
-          `${session.peer}: no rule of ssl.principal.mapping.rules matches ${subject}`,
-        );
+      if (peer === 'unmapped' && !sasl?.isRequired) {
+        log(`has the subject ${quoted(peerSubject!)}, which no principal mapping rule matches`);
         request.disconnect();
-      } else if (isAdmitted || this.#isOfNode(request) || this.#limiter.admitsConnection(address)) {
-        isAdmitted = true;
-        this.#serve(request, handle);
-      } else request.disconnect();
+      } else if (peer === 'node' || this.#limiter.isIdle || this.#isOfNode(request)) {
+        isCounted = true;
+        handle(request);
+      } else if (isCounted || this.#limiter.admitsConnection(address)) {
+        isCounted = true;
+        this.#limiter.handle(request, handle);
+      } else {
+        log('exceeds the connection_creation_rate of its address; its connection is closed');
+        request.disconnect();
+      }
     };
   }
 
@@ -77,11 +78,6 @@ export class Gate {
     const { nodeSecret, trial } = this.#context.security;
     if (nodeSecret !== undefined || trial !== undefined) return false;
     return session.listener === 'controller' || isNodeClient(session.clientId);
-  }
-
-  #serve(request: Request, handle: Handle): void {
-    if (this.#limiter.isIdle || this.#isOfNode(request)) handle(request);
-    else this.#limiter.handle(request, handle);
   }
 
   /** Returns the request for its handler, or null if it was rejected. */

@@ -26,14 +26,10 @@ type Tells =
 
 /** The layout travels over the channel, so that no secret is on a command line. */
 interface Start {
-  readonly layout: Omit<Layout, 'properties'>;
-  readonly properties: readonly (readonly [string, string])[];
+  readonly layout: Layout;
 }
 
-export const startMessage = ({ properties = new Map(), ...layout }: Layout): Start => ({
-  layout,
-  properties: [...properties],
-});
+export const startMessage = (layout: Layout): Start => ({ layout });
 
 export interface ChildOptions {
   readonly layout: () => Layout;
@@ -170,8 +166,7 @@ export function ordersOfParent(): Promise<OrdersOfParent> {
     process.on('message', (told: Told) => {
       if (told === 'sample') tell({ sample: meter.sample() });
       else if ('layout' in told) {
-        const layout = { ...told.layout, properties: new Map(told.properties) };
-        resolve({ layout, disturbances, meter, observe });
+        resolve({ layout: told.layout, disturbances, meter, observe });
       } else if ('order' in told) disturbances.begin(told.begin, told.order);
       else disturbances.end(told.end);
     });

@@ -51,8 +51,8 @@ export class InProcessMachine implements LiveMachine {
       name: this.name,
       directory: join(directory, this.name),
       syncs,
-      log: (level, message) => {
-        if (level === 'error') log(`${this.name} ${level}: ${message}`);
+      log: (level, message, peer) => {
+        if (level === 'error' || peer !== undefined) log(`${this.name} ${level}: ${message}`);
       },
       onExit: (code, reason) => events.ended(code === 0, reason),
     });

@@ -1,9 +1,11 @@
 /** From a user's settings and options to a layout. `serve` and `cluster()` share these steps. */
+
 import type { NodeId, Uuid } from '../../base/ids.ts';
 import type { ListenerConfig } from '../../kafka/listeners.ts';
 import { addressText, isBeyondLoopback, loopback } from '../addresses.ts';
 import type { ClusterFile } from '../data/cluster-file.ts';
 import { foundingIds, type Layout, openListeners } from '../layout.ts';
+import { authenticates, readSecurity, type SecuritySettings } from '../security/settings.ts';
 import { type GivenSettings, SettingError } from './given.ts';
 import { mostNodeId, readClusterId, readMember, readNodeId } from './identity-settings.ts';
 import { type ListenerOptions, readListeners } from './listener-settings.ts';
@@ -46,7 +48,7 @@ export function chooseIds(
 export interface Configured {
   /** Undefined if any id will do. */
   readonly clusterId: Uuid | undefined;
-  readonly layout: Pick<Layout, 'settings' | 'properties' | 'listeners' | 'member' | 'rack'>;
+  readonly layout: Pick<Layout, 'settings' | 'security' | 'listeners' | 'member' | 'rack'>;
 }
 
 /** Reads all remaining settings, and adds its warnings to `given`. Throws a SettingError. */
@@ -59,14 +61,14 @@ export function configure(
   const clusterId = readClusterId(given, member);
   const listeners = readListeners(given, { ...options, brokers: ids.length });
   const rack = given.text('broker.rack') ?? null;
+  const security = readSecurity(given, listeners, member !== undefined);
   const settings = readNodeSettings(given);
-  const { properties } = given;
-  const layout = { settings, properties, listeners, rack, ...(member && { member }) };
+  const layout = { settings, security, listeners, rack, ...(member && { member }) };
   const whole = { ...layout, brokers: ids.length, port: options.port };
   const last = Math.max(...ids.flatMap((_, at) => openListeners(whole, at + 1).map(highestPort)));
   if (last > 65_535) throw given.error('listeners', `port ${last} does not exist: use lower ports`);
   for (const listener of openListeners(whole, 1)) {
-    const warning = exposureWarning(listener, properties);
+    const warning = exposureWarning(listener, security);
     if (warning !== null) given.warn(null, warning);
   }
   return { clusterId, layout };
@@ -77,14 +79,11 @@ const highestPort = ({ port, advertised }: ListenerConfig): number =>
 
 /** Null if the listener is on loopback or authenticates its clients. */
 export function exposureWarning(
-  { name, protocol, port, bindHost: host = loopback }: ListenerConfig,
-  properties: ReadonlyMap<string, string>,
+  { name, port, bindHost: host = loopback }: ListenerConfig,
+  { listeners }: SecuritySettings,
 ): string | null {
-  if (!isBeyondLoopback(host) || protocol.startsWith('SASL_')) return null;
-  const clientAuth =
-    properties.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`) ??
-    properties.get('ssl.client.auth');
-  if (protocol === 'SSL' && clientAuth?.toLowerCase() === 'required') return null;
+  if (!isBeyondLoopback(host)) return null;
+  if (listeners.some((listener) => listener.name === name && authenticates(listener))) return null;
   return (
     `listener ${name} on ${addressText({ host, port })} has no authentication: anyone who can ` +
     'reach it can connect. Use SASL or mutual TLS, or listen on 127.0.0.1'

@@ -78,11 +78,6 @@ export class GivenSettings {
     this.#byName = new Map(settings.map((setting) => [setting.name, setting]));
   }
 
-  /** Every name with its text. */
-  get properties(): ReadonlyMap<string, string> {
-    return new Map([...this.#byName].map(([name, { value }]) => [name, value]));
-  }
-
   /** The settings that no call of `text` or `list` has asked for. */
   get unread(): GivenSetting[] {
     return [...this.#byName.values()].filter(({ name }) => !this.#read.has(name));

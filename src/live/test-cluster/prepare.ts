@@ -1,4 +1,5 @@
 /** From the options of `cluster()` to a layout. Environment variables are not read. */
+
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as z from 'zod';
@@ -16,6 +17,7 @@ import {
 } from '../data/cluster-file.ts';
 import { type Layout, localNodes, machineOf, nodeIds, openListeners } from '../layout.ts';
 import { bindProblem, bindProblemText, freePorts } from '../ports.ts';
+import { withNodeSecret } from '../security/node-secret.ts';
 import { chooseIds, configure } from '../settings/configure.ts';
 import { type GivenSetting, GivenSettings, settingsOfFile } from '../settings/given.ts';
 import type { clusterOptionsSchema } from './options.ts';
@@ -56,7 +58,10 @@ export async function prepare(
   const file = kept() ?? { clusterId, ...withIds(ids), port: 9092, logDirectories: 1 };
   if (file.version !== clusterFileVersion) writeClusterFile(directory, file);
   const settings = testSettings(ids.length, configured.layout.settings ?? {}, options.settings);
-  return { layout: { ...file, ...configured.layout, port, settings }, warnings: given.warnings };
+  return {
+    layout: withNodeSecret({ ...file, ...configured.layout, port, settings }, directory),
+    warnings: given.warnings,
+  };
 }
 
 function settingsOf({ config, properties }: Options): GivenSetting[] {

@@ -25,6 +25,12 @@ export const makeCrypto: MakeModule = (context) => {
   const web = makeWebCrypto(context, members);
   const { randomUUID } = web;
   Object.assign(members, chanceOf(context), { webcrypto: web, subtle: web.subtle, randomUUID });
+  const pbkdf2 = members.pbkdf2Sync as (...values: unknown[]) => Buffer;
+  members.pbkdf2Sync = (password: unknown, salt: unknown, ...rest: unknown[]) => {
+    const key = pbkdf2(password, salt, ...rest);
+    if (salt instanceof Uint8Array) context.realm.onKeyDerived?.(salt, key);
+    return key;
+  };
   for (const name of derivations) {
     const derive = members[`${name}Sync`] as AnyFunction;
     members[name] = (...values: unknown[]) => {

@@ -67,6 +67,8 @@ export interface CodeObservers {
   readonly probe?: CodeProbe;
   /** Called just before the process exits because of an error. Needs no probe. */
   readonly onCrash?: (crash: Crash) => void;
+  /** Called with the salt and the result of each PBKDF2 derivation. Needs no probe. */
+  readonly onKeyDerived?: (salt: Uint8Array, key: Uint8Array) => void;
   /** Called when the program calls `process.exit`. Needs no probe. */
   readonly onExitCall?: (code: number, site: SourceSite | null) => void;
 }

@@ -44,6 +44,7 @@ const noEvents: RealmEvents = { has: () => false, emit: () => {}, exitCode: () =
 export class Realm {
   readonly host: Host;
   readonly probe: ProcessProbe | null;
+  readonly onKeyDerived: CodeObservers['onKeyDerived'];
   events: RealmEvents = noEvents;
   /** Keeps what belongs together, such as AsyncLocalStorage, over the way of a callback. */
   bind: <T extends Task>(task: T) => T = (task) => task;
@@ -64,6 +65,7 @@ export class Realm {
     this.host = host;
     this.#onOutput = onOutput;
     this.#observers = observers;
+    this.onKeyDerived = observers.onKeyDerived;
     this.probe = observers.probe === undefined ? null : new ProcessProbe(observers.probe);
     if (this.probe !== null) this.bind = bindSite;
   }

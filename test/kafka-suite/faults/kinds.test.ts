@@ -85,6 +85,7 @@ const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
     fault: strike('partition-error', { requests: 2 }),
     effect: /failed one partition in 2 Produce requests/,
   },
+  throttle: { fault: strike('throttle'), effect: /throttled [1-9]\d* responses/ },
   'failed-directory': { fault: strike('failed-directory'), effect: /rejected [1-9]\d* calls/ },
 };
 
@@ -99,7 +100,9 @@ function damage(kind: FaultKindName, parameters: object = {}): FaultInput {
 
 describe('faults', () => {
   it('all kinds are covered here', () => {
-    expect(Object.keys(cases).sort()).toEqual([...faultKindNames].sort());
+    // These need a service that authenticates: see test/kafka-suite/services/security.test.ts.
+    const onCredentials = ['expired-sessions', 'revoked-credentials'];
+    expect([...Object.keys(cases), ...onCredentials].sort()).toEqual([...faultKindNames].sort());
   });
 
   for (const [kind, { fault, effect }] of Object.entries(cases)) {

@@ -87,6 +87,8 @@ interface Probe {
   readonly disconnects: number;
   /** Produce responses with NOT_LEADER_OR_FOLLOWER that it sent or received. */
   readonly rejections: number;
+  /** It sent or received a Produce response with a throttle time. */
+  readonly throttled: boolean;
 }
 
 class Done extends Error {}
@@ -130,6 +132,13 @@ async function run(...script: object[]) {
     if (failure === 'disconnected' && nowMs >= beginMs)
       failures.push({ machine, peer: peer.split(':')[0]! });
   });
+  const throttled = new Set<string>();
+  const reader = tap.answered.get('Produce');
+  tap.answered.set('Produce', (said) => {
+    reader?.(said);
+    if ((said.answer as { throttleTimeMs?: number }).throttleTimeMs)
+      throttled.add(said.machine).add(said.peer.split(':')[0]!);
+  });
   const ended = await runPhases(experiment).catch((error: unknown) => error);
   // A controller throws when it reads its corrupted log, which ends the trial early.
   if (!(ended instanceof Done || ended instanceof EndsEarly)) throw ended;
@@ -139,6 +148,7 @@ async function run(...script: object[]) {
       isInstance: name.startsWith('kv'),
       disk: world.machine(name).disk.effects,
       disconnects: failures.filter(({ machine, peer }) => machine === name || peer === name).length,
+      throttled: throttled.has(name),
       rejections: rejected.filter((machine) => machine === name).length,
     }) as Probe;
   return { reports: experiment.faults.reports(), probe };
@@ -237,6 +247,10 @@ const table: Record<string, Row> = {
     shows: ({ rejections }) => rejections > 0,
     on: { controller: /is a dedicated controller and has no partitions/ },
   },
+  throttle: {
+    shows: ({ throttled }) => throttled,
+    on: { controller: /is a dedicated controller and serves no clients/ },
+  },
 };
 
 const check = (faults: NonNullable<ScenarioInput['faults']>) => (): void =>
@@ -244,7 +258,9 @@ const check = (faults: NonNullable<ScenarioInput['faults']>) => (): void =>
 
 describe('a fault affects the machine that it names', () => {
   it('the table has every kind', () => {
-    expect(Object.keys(table)).toEqual(faultKinds.map(({ name }) => name));
+    // These need a service that authenticates: see test/kafka-suite/services/security.test.ts.
+    const onCredentials = ['expired-sessions', 'revoked-credentials'];
+    expect([...Object.keys(table), ...onCredentials]).toEqual(faultKinds.map(({ name }) => name));
   });
 
   it('without a fault no machine shows an effect', async () => {

@@ -2,12 +2,14 @@
  * What the fields of a scenario must be to each other, beyond the bounds that each has for itself.
  * Each problem names field, value and remedy. All of it is known before anything runs.
  */
+
 import { TopicNames, topicNameProblem } from '../../../kafka/controller/topics/topic-names.ts';
 import { topicConfigsProblem } from '../../../kafka/metadata/topic-configs.ts';
 import type { Activity } from '../../activities/registry.ts';
 import { propertyLabel } from '../../checks/names.ts';
 import { propertyNames } from '../../checks/registry.ts';
 import { acceptedKindNames, type Fault, ownFaultProblems } from '../../faults/registry.ts';
+import { securityProblems } from '../../security/schema.ts';
 import { machineProblems } from '../../services/own-machines.ts';
 import { groupsOf } from '../group.ts';
 import type { Scenario } from '../scenario.ts';
@@ -54,6 +56,7 @@ export function relationProblems(
     ...clientProblems(scenario),
     ...machineProblems(scenario),
     ...serviceProblems(scenario),
+    ...securityProblems(scenario),
     ...judgeProblems(scenario),
     ...groupProblems(
       scenario.workload,

@@ -1,8 +1,3 @@
-/**
- * Kafka's standard authorizer. A matching DENY wins over any ALLOW. A resource without any ACL is
- * open only with `allow.everyone.if.no.acl.found`.
- */
-import type { Host } from '../../../host/host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { SecurityImage } from '../../metadata/security-image.ts';
 import type { AuthorizerSettings } from '../config.ts';
@@ -47,23 +42,17 @@ function indexOf(image: SecurityImage): Index {
 }
 
 export class Authorizer {
-  readonly #host: Pick<Host, 'log'>;
   readonly #image: Pick<MetadataImage, 'security'>;
   readonly #settings: AuthorizerSettings;
   #index: Index | null = null;
 
-  constructor(
-    host: Pick<Host, 'log'>,
-    image: Pick<MetadataImage, 'security'>,
-    settings: AuthorizerSettings,
-  ) {
-    this.#host = host;
+  constructor(image: Pick<MetadataImage, 'security'>, settings: AuthorizerSettings) {
     this.#image = image;
     this.#settings = settings;
   }
 
   /** Null for a super user. */
-  accessOf(principal: string, address: string): Access | null {
+  accessOf(principal: string, address: string, onDenied: (what: string) => void): Access | null {
     if (this.#settings.superUsers.includes(principal)) return null;
     const applies = (acl: Acl): boolean =>
       (acl.principal === principal || acl.principal === 'User:*') &&
@@ -75,9 +64,9 @@ export class Authorizer {
       allows,
       demand: (wanted, type, name) => {
         if (allows(wanted, type, name)) return true;
-        const line = `${quoted(principal)} at ${address} has no ACL to ${wanted} ${type} ${quoted(name)}`;
+        const line = `was denied: ${quoted(principal)} has no ACL for ${wanted} on ${type} ${quoted(name)}`;
         // A client that retries would fill the log.
-        if (line !== logged) this.#host.log('warn', line);
+        if (line !== logged) onDenied(line);
         logged = line;
         return false;
       },

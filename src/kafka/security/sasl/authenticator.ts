@@ -3,6 +3,7 @@
  * served until it succeeds. A session with a lifetime must authenticate again, as the same user and
  * with the same mechanism; a request after its end closes the connection (KIP-368).
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { saslHandshakeApi } from '../../protocol/apis/17-sasl-handshake.ts';
@@ -14,9 +15,10 @@ import { errorAnswer } from '../../rpc/error-answers.ts';
 import { isRequestOf } from '../../rpc/request.ts';
 import { hostOf } from '../../rpc/session.ts';
 import type { SaslMechanism, SaslSettings } from '../config.ts';
+import { logRejection, type SecurityContext } from '../context.ts';
 import { quoted } from './encoding.ts';
 import { type Exchange, noToken, type Step } from './exchange.ts';
-import { type SecurityContext, startExchange, startNodeExchange } from './mechanisms.ts';
+import { startExchange, startNodeExchange } from './mechanisms.ts';
 import { nodeMechanism } from './scram-keys.ts';
 
 /** Kafka's `sasl.server.max.receive.size` and `connection.failed.authentication.delay.ms`. */
@@ -78,7 +80,9 @@ export class Authenticator {
 
   #hasExpired({ endUs, epoch }: Authenticated): boolean {
     if (endUs !== null && this.#context.host.clock.monotonicUs() > endUs) return true;
-    return epoch !== this.#epoch();
+    if (epoch === this.#epoch()) return false;
+    this.#context.security.trial?.expired(hostOf(this.#connection.session));
+    return true;
   }
 
   #epoch(): number {
@@ -97,7 +101,7 @@ export class Authenticator {
     if (mechanism === nodeMechanism && security.nodeSecret !== undefined && session === null) {
       next = startNodeExchange(host, security.nodeSecret);
     } else if (sasl === undefined) {
-      host.log('warn', `${request.session.peer} tried SASL on a listener without SASL`);
+      this.#log('tried SASL on a listener without SASL');
       return false;
     } else if (mechanisms.includes(mechanism as SaslMechanism)) {
       next = startExchange(this.#context, sasl, mechanism as SaslMechanism);
@@ -208,6 +212,6 @@ export class Authenticator {
   }
 
   #log(what: string): void {
-    this.#context.host.log('warn', `${this.#connection.session.peer} ${what}`);
+    logRejection(this.#context, this.#connection.session, what);
   }
 }

@@ -1,8 +1,9 @@
 /** Starts the exchange of a mechanism, with the users that a node knows. */
+
 import type { Host } from '../../../host/host.ts';
 import { secretStream } from '../../../host/random.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
-import type { SaslMechanism, SaslSettings, SecurityConfig, Verifier } from '../config.ts';
+import type { SaslMechanism, SaslSettings, Verifier } from '../config.ts';
+import type { SecurityContext } from '../context.ts';
 import type { Exchange } from './exchange.ts';
 import { bearerExchange } from './oauth-bearer.ts';
 import { plainExchange } from './plain.ts';
@@ -16,12 +17,6 @@ import {
   scramMechanisms,
   verifierOf,
 } from './scram-keys.ts';
-
-export interface SecurityContext {
-  readonly host: Host;
-  readonly security: SecurityConfig;
-  readonly image: MetadataImage;
-}
 
 export const credentialOf = (
   { image, security }: Omit<SecurityContext, 'host'>,

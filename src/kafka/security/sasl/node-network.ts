@@ -43,7 +43,12 @@ export function asNode(host: Host, { secret, tlsFor }: NodeCredentials): Host {
         ? host.network.connect(address, handler, tlsFor(address))
         : new NodeConnection(host, address, handler, secret, tlsFor(address)),
   };
-  return Object.create(host, { network: { value: network } });
+  const { machine, clock, timers, random, disk, points, tap } = host;
+  return {
+    ...{ machine, clock, timers, random, disk, points, tap, network },
+    log: (...line) => host.log(...line),
+    exit: (code, reason) => host.exit(code, reason),
+  };
 }
 
 /** Yields each request and receives its response. Returns whether both sides know the secret. */

@@ -53,7 +53,9 @@ export function bearerExchange({ settings, acceptsAny, nowMs }: BearerOptions): 
     const claims = partOf(token, 1);
     if (claims === null) return reject('its token is not a JSON Web Token');
     const isUnsigned = partOf(token, 0)?.alg === 'none' && !token.split('.')[2];
-    return isUnsigned ? judge(claims) : reject('its token is signed, but no keys are configured');
+    return isUnsigned || settings.ignoresSignature
+      ? judge(claims)
+      : reject('its token is signed, but no keys are configured');
   };
 }
 
