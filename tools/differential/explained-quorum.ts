@@ -13,9 +13,9 @@ export const quorumExplanations: readonly Explanation[] = [
   },
   {
     standing: 'better',
-    what: 'The leader in a FetchSnapshot response',
-    why: 'Each cluster names its own leader and epoch.',
+    what: 'FetchSnapshot in an old epoch',
+    why: 'Ordeal returns FENCED_LEADER_EPOCH and the leader. Apache returns UNKNOWN_SERVER_ERROR.',
     cases: /^FetchSnapshot v\d: an old epoch$/,
-    path: /\.(currentLeader\.|nodeEndpoints\[)/,
+    path: /\.(errorCode$|topics\[)/,
   },
 ];
