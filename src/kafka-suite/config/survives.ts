@@ -23,9 +23,10 @@ export function beyondBudget(
 ): string | null {
   if (!concernsNodes(cast, target)) return null;
   const { roster } = cast;
+  const controllers = [...roster.voters, ...(roster.spareControllers ?? [])];
   return beyondPromise(guarantees, kind.harm, {
     many: meansMany(target),
-    mayStrikeVoter: candidatesOf(target, roster).some((name) => roster.voters.includes(name)),
+    mayStrikeVoter: candidatesOf(target, roster).some((name) => controllers.includes(name)),
     voters: roster.voters.length,
   });
 }

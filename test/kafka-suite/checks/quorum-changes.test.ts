@@ -9,8 +9,10 @@ import type { Observation } from '../../../src/kafka/observation.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import type { Report } from '../../../src/kafka-suite/checks/contract.ts';
 import { checkBounded } from '../../../src/kafka-suite/checks/quorum/snapshots.ts';
-import { planCluster } from '../../../src/kafka-suite/config/cluster.ts';
+import { castOf, planCluster } from '../../../src/kafka-suite/config/cluster.ts';
+import { beyondBudget } from '../../../src/kafka-suite/config/survives.ts';
 import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { kindOf } from '../../../src/kafka-suite/faults/registry.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
@@ -150,6 +152,13 @@ describe('a view of the cluster', () => {
     view.observe(state(7, 'brief-0', 1));
     expect([...view.partitions.values()]).toMatchObject([{ partition: 'a-0', leader: 2 }]);
   });
+});
+
+it('the budget lets no spare controller be wiped, because it may become a voter', () => {
+  const cluster = { spareControllers: 1 };
+  const cast = castOf(scenario({ name: 'spare', description: 'One spare controller.', cluster }));
+  const wipe = kindOf({ kind: 'wipe' } as never, []);
+  expect(beyondBudget(guarantees(), cast, wipe, 'k1')).toMatch(/forgotten its votes/);
 });
 
 it.each([
