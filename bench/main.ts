@@ -7,7 +7,7 @@
  *   --quick      shows that all of it runs: very little of everything
  *   --seeds N    so many seeds of the reference scenario; 200 show that memory does not grow
  *   --only PARTS some, with commas between them: kernel, codec, rpc, log, storage, groups,
- *                transactions, checkers, reference, grouped, sweep, trace, page, foreign
+ *                transactions, checkers, reference, grouped, size, sweep, trace, page, foreign
  */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -21,6 +21,7 @@ import { benchLog } from './log.ts';
 import { benchPage } from './page.ts';
 import { benchGrouped, benchReference } from './reference.ts';
 import { type BenchRow, print } from './row.ts';
+import { benchSize } from './size.ts';
 import { benchStorage } from './storage.ts';
 import { benchSweep } from './sweep.ts';
 import { benchTrace } from './trace.ts';
@@ -76,6 +77,10 @@ const parts: Readonly<Record<string, Part>> = {
   grouped: {
     title: `Reference scenario with its three consumers in a group, beside the plain one`,
     run: ({ seeds }) => benchGrouped(Math.ceil(seeds / 3)),
+  },
+  size: {
+    title: `Size: 3 to 100 brokers with ten partitions each, 50 records/s, one crash, all checkers`,
+    run: ({ share }) => benchSize(share),
   },
   sweep: {
     title: `Sweep: the command over the reference scenario, and how soon it answers`,

@@ -54,6 +54,11 @@ export class MetadataImage {
   #brokers = new Map<NodeId, BrokerState>();
   #topicsByName = new Map<string, TopicState>();
   #topicsById = new Map<Uuid, TopicState>();
+  /**
+   * The partitions of the topic that changed last, until a reader may have got them. A series of
+   * records for one topic changes this array in place instead of copying it for each.
+   */
+  #unshared: PartitionState[] | null = null;
   /** By type of resource, then by its name. */
   #configs = new Map<number, Map<string, ConfigOverrides>>();
   #features = new Map<string, number>();
@@ -83,9 +88,11 @@ export class MetadataImage {
     return this.#brokers;
   }
   get topicsByName(): ReadonlyMap<string, TopicState> {
+    this.#unshared = null;
     return this.#topicsByName;
   }
   get topicsById(): ReadonlyMap<Uuid, TopicState> {
+    this.#unshared = null;
     return this.#topicsById;
   }
   get topicConfigs(): ReadonlyMap<string, ConfigOverrides> {
@@ -200,6 +207,8 @@ export class MetadataImage {
     );
     this.#appliedOffset = offset;
     this.#appliedEpoch = epoch;
+    // A delta that holds the topic may be published now.
+    this.#unshared = null;
   }
 
   /** An image of its own, equal to this one; shares the states, which do not change. */
@@ -212,8 +221,8 @@ export class MetadataImage {
   /** Makes this image equal to `source`, in place. */
   replaceWith(source: MetadataImage): void {
     this.#brokers = new Map(source.#brokers);
-    this.#topicsByName = new Map(source.#topicsByName);
-    this.#topicsById = new Map(source.#topicsById);
+    this.#topicsByName = new Map(source.topicsByName);
+    this.#topicsById = new Map(source.topicsById);
     this.#configs = new Map();
     for (const [type, resources] of source.#configs) this.#configs.set(type, new Map(resources));
     this.#features = new Map(source.#features);
@@ -247,7 +256,9 @@ export class MetadataImage {
   }
 
   #putPartition(topic: TopicState, partition: PartitionState, delta: MetadataDelta | null): void {
-    const partitions = topic.partitions.slice();
+    const partitions =
+      this.#unshared === topic.partitions ? this.#unshared : topic.partitions.slice();
+    this.#unshared = partitions;
     const former = partitions[partition.index];
     this.#replicaCount += partition.replicas.length - (former?.replicas.length ?? 0);
     partitions[partition.index] = partition;

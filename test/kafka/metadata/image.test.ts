@@ -179,3 +179,16 @@ describe('a partition change', () => {
     expect(change({ leader: -1 })).toMatchObject({ leader: -1, leaderEpoch: 4 });
   });
 });
+
+it('never changes a topic state that a reader has got', () => {
+  fc.assert(
+    fc.property(cutLog, ([log, cut]) => {
+      const image = applyAll(new MetadataImage(), log.slice(0, cut));
+      const held = [...image.topicsByName.values()];
+      const before = structuredClone(held);
+      applyAll(image, log.slice(cut));
+      expect(held).toEqual(before);
+    }),
+    { numRuns: 50, seed: 1 },
+  );
+});

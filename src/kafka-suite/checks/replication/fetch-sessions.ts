@@ -12,7 +12,16 @@ type Answer = Statement<typeof fetchApi>['answer'];
 export type Asked = Request['topics'][number]['partitions'][number];
 export type Told = Answer['responses'][number]['partitions'][number];
 
-interface Known {
+/** One partition of a request, or of its session. */
+export interface Wanted {
+  /** The topic's name or id, as the version has it. */
+  readonly topic: string;
+  readonly asked: Asked;
+}
+
+interface Known extends Wanted {
+  /** The same as `topic`, so that a partition can stand for its topic in a response. */
+  readonly topicId: string;
   asked: Asked;
   /** As last told; −1 until then. */
   highWatermark: Offset;
@@ -20,48 +29,32 @@ interface Known {
   toldIn: number;
 }
 
-/** A topic's name or id, as the version has it. */
-type Topic = string;
-
-type Session = Map<Topic, Map<number, Known>>;
+interface Session {
+  readonly byTopic: Map<string, Map<number, Known>>;
+  /** The same partitions. Most fetches of a large cluster change nothing, and read only this. */
+  all: Known[];
+}
 
 interface Named {
   readonly topic?: string | undefined;
   readonly topicId?: Uuid | undefined;
 }
 
-const nameOf = ({ topic, topicId = zeroUuid }: Named): Topic =>
+const nameOf = ({ topic, topicId = zeroUuid }: Named): string =>
   topicId === zeroUuid ? (topic ?? '') : topicId;
 
 /** An answer may have both where its request had one of them. */
-const find = (session: Session, { topic = '', topicId = '' }: Named) =>
-  session.get(topicId) ?? session.get(topic);
+const find = ({ byTopic }: Session, { topic = '', topicId = '' }: Named) =>
+  byTopic.get(topicId) ?? byTopic.get(topic);
 
 export class FetchSessions {
   /** Ids are drawn from so many that no two are the same. */
   readonly #sessions = new Map<number, Session>();
   #answers = 0;
 
-  /** All that a request asks for, by topic. */
-  asked(request: Request): ReadonlyMap<Topic, ReadonlyMap<number, Known>> {
-    const { forgottenTopicsData = [], sessionEpoch = -1, sessionId = 0, topics } = request;
-    const known = sessionEpoch > 0 ? this.#sessions.get(sessionId) : undefined;
-    const session: Session = known ?? new Map();
-    for (const topic of topics) {
-      const name = nameOf(topic);
-      const partitions = session.get(name) ?? new Map<number, Known>();
-      session.set(name, partitions);
-      for (const asked of topic.partitions) {
-        const before = partitions.get(asked.partition);
-        if (before === undefined)
-          partitions.set(asked.partition, { asked, highWatermark: -1, toldIn: 0 });
-        else before.asked = asked;
-      }
-    }
-    for (const topic of forgottenTopicsData) {
-      for (const index of topic.partitions) session.get(nameOf(topic))?.delete(index);
-    }
-    return session;
+  /** All that a request asks for. */
+  asked(request: Request): readonly Wanted[] {
+    return this.#sessionOf(request).all;
   }
 
   /** All that an answer says; with `isWhole` also by leaving it out. */
@@ -72,7 +65,7 @@ export class FetchSessions {
     visit: (topic: Named, asked: Asked | undefined, told: Told) => void,
   ): void {
     this.#answers += 1;
-    const session = this.asked(request) as Session;
+    const session = this.#sessionOf(request);
     const goesOn = (request.sessionEpoch ?? -1) > 0;
     if (!goesOn && sessionId !== 0) this.#sessions.set(sessionId, session);
     for (const topic of responses) {
@@ -87,12 +80,42 @@ export class FetchSessions {
       }
     }
     if (!isWhole || !goesOn || errorCode !== 0) return;
-    for (const [topic, partitions] of session) {
-      const name = { topic, topicId: topic };
-      for (const [partitionIndex, { asked, highWatermark, toldIn }] of partitions) {
-        if (highWatermark < 0 || toldIn === this.#answers) continue;
-        visit(name, asked, { errorCode: 0, records: null, partitionIndex, highWatermark });
-      }
+    for (const known of session.all) {
+      const { asked, highWatermark, toldIn } = known;
+      if (highWatermark < 0 || toldIn === this.#answers) continue;
+      const partitionIndex = asked.partition;
+      visit(known, asked, { errorCode: 0, records: null, partitionIndex, highWatermark });
     }
   }
+
+  /** With the request's changes applied. */
+  #sessionOf(request: Request): Session {
+    const { forgottenTopicsData, sessionEpoch = -1, sessionId = 0, topics } = request;
+    const known = sessionEpoch > 0 ? this.#sessions.get(sessionId) : undefined;
+    const session: Session = known ?? { byTopic: new Map(), all: [] };
+    for (const topic of topics) {
+      const name = nameOf(topic);
+      const partitions = session.byTopic.get(name) ?? new Map<number, Known>();
+      session.byTopic.set(name, partitions);
+      for (const asked of topic.partitions) {
+        const before = partitions.get(asked.partition);
+        if (before !== undefined) {
+          before.asked = asked;
+          continue;
+        }
+        const added = { topic: name, topicId: name, asked, highWatermark: -1, toldIn: 0 };
+        partitions.set(asked.partition, added);
+        session.all.push(added);
+      }
+    }
+    if (forgottenTopicsData?.length) forget(session, forgottenTopicsData);
+    return session;
+  }
+}
+
+function forget(session: Session, topics: Request['forgottenTopicsData']): void {
+  const { all, byTopic } = session;
+  for (const topic of topics)
+    for (const index of topic.partitions) byTopic.get(nameOf(topic))?.delete(index);
+  session.all = all.filter(({ topic, asked }) => byTopic.get(topic)?.has(asked.partition));
 }

@@ -3,93 +3,119 @@
  * `replica.lag.time.max.ms` and not before, and to add one that has caught up. It does not verify
  * that the controller accepts the proposal.
  */
-import type { NodeId, Offset } from '../../../base/ids.ts';
+import type { NodeId } from '../../../base/ids.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
-import { metadataTopicId } from '../../../kafka/raft/wire.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant } from '../contract.ts';
 import type { CheckContext } from '../definition.ts';
 import type { Statement } from '../requests.ts';
-import { FetchSessions } from './fetch-sessions.ts';
+import { FetchSessions, type Wanted } from './fetch-sessions.ts';
 import { Leadership } from './leadership.ts';
-import { replicaOf } from './responses.ts';
+import { isOfMetadata, replicaOf } from './responses.ts';
 
 type OfReplica = SeenOf<'isr-changed' | 'follower-started' | 'log-opened' | 'log-deleted'>;
 
 /** A follower's fetch when the leader started to process it. */
 interface Received {
   readonly at: Moment;
-  /** The log end of each partition that the node led. */
-  readonly ends: ReadonlyMap<Leadership, Offset>;
-  /** The follower's registration, as the leader knew it. */
-  readonly broker: SeenOf<'broker-committed'> | undefined;
+  /** The requested partitions that the node led, if the fetch had reached their log ends. */
+  readonly atEnd: ReadonlySet<Leadership>;
+  /** Whether the follower's broker was eligible for an ISR, as the leader knew it. */
+  readonly mayJoin: boolean;
 }
 
-const keyOf = (topicId: string, partition: string): string =>
-  `${topicId}/${partition.slice(partition.lastIndexOf('-') + 1)}`;
+/** What is known of one process. */
+interface Leader {
+  /** By topic id and partition index. */
+  readonly led: Map<string, Map<number, Leadership>>;
+  readonly received: Map<object, Received>;
+}
+
+const indexOf = (partition: string): number =>
+  Number(partition.slice(partition.lastIndexOf('-') + 1));
 
 export function isrTimingInvariant(context: CheckContext): Invariant {
-  const led = new Map<NodeId, Map<string, Leadership>>();
-  const brokers = new Map<string, SeenOf<'broker-committed'>>();
-  const received = new WeakMap<object, Received>();
+  const leaders = new Map<NodeId, Leader>();
+  /** By the node that knows it, and by broker. */
+  const brokers = new Map<NodeId, Map<NodeId, SeenOf<'broker-committed'>['observation']>>();
   const sessions = new FetchSessions();
-  const find = ({ observation: { node, topicId, partition } }: OfReplica) =>
-    led.get(node)?.get(keyOf(topicId, partition));
-  const end = ({ observation: { node, topicId, partition } }: OfReplica): void =>
-    void led.get(node)?.delete(keyOf(topicId, partition));
-  const fetched = ({ node, request, answer, isClosed }: Statement<typeof fetchApi>): void => {
-    const receipt = received.get(request);
-    if (receipt === undefined || (answer.errorCode ?? 0) !== 0) return;
-    const follower = replicaOf(request);
-    const { fenced, inControlledShutdown, brokerEpoch } = receipt.broker?.observation ?? {};
-    const mayJoin =
-      !fenced && !inControlledShutdown && brokerEpoch === request.replicaState.replicaEpoch;
-    sessions.told(request, answer, true, ({ topicId }, asked, told) => {
-      const leadership = led.get(node)?.get(`${topicId}/${told.partitionIndex}`);
-      if (leadership === undefined || asked === undefined || isClosed) return;
-      if (told.errorCode !== 0 || told.divergingEpoch !== undefined) return;
-      if (asked.fetchOffset >= (receipt.ends.get(leadership) ?? Infinity))
-        leadership.caughtUp(follower, receipt.at, mayJoin);
-    });
-  };
+  const ofTopic = ({ observation: { node, topicId } }: OfReplica) =>
+    leaders.get(node)?.led.get(topicId);
+  const end = (seen: OfReplica): void =>
+    void ofTopic(seen)?.delete(indexOf(seen.observation.partition));
   return {
     on: {
       'leader-started': (seen) => {
         const { node, topicId, partition } = seen.observation;
-        const ofNode = led.get(node) ?? new Map<string, Leadership>();
-        led.set(node, ofNode.set(keyOf(topicId, partition), new Leadership(seen, context)));
+        const leader: Leader = leaders.get(node) ?? { led: new Map(), received: new Map() };
+        const byIndex = leader.led.get(topicId) ?? new Map<number, Leadership>();
+        leader.led.set(topicId, byIndex.set(indexOf(partition), new Leadership(seen, context)));
+        leaders.set(node, leader);
       },
-      'isr-changed': (seen) => find(seen)?.isrChanged(seen),
+      'isr-changed': (seen) =>
+        ofTopic(seen)?.get(indexOf(seen.observation.partition))?.isrChanged(seen),
       'follower-started': end,
       'log-opened': end,
       'log-deleted': end,
-      'log-directory-offline': ({ observation }) => led.delete(observation.node),
-      'metadata-image': ({ observation }) => led.delete(observation.node),
-      'snapshot-loaded': (seen) => {
-        for (const observation of seen.observation.brokers)
-          brokers.set(`${observation.node} ${observation.broker}`, { ...seen, observation });
+      'log-directory-offline': ({ observation }) => leaders.delete(observation.node),
+      'metadata-image': ({ observation }) => leaders.delete(observation.node),
+      'broker-committed': ({ observation }) => {
+        const known = brokers.get(observation.node) ?? new Map();
+        brokers.set(observation.node, known.set(observation.broker, observation));
       },
-      'broker-committed': (seen) =>
-        brokers.set(`${seen.observation.node} ${seen.observation.broker}`, seen),
     },
     receipts: {
       Fetch: ({ node, request, atUs }) => {
         const follower = replicaOf(request);
-        if (follower < 0 || request.topics[0]?.topicId === metadataTopicId) return;
-        const ends = new Map<Leadership, Offset>();
-        for (const one of led.get(node)?.values() ?? []) ends.set(one, one.end);
-        const broker = brokers.get(`${node} ${follower}`);
-        received.set(request, { at: context.momentOf(node, atUs), ends, broker });
+        if (follower < 0 || isOfMetadata(request)) return;
+        const leader = leaders.get(node);
+        if (leader === undefined) return;
+        const broker = brokers.get(node)?.get(follower);
+        const mayJoin =
+          broker?.brokerEpoch === request.replicaState.replicaEpoch &&
+          !broker.fenced &&
+          !broker.inControlledShutdown;
+        const atEnd = fetchedToEnd(leader, sessions.asked(request));
+        leader.received.set(request, { at: context.momentOf(node, atUs), atEnd, mayJoin });
       },
     },
-    statements: { Fetch: fetched },
+    statements: { Fetch: (statement) => fetched(leaders.get(statement.node), sessions, statement) },
     demands: {
       // A broker sends heartbeats whatever its followers do, so they serve as a timer.
       BrokerHeartbeat: ({ request, atUs }) => {
         if (request.wantShutDown) return;
-        for (const one of led.get(request.brokerId)?.values() ?? []) one.checkLag(atUs);
+        for (const byIndex of leaders.get(request.brokerId)?.led.values() ?? [])
+          for (const one of byIndex.values()) one.checkLag(atUs);
       },
     },
   };
+}
+
+function fetchedToEnd({ led }: Leader, wanted: readonly Wanted[]): Set<Leadership> {
+  const atEnd = new Set<Leadership>();
+  for (const { topic, asked } of wanted) {
+    const leadership = led.get(topic)?.get(asked.partition);
+    if (leadership !== undefined && asked.fetchOffset >= leadership.end) atEnd.add(leadership);
+  }
+  return atEnd;
+}
+
+function fetched(
+  leader: Leader | undefined,
+  sessions: FetchSessions,
+  { request, answer, isClosed }: Statement<typeof fetchApi>,
+): void {
+  const follower = replicaOf(request);
+  if (follower < 0 || isOfMetadata(request)) return;
+  const receipt = leader?.received.get(request);
+  leader?.received.delete(request);
+  const isHeard = receipt !== undefined && !isClosed && (answer.errorCode ?? 0) === 0;
+  sessions.told(request, answer, true, ({ topicId = '' }, asked, told) => {
+    if (!isHeard || asked === undefined) return;
+    if (told.errorCode !== 0 || told.divergingEpoch !== undefined) return;
+    const leadership = leader?.led.get(topicId)?.get(told.partitionIndex);
+    if (leadership !== undefined && receipt.atEnd.has(leadership))
+      leadership.caughtUp(follower, receipt.at, receipt.mayJoin);
+  });
 }

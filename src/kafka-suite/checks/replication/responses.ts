@@ -15,6 +15,7 @@ import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
 import type { listOffsetsApi } from '../../../kafka/protocol/apis/02-list-offsets.ts';
+import { metadataTopicId } from '../../../kafka/raft/wire.ts';
 import * as batch from '../../../kafka/records/batch.ts';
 import type { ClusterLogs, PartitionLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
@@ -68,10 +69,10 @@ export function partitionStatements(
     visit: (progress: Progress, follower: NodeId) => void,
   ): void => {
     const by = replicaOf(request);
-    if (by < 0) return;
-    for (const [topic, partitions] of sessions.asked(request)) {
-      const known = served.ofTopic(by, topic, topic);
-      for (const index of partitions.keys()) if (known?.[index]) visit(known[index].progress, by);
+    if (by < 0 || isOfMetadata(request)) return;
+    for (const { topic, asked } of sessions.asked(request)) {
+      const partition = served.ofTopic(by, topic, topic)?.[asked.partition];
+      if (partition !== undefined) visit(partition.progress, by);
     }
   };
   return {
@@ -100,6 +101,7 @@ export function partitionStatements(
     statements: {
       Fetch: (statement) => {
         const { request, answer, node } = statement;
+        if (isOfMetadata(request)) return;
         const by = replicaOf(request);
         // A consumer that hears nothing new has heard nothing wrong.
         sessions.told(request, answer, by >= 0, ({ topic, topicId }, asked, told) => {
@@ -181,12 +183,14 @@ const readCommitted = 1;
 
 /** The node has said that no transaction is open below `upTo`. */
 function checkDecided(
-  { firstOpen, partition }: PartitionLogs,
+  logs: PartitionLogs,
   api: StatedApi,
   statement: Pick<Statement, 'atUs' | 'node'>,
   upTo: Offset,
   report: Report,
 ): void {
+  if (upTo <= 0) return;
+  const { firstOpen, partition } = logs;
   if (firstOpen === null) return;
   atRisk(showsWhatIsDecided, { partition });
   if (upTo <= firstOpen) return;
@@ -230,6 +234,10 @@ export function replicaOf({
 }: Statement<typeof fetchApi>['request']): NodeId {
   return Math.max(replicaId ?? -1, replicaState?.replicaId ?? -1);
 }
+
+/** The quorum's checks cover these. */
+export const isOfMetadata = ({ topics }: Statement<typeof fetchApi>['request']): boolean =>
+  topics[0]?.topicId === metadataTopicId;
 
 /** −1 where there are none. */
 function firstOffset(records: Told['records']): Offset {

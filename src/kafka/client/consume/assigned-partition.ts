@@ -7,6 +7,7 @@ import type { LeaderEpoch, Micros, NodeId, Offset, Uuid } from '../../../base/id
 import { zeroUuid } from '../../../base/ids.ts';
 import type { StoredRecord } from '../../records/reader.ts';
 import type { PartitionReset } from './consumer-position.ts';
+import type { DuePartitions } from './due-partitions.ts';
 import type { RecordStream } from './record-stream.ts';
 
 export interface Buffered {
@@ -42,8 +43,9 @@ export class AssignedPartition {
   validatedEpoch: LeaderEpoch = -1;
   topicId: Uuid;
   generation = 0;
-  /** A request of this generation is out. */
-  busy = false;
+  /** These two belong to `DuePartitions`. */
+  place = 0;
+  isDue = false;
   /**
    * The leader epoch by which that request was addressed: with a newer leader nobody waits for it.
    */
@@ -65,12 +67,25 @@ export class AssignedPartition {
   retryAtUs: Micros = 0;
   /** Under a newer leader epoch than this a retry need not wait. */
   failedEpoch: LeaderEpoch = -1;
+  readonly #due: DuePartitions;
+  #busy = false;
 
   /** `topicId`: of the topic that its position is meant for; zero where nobody knows yet. */
-  constructor(topic: string, index: number, topicId: Uuid = zeroUuid) {
+  constructor(due: DuePartitions, topic: string, index: number, topicId: Uuid = zeroUuid) {
+    this.#due = due;
     this.topic = topic;
     this.index = index;
     this.topicId = topicId;
+  }
+
+  /** A request of this generation is out. */
+  get busy(): boolean {
+    return this.#busy;
+  }
+
+  set busy(busy: boolean) {
+    this.#busy = busy;
+    if (!busy) this.#due.add(this);
   }
 
   get rests(): boolean {

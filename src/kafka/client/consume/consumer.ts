@@ -27,6 +27,7 @@ import {
   resolveConsumerSettings,
   type SeekTarget,
 } from './consumer-types.ts';
+import { DuePartitions } from './due-partitions.ts';
 import { FetchHandler } from './fetch-handler.ts';
 import { answerFor, type FetchTarget, sendFetch } from './fetch-request.ts';
 import { PositionKeeper } from './position-keeper.ts';
@@ -42,6 +43,9 @@ interface LeaderWork {
   held: boolean;
 }
 
+/** The partition waits for a response, and passes need not look at it. */
+const inFlight: Micros = -1;
+
 export class Consumer {
   readonly #client: ClientParts;
   readonly #options: ConsumerOptions;
@@ -52,6 +56,7 @@ export class Consumer {
   readonly #unlisten: () => void;
   /** `topic-partition` to its state. */
   #partitions = new Map<string, AssignedPartition>();
+  readonly #due = new DuePartitions();
   readonly #wake: WakeTimer;
   #pumping = false;
   #again = false;
@@ -90,11 +95,13 @@ export class Consumer {
       const name = nameOf(topic, partition);
       const kept = before.get(name);
       const known = this.#client.cache.topic(topic);
-      const assigned = kept ?? new AssignedPartition(topic, partition, known?.id);
+      const assigned = kept ?? new AssignedPartition(this.#due, topic, partition, known?.id);
       const policy = this.#settings.autoOffsetReset;
       if (from !== undefined) seekTo(assigned, from);
       else if (waits === true && kept === undefined) assigned.stop();
       else if (kept === undefined) seekTo(assigned, policy === 'none' ? 'earliest' : policy);
+      if (!this.#partitions.has(name)) this.#due.moveToEnd(assigned);
+      this.#due.add(assigned);
       this.#partitions.set(name, assigned);
       this.#client.updater.addTopic(topic);
     }
@@ -182,6 +189,7 @@ export class Consumer {
       // Behind the others, for the next poll.
       this.#partitions.delete(name);
       this.#partitions.set(name, partition);
+      this.#due.moveToEnd(partition);
     }
     if (emptied) this.#pump();
     return polled;
@@ -241,9 +249,11 @@ export class Consumer {
     const nowUs = this.#nowUs();
     const leaders: LeaderWork[] = [];
     let wakeUs = notTimed;
-    for (const partition of this.#partitions.values()) {
-      if (partition.phase === 'stopped' || partition.rests) continue;
-      const dueUs = this.#sort(partition, nowUs, leaders);
+    for (const partition of this.#due.take(this.#partitions, this.#client.cache.version)) {
+      // A seek makes a stopped partition due again.
+      if (partition.phase === 'stopped') continue;
+      const dueUs = partition.rests ? 0 : this.#sort(partition, nowUs, leaders);
+      if (dueUs !== inFlight) this.#due.add(partition);
       if (dueUs > nowUs && dueUs < wakeUs) wakeUs = dueUs;
     }
     for (const work of leaders) {
@@ -255,7 +265,7 @@ export class Consumer {
 
   /**
    * Puts a partition where its leader's work is; answers when to look at it again, 0 if events will
-   * tell.
+   * tell, or `inFlight`.
    */
   #sort(partition: AssignedPartition, nowUs: Micros, leaders: LeaderWork[]): Micros {
     const { cache, updater } = this.#client;
@@ -275,7 +285,7 @@ export class Consumer {
       return 0;
     }
     if (partition.busy && leaderEpoch > partition.busyEpoch) partition.abandon();
-    if (partition.busy) return 0;
+    if (partition.busy) return inFlight;
     if (partition.retryAtUs > nowUs && leaderEpoch <= partition.failedEpoch) {
       return partition.retryAtUs;
     }

@@ -44,6 +44,8 @@ export class MetadataCache {
   readonly #topicErrors = new Map<string, number>();
   #allTopics: readonly string[] | null = null;
   #brokers = new Map<NodeId, BrokerInfo>();
+  /** Rises whenever a broker, a topic or a leader may have changed. */
+  version = 0;
   controllerId: NodeId = noNode;
   clusterId: string | null = null;
 
@@ -79,6 +81,7 @@ export class MetadataCache {
 
   /** Takes over a broker's answer; says whether anything known has changed by it. */
   apply(response: MetadataResponse): boolean {
+    this.version++;
     let changed = this.#applyBrokers(response);
     this.controllerId = response.controllerId;
     this.clusterId = response.clusterId;
@@ -132,6 +135,7 @@ export class MetadataCache {
     const known = topic?.partitions[index];
     if (topic === undefined || known === undefined || topic.id !== topicId) return false;
     if (leaderEpoch <= known.leaderEpoch) return false;
+    this.version++;
     for (const { nodeId, host, port, rack } of endpoints) {
       this.#brokers.set(nodeId, { ...endpointOf({ host, port }), nodeId, rack });
     }
@@ -143,6 +147,7 @@ export class MetadataCache {
   }
 
   forget(topic: string): void {
+    this.version++;
     const known = this.#topics.get(topic);
     if (known !== undefined) this.#nameOfId.delete(known.id);
     this.#topics.delete(topic);

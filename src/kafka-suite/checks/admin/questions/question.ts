@@ -66,6 +66,18 @@ export function differences(broker: NodeId, told: Said, is: Said): Difference[] 
   return found;
 }
 
+const mostSampled = 9;
+
+/**
+ * The brokers that get a question about the whole cluster: all of a small cluster, and nine evenly
+ * spaced ones of a large one. `metadata-as-logged` compares the metadata of every node.
+ */
+export function sampleOf(brokers: readonly NodeId[]): readonly NodeId[] {
+  if (brokers.length <= mostSampled) return brokers;
+  const step = (brokers.length - 1) / (mostSampled - 1);
+  return Array.from({ length: mostSampled }, (_, at) => brokers[Math.round(at * step)]!);
+}
+
 /** In one order, whoever lists them. */
 export const listed = (ids: readonly NodeId[]): string =>
   [...ids].sort((a, b) => a - b).join(' ') || 'none';

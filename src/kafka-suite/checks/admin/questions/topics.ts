@@ -12,6 +12,7 @@ import {
   ordinaryTopic,
   type Question,
   type Said,
+  sampleOf,
 } from './question.ts';
 
 interface Told {
@@ -40,7 +41,7 @@ const committedIn = (view: ClusterView, words: typeof committed): Said =>
   new Map([...view.partitions].map(([name, state]) => [name, words(state)]));
 
 export const whoLeads: Question = async ({ ask, brokers }, { view }) => {
-  const found = brokers.map(async (broker) => {
+  const found = sampleOf(brokers).map(async (broker) => {
     const { topics } = await ask(broker, metadataApi, { topics: null });
     const told = topics.flatMap(({ name, partitions }) =>
       partitions.map((each): [string, string] => [`${name}-${each.partitionIndex}`, inWords(each)]),
@@ -61,7 +62,7 @@ export const whoLeadsForOlderClients: Question = async ({ ask, brokers }, { view
   if (topic === null || first === undefined) return [];
   const inWords = (leader: NodeId, replicas: readonly NodeId[], isr: readonly NodeId[]) =>
     `led by ${leader}, replicas ${replicas.join(' ')}, in sync ${listed(isr)}`;
-  const found = brokers.map(async (broker) => {
+  const found = sampleOf(brokers).map(async (broker) => {
     const told = new Map<string, string>();
     const is = new Map<string, string>();
     for (const version of versions) {
@@ -110,12 +111,14 @@ export const whichTopicsAreUnknown: Question = async ({ ask, brokers }) => {
 
 /** Small, so that a topic begins on one page and ends on another. */
 const partitionsOfAPage = 5;
+const mostPages = 128;
 
 /** The same page by page, with who may be elected beside the ISR (KIP-966). */
 export const whoMayLead: Question = async (asker, { view }) => {
-  const found = asker.brokers.map(async (broker) => {
+  const limit = Math.max(partitionsOfAPage, Math.ceil(view.partitions.size / mostPages));
+  const found = sampleOf(asker.brokers).map(async (broker) => {
     const told = new Map<string, string>();
-    for await (const { name, partition } of pages(asker, broker)) {
+    for await (const { name, partition } of pages(asker, broker, limit)) {
       const eligible = listed(partition.eligibleLeaderReplicas ?? []);
       const what = `${name}-${partition.partitionIndex}`;
       const before = told.has(what) ? 'listed twice, ' : '';
@@ -130,9 +133,9 @@ export const whoMayLead: Question = async (asker, { view }) => {
 
 type Cursor = { readonly topicName: string; readonly partitionIndex: number };
 
-async function* pages({ ask }: Asker, broker: NodeId) {
+async function* pages({ ask }: Asker, broker: NodeId, limit: number) {
   for (let cursor: Cursor | null = null; ; ) {
-    const body = { topics: [], responsePartitionLimit: partitionsOfAPage, cursor };
+    const body = { topics: [], responsePartitionLimit: limit, cursor };
     const page: ResponseOf<typeof describeTopicPartitionsApi> = await ask(
       broker,
       describeTopicPartitionsApi,
