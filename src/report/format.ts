@@ -19,6 +19,13 @@ export function grouped(n: number): string {
 /** `1 run`, `2 runs`. */
 export const counted = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`;
 
+/** Up to this many nodes, each is named and drawn in full. */
+export const mostNodesInFull = 16;
+
+/** A long list becomes its first names and a count, such as `b1`, `b2`, `b3`, `97 more`. */
+export const shortened = (names: readonly string[]): readonly string[] =>
+  names.length <= mostNodesInFull ? names : [...names.slice(0, 3), `${names.length - 3} more`];
+
 /** A story of many kinds of faults names the first of them. */
 export function inShort(story: string): string {
   const kinds = story.split(' + ');

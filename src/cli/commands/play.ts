@@ -34,7 +34,7 @@ export async function play(asked: string, flags: PlayFlags): Promise<number> {
     const records = [...begun.records];
     const ask = async (next: PlayMove): Promise<PlayNews> => {
       const news = await workers.ask(0, 'play', next);
-      records.push(...news.records);
+      for (const record of news.records) records.push(record);
       return news;
     };
     const assets = await pageAssets();

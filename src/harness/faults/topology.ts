@@ -32,3 +32,16 @@ export function profileOf(name: string, { servers, nodes, own }: Topology): Mach
 
 export const isNode = ({ role }: MachineProfile): boolean =>
   role === 'server' || role === 'internal';
+
+/** For error messages. A run of more than nine numbered machines becomes `b1 to b100`. */
+export function listMachines(names: readonly string[]): string {
+  const runs = new Map<string, string[]>();
+  for (const name of names) {
+    const prefix = name.replace(/\d+$/, '');
+    runs.set(prefix, [...(runs.get(prefix) ?? []), name]);
+  }
+  const parts = [...runs.values()].map((run) =>
+    run.length > 9 ? `${run[0]} to ${run.at(-1)}` : run.join(', '),
+  );
+  return parts.join(', ');
+}

@@ -2,8 +2,10 @@
  * Delay points in a plan: which hold during chaos, how often and for how long at most. A fifth of
  * the seeds has none, so that what happens without them is seen as well.
  */
+
 import * as z from 'zod';
 import { drawOne } from '../../base/draw.ts';
+import { listMachines } from '../../harness/faults/topology.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type KafkaPoint, kafkaPoints } from '../../kafka/points.ts';
 import { groupsOf } from '../config/group.ts';
@@ -106,7 +108,7 @@ export function pointProblems(points: readonly PlannedPoint[], nodes: readonly s
   return points.flatMap(({ machine }, index) =>
     machine === undefined || nodes.includes(machine)
       ? []
-      : [`points.${index}.machine: "${machine}" is not one of ${nodes.join(', ')}`],
+      : [`points.${index}.machine: "${machine}" is not one of ${listMachines(nodes)}`],
   );
 }
 

@@ -6,6 +6,8 @@ import { partsFromLeader } from '../cluster/words.ts';
 import { ServicesTable } from './services-table.tsx';
 
 const mostPartitions = 8;
+/** More rows would slow down each move of the cursor. */
+const mostRows = 128;
 
 interface Shown {
   readonly state: ClusterState;
@@ -14,14 +16,24 @@ interface Shown {
 }
 
 export function ClusterPanel({ state, partition }: Shown) {
-  const names = [...state.partitions.keys()]
+  const all = [...state.partitions.keys()]
     .filter((name) => !name.startsWith('__') || name === partition)
     .sort((a, b) => Number(b === partition) - Number(a === partition) || (a < b ? -1 : 1));
+  const ailing = all.length > mostRows ? all.filter((name) => isAiling(state, name)) : null;
+  const first = all.filter((name) => name === partition);
+  const names =
+    ailing === null ? all : [...new Set([...first, ...ailing, ...all])].slice(0, mostRows);
   return (
     <div class="cluster">
       <ServicesTable state={state} />
       <Groups state={state} />
       <Quorum state={state} />
+      {ailing !== null && (
+        <p class="note">
+          {ailing.length} of {all.length} partitions lack a leader or an in-sync replica, and come
+          first. The partition filter shows any other.
+        </p>
+      )}
       {names.length > 0 && <Partitions state={state} names={names.slice(0, mostPartitions)} />}
       {names.length > mostPartitions && (
         <details>
@@ -32,6 +44,12 @@ export function ClusterPanel({ state, partition }: Shown) {
       <Disks state={state} />
     </div>
   );
+}
+
+function isAiling({ partitions }: ClusterState, name: string): boolean {
+  const { committed } = partitions.get(name)!;
+  if (committed === null) return false;
+  return committed.leader < 0 || committed.isr.length < committed.replicas.length;
 }
 
 function Quorum({ state }: { state: ClusterState }) {

@@ -1,6 +1,6 @@
 /** The whole trial: timeline, search, events and the cluster's state at the cursor. */
 
-import { useRef } from 'preact/hooks';
+import { useMemo, useRef } from 'preact/hooks';
 import { Chart } from './canvas/chart.tsx';
 import { ClusterPanel } from './cluster-panel.tsx';
 import { Controls } from './controls.tsx';
@@ -35,6 +35,9 @@ export function Explorer(props: ExplorerProps) {
   const cursor = useCursor(props);
   const { wanted, matches, view, place, selected, cursorUs } = cursor;
   const traffic = useRef(new Traffic()).current;
+  const partition = wanted.partition || focus.partition;
+  const holders = useMemo(() => timeline.holdersOf(partition), [partition, version]);
+  const featured = [wanted.machine, ...holders];
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: keys of all that is in it
     <div class="explorer" onKeyDown={cursor.onKeyDown}>
@@ -43,7 +46,7 @@ export function Explorer(props: ExplorerProps) {
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: arrow keys step through its events */}
       <section class="chart" tabIndex={0} aria-label="Timeline: ← and → step, + and − zoom">
         <Chart
-          {...{ timeline, matches, selected, cursorUs, view, version }}
+          {...{ timeline, matches, selected, cursorUs, view, version, featured }}
           onView={cursor.setView}
           onPoint={cursor.pointAt}
         />
@@ -75,7 +78,7 @@ export function Explorer(props: ExplorerProps) {
         </section>
         <section aria-label="The cluster at this moment">
           <h3>The cluster at {(cursorUs / 1e6).toFixed(3)} s</h3>
-          <ClusterPanel state={cursor.state} partition={focus.partition} />
+          <ClusterPanel state={cursor.state} partition={partition} />
         </section>
       </div>
     </div>

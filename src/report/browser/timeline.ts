@@ -44,6 +44,7 @@ export class Timeline {
   endUs = 1;
   readonly #numbers = new Map<string, number>();
   readonly #roles = new Roles();
+  readonly #holders = new Map<string, Set<string>>();
 
   append(records: readonly PageRecord[]): void {
     for (const record of records) {
@@ -64,6 +65,11 @@ export class Timeline {
       else high = middle;
     }
     return low;
+  }
+
+  /** The machines that have had a replica of the partition. */
+  holdersOf(partition: string): readonly string[] {
+    return [...(this.#holders.get(partition) ?? [])];
   }
 
   get hasServices(): boolean {
@@ -164,6 +170,11 @@ export class Timeline {
   #observe(machine: string, seen: Readonly<Record<string, unknown>>, atUs: number): void {
     const { kind, partition, group, role } = seen;
     if (typeof partition === 'string') this.partitions.add(partition);
+    if (kind === 'log-opened' && typeof partition === 'string')
+      this.#holders.set(
+        partition,
+        (this.#holders.get(partition) ?? new Set<string>()).add(machine),
+      );
     if (typeof group === 'string') this.groups.add(group);
     const lane = this.lanes.get(machine);
     if (kind === 'quorum-state') lane?.controls.become(role === 'leader' ? true : null, atUs);

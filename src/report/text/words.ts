@@ -2,6 +2,7 @@
  * Results in words, for whoever shows them: the only place where evidence, faults and violations
  * become prose. Times are told as `t=12.408 s` since the trial began.
  */
+
 import { microsToMs } from '../../base/time.ts';
 import { effectInWords } from '../../harness/faults/kind.ts';
 import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
@@ -9,6 +10,7 @@ import { propertyOf } from '../../kafka-suite/checks/registry.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
 import { kindOf } from '../../kafka-suite/faults/registry.ts';
 import type { FaultReport, ViolationReport } from '../../kafka-suite/run/result.ts';
+import { shortened } from '../format.ts';
 import { factsInWords } from './observation-words.ts';
 import { answerInWords, seenInWords } from './seen-words.ts';
 import { stepInWords } from './service-words.ts';
@@ -52,7 +54,8 @@ export function strikeInWords(kind: FaultReport['kind'], machines: readonly stri
 }
 
 /** `b1, b2 and b3`. */
-export function listInWords(names: readonly string[]): string {
+export function listInWords(all: readonly string[]): string {
+  const names = shortened(all);
   return names.length < 2
     ? (names[0] ?? '')
     : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
@@ -60,7 +63,7 @@ export function listInWords(names: readonly string[]): string {
 
 /** The target as planned, and the machines it was resolved to where that says more. */
 export function targetInWords({ target, struck }: FaultReport): string {
-  const machines = struck.map(({ machine }) => machine).join(', ');
+  const machines = shortened(struck.map(({ machine }) => machine)).join(', ');
   return machines === '' || machines === target
     ? currentName(target)
     : `${currentName(target)} (${machines})`;
@@ -73,7 +76,7 @@ export function faultEffectInWords(fault: FaultReport): string {
     .map(({ machine, effect }) => ({ machine, text: effectInWords(kind, effect) }))
     .filter(({ text }) => text !== '')
     .map(({ machine, text }) => (fault.struck.length > 1 ? `${machine}: ${text}` : text));
-  if (effects.length > 0) return effects.join('; ');
+  if (effects.length > 0) return shortened(effects).join('; ');
   return `no effect: ${fault.withheld ?? 'nothing was affected'}`;
 }
 

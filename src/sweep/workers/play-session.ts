@@ -7,7 +7,10 @@ import type { Hand, Move } from '../../harness/run/options.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, type TraceRecord } from '../../harness/trace/record.ts';
 import type { Fault } from '../../kafka-suite/faults/registry.ts';
+import { metadataPartition } from '../../kafka-suite/model/partition-logs.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { mostNodesInFull } from '../../report/format.ts';
+import { repeatFinder } from '../../report/repeats.ts';
 import { UsageError } from '../exit.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { filesOf } from '../results/output.ts';
@@ -30,6 +33,27 @@ export interface PlayNews {
   readonly result: RunRecord | null;
 }
 
+const routineApis = new Set(['Fetch', 'BrokerHeartbeat', 'ApiVersions']);
+const routineKinds = new Set([
+  'settings-used',
+  'high-watermark-stored',
+  'metadata-applied',
+  'quorum-high-watermark',
+  'snapshot-loaded',
+]);
+
+/** Finds what the page of a large cluster does without: tens of thousands of records a second. */
+function noiseFinder(): (record: TraceRecord) => boolean {
+  const isRepeat = repeatFinder();
+  return (record) => {
+    if (record.is === 'rpc')
+      return routineApis.has(record.api) && record.failure === null && record.errors.length === 0;
+    if (record.is !== 'observation') return false;
+    const { kind, offset, partition } = record.observation;
+    return routineKinds.has(kind) || partition === metadataPartition || isRepeat(kind, offset);
+  };
+}
+
 /** The trial under way, seen from the moves. */
 class Session implements Hand {
   records: TraceRecord[] = [];
@@ -41,9 +65,13 @@ class Session implements Hand {
 
   constructor({ file, scenario }: Awaited<ReturnType<typeof loadScenario>>, seed: string) {
     this.file = file;
+    const isLarge = isKafka(scenario) && scenario.cluster.brokers > mostNodesInFull;
+    const isNoise = isLarge ? noiseFinder() : () => false;
     const write = (entry: Parameters<typeof recordOf>[0]): void => {
       const { is } = entry.fact;
-      if (is !== 'event' && is !== 'disk') this.records.push(recordOf(entry));
+      if (is === 'event' || is === 'disk') return;
+      const record = recordOf(entry);
+      if (!isNoise(record)) this.records.push(record);
     };
     this.over = timedTrial(scenario, seed, { hand: this, trace: { write } }).then(
       ({ record, outcome: { plan } }) => ({ record, plan }),

@@ -1,6 +1,6 @@
 /** Reads the `target` of a fault. */
 
-import type { Topology } from '../topology.ts';
+import { listMachines, type Topology } from '../topology.ts';
 import { client } from './single.ts';
 import type { BaseCast, BaseStage, BaseTarget } from './target.ts';
 
@@ -36,7 +36,7 @@ export function targetsOf<S extends BaseStage, C extends BaseCast>(
     meansMany: (target) => readings(target).some(({ kind }) => kind.many),
     targetProblem(target, cast) {
       if (readings(target).some(({ kind, name }) => kind.names(cast).includes(name))) return null;
-      const machines = [...cast.roster.nodes, ...cast.roster.clients].join(', ');
+      const machines = listMachines([...cast.roster.nodes, ...cast.roster.clients]);
       const roles = kinds.map(({ form }) => form).filter((form) => !form.startsWith('<'));
       return `"${target}" matches nothing in this cluster. Use a machine (${machines}) or a role (${roles.join(', ')})`;
     },

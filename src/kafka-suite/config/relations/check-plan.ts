@@ -1,5 +1,6 @@
 /** Refuses a scenario and plan that do not fit together, before anything runs. */
 
+import { listMachines } from '../../../harness/faults/topology.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import { currentName } from '../../faults/aliases.ts';
 import { unsupportedPair, unsupportedTarget } from '../../faults/placement.ts';
@@ -94,7 +95,7 @@ export function checkPlan(
 function limpProblems(limp: readonly string[], nodes: readonly string[]): string[] {
   return limp.flatMap((machine, index) => {
     if (!nodes.includes(machine))
-      return [`limp.${index}: "${machine}" is not a node. Use one of ${nodes.join(', ')}`];
+      return [`limp.${index}: "${machine}" is not a node. Use one of ${listMachines(nodes)}`];
     return limp.indexOf(machine) < index ? [`limp.${index}: "${machine}" is named twice`] : [];
   });
 }

@@ -10,6 +10,8 @@ interface ChartProps extends Omit<Hand, 'layout'> {
   readonly matches: readonly number[];
   readonly selected: PageRecord | null;
   readonly cursorUs: number;
+  /** The nodes that matter most, if there are too many to show all in full. */
+  readonly featured: readonly string[];
   /** Rises when the timeline has grown, or the theme has changed. */
   readonly version: number;
 }
@@ -17,7 +19,7 @@ interface ChartProps extends Omit<Hand, 'layout'> {
 export function Chart(props: ChartProps) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const [width, setWidth] = useState(0);
-  const layout = layoutOf(props.timeline, width);
+  const layout = layoutOf(props.timeline, width, props.featured);
   useEffect(() => {
     const observer = new ResizeObserver(([entry]) => setWidth(entry!.contentRect.width));
     observer.observe(canvas.current!.parentElement!);

@@ -2,11 +2,12 @@
  * Draws the part of a timeline that is in view, and nothing else. Far away, records are a shade per
  * pixel; close by, each message is an arrow.
  */
+import { shortened } from '../../format.ts';
 import { currentName } from '../../text/fault-words.ts';
 import { matchFrom } from '../selection.ts';
 import { drawMessages, drawOperations } from './exchanges.ts';
 import { eachInView, label, type Scene } from './scene.ts';
-import { axisHeight, faultHeight, phaseHeight, xOf } from './view.ts';
+import { axisHeight, faultHeight, phaseHeight, thinHeight, xOf } from './view.ts';
 
 export function draw(scene: Scene): void {
   const { context, layout, colors } = scene;
@@ -32,9 +33,14 @@ export function draw(scene: Scene): void {
 }
 
 function drawNames({ context, layout, colors }: Scene): void {
-  context.fillStyle = colors.text;
-  for (const { lane, y, height } of layout.places)
+  // Of a run of thin lanes, every fifth is named.
+  let thin = 0;
+  for (const { lane, y, height } of layout.places) {
+    thin = height === thinHeight ? thin + 1 : 0;
+    if (thin > 0 && thin % 5 !== 2) continue;
+    context.fillStyle = thin > 0 ? colors.muted : colors.text;
     context.fillText(lane.name, 6, y + height / 2, layout.left - 8);
+  }
 }
 
 const phaseTitles: Readonly<Record<string, string>> = {
@@ -65,7 +71,7 @@ function drawFaults(scene: Scene): void {
     context.fillStyle = colors.fault;
     context.fillRect(x, y, Math.max(width, 3), faultHeight - 3);
     context.fillStyle = colors.surface;
-    label(scene, `${currentName(kind)} ${machines?.join(', ') ?? ''}`, {
+    label(scene, `${currentName(kind)} ${shortened(machines ?? []).join(', ')}`, {
       x,
       width,
       y: y + faultHeight / 2 - 1,
@@ -76,6 +82,13 @@ function drawFaults(scene: Scene): void {
 function drawLanes(scene: Scene): void {
   const { context, layout, colors } = scene;
   for (const { lane, y, height } of layout.places) {
+    if (height === thinHeight) {
+      eachInView(scene, lane.state.all, ({ what }, x, width) => {
+        context.fillStyle = what === 'down' ? colors.bad : colors[what];
+        context.fillRect(x, y, width, height - 1);
+      });
+      continue;
+    }
     eachInView(scene, lane.state.all, ({ what }, x, width) => {
       context.fillStyle = colors[what];
       context.fillRect(x, y + 1, width, height - 2);
@@ -121,8 +134,7 @@ function drawDensity(scene: Scene): void {
     context.beginPath();
     for (const [lane, name] of names.entries()) {
       const { y, height } = layout.placeOf.get(name)!;
-      const [top, tall] =
-        height > 40 ? [y + 15, 12] : height > 30 ? [y + 15, height - 21] : [y + 4, height - 12];
+      const [top, tall] = densityRow(y, height);
       for (let column = 0; column < columns; column++)
         if (counts[lane * columns + column]! >= least)
           context.rect(layout.left + column, top, 1, tall);
@@ -130,6 +142,11 @@ function drawDensity(scene: Scene): void {
     context.fill();
   }
   context.globalAlpha = 1;
+}
+
+function densityRow(y: number, height: number): readonly [top: number, tall: number] {
+  if (height === thinHeight) return [y + 1, 1];
+  return height > 40 ? [y + 15, 12] : height > 30 ? [y + 15, height - 21] : [y + 4, height - 12];
 }
 
 function drawAxis(scene: Scene): void {

@@ -1,7 +1,7 @@
 /** Messages as arrows between lanes, operations of clients as bars: once they can be told apart. */
 import type { Message } from '../messages.ts';
 import type { Scene } from './scene.ts';
-import { type Place, xOf } from './view.ts';
+import { type Place, thinHeight, xOf } from './view.ts';
 
 const mostArrows = 700;
 /** Among more than these, words would lie over each other. */
@@ -43,11 +43,13 @@ export function drawMessages(scene: Scene): boolean {
   const { all } = timeline.messages;
   const first = firstAfter(all, ({ askedUs }) => askedUs, view.fromUs - longestUs);
   const end = firstAfter(all, ({ askedUs }) => askedUs, view.toUs);
+  // An arrow across the thin lanes of a large cluster hides many of them.
+  const most = layout.places.some(({ height }) => height === thinHeight) ? mostNamed : mostArrows;
   const seen: Message[] = [];
   for (let at = first; at < end; at++) {
     const message = all[at]!;
     if (lastTime(message) < view.fromUs) continue;
-    if (seen.push(message) > mostArrows) return false;
+    if (seen.push(message) > most) return false;
   }
   for (const message of seen) {
     const from = layout.placeOf.get(message.from);

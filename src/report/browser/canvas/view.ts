@@ -1,4 +1,5 @@
 /** What part of the trial is shown, and where things stand on the canvas. */
+import { mostNodesInFull } from '../../format.ts';
 import type { Lane, Timeline } from '../timeline.ts';
 
 export interface View {
@@ -28,6 +29,9 @@ export const axisHeight = 20;
 export const phaseHeight = 18;
 export const faultHeight = 18;
 const nodeHeight = 38;
+/** Of the nodes of a large cluster that are not shown in full. */
+export const thinHeight = 4;
+const mostFeatured = 6;
 const serviceHeight = 50;
 const clientHeight = 22;
 const mostFaultRows = 5;
@@ -36,7 +40,18 @@ const mostFaultRows = 5;
 export const leftOf = (width: number, nameLength: number): number =>
   Math.max(width < 600 ? 34 : 52, Math.min(12 + 6.5 * nameLength, width / 4));
 
-export function layoutOf(timeline: Timeline, width: number): Layout {
+/** The nodes that keep a full lane: the `wanted` ones, then targets of faults and controllers. */
+function featuredOf({ faults, lanes, order }: Timeline, wanted: readonly string[]): Set<string> {
+  const nodes = order.filter((name) => lanes.get(name)!.isNode);
+  if (nodes.length <= mostNodesInFull) return new Set(nodes);
+  const struck = faults.flatMap(({ what }) => what.machines?.[0] ?? []);
+  const controllers = nodes.filter((name) => lanes.get(name)!.controls.all.length > 0);
+  const ranked = new Set([...wanted, ...struck, ...controllers]);
+  return new Set([...ranked].filter((name) => nodes.includes(name)).slice(0, mostFeatured));
+}
+
+export function layoutOf(timeline: Timeline, width: number, wanted: readonly string[]): Layout {
+  const featured = featuredOf(timeline, wanted);
   const rows = timeline.faults.reduce((most, { row }) => Math.max(most, row + 1), 0);
   const faultRows = Math.min(rows, mostFaultRows);
   const faultsY = axisHeight + phaseHeight;
@@ -44,7 +59,8 @@ export function layoutOf(timeline: Timeline, width: number): Layout {
   const places = timeline.order.map((name): Place => {
     const lane = timeline.lanes.get(name)!;
     const hasRoles = lane.isNode || lane.roles.all.length > 0;
-    const height = lane.isService ? serviceHeight : hasRoles ? nodeHeight : clientHeight;
+    const full = lane.isService ? serviceHeight : hasRoles ? nodeHeight : clientHeight;
+    const height = lane.isNode && !featured.has(name) ? thinHeight : full;
     const place = { lane, y, height };
     y += height;
     return place;

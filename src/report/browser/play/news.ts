@@ -1,7 +1,7 @@
 /** What one should notice: leaders that move, replicas that fall behind, machines that go. */
 
 import { eventOf, type ObservedRecord } from '../../cluster/service.ts';
-import { memberName } from '../../format.ts';
+import { memberName, shortened } from '../../format.ts';
 import type { PageRecord } from '../record.ts';
 import { observedInWords } from '../service-events.ts';
 
@@ -185,5 +185,8 @@ const changes: Readonly<Record<string, string>> = {
   start: 'is back',
 };
 
-const listed = (names: readonly string[]): string =>
-  names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+function listed(all: readonly string[]): string {
+  const names = shortened(all);
+  if (names.length < 2) return names[0] ?? '';
+  return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+}

@@ -1,15 +1,33 @@
 /** Who has what: a row for each partition, a column for each broker. */
 import type { ClusterState, PartitionState } from '../../cluster/state.ts';
+import { mostNodesInFull } from '../../format.ts';
 
 const mostRows = 8;
+const mostRowsOfMany = 4;
 
 interface BoardProps {
   readonly state: ClusterState;
   readonly nodes: readonly string[];
+  readonly chosen: string;
 }
 
-export function PartitionBoard({ state, nodes }: BoardProps) {
+/** In a large cluster: a few partitions of the chosen broker, and the brokers that have them. */
+function shownOf({ state, nodes, chosen }: BoardProps) {
   const names = [...state.partitions.keys()].filter((name) => !name.startsWith('__')).sort();
+  if (nodes.length <= mostNodesInFull) return { names, nodes };
+  const replicasOf = (name: string): string[] =>
+    state.partitions.get(name)!.committed?.replicas.map((id) => state.nameOf(id)) ?? [];
+  const own = names.filter((name) => replicasOf(name).includes(chosen));
+  const few = (own.length > 0 ? own : names).slice(0, mostRowsOfMany);
+  return {
+    names: few,
+    nodes: nodes.filter((node) => few.some((name) => replicasOf(name).includes(node))),
+  };
+}
+
+export function PartitionBoard(props: BoardProps) {
+  const { state } = props;
+  const { names, nodes } = shownOf(props);
   return (
     <table class="board">
       <thead>

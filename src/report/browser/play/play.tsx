@@ -1,6 +1,7 @@
 /** Somebody plays with a cluster: time goes on as they want, and they strike by a click. */
 import { render } from 'preact';
 import { useMemo, useRef, useState } from 'preact/hooks';
+import { mostNodesInFull } from '../../format.ts';
 import { Explorer } from '../explorer.tsx';
 import type { PageRecord } from '../record.ts';
 import { ServicesTable } from '../services-table.tsx';
@@ -10,6 +11,7 @@ import { Traffic } from '../traffic/traffic.ts';
 import { TrafficChart } from '../traffic/traffic-chart.tsx';
 import { ClusterMap } from './cluster-map.tsx';
 import { type Item, News } from './news.ts';
+import { NodeGrid } from './node-grid.tsx';
 import { PartitionBoard } from './partition-board.tsx';
 import { strikes } from './strikes.ts';
 import { type Ask, type Game, type Over, useGame } from './use-game.ts';
@@ -59,16 +61,21 @@ function Play({ timeline, ask }: PlayProps) {
   const curves = watched.traffic.upTo(timeline.records);
   const nodes = timeline.order.filter((name) => timeline.lanes.get(name)!.isNode);
   const durationMs = seconds * 1000;
+  const hasRing = nodes.length <= mostNodesInFull;
   return (
     <>
       <div class="table-top">
-        <ClusterMap
-          {...{ nodes, chosen, state: state.now, isRunning }}
-          onNode={setChosen}
-          onLink={(target, to) => game.strike({ kind: 'link-partition', target, durationMs, to })}
-        />
+        {hasRing ? (
+          <ClusterMap
+            {...{ nodes, chosen, state: state.now, isRunning }}
+            onNode={setChosen}
+            onLink={(target, to) => game.strike({ kind: 'link-partition', target, durationMs, to })}
+          />
+        ) : (
+          <NodeGrid {...{ nodes, chosen, state: state.now }} onNode={setChosen} />
+        )}
         <div>
-          <Introduction hasServices={timeline.hasServices} />
+          <Introduction hasServices={timeline.hasServices} hasLinks={hasRing} />
           <Pace {...{ game }} />
           <Strikes {...{ game, chosen, seconds, setSeconds }} />
           <p role="status">{said}</p>
@@ -85,7 +92,7 @@ function Play({ timeline, ask }: PlayProps) {
           <h2>Partitions</h2>
           <ServicesTable state={state.now} />
           <div class="scrolls">
-            <PartitionBoard {...{ nodes, state: state.now }} />
+            <PartitionBoard {...{ nodes, chosen, state: state.now }} />
           </div>
         </section>
         <section aria-label="News">
@@ -102,7 +109,7 @@ function Play({ timeline, ask }: PlayProps) {
   );
 }
 
-function Introduction({ hasServices }: { hasServices: boolean }) {
+function Introduction({ hasServices, hasLinks }: { hasServices: boolean; hasLinks: boolean }) {
   return (
     <>
       <h1>{hasServices ? 'Break your service' : 'Break this cluster'}</h1>
@@ -110,8 +117,8 @@ function Introduction({ hasServices }: { hasServices: boolean }) {
         {hasServices
           ? 'Can you make your service lose, repeat or reorder a record?'
           : 'Producers are writing and consumers are reading. Can you make the cluster lose an acknowledged write?'}{' '}
-        Choose a machine and inject a fault, or click a link to partition it. At the end all faults
-        are healed and every property is checked.
+        Choose a machine and inject a fault{hasLinks && ', or click a link to partition it'}. At the
+        end all faults are healed and every property is checked.
       </p>
     </>
   );

@@ -4,6 +4,7 @@
  * rest: faults, phases, processes and changes of the cluster's state, without requests, disk calls
  * and log lines.
  */
+import { repeatFinder } from '../../../report/repeats.ts';
 
 export interface TraceWindow {
   /** Lines of JSON, in the order of the trace. */
@@ -67,6 +68,10 @@ const timeOf = (line: string): number => Number(/"atUs":(\d+)/.exec(line)?.[1] ?
 const outlined =
   /"is":"(?:observation|process|fault|phase)"|"observed":\{.*"is":"(?:assignment|leave|evicted)"/;
 
+/** Large observations that no part of the page reads. */
+const unused = /"kind":"(?:settings-used|snapshot-loaded)"/;
+const committed = /"kind":"(\w+-committed)","node":\d+,"offset":(\d+)/;
+
 /** Observations that come with every batch or commit. Only the newest of each matters. */
 const frequentKinds = [
   'batch-appended',
@@ -91,6 +96,7 @@ class Outline {
   readonly #limit: number;
   readonly #all: Kept[] = [];
   readonly #newest = new Map<string, Kept>();
+  readonly #isRepeat = repeatFinder();
   #allSize = 0;
   #newestSize = 0;
 
@@ -100,7 +106,14 @@ class Outline {
 
   add(kept: Kept): void {
     const { line } = kept;
-    if (!outlined.test(line)) return;
+    if (!outlined.test(line) || unused.test(line)) return;
+    const [, kind = '', offset] = committed.exec(line) ?? [];
+    if (this.#isRepeat(kind, Number(offset))) return;
+    // The plan bounds their number.
+    if (/"is":"(?:fault|phase)"/.test(line)) {
+      this.#all.push(kept);
+      return;
+    }
     if (!isFrequent(line) && this.#allSize < this.#limit) {
       this.#allSize += line.length;
       if (this.#allSize <= this.#limit) {
