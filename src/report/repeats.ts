@@ -6,7 +6,7 @@ const metadataKinds = new Set(
   ['partition', 'broker', 'topic', 'setting'].map((of) => `${of}-committed`),
 );
 
-/** Returns a test for observations that repeat a metadata record. Call it in the order of the trace. */
+/** Returns a test for observations that repeat a metadata record. Call it in trace order. */
 export function repeatFinder(): (kind: string, offset: unknown) => boolean {
   let newest = -1;
   return (kind, offset) => {

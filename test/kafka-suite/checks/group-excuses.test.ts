@@ -314,3 +314,36 @@ it('a commit without a response ends a backlog only if the coordinator has store
   };
   expect([backlogs(3), backlogs(2)]).toEqual([0, 1]);
 });
+
+it('a member is busy if any partition of its last poll has old records', () => {
+  const excuseAfter = (ms: number): string | undefined => {
+    const scene = new GroupScene();
+    const { history } = scene;
+    scene.records(4);
+    const stay = scene.stay('m1');
+    scene.owns(stay, 'a');
+    const atUs = scene.nowUs + ms * 1_000;
+    Object.assign(history.sends[3]!, { invokedUs: atUs });
+    for (const [partition, value] of [
+      ['orders-0', 0],
+      ['orders-1', 3],
+    ] as const)
+      history.polls.push({
+        stay: stay.id,
+        partition,
+        atUs,
+        offsets: [0],
+        values: [value],
+      } as never);
+    const facts = {
+      history,
+      groups: { find: () => undefined, deletedUs: new Map() },
+      guarantees: { groups: new Map() },
+      targets: new Map([['orders-0', history.sends[2]]]),
+      ...{ deletedBelow: () => 0, isCompacted: () => false },
+    };
+    const [backlog] = backlogsOf(facts, atUs);
+    return backlog!.excusedBy?.name;
+  };
+  expect([excuseAfter(4_000), excuseAfter(1_000)]).toEqual(['member-busy', undefined]);
+});

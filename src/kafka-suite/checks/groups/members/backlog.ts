@@ -3,7 +3,7 @@ import type { Micros, Offset } from '../../../../base/ids.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
 import type { Guarantees } from '../../../config/guarantees.ts';
 import type { Stay } from '../../../history/groups.ts';
-import type { History, Send } from '../../../history/history.ts';
+import type { History, Poll, Send } from '../../../history/history.ts';
 import { type Belief, Beliefs } from '../../../model/groups/beliefs.ts';
 import type { Case } from '../../contract.ts';
 import { memberBusy, removedBeforeRead } from '../excuses.ts';
@@ -90,9 +90,16 @@ function reachedBy(
   return reached;
 }
 
-function isBusy({ polls, sends }: History, stay: Stay, nowUs: Micros): boolean {
-  const poll = polls.findLast((one) => one.stay === stay.id);
-  if (poll === undefined || nowUs - poll.atUs > laggingUs) return false;
+/** A poll has an entry for each partition, and the member may be behind in only some of them. */
+function isBusy(history: History, stay: Stay, nowUs: Micros): boolean {
+  const last = history.polls.findLast((one) => one.stay === stay.id);
+  if (last === undefined || nowUs - last.atUs > laggingUs) return false;
+  return history.polls.some(
+    (one) => one.atUs === last.atUs && one.stay === stay.id && isOld(history, stay, one),
+  );
+}
+
+function isOld({ polls, sends }: History, stay: Stay, poll: Poll): boolean {
   const sentUs = sends[poll.values[0] ?? -1]?.invokedUs ?? poll.atUs;
   // Records that it receives again and again are no progress.
   const isRepeat = polls.some(
