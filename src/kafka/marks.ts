@@ -327,7 +327,7 @@ const groups = {
   'stale-commit-refused': { means: 'a member commits with another generation' },
   'member-epoch-fenced': { means: 'a member sends the wrong member epoch (KIP-848)' },
   'heartbeat-overtaken': {
-    means: 'a heartbeat arrives on a member’s older connection (KIP-848)',
+    means: 'a join arrives on a member’s older connection (KIP-848)',
   },
   'commit-fenced': { means: 'a commit has a different epoch than its member (KIP-848)' },
   'commit-of-former-epoch': {

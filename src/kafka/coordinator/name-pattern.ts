@@ -1,11 +1,15 @@
 /**
  * Topics and transactional ids by pattern (Kafka's brokers have RE2's): it has to match a whole
  * name, and costs time that is linear in it, whatever the pattern. What is matched against is
- * bounded by the names there are; the pattern itself by its length.
+ * bounded by the names there are; the pattern itself by the size of its compiled form.
  */
 import { RE2JS } from 're2js';
 
-const maxLength = 256;
+/** The longest string of the protocol. */
+const maxBytes = 32_767;
+/** A repetition is compiled to copies, so that a short pattern can take much memory. */
+export const maxPatternSize = 250_000;
+const maxProblemLength = 300;
 
 /** The names that match, ascending; or, as a text, why there is no such pattern. */
 export function matchingNames(pattern: string, names: Iterable<string>): string[] | string {
@@ -22,10 +26,37 @@ export function patternProblem(pattern: string): string | null {
 }
 
 function compiled(pattern: string): RE2JS | string {
-  if (pattern.length > maxLength) return `the pattern is longer than ${maxLength} characters`;
+  if (new TextEncoder().encode(pattern).length > maxBytes) {
+    return `the pattern is longer than ${maxBytes} bytes`;
+  }
+  if (expandedSize(pattern) > maxPatternSize) {
+    return `the pattern has more than ${maxPatternSize} elements with its repetitions written out`;
+  }
   try {
     return RE2JS.compile(pattern);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return (error instanceof Error ? error.message : String(error)).slice(0, maxProblemLength);
   }
+}
+
+/** A counted repetition, quoted text, an escape, a character class, or any other character. */
+const token =
+  /\{(\d{1,4})(?:,(\d{0,4}))?\}|\\Q.*?(?:\\E|$)|\\x\{\w{1,8}\}|\\.|\[\^?\]?(?:\[:\^?\w{1,8}:\]|\\.|[^\]])*\]?|./gs;
+
+/** The number of elements if every counted repetition is written out. */
+function expandedSize(pattern: string): number {
+  const groupStarts: number[] = [];
+  let size = 0;
+  let lastStart = 0;
+  for (const [text, least, most] of pattern.matchAll(token)) {
+    if (least !== undefined) {
+      size += (size - lastStart) * Math.max(0, Number(most || least) - 1);
+      if (size > maxPatternSize) break;
+      continue;
+    }
+    if (text === '(') groupStarts.push(size);
+    lastStart = text === ')' ? (groupStarts.pop() ?? 0) : size;
+    size += text.startsWith('\\Q') ? text.length : 1;
+  }
+  return size;
 }

@@ -33,7 +33,7 @@ async function pair(options: ClusterOptions = {}) {
     await a.beat(node);
     await b.beat(node);
   }
-  expect([a.epoch, b.epoch]).toEqual([2, 2]);
+  expect([a.epoch, b.epoch]).toEqual([3, 3]);
   expect([a.partitions, b.partitions]).toEqual([
     [0, 1],
     [2, 3],
@@ -56,8 +56,8 @@ describe('a consumer group', () => {
     expect(described).toMatchObject({
       errorCode: 0,
       groupState: 'Stable',
-      groupEpoch: 2,
-      assignmentEpoch: 2,
+      groupEpoch: 3,
+      assignmentEpoch: 3,
       assignorName: 'uniform',
     });
     const topics = (partitions: number[]) => ({
@@ -65,7 +65,7 @@ describe('a consumer group', () => {
     });
     expect(described.members[1]).toMatchObject({
       memberId: 'b',
-      memberEpoch: 2,
+      memberEpoch: 3,
       memberType: 1,
       subscribedTopicNames: ['orders'],
       assignment: topics([2, 3]),
@@ -92,27 +92,38 @@ describe('a consumer group', () => {
     expect(seen.at(-1)).toMatchObject({
       group: 'g',
       memberId: 'b',
-      epoch: 2,
+      epoch: 3,
       assigned: ['orders-2', 'orders-3'],
       revoking: [],
     });
     expect(cluster.observations).toContainEqual(
-      expect.objectContaining({ kind: 'group-epoch', group: 'g', epoch: 2 }),
+      expect.objectContaining({ kind: 'group-epoch', group: 'g', epoch: 3 }),
     );
+  });
+
+  it('describes a member with the partitions that it has yet to revoke', async () => {
+    const { cluster, node, a, b } = await started();
+    await a.beat(node);
+    await b.beat(node);
+    await a.beat(node);
+    expect((await describeAt(cluster, node)).members[0]).toMatchObject({
+      assignment: { topicPartitions: [{ partitions: [0, 1, 2, 3] }] },
+      targetAssignment: { topicPartitions: [{ partitions: [0, 1] }] },
+    });
   });
 
   it('takes commits and fetches of members in their epoch', async () => {
     const { cluster, node, a } = await pair();
     expect(await a.commit(node, 0, 5)).toBe(0);
     expect(await cluster.committed('g', 0)).toBe(5);
-    const past = { generationIdOrMemberEpoch: 1 };
+    const past = { generationIdOrMemberEpoch: 2 };
     expect(await a.commit(node, 0, 6, past)).toBe(0);
     expect(await a.commit(node, 2, 6, past)).toBe(errorCode.staleMemberEpoch);
     expect(await a.commit(node, 2, 6, past, 8)).toBe(errorCode.unsupportedVersion);
     expect(await a.commit(node, 0, 6, { memberId: 'x' })).toBe(errorCode.unknownMemberId);
     expect(await cluster.commitAt(node, 'g', 0, 9)).toBe(errorCode.unknownMemberId);
     expect(await a.fetchCode(node)).toBe(0);
-    expect(await a.fetchCode(node, 1)).toBe(errorCode.staleMemberEpoch);
+    expect(await a.fetchCode(node, 2)).toBe(errorCode.staleMemberEpoch);
     const nobody = { groups: [{ groupId: 'g', topics: null }] };
     const { groups } = await cluster.call(node, offsetFetchApi, 9, nobody);
     expect(groups[0]?.errorCode).toBe(0);
@@ -124,9 +135,9 @@ describe('a consumer group', () => {
     await cluster.run(12);
     const next = await cluster.coordinatorOf('g');
     expect(next).not.toBe(node);
-    expect(await a.beat(next)).toMatchObject({ errorCode: 0, memberEpoch: 2 });
-    expect(await b.beat(next)).toMatchObject({ errorCode: 0, memberEpoch: 2 });
-    expect(await describeAt(cluster, next)).toMatchObject({ groupState: 'Stable', groupEpoch: 2 });
+    expect(await a.beat(next)).toMatchObject({ errorCode: 0, memberEpoch: 3 });
+    expect(await b.beat(next)).toMatchObject({ errorCode: 0, memberEpoch: 3 });
+    expect(await describeAt(cluster, next)).toMatchObject({ groupState: 'Stable', groupEpoch: 3 });
     expect(await b.commit(next, 3, 7)).toBe(0);
     await a.beat(next, { memberEpoch: -1 });
     await b.beat(next);
@@ -168,19 +179,19 @@ describe('a consumer group', () => {
     });
     await cluster.run(1);
     await a.beat(node, { subscribedTopicNames });
-    expect([a.epoch, a.partitions]).toEqual([2, [0, 1, 2, 3, 4, 5]]);
+    expect([a.epoch, a.partitions]).toEqual([3, [0, 1, 2, 3, 4, 5]]);
     await cluster.createTopic('later', 1, 3);
     await cluster.run(1);
     await a.beat(node, { subscribedTopicNames });
-    expect([a.epoch, a.owned.length]).toEqual([3, 2]);
+    expect([a.epoch, a.owned.length]).toEqual([4, 2]);
     // Of a topic that it has nothing to do with it hears nothing.
     await cluster.createTopic('other', 1, 3);
     await cluster.run(1);
     await a.beat(node, { subscribedTopicNames });
-    expect(a.epoch).toBe(3);
+    expect(a.epoch).toBe(4);
     await a.beat(node, { subscribedTopicNames: [], subscribedTopicRegex: 'o.*r' });
     await a.beat(node, { subscribedTopicNames: [], subscribedTopicRegex: 'o.*r' });
-    expect([a.epoch, a.partitions]).toEqual([4, [0]]);
+    expect([a.epoch, a.partitions]).toEqual([5, [0]]);
   });
 
   it('is deleted when it is empty, with all that was kept of it', async () => {
@@ -192,7 +203,7 @@ describe('a consumer group', () => {
     expect(await deleteIt()).toBe(errorCode.nonEmptyGroup);
     await a.beat(node, { memberEpoch: -1 });
     await b.beat(node, { memberEpoch: -1 });
-    expect(await describeAt(cluster, node)).toMatchObject({ groupState: 'Empty', groupEpoch: 4 });
+    expect(await describeAt(cluster, node)).toMatchObject({ groupState: 'Empty', groupEpoch: 5 });
     expect(await deleteIt()).toBe(0);
     expect((await describeAt(cluster, node)).errorCode).toBe(errorCode.groupIdNotFound);
     cluster.machine(node).stop();
@@ -200,7 +211,7 @@ describe('a consumer group', () => {
     const next = await cluster.coordinatorOf('g');
     expect((await describeAt(cluster, next)).errorCode).toBe(errorCode.groupIdNotFound);
     const c = new ConsumerMember(cluster, 'g', 'c');
-    expect(await c.beat(next)).toMatchObject({ memberEpoch: 1 });
+    expect(await c.beat(next)).toMatchObject({ memberEpoch: 2 });
   });
 
   it('goes when nobody comes back and nothing is left in it', async () => {
@@ -225,18 +236,18 @@ describe('a consumer group', () => {
     await classic.synced(await classic.sync(node, { [classic.memberId]: 'A' }));
     await classic.leave(node);
     await a.beat(node);
-    expect([a.epoch, a.partitions]).toEqual([1, [0, 1, 2, 3]]);
+    expect([a.epoch, a.partitions]).toEqual([2, [0, 1, 2, 3]]);
     // Offsets are the group's, whatever its protocol.
     expect(await cluster.committed('g', 0)).toBe(1);
     cluster.machine(node).stop();
     await cluster.run(2);
     const next = await cluster.coordinatorOf('g');
-    expect(await describeAt(cluster, next)).toMatchObject({ groupState: 'Stable', groupEpoch: 1 });
+    expect(await describeAt(cluster, next)).toMatchObject({ groupState: 'Stable', groupEpoch: 2 });
   });
 
   it('comes about by a join alone', async () => {
     const { cluster, node, a } = await started();
-    const stray = { memberEpoch: 3 };
+    const stray = { memberEpoch: 4 };
     expect(await a.beat(node, stray)).toMatchObject({ errorCode: errorCode.groupIdNotFound });
     const nameless = { groupId: '' };
     expect((await a.beat(node, nameless)).errorCode).toBe(errorCode.invalidRequest);

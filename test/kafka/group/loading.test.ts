@@ -81,7 +81,7 @@ describe('a coordinator that loads', () => {
     const epochs = cluster.observations
       .slice(from)
       .flatMap((seen) => (seen.kind === 'group-epoch' ? seen.epoch : []));
-    expect(epochs).toEqual([-1, 1]);
+    expect(epochs).toEqual([-1, 2]);
   });
 
   it('serves again when leadership comes back to it in another epoch', async () => {

@@ -1,13 +1,14 @@
 /**
  * ConsumerGroupDescribe, versions 0–1 (KIP-848).
  * - Epochs, members, what each has and is to have; topics that are gone are left out.
+ * - A member's assignment includes what it has yet to revoke.
  * - A group that nobody knows, and a classic one, is GROUP_ID_NOT_FOUND; an empty id
  *   INVALID_GROUP_ID.
  * 1: whether a member speaks the classic protocol.
  */
 import type { Uuid } from '../../../base/ids.ts';
 import type { ConsumerMemberDescription, Partitions } from '../../group/consumer/contract.ts';
-import { partitionsOf } from '../../group/consumer/partitions.ts';
+import { merged, partitionsOf } from '../../group/consumer/partitions.ts';
 import { ConsumerMembers } from '../../group/consumer-members.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { consumerGroupDescribeApi } from '../../protocol/apis/69-consumer-group-describe.ts';
@@ -70,7 +71,7 @@ function answerOf(
     clientHost: subscription.clientHost,
     subscribedTopicNames: [...subscription.topics],
     subscribedTopicRegex: subscription.regex ?? '',
-    assignment: named(image, partitionsOf(current.assigned)),
+    assignment: named(image, partitionsOf(merged(current.assigned, current.revoking))),
     targetAssignment: named(image, target),
     memberType: subscription.classic === null ? 1 : 0,
   };

@@ -52,7 +52,7 @@ export function wishProblem(
   const isNew = regex !== null && regex !== '' && !state.regexes.has(regex);
   const problem = isNew ? patternProblem(regex) : null;
   if (problem === null) return null;
-  const message = `SubscribedTopicRegex ${regex} is not a valid pattern: ${problem}.`;
+  const message = `SubscribedTopicRegex is not a valid pattern: ${problem}.`;
   return refusal(errorCode.invalidRegularExpression, message);
 }
 

@@ -62,6 +62,8 @@ export class ConsumerCore {
   readonly pendingIds = new Set<string>();
   /** By member, the newest connection on which this coordinator has heard it. */
   readonly connections = new Map<string, number>();
+  /** By member, the connection on which its last overtaken join was rejected. */
+  readonly overtaken = new Map<string, number>();
   /** Members whose assignment changed since timers were last set. */
   readonly touched = new Set<string>();
   /** What stands for the classic group whose place it takes, until that is in the log. */
@@ -197,6 +199,7 @@ export class ConsumerCore {
       const session = timerOf.session(memberId);
       if (subscription === undefined) {
         this.connections.delete(memberId);
+        this.overtaken.delete(memberId);
         this.timer(session, null);
         this.timer(timerOf.join(memberId), null);
       } else if (!this.#timers.has(session)) this.renewSession(memberId);

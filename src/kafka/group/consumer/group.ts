@@ -199,18 +199,24 @@ function serveHeartbeat(
   core.finish(work, isTaken, { respond, answer, fail });
   const { memberId } = answer;
   if (!isTaken || memberId === null) return;
-  core.connections.set(memberId, request.connection);
+  core.connections.set(memberId, Math.max(request.connection, core.connections.get(memberId) ?? 0));
   core.renewSession(memberId, core.context.timeouts().sessionTimeoutMs);
 }
 
 /**
- * Its member has given it up and gone on by a newer connection. It tells what the member owned
- * then, and what it lacks would be given to another; no epoch shows that, least of all a join's.
+ * A join that its member abandoned may arrive after the join that replaced it. It claims to own
+ * nothing, so the member's partitions would go to others while it still reads them. Only the first
+ * such join on a connection is rejected: a client that still waits for the response retries.
  */
-function isOvertaken({ connections }: ConsumerCore, request: HeartbeatRequest): boolean {
-  const isOlder = request.connection < (connections.get(request.memberId) ?? 0);
-  if (isOlder) mark('heartbeat-overtaken');
-  return isOlder;
+function isOvertaken(core: ConsumerCore, request: HeartbeatRequest): boolean {
+  const { connection, memberEpoch, memberId } = request;
+  if (memberEpoch !== 0 || connection >= (core.connections.get(memberId) ?? 0)) return false;
+  const { assigned, epoch, revoking } = core.state.currentOf(memberId);
+  const holds = epoch > 0 && assigned.size + revoking.size > 0;
+  if (!holds || core.overtaken.get(memberId) === connection) return false;
+  core.overtaken.set(memberId, connection);
+  mark('heartbeat-overtaken');
+  return true;
 }
 
 /** Whoever has not done in time what was to be done is fenced. */

@@ -18,7 +18,7 @@ import { leave, removeMember } from './leaving.ts';
 import { noPartitions, nothingHeld, partitionsOf, sameHeld } from './partitions.ts';
 import { reconcile } from './reconciliation.ts';
 import type { Draft } from './state.ts';
-import { resolvePatterns } from './subscriptions.ts';
+import { resolvePatterns, topicIdsOf } from './subscriptions.ts';
 import { assignTargets, raiseEpoch } from './targets.ts';
 
 export interface HeartbeatWork {
@@ -92,6 +92,7 @@ export function takePart(
     target: draft.targets.get(memberId) ?? noPartitions,
     targetEpoch: draft.assignmentEpoch,
     owned,
+    resubscribed: hasChanged ? topicIdsOf(draft, context, subscription) : null,
     holderOf: draft.holderOf,
   });
   if (next !== current) draft.put({ kind: 'current', memberId, value: next });

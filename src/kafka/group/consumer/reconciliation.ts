@@ -7,7 +7,7 @@
 import type { Uuid } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
 import type { CurrentAssignment, Epoch, Partitions } from './contract.ts';
-import { epochIn, nothingHeld, pick, put } from './partitions.ts';
+import { epochIn, except, merged, nothingHeld, pick, put } from './partitions.ts';
 import type { ConsumerRules } from './rules.ts';
 
 export interface Reconciliation {
@@ -18,6 +18,8 @@ export interface Reconciliation {
   readonly targetEpoch: Epoch;
   /** What the member says it owns; null: nothing new. */
   readonly owned: Partitions | null;
+  /** The ids of the topics that it subscribes to, if this request changed its subscription. */
+  readonly resubscribed: ReadonlySet<Uuid> | null;
   readonly holderOf: (topicId: Uuid, partition: number) => string | null;
 }
 
@@ -30,9 +32,22 @@ export function reconcile(work: Reconciliation): CurrentAssignment {
     case 'unreleased':
       return next(work);
     case 'unrevoked':
-      if (rules.ownsRevoked(owned, current.revoking)) return current;
+      if (rules.ownsRevoked(owned, current.revoking)) return withoutUnsubscribed(work);
       return next(work);
   }
+}
+
+/** KAFKA-19431: a member that is still revoking must also revoke the topics that it has left. */
+function withoutUnsubscribed({ current, resubscribed }: Reconciliation): CurrentAssignment {
+  if (resubscribed === null) return current;
+  const left = pick(current.assigned, (topicId) => !resubscribed.has(topicId));
+  if (left.size === 0) return current;
+  return {
+    ...current,
+    previousEpoch: current.epoch,
+    assigned: except(current.assigned, left),
+    revoking: merged(current.revoking, left),
+  };
 }
 
 function next(work: Reconciliation): CurrentAssignment {

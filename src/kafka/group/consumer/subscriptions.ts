@@ -37,6 +37,14 @@ export function namesOf(state: GroupState, subscription: Subscription): readonly
   return matched === undefined ? topics : [...new Set([...topics, ...matched])];
 }
 
+/** The ids of those that exist. */
+export const topicIdsOf = (
+  state: GroupState,
+  { topics }: ConsumerContext,
+  subscription: Subscription,
+): ReadonlySet<Uuid> =>
+  new Set(namesOf(state, subscription).flatMap((name) => topics.byName(name)?.id ?? []));
+
 export function allNames(state: GroupState): ReadonlySet<string> {
   const names = new Set<string>();
   for (const subscription of state.subscriptions.values()) {

@@ -15,7 +15,8 @@ export function raiseEpoch(draft: Draft, context: ConsumerContext, hasChanged: b
   const metadataHash = metadataHashOf(knownTopics(draft, context));
   if (!hasChanged && metadataHash === draft.metadataHash) return;
   if (draft.hasOldMetadata) draft.put({ kind: 'old-metadata', value: null });
-  draft.put({ kind: 'epoch', value: { epoch: draft.epoch + 1, metadataHash } });
+  // In Kafka a new group has epoch 1 before its first member joins.
+  draft.put({ kind: 'epoch', value: { epoch: Math.max(draft.epoch, 1) + 1, metadataHash } });
 }
 
 /** Computes the target assignment where it is of an earlier epoch. */

@@ -30,3 +30,25 @@ it('the connection of a join that was never stored is forgotten with its session
   a.heartbeat(undefined, false, { connection: 1 });
   expect(a.ownedNames).toHaveLength(4);
 });
+
+it('a member may revoke, beat and leave on an older connection', () => {
+  const lab = new Lab();
+  const [a, b] = [new Process(lab, 'a'), new Process(lab, 'b')];
+  const codes: number[] = [];
+  const note = ({ errorCode: code }: { errorCode: number }) => void codes.push(code);
+  a.heartbeat(undefined, false, { connection: 2 });
+  for (const process of [b, a, a, b]) process.heartbeat(note);
+  expect([a.ownedNames.length, b.ownedNames.length]).toEqual([2, 2]);
+  a.leave(note);
+  expect([codes, lab.group.memberCount]).toEqual([[0, 0, 0, 0, 0], 1]);
+});
+
+it('a join that is retried on the older connection succeeds', () => {
+  const lab = new Lab();
+  const a = new Process(lab, 'a');
+  const codes: number[] = [];
+  a.heartbeat(undefined, false, { connection: 2 });
+  a.forget();
+  for (const _ of [1, 2]) a.heartbeat((answer) => codes.push(answer.errorCode));
+  expect(codes).toEqual([errorCode.coordinatorNotAvailable, errorCode.none]);
+});

@@ -177,17 +177,17 @@ describe('transcripts of a consumer group', () => {
       topic t 6
       lose a
       # what it owns is within what it has been given: it is told again
-      beat a epoch=1
+      beat a epoch=2
       beat a
       topic t 8
       lose a
       # it says that it owns what it was never given
-      beat a epoch=2 owned=t-0,t-9
+      beat a epoch=3 owned=t-0,t-9
       beat a
       # an epoch that is too high, or too low
-      beat a epoch=9
+      beat a epoch=10
       beat a
-      beat a epoch=1
+      beat a epoch=2
       state`,
     );
   });
@@ -200,10 +200,10 @@ describe('transcripts of a consumer group', () => {
       beat a
       topic t 6
       lose a
-      commit a epoch=1 partition=t-0
-      commit a epoch=1 partition=t-4
+      commit a epoch=2 partition=t-0
       commit a epoch=2 partition=t-4
-      commit a epoch=3 partition=t-0
+      commit a epoch=3 partition=t-4
+      commit a epoch=4 partition=t-0
       commit nobody epoch=-1 partition=t-0
       leave a
       commit nobody epoch=-1 partition=t-0`,
@@ -234,7 +234,7 @@ describe('transcripts of a consumer group', () => {
       beat a
       # the former self is fenced
       restart b id=b
-      beat b epoch=2
+      beat b epoch=3
       restart b id=b3
       # away for too long
       away b
@@ -364,7 +364,7 @@ describe('transcripts of a consumer group', () => {
       join b by=sticky
       join b by=range
       join c
-      beat d epoch=3
+      beat d epoch=4
       beat b epoch=-3
       leave b
       join c`,
