@@ -149,7 +149,8 @@ export class Durability {
     }
     if (this.#isStopped) return;
     const current = this.#pending.get(name);
-    if (current === undefined) return;
+    // The file was removed while it was being written.
+    if (current === undefined) return this.#disk.remove(path + temporarySuffix);
     if (current !== bytes) return this.#write(name, current);
     this.#disk.rename(path + temporarySuffix, path);
     this.#pending.delete(name);

@@ -62,7 +62,7 @@ export interface LogRules extends CompactionRules {
   recognisesDuplicates(): boolean;
   /**
    * KIP-98: whether a batch continues its producer's sequence. `known` is null for an unknown
-   * producer. KAFKA-15591: `logIsNew` where the log has never held a record.
+   * producer. `logIsNew`: the log has never held a record, which Kafka 4.3 does not consider.
    */
   judgeSequence(
     known: KnownSequence | null,
@@ -104,14 +104,10 @@ function judgeSequence(
   known: KnownSequence | null,
   producerEpoch: ProducerEpoch,
   firstSequence: number,
-  logIsNew: boolean,
 ): SequenceVerdict {
-  // An unknown producer may be one whose records were deleted or expired: any sequence will do
-  // (KIP-360). In a log that never held a record nothing was forgotten: what comes before this
-  // batch is still under way, or was refused (KAFKA-15591).
-  if (known === null || known.producerEpoch === -1) {
-    return logIsNew && firstSequence !== 0 ? 'out-of-order' : 'in-order';
-  }
+  // The records of an unknown producer may have expired, or its topic may have been deleted and
+  // created again, so any sequence is accepted (KIP-360).
+  if (known === null || known.producerEpoch === -1) return 'in-order';
   if (producerEpoch < known.producerEpoch) return 'stale-epoch';
   if (producerEpoch > known.producerEpoch) return firstSequence === 0 ? 'in-order' : 'out-of-order';
   const expected = known.lastSequence === maxSequence ? 0 : known.lastSequence + 1;

@@ -34,6 +34,16 @@ describe('the small files of a log', () => {
     );
   });
 
+  it.each(['remove', 'removeLater'] as const)(
+    'leave no temporary file after %s meanwhile',
+    async (how) => {
+      const { disk, durability, sync } = await holding();
+      durability.put('0.index', bytes);
+      await sync(() => durability[how]('0.index'));
+      expect(filesOf(disk)).toBe('');
+    },
+  );
+
   it('get the newest bytes, and only those, where they change while they are written', async () => {
     const { disk, durability, sync } = await holding();
     durability.put('a', bytes);

@@ -69,10 +69,10 @@ describe('an idempotent producer', () => {
     expect(send(log, 43)).toBe(`error ${outOfOrderSequenceNumber}`);
   });
 
-  it('starts at 0 in a log that never held a record: nothing was forgotten (KAFKA-15591)', () => {
+  it('may continue its sequence in an empty log, as after its topic was created again', () => {
     const log = openLog(new MemoryDisk());
-    expect(send(log, 41)).toBe(`error ${outOfOrderSequenceNumber}`);
-    expect(send(log, 0)).toBe('at 0');
+    expect(send(log, 41)).toBe('at 0');
+    expect(send(log, 0)).toBe(`error ${outOfOrderSequenceNumber}`);
   });
 
   it('wraps its sequence behind 2^31 − 1', () => {
