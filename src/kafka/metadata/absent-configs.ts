@@ -1,5 +1,5 @@
 /**
- * Settings of Apache Kafka 4.1's brokers for which there is nothing to set here. Tools ask for
+ * Settings of Apache Kafka 4.3's brokers for which there is nothing to set here. Tools ask for
  * them, so they are told with their defaults, and those that Kafka lets alter are kept.
  */
 import { type ConfigDef, type ConfigKind, configType } from './config-def.ts';
@@ -23,6 +23,13 @@ const family = (about: string, idle: string, rows: readonly Row[]): AbsentConfig
 
 export const absentConfigs: readonly AbsentConfig[] = [
   family('A setting of share groups (KIP-932).', 'only classic and consumer groups are supported', [
+    ['group.share.assignment.interval.ms', int(0), '1000', 'dynamic'],
+    ['group.share.max.assignment.interval.ms', int(0), '15000'],
+    ['group.share.min.assignment.interval.ms', int(0), '0'],
+    ['group.share.max.delivery.count.limit', int(5, 25), '10'],
+    ['group.share.max.partition.max.record.locks', int(2000, 10000), '4000'],
+    ['group.share.min.delivery.count.limit', int(2, 5), '2'],
+    ['group.share.min.partition.max.record.locks', int(100, 2000), '100'],
     ['group.share.assignors', anyList, 'simple'],
     ['group.share.delivery.count.limit', int(2, 10), '5'],
     ['group.share.heartbeat.interval.ms', int(1), '5000'],
@@ -37,7 +44,8 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['group.share.partition.max.record.locks', int(100, 10000), '2000'],
     ['group.share.record.lock.duration.ms', int(1000, 3600000), '30000'],
     ['group.share.session.timeout.ms', int(1), '45000'],
-    ['share.coordinator.append.linger.ms', int(0), '5'],
+    ['share.coordinator.append.linger.ms', int(-1), '-1'],
+    ['share.coordinator.cached.buffer.max.bytes', int(524288), '1048588', 'dynamic'],
     ['share.coordinator.load.buffer.size', int(1), '5242880'],
     ['share.coordinator.snapshot.update.records.per.snapshot', int(0), '500'],
     ['share.coordinator.state.topic.compression.codec', int(), '0'],
@@ -53,6 +61,10 @@ export const absentConfigs: readonly AbsentConfig[] = [
     'A setting of streams groups (KIP-1071).',
     'only classic and consumer groups are supported',
     [
+      ['group.streams.assignment.interval.ms', int(0), '1000', 'dynamic'],
+      ['group.streams.max.assignment.interval.ms', int(0), '15000'],
+      ['group.streams.min.assignment.interval.ms', int(0), '0'],
+      ['group.streams.initial.rebalance.delay.ms', int(0), '3000'],
       ['group.streams.heartbeat.interval.ms', int(1), '5000'],
       ['group.streams.max.heartbeat.interval.ms', int(1), '15000'],
       ['group.streams.max.session.timeout.ms', int(1), '60000'],
@@ -65,6 +77,7 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ],
   ),
   family('A setting of tiered storage (KIP-405).', 'there is no remote storage', [
+    ['follower.fetch.last.tiered.offset.enable', boolean, 'false', 'dynamic'],
     ['remote.fetch.max.wait.ms', int(1), '500', 'dynamic'],
     ['remote.list.offsets.request.timeout.ms', long(1), '30000', 'dynamic'],
     ['remote.log.index.file.cache.total.size.bytes', long(1), '1073741824', 'dynamic'],
@@ -76,6 +89,7 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['remote.log.manager.fetch.max.bytes.per.second', long(1), '9223372036854775807', 'dynamic'],
     ['remote.log.manager.fetch.quota.window.num', int(1), '11'],
     ['remote.log.manager.fetch.quota.window.size.seconds', int(1), '1'],
+    ['remote.log.manager.follower.thread.pool.size', int(1), '2', 'dynamic'],
     ['remote.log.manager.task.interval.ms', long(1), '30000'],
     ['remote.log.manager.thread.pool.size', int(1), '2'],
     ['remote.log.metadata.custom.metadata.max.bytes', int(0), '128'],
@@ -107,7 +121,7 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['quota.window.num', int(1), '11'],
     ['quota.window.size.seconds', int(1), '1'],
   ]),
-  family('How metrics are collected and reported.', 'there are no metrics', [
+  family('How metrics are collected and reported.', 'the only metrics are those of /metrics', [
     ['kafka.metrics.polling.interval.secs', int(1), '10'],
     ['kafka.metrics.reporters', anyList, ''],
     ['metric.reporters', anyList, 'org.apache.kafka.common.metrics.JmxReporter', 'dynamic'],
@@ -138,7 +152,9 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ],
   ),
   family('How work is handed to threads.', 'a node is single-threaded', [
-    ['group.coordinator.append.linger.ms', int(0), '5'],
+    ['group.coordinator.append.linger.ms', int(-1), '-1'],
+    ['group.coordinator.background.threads', int(1), '2'],
+    ['group.coordinator.cached.buffer.max.bytes', int(524288), '1048588', 'dynamic'],
     ['group.coordinator.threads', int(1), '4'],
     ['num.replica.alter.log.dirs.threads', int(), null],
     ['queued.max.requests', int(1), '500'],
@@ -158,12 +174,10 @@ export const absentConfigs: readonly AbsentConfig[] = [
   ),
   family(
     'How nodes find each other.',
-    'a node has one listener for each role, and knows the voters',
+    'a node knows the voters, and opens its listeners in a fixed order',
     [
-      ['controller.listener.names', anyText, null],
       ['controller.quorum.bootstrap.servers', anyList, ''],
-      ['early.start.listeners', anyText, null],
-      ['inter.broker.listener.name', anyText, null],
+      ['early.start.listeners', anyList, null],
     ],
   ),
   family(
@@ -184,6 +198,25 @@ export const absentConfigs: readonly AbsentConfig[] = [
     ['group.consumer.max.session.timeout.ms', int(1), '60000'],
     ['group.consumer.min.heartbeat.interval.ms', int(1), '5000'],
     ['group.consumer.min.session.timeout.ms', int(1), '45000'],
+  ]),
+  family(
+    'How often a target assignment may be computed.',
+    'it is computed in the heartbeat that needs it',
+    [
+      ['group.consumer.assignment.interval.ms', int(0), '1000', 'dynamic'],
+      ['group.consumer.max.assignment.interval.ms', int(0), '15000'],
+      ['group.consumer.min.assignment.interval.ms', int(0), '0'],
+    ],
+  ),
+  family('Log directories that get no new replicas (KIP-1066).', 'no directory is cordoned', [
+    ['cordoned.log.dirs', anyList, '', 'dynamic'],
+  ]),
+  family('Java classes that resolve variables in settings.', 'no classes are loaded', [
+    ['config.providers', anyList, '', 'dynamic'],
+  ]),
+  family('How controllers join and fetch.', alwaysSo, [
+    ['controller.quorum.auto.join.enable', boolean, 'false'],
+    ['controller.quorum.fetch.max.bytes', int(1), '1048576'],
   ]),
   family('Enables the named feature.', alwaysSo, [
     ['controlled.shutdown.enable', boolean, 'true'],

@@ -141,13 +141,13 @@ const nodeConfigs: readonly BrokerConfig[] = [
     fallback: '-1',
   },
   identity('broker.rack', anyText, "The rack of the node's machine.", ({ rack }) => rack),
-  identity('log.dirs', anyText, 'Where the node keeps its data.', (node) =>
+  identity('log.dirs', anyList, 'Where the node keeps its data.', (node) =>
     [node.dataDirectory, ...(node.moreLogDirectories ?? [])].map(logDirectoryName).join(','),
   ),
-  identity('log.dir', anyText, 'The first of log.dirs.', (node) =>
+  identity('log.dir', anyList, 'The first of log.dirs.', (node) =>
     logDirectoryName(node.dataDirectory),
   ),
-  identity('listeners', anyText, 'The addresses on which the node listens.', (node) =>
+  identity('listeners', anyList, 'The addresses on which the node listens.', (node) =>
     listenersOf(node, ({ bindHost, port, advertised }) => ({
       host: bindHost ?? advertised.host,
       port,
@@ -155,9 +155,24 @@ const nodeConfigs: readonly BrokerConfig[] = [
   ),
   identity(
     'advertised.listeners',
-    anyText,
+    anyList,
     'The addresses that clients and other brokers are given.',
     (node) => listenersOf(node, ({ advertised }) => advertised),
+  ),
+  identity(
+    'controller.listener.names',
+    anyList,
+    'The listener of the controllers.',
+    ({ listeners }) => listeners?.controller.name ?? 'CONTROLLER',
+  ),
+  identity(
+    'inter.broker.listener.name',
+    anyText,
+    'The listener that brokers use among themselves.',
+    ({ listeners }) => {
+      const name = listeners?.broker[0]?.name ?? 'PLAINTEXT';
+      return name === 'PLAINTEXT' ? null : name;
+    },
   ),
   identity(
     'process.roles',

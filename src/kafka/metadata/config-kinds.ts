@@ -93,12 +93,19 @@ export const list = (
 
 export const anyList: ConfigKind = list('any', () => null);
 
-export const listOf = (...values: readonly string[]): ConfigKind =>
-  list(`list of ${values.join(', ')}`, (entries) =>
+/** Duplicates are dropped. */
+export function listOf(...values: readonly string[]): ConfigKind {
+  const kind = list(`list of ${values.join(', ')}`, (entries) =>
     entries.every((entry) => values.includes(entry))
       ? null
       : `String must be one of: ${values.join(', ')}`,
   );
+  const read = (text: string): ReadValue => {
+    const all = kind.read(text);
+    return 'text' in all ? { text: [...new Set(all.text.split(','))].join(',') } : all;
+  };
+  return { ...kind, read };
+}
 
 /** A decimal fraction from 0 to 1. */
 export const ratio: ConfigKind = {

@@ -5,6 +5,7 @@
  */
 import { defaultTopicSettings, type NodeSettings } from '../config.ts';
 import {
+  anyNodeWith,
   type BrokerConfig,
   brokerConfig,
   brokerConfigs,
@@ -168,23 +169,24 @@ function entryOf(
   };
 }
 
-/** What is not set for a consumer group is as the broker has it for all. */
+/** What is not set for a group follows the broker's setting of that name with `group.` before it. */
 export function describeGroup(
   image: MetadataImage,
   group: string,
   settings: NodeSettings,
 ): ConfigEntry[] {
-  const defs = groupConfigs.map((def) => {
-    const brokers = brokersOf.get(def.name);
-    return brokers === undefined ? def : { ...def, fallback: String(settings[brokers]) };
+  const overrides = image.overridesOf(configResource.group, group);
+  const entries = ownOrDefault(groupConfigs, overrides, configSource.group);
+  return groupConfigs.map((def, index) => {
+    const broker = brokerConfig(`group.${def.name}`);
+    const behind =
+      broker === undefined
+        ? [{ name: def.name, value: def.fallback, source: configSource.default }]
+        : brokerSynonyms(image, broker, anyNodeWith(settings), true);
+    const own = overrides.has(def.name) ? entries[index]!.synonyms : [];
+    return entryOf(def, [...own, ...behind], null, false);
   });
-  return ownOrDefault(defs, image.overridesOf(configResource.group, group), configSource.group);
 }
-
-const brokersOf: ReadonlyMap<string, keyof NodeSettings> = new Map([
-  ['consumer.heartbeat.interval.ms', 'groupConsumerHeartbeatIntervalMs'],
-  ['consumer.session.timeout.ms', 'groupConsumerSessionTimeoutMs'],
-]);
 
 /** Kafka tells no synonyms of defaults here. */
 export const describeClientMetrics = (image: MetadataImage, name: string): ConfigEntry[] =>

@@ -3,7 +3,7 @@
  * consumer groups do their work; the others are kept and told.
  */
 import { byName, type ConfigDef, type ConfigKind, configType, valueProblem } from './config-def.ts';
-import { int, list, oneOf } from './config-kinds.ts';
+import { boolean, int, list, oneOf } from './config-kinds.ts';
 
 const noGroups = 'only classic and consumer groups are supported';
 const noTelemetry = 'client metrics are not collected';
@@ -31,6 +31,15 @@ const offsetReset: ConfigKind = {
 
 /** Sorted by name. The bounds are those that a broker's own settings have by default. */
 export const groupConfigs: readonly ConfigDef[] = [
+  {
+    ...group(
+      'consumer.assignment.interval.ms',
+      int(0, 15_000),
+      '1000',
+      'How often a target assignment may be computed.',
+    ),
+    idle: 'it is computed in the heartbeat that needs it',
+  },
   group(
     'consumer.heartbeat.interval.ms',
     int(5000, 15_000),
@@ -44,10 +53,22 @@ export const groupConfigs: readonly ConfigDef[] = [
     'Session timeout of consumer group members.',
   ),
   group(
+    'share.assignment.interval.ms',
+    int(0, 15_000),
+    '1000',
+    'How often a target assignment may be computed.',
+  ),
+  group(
     'share.auto.offset.reset',
     offsetReset,
     'latest',
     'Where a share group without a position begins.',
+  ),
+  group(
+    'share.delivery.count.limit',
+    int(2, 10),
+    '5',
+    'How often a share group delivers a record at most.',
   ),
   group(
     'share.heartbeat.interval.ms',
@@ -62,10 +83,22 @@ export const groupConfigs: readonly ConfigDef[] = [
     'Whether a share group sees records of open transactions.',
   ),
   group(
+    'share.partition.max.record.locks',
+    int(100, 4000),
+    '2000',
+    'How many records of a partition a share group locks at most.',
+  ),
+  group(
     'share.record.lock.duration.ms',
     int(15_000, 60_000),
     '30000',
     'How long a record is locked to the member of a share group that took it.',
+  ),
+  group(
+    'share.renew.acknowledge.enable',
+    boolean,
+    'true',
+    'Whether a member of a share group may renew a lock.',
   ),
   group(
     'share.session.timeout.ms',
@@ -74,10 +107,22 @@ export const groupConfigs: readonly ConfigDef[] = [
     'Session timeout of share group members.',
   ),
   group(
+    'streams.assignment.interval.ms',
+    int(0, 15_000),
+    '1000',
+    'How often a target assignment may be computed.',
+  ),
+  group(
     'streams.heartbeat.interval.ms',
     int(5000, 15_000),
     '5000',
     'Heartbeat interval of streams group members.',
+  ),
+  group(
+    'streams.initial.rebalance.delay.ms',
+    int(0),
+    '3000',
+    'How long a new streams group waits for further members.',
   ),
   group(
     'streams.num.standby.replicas',

@@ -39,6 +39,6 @@ export const isCoordinatorClient = (clientId: string | null): boolean =>
 export const isNodeClient = (clientId: string | null): boolean =>
   /^broker-\d+-/.test(clientId ?? '');
 
-/** Not to be created, deleted, altered, grown or written to by clients. */
+/** Not to be created, deleted, grown or written to by clients. */
 export const isReservedTopic = (name: string): boolean =>
   name === quorumTopic || isInternalTopic(name);

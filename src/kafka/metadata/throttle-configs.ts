@@ -17,9 +17,6 @@ export const throttleConfigs = {
 export const isThrottleRate = (name: string): boolean =>
   Object.values(throttleConfigs).some(({ rate }) => rate === name);
 
-export const isThrottledReplicas = (name: string): boolean =>
-  name === throttleConfigs.leader.replicas || name === throttleConfigs.follower.replicas;
-
 /** Which partitions of `broker` a list names. It is `*`, or `partition:broker` pairs. */
 export function throttledPartitions(list: string, broker: NodeId): (index: number) => boolean {
   if (list.trim() === '*') return () => true;

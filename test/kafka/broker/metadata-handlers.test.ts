@@ -477,7 +477,7 @@ describe('DescribeConfigs', () => {
     expect(describeOne(8, '').errorCode).toBe(errorCode.invalidRequest);
     expect(describeOne(16, 'm').configs).toHaveLength(3);
     expect(describeOne(16, '').errorCode).toBe(errorCode.invalidRequest);
-    expect(describeOne(32, 'g').configs).toHaveLength(10);
+    expect(describeOne(32, 'g').configs).toHaveLength(17);
     expect(describeOne(32, '').errorCode).toBe(errorCode.invalidRequest);
   });
 

@@ -214,12 +214,14 @@ describe('altering settings', () => {
     expect(records).toEqual([]);
   });
 
-  it('of the cluster’s own topics is refused', () => {
+  it('of the cluster’s own topics is allowed, as a throttled reassignment needs', () => {
     const context = cluster();
     context.apply([{ type: 'topic', body: { name: '__consumer_offsets', topicId } }]);
-    const resources = [{ resourceType: 2, resourceName: '__consumer_offsets', configs: [] }];
-    const { response } = alterConfigs(context, { resources, validateOnly: false });
-    expect(response.responses[0]?.errorCode).toBe(errorCode.invalidRequest);
+    const name = 'leader.replication.throttled.replicas';
+    const configs = [{ name, configOperation: 0, value: '*' }];
+    const resources = [{ resourceType: 2, resourceName: '__consumer_offsets', configs }];
+    const { records } = alterConfigs(context, { resources, validateOnly: false });
+    expect(records).toMatchObject([{ type: 'config', body: { name, value: '*' } }]);
   });
 
   it('in the old way replaces all that a topic has set', () => {

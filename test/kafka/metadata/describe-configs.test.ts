@@ -142,7 +142,16 @@ describe('describing a broker', () => {
     expect(named(entries, 'delete.topic.enable')).toMatchObject({ value: 'true', readOnly: true });
     expect(problem('remote.fetch.max.wait.ms', '1')).toBeNull();
     expect(problem('remote.fetch.max.wait.ms', '0')).toMatch(/at least 1/);
-    expect(problem('ssl.client.auth', 'required')).toMatch(/Unknown/);
+    expect(problem('ssl.client.auth', 'required')).toMatch(/^Cannot update/);
+  });
+
+  it('accepts an unknown name, and hides its value', () => {
+    expect(brokerConfigsProblem(new Map([['my.plugin.key', 'secret']]))).toBeNull();
+    const image = imageWith([4, '', 'my.plugin.key', 'secret']);
+    for (const all of [describeBroker(image, node), describeAllBrokers(image, node)]) {
+      expect(named(all, 'my.plugin.key')).toMatchObject({ isSensitive: true, configSource: 3 });
+      expect(JSON.stringify(all)).not.toContain('secret');
+    }
   });
 
   it('tells each setting once, in order, with a default that is valid', () => {
@@ -179,10 +188,14 @@ describe('describing groups and client metrics', () => {
   it('tells what is set and Kafka’s defaults', () => {
     const image = imageWith([32, 'g', 'consumer.session.timeout.ms', '50000']);
     const entries = describeGroup(image, 'g', defaultNodeSettings);
-    expect(entries).toHaveLength(10);
+    expect(entries).toHaveLength(17);
     expect(named(entries, 'consumer.session.timeout.ms')).toMatchObject({
       value: '50000',
       configSource: 8,
+      synonyms: [
+        { name: 'consumer.session.timeout.ms' },
+        { name: 'group.consumer.session.timeout.ms' },
+      ],
     });
     expect(named(entries, 'share.isolation.level')).toMatchObject({ configSource: 5 });
     expect(describeClientMetrics(image, 'm').map(({ name, value }) => [name, value])).toEqual([

@@ -84,7 +84,7 @@ const taken: [name: string, taken: [given: string, told: string][], refused: str
       ['', ''],
       ['delete', 'delete'],
       [' compact , delete ', 'compact,delete'],
-      ['delete,delete', 'delete,delete'],
+      ['delete,delete', 'delete'],
       ['delete,compact', 'delete,compact'],
     ],
     ['compact,,delete', 'DELETE', ',', 'x'],

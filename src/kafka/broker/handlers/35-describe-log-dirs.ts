@@ -1,9 +1,10 @@
 /**
- * DescribeLogDirs, versions 1–4: how large the replicas on this broker are, by the log directory
+ * DescribeLogDirs, versions 1–5: how large the replicas on this broker are, by the log directory
  * that holds them.
  * - All of them where no topics are named; what is not here is left out.
  * - A directory that does not work has a code and no replicas.
  * - How large the volume is nobody tells: −1, as Kafka has it.
+ * 5: whether a directory is cordoned (KIP-1066), which none is.
  */
 import { logDirectoryName } from '../../config.ts';
 import type { Log } from '../../log/log.ts';
@@ -60,4 +61,4 @@ const described = ({ highWatermark, index, log }: Partition, here: Log, isFuture
   isFutureKey,
 });
 
-export const servedDescribeLogDirs = serve(describeLogDirsApi, [1, 4], handleDescribeLogDirs);
+export const servedDescribeLogDirs = serve(describeLogDirsApi, [1, 5], handleDescribeLogDirs);

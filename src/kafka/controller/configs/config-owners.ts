@@ -11,8 +11,6 @@ import {
   groupConfigProblem,
 } from '../../metadata/group-configs.ts';
 import type { ConfigOverrides } from '../../metadata/image.ts';
-import { isReservedTopic } from '../../metadata/internal-topics.ts';
-import { isThrottledReplicas } from '../../metadata/throttle-configs.ts';
 import { topicConfig, topicConfigsProblem } from '../../metadata/topic-configs.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { DecisionContext } from '../decision.ts';
@@ -35,7 +33,7 @@ const invalid = (problem: string | null): Refusal | null =>
 
 const topics: ConfigOwner = {
   find: topicConfig,
-  problem({ image }, topic, after, changes) {
+  problem({ image }, topic, after) {
     if (topic === '') {
       return refusal(errorCode.invalidRequest, 'Default topic resources are not allowed.');
     }
@@ -47,10 +45,7 @@ const topics: ConfigOwner = {
       const message = `The topic '${topic}' does not exist.`;
       return refusal(errorCode.unknownTopicOrPartition, message);
     }
-    // The reassignment tool throttles internal topics like any other.
-    return isReservedTopic(topic) && ![...changes.keys()].every(isThrottledReplicas)
-      ? refusal(errorCode.invalidRequest, `Settings of internal topic ${topic} are not altered.`)
-      : null;
+    return null;
   },
 };
 

@@ -12,7 +12,7 @@ import {
 export const describeLogDirsApi = defineApi({
   key: 35,
   name: 'DescribeLogDirs',
-  versions: [1, 4],
+  versions: [1, 5],
   flexibleFrom: 2,
   request: {
     topics: arrayOfStructs(
@@ -37,6 +37,7 @@ export const describeLogDirsApi = defineApi({
       }),
       totalBytes: int64({ since: 4, default: -1 }),
       usableBytes: int64({ since: 4, default: -1 }),
+      isCordoned: bool({ since: 5, default: false }),
     }),
   },
 });
