@@ -123,8 +123,8 @@ function properties(id: number, first: number, data: string): string {
     'controller.listener.names': 'CONTROLLER',
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
     'log.dirs': data,
-    // OffsetCommit and OffsetFetch with topic ids are behind it.
-    'unstable.api.versions.enable': true,
+    // Otherwise a response depends on whether a second has passed since the last assignment.
+    'group.consumer.assignment.interval.ms': 0,
     'share.coordinator.state.topic.num.partitions': 3,
     'share.coordinator.state.topic.replication.factor': 3,
   };

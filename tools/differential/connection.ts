@@ -4,7 +4,7 @@
  * that the connection lives. A peer that does neither within the time is
  * silent.
  */
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { apiVersionsApi } from '../../src/kafka/protocol/apis/18-api-versions.ts';
 import { encodeRequest } from '../../src/kafka/protocol/message.ts';
 
@@ -27,22 +27,44 @@ const probeId = 0x70726f62;
 const probe = encodeRequest(apiVersionsApi, 0, probeId, 'probe', {}).slice();
 const usualPatienceMs = 5_000;
 
-export function exchange(port: number, bytes: Uint8Array, manner: Manner = {}): Promise<Exchange> {
+const open = (port: number): Socket => connect(port, '127.0.0.1').setNoDelay(true);
+
+/** The connections of one case that stay open between its steps. */
+export class KeptConnections {
+  readonly #sockets = new Map<string, Socket>();
+
+  get(name: string, port: number): Socket {
+    const socket = this.#sockets.get(name) ?? open(port).on('error', () => {});
+    this.#sockets.set(name, socket);
+    return socket;
+  }
+
+  close(): void {
+    for (const socket of this.#sockets.values()) socket.destroy();
+  }
+}
+
+/** On a new connection, which is closed afterwards, unless `kept` is given. */
+export function exchange(
+  port: number,
+  bytes: Uint8Array,
+  manner: Manner = {},
+  kept?: Socket,
+): Promise<Exchange> {
+  if (kept?.destroyed) return Promise.resolve({ answers: [], ending: 'closed' });
   return new Promise((resolve) => {
     const answers: Uint8Array[] = [];
     let pending: Buffer = Buffer.alloc(0);
-    const socket = connect(port, '127.0.0.1');
-    socket.setNoDelay(true);
+    const socket = kept ?? open(port);
     const end = (ending: Ending): void => {
       clearTimeout(timer);
-      socket.destroy();
+      if (kept === undefined || ending !== 'open') socket.destroy();
+      else socket.removeAllListeners('data').removeAllListeners('close');
       resolve({ answers, ending });
     };
     const timer = setTimeout(() => end('silent'), manner.patienceMs ?? usualPatienceMs);
-    socket.on('connect', () => {
-      socket.write(bytes);
-      if (manner.withoutProbe !== true) socket.write(probe);
-    });
+    socket.write(bytes);
+    if (manner.withoutProbe !== true) socket.write(probe);
     socket.on('data', (chunk) => {
       pending = Buffer.concat([pending, chunk]);
       while (pending.length >= 4 && pending.length >= 4 + pending.readInt32BE(0)) {
@@ -54,6 +76,7 @@ export function exchange(port: number, bytes: Uint8Array, manner: Manner = {}): 
       }
     });
     socket.on('close', () => end('closed'));
+    if (kept !== undefined) return;
     socket.on('error', (error: NodeJS.ErrnoException) =>
       end(error.code === 'ECONNREFUSED' ? 'refused' : 'closed'),
     );

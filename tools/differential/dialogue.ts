@@ -32,6 +32,10 @@ export interface StepOptions extends Manner {
   readonly awayFrom?: string;
   /** May wait for what comes behind it: is answered by the next step that has not this. */
   readonly held?: boolean;
+  /** Names a connection that is opened by its first step and stays open for the case. */
+  readonly on?: string;
+  /** That connection is closed after this step. */
+  readonly thenCloses?: boolean;
   /** How long nothing is asked before it. */
   readonly afterMs?: number;
   /** The answer's version, where it is not the request's. */
@@ -137,7 +141,7 @@ export class Group {
     this.talk(`${api.name} v${version}: ${what}`, steps, options);
   }
 
-  /** A case of several requests, one after the other, each on a connection of its own. */
+  /** A case of several requests, one after the other, on new connections unless `on` is set. */
   talk(name: string, steps: readonly Step[], consequences: Consequences = {}): void {
     if (this.cases.some((each) => each.name === name)) throw new Error(`two cases named ${name}`);
     const { appended, exists, settings, only } = consequences;

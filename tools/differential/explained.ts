@@ -8,7 +8,7 @@ import { quorumExplanations } from './explained-quorum.ts';
 export type Standing = 'better' | 'beyond' | 'not yet';
 
 export interface Explanation {
-  /** `better`: ours is kept on purpose. `beyond`: Apache 4.1.0 lacks it. `not yet`: ours lacks it. */
+  /** `better`: ours is kept on purpose. `beyond`: Apache lacks it. `not yet`: ours lacks it. */
   readonly standing: Standing;
   readonly what: string;
   readonly why: string;
@@ -99,15 +99,6 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'better',
-    what: 'An unknown producer that does not begin with 0, in a log that never held a record',
-    why:
-      'OUT_OF_ORDER_SEQUENCE_NUMBER, because an earlier batch must still be in flight. ' +
-      'Apache accepts the batch, which breaks ordering (KAFKA-15591, fixed in 4.5).',
-    cases:
-      /^Produce v\d+: idempotent, acks -?1: (begins with 5|a producer nobody knows, later|sequences wrap|sequences wrap within a batch)$/,
-  },
-  {
-    standing: 'better',
     what: 'Compressed records with non-consecutive offsets',
     why: 'Ordeal renumbers them. Apache fails with UNKNOWN_SERVER_ERROR.',
     cases: /^Produce v9: (gzip|snappy|lz4|zstd): (an offset delta twice|one bit flipped)$/,
@@ -128,6 +119,62 @@ export const explanations: readonly Explanation[] = [
     cases: /^Produce v(9|13): base time 2\^63 − 1$/,
     path: /\.recordErrors\[\d+\]$/,
     ours: /^\(absent\)$/,
+  },
+  {
+    standing: 'better',
+    what: '`logStartOffset` for a batch with an impossible header',
+    why: 'Ordeal rejects the batch before it looks at the log, and returns −1. The error is the same.',
+    cases:
+      /^Produce v\d+: (count -1|last offset delta -1|a base offset of −1|base time 2|no records, last)/,
+    path: /\.logStartOffset$/,
+    ours: /^-1$/,
+  },
+  {
+    standing: 'not yet',
+    what: '`consumer.assignment.interval.ms`',
+    why:
+      'Ordeal computes a target assignment in the heartbeat that needs it. By default Apache ' +
+      'does so at most once a second. The comparison starts Apache with an interval of 0.',
+    path: /\.configs\[consumer\.assignment\.interval\.ms\]/,
+  },
+  {
+    standing: 'better',
+    what: 'A join on an older connection, of a member that holds partitions',
+    why:
+      'COORDINATOR_NOT_AVAILABLE once, and a retry succeeds. Apache accepts a join that the ' +
+      'client has abandoned, and can then assign a partition to two members.',
+    cases: /^Connections: a consumer joins again on its older connection$/,
+    path: /^step 3 /,
+  },
+  {
+    standing: 'better',
+    what: 'A consumer group whose last member has gone',
+    why:
+      'Its assignment epoch equals the group epoch. Apache’s lags behind, which can look ' +
+      'like a rebalance after loading (KAFKA-20442).',
+    cases: /left$|leav/,
+    path: /ConsumerGroupDescribe\.groups\[.*\]\.assignmentEpoch$/,
+    apache: /^2$/,
+    ours: /^3$/,
+  },
+  {
+    standing: 'better',
+    what: 'A consumer joins without a topic',
+    why: 'Every new member raises the group epoch. Apache raises it when the member subscribes.',
+    cases: /^ConsumerGroupHeartbeat v\d: an empty subscription$/,
+    path: /Epoch$/,
+    apache: /^1$/,
+    ours: /^2$/,
+  },
+  {
+    standing: 'better',
+    what: 'A fetch session with the id of a topic that was deleted and created again',
+    why:
+      'UNKNOWN_TOPIC_ID, as without a session. Apache’s session remembers the name and returns ' +
+      'INCONSISTENT_TOPIC_ID. Clients refresh their metadata after either.',
+    cases: /^Recreated topic: a fetch session by id$/,
+    path: /^step 5 .*\.(errorCode|abortedTransactions)$/,
+    ours: /^(100|an array)$/,
   },
   {
     standing: 'better',
@@ -189,33 +236,11 @@ export const explanations: readonly Explanation[] = [
     ours: /^\(absent\)$/,
   },
   {
-    standing: 'beyond',
-    what: 'ListOffsets v11',
-    why: 'Added after 4.1 (timestamp −6, earliest pending upload).',
-    cases: /^ListOffsets v11: /,
-  },
-  {
-    standing: 'beyond',
-    what: 'ApiVersions offers ListTransactions v2',
-    why: 'Added after 4.1 (filter by transactional id pattern).',
-    cases: /^ApiVersions /,
-    path: /apiKeys\[27\]\.maxVersion$/,
-    ours: /^2$/,
-  },
-  {
     standing: 'better',
     what: '`transaction.version` among the settings of a broker',
     why: 'Ordeal has a setting for the initial value. Apache gets it when its storage is formatted.',
     cases: /^DescribeConfigs v\d: broker 1, all keys$/,
     path: /configs\[transaction\.version\]$/,
-  },
-  {
-    standing: 'beyond',
-    what: 'ApiVersions offers ListOffsets v11',
-    why: 'As above.',
-    cases: /^ApiVersions /,
-    path: /apiKeys\[2\]\.maxVersion$/,
-    ours: /^11$/,
   },
   {
     standing: 'beyond',
@@ -283,16 +308,6 @@ export const explanations: readonly Explanation[] = [
     cases: /^ConsumerGroupHeartbeat .*: a rebalance timeout of −2$/,
   },
   {
-    standing: 'better',
-    what: 'A consumer group whose last member has gone',
-    why:
-      'Its assignment epoch equals the group epoch. Apache’s lags behind, which can look ' +
-      'like a rebalance after loading (KAFKA-20442).',
-    path: /ConsumerGroupDescribe\.groups\[.*\]\.assignmentEpoch$/,
-    apache: /^1$/,
-    ours: /^2$/,
-  },
-  {
     standing: 'not yet',
     what: 'APIs that are not served',
     why:
@@ -323,7 +338,7 @@ export const explanations: readonly Explanation[] = [
     standing: 'not yet',
     what: 'DescribeLogDirs: `totalBytes`, `usableBytes`',
     why: 'Ordeal returns −1 (unknown).',
-    cases: /^DescribeLogDirs v4/,
+    cases: /^DescribeLogDirs v[45]/,
     path: /\.(total|usable)Bytes$/,
     ours: /^-1$/,
   },
@@ -334,17 +349,6 @@ export const explanations: readonly Explanation[] = [
     cases: /^ApiVersions /,
     path: /\.apiKeys\[\d+\]$/,
     ours: /^\(absent\)$/,
-  },
-  {
-    standing: 'not yet',
-    what: 'InitProducerId 6',
-    why:
-      'Apache 4.1 has it as an unstable version for two-phase transactions. The comparison ' +
-      'enables unstable versions.',
-    cases: /^(ApiVersions|Frames)/,
-    path: /\.apiKeys\[22\]\.maxVersion$/,
-    apache: /^6$/,
-    ours: /^5$/,
   },
   {
     standing: 'not yet',
@@ -395,7 +399,7 @@ export const explanations: readonly Explanation[] = [
       'Each cluster reports its own addresses, which are read-only in Ordeal. Apache was ' +
       'started with a few more settings.',
     cases: /^DescribeConfigs .*: broker/,
-    path: /\.configs\[((advertised\.)?listeners|log\.dir|controller\.(quorum\.voters|listener\.names)|unstable\.api\.versions\.enable|share\.coordinator\.state\.topic\.(num\.partitions|replication\.factor))\]/,
+    path: /\.configs\[((advertised\.)?listeners|log\.dir|controller\.(quorum\.voters|listener\.names)|group\.consumer\.assignment\.interval\.ms|share\.coordinator\.state\.topic\.(num\.partitions|replication\.factor))\]/,
   },
   {
     standing: 'not yet',

@@ -14,7 +14,7 @@ import { errorCode } from '../../src/kafka/protocol/errors.ts';
 import { decodeResponse, encodeRequest } from '../../src/kafka/protocol/message.ts';
 import type { Api, RequestInput, ResponseOf } from '../../src/kafka/protocol/schema.ts';
 import { type Cluster, nodeIds } from './clusters.ts';
-import { type Exchange, exchange } from './connection.ts';
+import { type Exchange, exchange, KeptConnections } from './connection.ts';
 import type { Case, Group, Scene, Step, Topic } from './dialogue.ts';
 import { addFacts, type Facts, hex } from './facts.ts';
 import type { View } from './rules.ts';
@@ -89,10 +89,11 @@ export class Partner {
     const facts: Facts = new Map();
     const answers: unknown[] = [];
     const members: string[] = [];
+    const kept = new KeptConnections();
     let under: { index: number; each: Step; exchange: Promise<Exchange> }[] = [];
     for (const [index, each] of steps.entries()) {
       await pause(each.afterMs ?? 0);
-      under.push({ index, each, exchange: this.#exchange(each, answers) });
+      under.push({ index, each, exchange: this.#exchange(each, answers, kept) });
       if (each.held === true) {
         // It is to be there before what comes next, which takes another connection.
         await pause(heldMs);
@@ -106,13 +107,20 @@ export class Partner {
       }
       under = [];
     }
+    kept.close();
     return facts;
   }
 
-  async #exchange(each: Step, answers: readonly unknown[]): Promise<Exchange> {
+  async #exchange(
+    each: Step,
+    answers: readonly unknown[],
+    kept?: KeptConnections,
+  ): Promise<Exchange> {
     const node = await this.#nodeOf(each);
     const port = each.controller ? this.cluster.controllerPorts[node - 1]! : this.#port(node);
-    const got = await exchange(port, frameOf(each, this.#scene(answers)), each);
+    const socket = each.on === undefined ? undefined : kept?.get(each.on, port);
+    const got = await exchange(port, frameOf(each, this.#scene(answers)), each, socket);
+    if (each.thenCloses) socket?.destroy();
     // A dead node is the fault of a case before; those that follow shall have it again.
     if (got.ending === 'refused') await this.#revive(node);
     return got;

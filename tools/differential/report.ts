@@ -1,7 +1,9 @@
 /** The pages that a run writes: `docs/reference/kafka-differences.md`, and what is open, for those who mend it. */
+
 import { errorName } from '../../src/kafka/protocol/errors.ts';
 import type { Difference } from './differences.ts';
 import { type Explanation, explanations, type Standing } from './explained.ts';
+import { ownRules } from './own-rules.ts';
 import { otherRules, rules } from './rules.ts';
 import { countOf, type Judged } from './verdicts.ts';
 
@@ -48,6 +50,14 @@ export function differencesPage(version: string, judged: readonly Judged[]): str
     countsRow('**all**', judged),
     '',
     ...(Object.keys(standings) as Standing[]).flatMap((standing) => table(standing, judged)),
+    '## Rules and bounds of Ordeal’s own',
+    '',
+    'A client can notice these too. The dialogues do not show them.',
+    '',
+    '| what | in Ordeal | in Apache Kafka |',
+    '|---|---|---|',
+    ...ownRules.map((rule) => `| ${rule.join(' | ')} |`),
+    '',
     ...openList(judged),
   ].join('\n');
 }
@@ -126,7 +136,7 @@ export function openReport(version: string, judged: readonly Judged[]): string {
       `## ${kind}`,
       '',
       ...names.map((name) => `- ${name}`),
-      ...differences.slice(0, 6).map((each) => `    - ${differenceText(each)}`),
+      ...differences.slice(0, 40).map((each) => `    - ${differenceText(each)}`),
       '',
     ]),
   ].join('\n');

@@ -318,7 +318,7 @@ export function offsetDelete(): Group {
     });
     talk(`${what}, of a consumer that reads it`, (group) => [
       group.enter('a', topic),
-      group.commit({ topic, memberId: 'a', generationId: 1 }),
+      group.commit({ topic, memberId: 'a', generationId: 2 }),
       deletion(group, ...topics),
       group.committed(),
     ]);

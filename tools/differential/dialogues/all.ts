@@ -1,4 +1,5 @@
 /** The whole dialogue, in the order in which it is led. */
+
 import type { Group } from '../dialogue.ts';
 import { produceFaulty, produceOrdinary, produceSettings } from './00-produce.ts';
 import { idempotence, produceSeveral } from './00-produce-several.ts';
@@ -28,7 +29,9 @@ import {
   initProducerId,
   quorumAndCluster,
 } from './cluster.ts';
+import { severalConnections } from './connections.ts';
 import { almostRequests, noRequests, notServed } from './frames.ts';
+import { recreatedTopics } from './recreated-topics.ts';
 
 export const groups = (): readonly Group[] => [
   // Before anybody has changed the settings of brokers.
@@ -69,6 +72,8 @@ export const groups = (): readonly Group[] => [
   listGroups(),
   consumerGroups(),
   consumerRefusals(),
+  severalConnections(),
+  recreatedTopics(),
   groupConfigs(),
   listOffsetsByCodec(),
   almostRequests(),

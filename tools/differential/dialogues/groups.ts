@@ -221,7 +221,7 @@ export class AskedGroup {
 /** From version 2 on offsets are told without being named. */
 const oldest = ({ key, minVersion }: Api): number => (key === offsetFetchApi.key ? 2 : minVersion);
 
-/** Apache 4.1 keeps the versions with topic ids to itself. */
+/** The versions that name topics. Those with topic ids have cases of their own. */
 const newest = ({ key, maxVersion }: Api): number =>
   key === offsetCommitApi.key || key === offsetFetchApi.key ? 9 : maxVersion;
 

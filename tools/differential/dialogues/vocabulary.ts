@@ -22,7 +22,7 @@ export const internalNames = [
   '__share_group_state',
 ] as const;
 
-/** Every setting of a topic in Kafka 4.1, with good values and wrong ones. */
+/** Every setting of a topic in Kafka 4.3, with good values and wrong ones. */
 export const topicSettings: readonly (readonly [key: string, ...values: string[]])[] = [
   ['cleanup.policy', 'delete', 'compact', 'delete,compact', '', 'burn', 'Compact'],
   ['compression.type', 'producer', 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd', 'none', ''],

@@ -1,0 +1,113 @@
+/** Deliberate rules and bounds that a client can notice, and that no dialogue shows. */
+import { maxResourcesNamed, maxTopicsNamed } from '../../src/kafka/broker/request-bounds.ts';
+import { maxReplicasPerBroker } from '../../src/kafka/controller/request-bounds.ts';
+import { maxPatternSize } from '../../src/kafka/coordinator/name-pattern.ts';
+import { mostRequestElements } from '../../src/kafka/protocol/message-reader.ts';
+
+const n = (count: number): string => count.toLocaleString('en-US');
+const unbounded = 'No bound.';
+
+export const ownRules: readonly (readonly [what: string, ours: string, apache: string])[] = [
+  [
+    'Array elements and tagged fields in a request',
+    `More than ${n(mostRequestElements)} close the connection.`,
+    unbounded,
+  ],
+  [
+    'Topics in one Metadata or DescribeTopicPartitions',
+    `More than ${n(maxTopicsNamed)} get INVALID_REQUEST.`,
+    unbounded,
+  ],
+  [
+    'Resources in one DescribeConfigs',
+    `More than ${n(maxResourcesNamed)} get INVALID_REQUEST.`,
+    unbounded,
+  ],
+  [
+    'Replicas in a cluster',
+    `More than ${n(maxReplicasPerBroker)} for each broker get POLICY_VIOLATION.`,
+    'Bounded by open files and memory maps.',
+  ],
+  [
+    'Topics that are being created automatically',
+    'At most 10,000 at a time. The client’s next Metadata request creates the rest.',
+    unbounded,
+  ],
+  [
+    'Partitions in all fetch sessions of a broker',
+    'Beyond 250,000 a client gets no session, and sends full fetches.',
+    'Only the number of sessions is bounded.',
+  ],
+  [
+    'Decompressed size of a batch',
+    'MESSAGE_TOO_LARGE above 64 MiB or four times the compressed size, whichever is larger.',
+    unbounded,
+  ],
+  ['Rejected records that a Produce response names', 'At most 10,000.', unbounded],
+  [
+    'Member ids that were issued and not yet used',
+    'GROUP_MAX_SIZE_REACHED beyond 10,000 in one group.',
+    unbounded,
+  ],
+  [
+    'A pattern of topics or transactional ids',
+    `INVALID_REGULAR_EXPRESSION above ${n(maxPatternSize)} elements, with counted repetitions written out.`,
+    'Only the length of a string is bounded.',
+  ],
+  ['64-bit numbers', 'Offsets, timestamps and durations are exact up to 2^53.', 'Exact.'],
+  [
+    'Deleting or growing `__consumer_offsets` and `__transaction_state`',
+    'INVALID_REQUEST.',
+    'Allowed, although groups and transactions then lose their state.',
+  ],
+  [
+    'Altering a security setting of a running broker',
+    'INVALID_REQUEST. These settings are read at the start.',
+    'Keystores and listeners can be replaced.',
+  ],
+  [
+    'Bounds of a group’s own session timeout and heartbeat interval',
+    'Always Apache’s defaults: 45 to 60 s, and 5 to 15 s.',
+    '`group.consumer.min.*` and `group.consumer.max.*` change them.',
+  ],
+  [
+    'A JoinGroup that a later one of the same member replaces',
+    'REBALANCE_IN_PROGRESS.',
+    'No response.',
+  ],
+  [
+    'A static member of a classic group returns while it owed a rejoin',
+    'The group rebalances.',
+    'The member gets its old assignment, and the partitions that it gave up stay unassigned.',
+  ],
+  [
+    'A coordinator that has just loaded its partition',
+    'COORDINATOR_LOAD_IN_PROGRESS until all that it loaded is replicated.',
+    'It serves at once.',
+  ],
+  [
+    'A transaction whose start lies further in the future than its timeout',
+    'It is aborted.',
+    'It stays open until the clock has caught up.',
+  ],
+  [
+    'Producer expiry',
+    'Checked every `producer.id.expiration.ms`, and at least every ten minutes.',
+    'Checked every ten minutes.',
+  ],
+  [
+    'Uncompressed records with non-consecutive offset deltas',
+    'They are renumbered.',
+    'They are stored as they are, and consumers skip some.',
+  ],
+  [
+    'A run of records that compaction has removed',
+    'An empty batch takes its place.',
+    'The offsets are missing from the log.',
+  ],
+  [
+    '`.index` and `.snapshot` files',
+    'Ordeal has its own formats, which DumpLogSegments cannot read. It can read `.log` files.',
+    'DumpLogSegments reads all of them.',
+  ],
+];
