@@ -231,7 +231,7 @@ export type QuorumObservation =
       readonly epoch: LeaderEpoch;
       readonly size: number;
     }
-  /** The leader of `epoch` has appended a voter change at `offset`. */
+  /** The leader of `epoch` appends a voter change at `offset`. */
   | {
       readonly kind: 'voters-appended';
       readonly node: NodeId;

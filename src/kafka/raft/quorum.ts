@@ -40,6 +40,7 @@ import { notLeader } from './voters/changing.ts';
 import { Endpoints } from './voters/endpoints.ts';
 import { VoterNews } from './voters/voter-news.ts';
 import { type ChangingQuorum, VoterRequests } from './voters/voter-requests.ts';
+import { changedVoters } from './voters/voter-set.ts';
 import { endpoints } from './wire.ts';
 
 export type { CommittedBatch, CommittedSnapshot, QuorumListener } from './delivery.ts';
@@ -283,10 +284,12 @@ export class Quorum implements QuorumDoor {
         ),
       append: (change, appended) =>
         this.#step((machine, nowUs) => {
-          machine.changeVoters(change, nowUs);
-          const { offset, ids: voters } = this.#log.voters;
+          const offset = this.#log.endOffset;
+          const voters = changedVoters(this.#log.voters, change, offset).ids;
           const what = { change: change.kind, voter: change.key.id, voters };
+          // First, because a disk error can end the process with the record already in the log.
           observe({ kind: 'voters-appended', node, offset, epoch: this.epoch, ...what });
+          machine.changeVoters(change, nowUs);
           appended(this.#log.endOffset);
         }),
     };
