@@ -15,7 +15,7 @@ const long = testFiles(
   'cli/{serve-settings,transactions,usage,museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
   'browser/{custom-system,play,trace-viewer}',
   'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',
-  'live/{cluster,serve-stored,service}',
+  'live/{cluster,security,serve-stored,service}',
   'node-runtime/{debugger,clients/clients,clients/judged}',
   '{docs/samples,nest-billing,releases/stored-results,tools/fuzz,vitest/vitest}',
 );

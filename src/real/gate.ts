@@ -79,16 +79,18 @@ function timersBehind(gate: Gate, timers: Timers): Timers {
 
 function networkBehind(gate: Gate, network: Network): Network {
   return {
-    listen: (port, accept, ready) =>
+    listen: (port, accept, ready, options) =>
       network.listen(
         port,
         (connection) => acceptBehind(gate, connection, accept),
         (error) => gate.enter(() => ready(error)),
+        options,
       ),
-    connect: (address, handler) =>
+    connect: (address, handler, tls) =>
       network.connect(
         address,
         handlerBehind(gate, () => handler),
+        tls,
       ),
   };
 }

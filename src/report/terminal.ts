@@ -89,6 +89,10 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
       `${mark(record)} ${record.scenario}  seed ${record.seed}\n  ${printable(record.reason)}\n`,
     );
   }
+  // A client often learns only that its connection was closed.
+  const rejections = record.warnings?.filter(({ rule }) => rule === 'rejected-by-broker') ?? [];
+  for (const { message } of rejections.slice(0, 3))
+    heads.push(`  broker log: ${printable(message)}\n`);
   const faults = record.faults.length;
   const effective = record.faults.filter((fault) => fault.tookEffect).length;
   const plan = `  plan: ${counted(faults, 'fault')}, ${effective} took effect   digest ${record.digest}\n`;

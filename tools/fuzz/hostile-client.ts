@@ -110,6 +110,7 @@ export class HostileClient {
     if (heard !== undefined && this.#random.int(20) > 0) return heard;
     switch (field.type) {
       case 'array':
+        if (name === 'deletions' && this.#random.int(2) === 0) return [];
         // Who joins owns nothing.
         return name === 'topicPartitions' && !this.#heard.get('epoch') ? [] : undefined;
       case 'string':
@@ -120,6 +121,8 @@ export class HostileClient {
         return this.#consumerBytes(name);
       case 'records':
         return this.#batch();
+      case 'float64':
+        return 100_000;
       case 'int8':
       case 'int16':
       case 'int32':
@@ -132,10 +135,16 @@ export class HostileClient {
 
   #text(name: string, parent: string): unknown {
     const own = this.#number;
+    if (parent === 'ops') return this.#pick(['producer_byte_rate', 'consumer_byte_rate']);
     if (/^group(Ids?|s|sNames)$/.test(name)) return `group-${own % 3}`;
     if (/^(transactionalIds?|key|coordinatorKeys)$/.test(name)) return `txn-${own % 3}`;
     if (/instanceId/i.test(name)) return own % 5 === 0 ? `instance-${own % 2}` : null;
     if (name === 'memberId') return this.#api === 'JoinGroup' ? '' : `member-${own}`;
+    if (name === 'entityType') return this.#pick(['user', 'user', 'client-id', 'ip']);
+    if (name === 'entityName' || name === 'match') return 'limited';
+    if (name === 'principal') return 'User:limited';
+    if (name === 'host') return '*';
+    if (parent === 'upsertions') return `user-${this.#random.int(50)}`;
     if (name === 'protocolType') return 'consumer';
     if (parent === 'protocols' || /protocolName|serverAssignor/.test(name)) return 'range';
     if (name === 'subscribedTopicRegex') return this.#pick([null, null, null, 'fuzz-.*', '(a*)*']);
@@ -150,6 +159,10 @@ export class HostileClient {
   }
 
   #integer(name: string): number | undefined {
+    if (/Acls$/.test(this.#api))
+      return name === 'patternType' ? this.#pick([3, 4]) : this.#pick([2, 3]);
+    if (name === 'iterations') return 4096;
+    if (name === 'mechanism') return this.#pick([1, 2]);
     if (name === 'resourceType') {
       this.#resourceType = this.#pick([2, 2, 2, 4, 32]);
       return this.#resourceType;

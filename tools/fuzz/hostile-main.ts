@@ -1,6 +1,7 @@
 /**
  * `npm run fuzz:hostile -- --from A --to B [--rounds N]`: hostile clients against a simulated
- * cluster, once for each seed. Tells of each seed that fails, and then ends with 1.
+ * cluster, once for each seed. Even seeds require SASL and have ACLs.
+ * Tells of each seed that fails, and then ends with 1.
  */
 import { parseArgs } from 'node:util';
 import { hostileRun } from './hostile-run.ts';
@@ -15,7 +16,7 @@ const { values } = parseArgs({
 
 let failed = 0;
 for (let seed = Number(values.from); seed <= Number(values.to); seed++) {
-  const problems = await hostileRun(String(seed), Number(values.rounds)).then(
+  const problems = await hostileRun(String(seed), Number(values.rounds), seed % 2 === 0).then(
     (result) => result.problems,
     (error: Error) => [error.stack],
   );

@@ -3,6 +3,7 @@
  * request has left in a log is read again by recovery, the cleaner and the coordinators. Throws
  * what a node throws; the same seed throws the same.
  */
+
 import { secondsToMicros } from '../../src/base/time.ts';
 import { moreLogDirectories } from '../../src/kafka/config.ts';
 import { metadataApi } from '../../src/kafka/protocol/apis/03-metadata.ts';
@@ -14,6 +15,7 @@ import { SimRandom } from '../../src/sim/random.ts';
 import { TestCluster } from '../../test/kafka/broker/cluster.ts';
 import { fuzzTopics } from './frames.ts';
 import { HostileClient, type Surroundings } from './hostile-client.ts';
+import { gotPastAuthentication, hostileSecurity, logIn } from './hostile-login.ts';
 
 export interface HostileResult {
   /** By API: how many answers had error codes, and all of them 0. */
@@ -29,13 +31,18 @@ const mostEventsPerTurn = 200_000;
 const patienceUs = secondsToMicros(8);
 
 /** A round is ten virtual seconds, and about 400 requests. */
-export async function hostileRun(seed: string, rounds: number): Promise<HostileResult> {
+export async function hostileRun(
+  seed: string,
+  rounds: number,
+  isSecured = false,
+): Promise<HostileResult> {
   const random = new SimRandom(seed, '').stream('hostile');
-  const cluster = clusterOf(seed, random.int(3) === 0 ? [1, 2] : [1]);
+  const cluster = clusterOf(seed, random.int(3) === 0 ? [1, 2] : [1], isSecured);
   await cluster.allBrokersLive();
   const { apiKeys } = await cluster.call(1, apiVersionsApi, 0, {});
   const served = apiKeys.flatMap(({ apiKey }): Api[] => [apiByKey.get(apiKey)!]);
   const successes = new Map<string, number>();
+  const breaches = new Set<string>();
   const all = Array.from({ length: clients }, (_, number) => ({
     client: new HostileClient(random, number),
     channels: cluster.brokers.map((id) => cluster.connect(id)),
@@ -44,12 +51,17 @@ export async function hostileRun(seed: string, rounds: number): Promise<HostileR
     const topics = await topicsMadeAgain(cluster);
     for (let turn = 0; turn < turnsPerRound; turn++) {
       const around = { topics, brokers: cluster.brokers, wallMs: cluster.wallMs };
-      for (const { client, channels } of all) {
+      for (const [number, { client, channels }] of all.entries()) {
         if (channels.some(({ inFlight }) => inFlight > 0)) continue;
         const call = client.next(served, around);
         const { api, version, body } = call;
-        channels[random.int(channels.length)]!.send(api, version, body, patienceUs, (answer) => {
+        const channel = channels[random.int(channels.length)]!;
+        if (isSecured) logIn(channel, number, random);
+        channel.send(api, version, body, patienceUs, (answer) => {
           if (answer === null) return;
+          if (isSecured && gotPastAuthentication(number, call, answer)) {
+            breaches.add(`${api.name} was served without authentication`);
+          }
           client.hear(call, answer as Record<string, unknown>);
           if (isSuccess(answer)) successes.set(api.name, (successes.get(api.name) ?? 0) + 1);
         });
@@ -63,7 +75,7 @@ export async function hostileRun(seed: string, rounds: number): Promise<HostileR
     await cluster.allBrokersLive();
   }
   const errors = cluster.warnings.filter((line) => /\bbug\b|halts/.test(line));
-  return { successes, problems: [...cluster.exits, ...errors] };
+  return { successes, problems: [...cluster.exits, ...errors, ...breaches] };
 }
 
 async function passTurn({ world }: TestCluster): Promise<void> {
@@ -73,11 +85,12 @@ async function passTurn({ world }: TestCluster): Promise<void> {
   if (world.events >= most) throw new Error('a node spins, and no time passes');
 }
 
-const clusterOf = (seed: string, brokers: readonly number[]): TestCluster =>
+const clusterOf = (seed: string, brokers: readonly number[], isSecured: boolean): TestCluster =>
   new TestCluster({
     seed,
     brokers,
     controllers: [1],
+    ...(isSecured && { security: hostileSecurity() }),
     moreLogDirectories: moreLogDirectories(2),
     settings: {
       offsetsTopicNumPartitions: 1,

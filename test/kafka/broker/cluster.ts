@@ -1,6 +1,7 @@
 /**
  * A cluster on the simulated world, and a client machine that speaks raw protocol requests to it.
  */
+
 import { assert } from '../../../src/base/assert.ts';
 import type { Micros, NodeId } from '../../../src/base/ids.ts';
 import { zeroUuid } from '../../../src/base/ids.ts';
@@ -25,6 +26,8 @@ import { buildBatch, type NewRecord } from '../../../src/kafka/records/builder.t
 import { forEachBatch, readRecords } from '../../../src/kafka/records/reader.ts';
 import { openChannel } from '../../../src/kafka/rpc/channel.ts';
 import type { Channel, Intercept } from '../../../src/kafka/rpc/contract.ts';
+import type { SecurityConfig } from '../../../src/kafka/security/config.ts';
+import { asNode } from '../../../src/kafka/security/sasl/node-network.ts';
 import type { PointSetting } from '../../../src/sim/points.ts';
 import { World } from '../../../src/sim/world.ts';
 
@@ -39,6 +42,8 @@ export interface ClusterOptions {
   readonly points?: readonly PointSetting[];
   readonly rules?: Partial<NodeRules>;
   readonly intercept?: Intercept;
+  /** With a `nodeSecret`, the calls of the test cluster are those of a node. */
+  readonly security?: SecurityConfig;
   /** Runs within the node that observes: what it throws is thrown there. */
   readonly observe?: Observe;
 }
@@ -63,6 +68,7 @@ export class TestCluster {
   readonly #moreLogDirectories: readonly string[];
   readonly #channels = new Map<NodeId, Channel>();
   readonly #provoked = new Map<string, Provoked>();
+  readonly #security: SecurityConfig | undefined;
   #client: Host | null = null;
 
   constructor(options: ClusterOptions = {}) {
@@ -74,6 +80,7 @@ export class TestCluster {
     this.#rules = options.rules ?? {};
     this.#intercept = options.intercept ?? null;
     this.#observe = options.observe;
+    this.#security = options.security;
     this.#moreLogDirectories = options.moreLogDirectories ?? [];
     for (const id of new Set([...this.controllers, ...this.brokers])) {
       const machine = this.world.addMachine(`m${id}`);
@@ -104,6 +111,7 @@ export class TestCluster {
       dataDirectory: 'data',
       moreLogDirectories: this.#moreLogDirectories,
       settings: this.#settings,
+      ...(this.#security && { security: this.#security }),
     };
   }
 
@@ -193,10 +201,14 @@ export class TestCluster {
   }
 
   /** A connection of its own to a broker, for one who does not wait for answers. */
-  connect(to: NodeId, port = brokerPort): Channel {
+  connect(to: NodeId, port = brokerPort, secret?: string): Channel {
     assert(this.#client !== null, 'the client runs');
     const options = { clientId: 'test', connectTimeoutUs: secondsToMicros(5) };
-    return openChannel(this.#client, { host: `m${to}`, port }, options);
+    return openChannel(
+      asNode(this.#client, { secret, tlsFor: () => undefined }),
+      { host: `m${to}`, port },
+      options,
+    );
   }
 
   /** What `asker` tells of the cluster. */
@@ -374,7 +386,7 @@ export class TestCluster {
   #channel(to: NodeId): Channel {
     let channel = this.#channels.get(to);
     if (channel === undefined) {
-      channel = this.connect(to);
+      channel = this.connect(to, brokerPort, this.#security?.nodeSecret);
       this.#channels.set(to, channel);
     }
     return channel;

@@ -49,4 +49,11 @@ describe('a cluster under hostile clients', () => {
     const deep = ['SyncGroup', 'ConsumerGroupHeartbeat', 'TxnOffsetCommit', 'EndTxn', 'Produce'];
     expect(deep.filter((api) => !successes.has(api))).toEqual([]);
   });
+
+  it('serves only those that authenticate, and has no bug before or after', async () => {
+    const { successes, problems } = await hostileRun('secured', 12, true);
+    expect(problems).toEqual([]);
+    const deep = ['Produce', 'CreateAcls', 'AlterClientQuotas', 'AlterUserScramCredentials'];
+    expect(deep.filter((api) => !successes.has(api))).toEqual([]);
+  });
 });

@@ -50,6 +50,7 @@ function heartbeatOf({
     rebalanceTimeoutMs: body.rebalanceTimeoutMs,
     topics: body.subscribedTopicNames,
     regex: body.subscribedTopicRegex,
+    maySee: (topic) => session.access?.allows('describe', 'topic', topic) ?? true,
     serverAssignor: body.serverAssignor,
     owned: body.topicPartitions && partitionsFrom(body.topicPartitions),
     connection: session.ordinal,

@@ -91,6 +91,8 @@ export interface HeartbeatRequest {
   readonly topics: readonly string[] | null;
   /** Empty: no pattern. */
   readonly regex: string | null;
+  /** Patterns that this heartbeat resolves match only the topics that its sender may describe. */
+  readonly maySee?: ((topic: string) => boolean) | undefined;
   readonly serverAssignor: string | null;
   readonly owned: Partitions | null;
   /** Of the connection that it came by: later ones have higher numbers. */

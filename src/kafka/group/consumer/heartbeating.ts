@@ -48,7 +48,7 @@ function stay(work: HeartbeatWork, request: HeartbeatRequest): HeartbeatAnswer {
   const former = instanceId === null ? null : replaceStatic(draft, instanceId, memberId);
   const before = former ?? draft.subscriptions.get(memberId) ?? null;
   const subscription = updated(before, request);
-  const part = takePart(work, { memberId, before, subscription, owned });
+  const part = takePart(work, { memberId, before, subscription, owned, maySee: request.maySee });
   const { assigned, epoch } = part.after;
   const isTold = tellsAll(request) || !sameHeld(assigned, part.before.assigned);
   return {
@@ -68,19 +68,20 @@ export interface Participant {
   readonly subscription: Subscription;
   /** What it says it owns; null: nothing new. */
   readonly owned: Partitions | null;
+  readonly maySee?: HeartbeatRequest['maySee'];
 }
 
 /** Brings the group up to a member's subscription, and the member nearer to its part. */
 export function takePart(
   work: HeartbeatWork,
-  { before, memberId, owned, subscription }: Participant,
+  { before, maySee, memberId, owned, subscription }: Participant,
 ): { readonly before: CurrentAssignment; readonly after: CurrentAssignment } {
   const { context, draft } = work;
   const isOther = before === null || !sameSubscription(before, subscription);
   if (isOther) draft.put({ kind: 'member', memberId, value: subscription });
   const hasChanged = before === null || !subscribesTheSame(before, subscription);
   if (hasChanged || work.topicsChanged) {
-    resolvePatterns(draft, context, work.wallMs, work.topicsChanged);
+    resolvePatterns(draft, context, work.wallMs, work.topicsChanged, maySee);
     raiseEpoch(draft, context, hasChanged);
   }
   assignTargets(draft, context);

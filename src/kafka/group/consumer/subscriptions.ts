@@ -13,6 +13,7 @@ export function resolvePatterns(
   { topics }: ConsumerContext,
   timestamp: number,
   anew: boolean,
+  maySee: (topic: string) => boolean = () => true,
 ): void {
   const wanted = new Set<string>();
   for (const { regex } of draft.subscriptions.values()) if (regex !== null) wanted.add(regex);
@@ -23,7 +24,7 @@ export function resolvePatterns(
     const known = draft.regexes.get(regex);
     if (known !== undefined && !anew) continue;
     const found = matchingNames(regex, topics.names());
-    const names = typeof found === 'string' ? [] : found;
+    const names = typeof found === 'string' ? [] : found.filter(maySee);
     if (known !== undefined && known.topics.join() === names.join()) continue;
     const version = (known?.version ?? 0) + 1;
     draft.put({ kind: 'regex', regex, value: { topics: names, version, timestamp } });
