@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import kafkajs from 'kafkajs';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type Cluster, cluster } from '../../src/cluster.ts';
 import { findKcat } from '../cli/served-cluster.ts';
 
@@ -59,7 +59,13 @@ beforeAll(async () => {
   await using(withSasl('scram-sha-512', 'admin').admin(), (admin) =>
     admin.createAcls({ acl: rights }),
   );
-  await expect.poll(() => topicsOf(withSasl('plain', 'alice'))).toEqual(['orders']);
+  for (const broker of kafka.listeners.SASL_SSL.split(',')) {
+    const sasl = { mechanism: 'plain', username: 'alice', password: 'alice-password' };
+    await vi.waitFor(async () => {
+      const admin = client('SASL_SSL', { sasl, brokers: [broker] }).admin();
+      await using(admin, () => admin.fetchTopicMetadata({ topics: ['orders'] }));
+    }, 120_000);
+  }
 });
 
 afterAll(async () => {
