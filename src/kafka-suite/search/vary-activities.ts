@@ -4,7 +4,7 @@
  */
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
-import { type Activity, activityKindOf } from '../activities/registry.ts';
+import { type Activity, activityKindOf, isBrokerChange } from '../activities/registry.ts';
 
 type Variation = (free: readonly Activity[], random: RandomStream) => readonly Activity[];
 
@@ -54,6 +54,7 @@ export function varyActivities(
 
 /** It needs a topic at the most: topics, settings and the amount of data are as without it. */
 export function isFree(activity: Activity): boolean {
+  if (isBrokerChange(activity)) return false;
   const { needs: _, ...others } = activityKindOf(activity).consequences?.(activity) ?? {};
   return Object.keys(others).length === 0;
 }

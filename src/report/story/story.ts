@@ -23,6 +23,7 @@ import { isLossShown, turnOf } from './turn.ts';
 
 export const mostMoments = 7;
 const mostLanes = 7;
+const mostOfMoment = 9;
 
 export function storyOf(violation: ViolationReport, trace: Iterable<TraceRecord>): Story {
   const steps = stepsOf(violation);
@@ -121,7 +122,10 @@ function concerned(
 ): string[] {
   const isOfRecords = records.length > 0 && group === null;
   const replicas = isOfRecords ? state.partitions.get(partition ?? '')?.replicas : undefined;
-  const named = moments.flatMap(({ machines }) => machines).filter((name) => name !== '');
+  // One machine stands for a fault on many, which would otherwise take all lanes.
+  const named = moments
+    .flatMap(({ machines }) => (machines.length > mostOfMoment ? machines.slice(0, 1) : machines))
+    .filter((name) => name !== '');
   const all = [...new Set([...(replicas?.keys() ?? []), ...named])].sort();
   const isNode = (name: string): boolean => [...state.nodes.values()].includes(name);
   const sorted = all.toSorted((a, b) => Number(isNode(b)) - Number(isNode(a)));

@@ -9,6 +9,7 @@ import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts'
 import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { isFree } from '../../../src/kafka-suite/search/vary-activities.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
 
 const add = (broker: number, atMs: number, more = {}) =>
@@ -122,7 +123,10 @@ it('is generated for some seeds of a swarm, in valid plans', () => {
     const plan = drawPlan(swarm, String(seed), new SimRandom(String(seed), 'plan/'));
     const changes = (plan.activities ?? []).filter(isBrokerChange);
     sequences.add(changes.map(({ kind }) => kind).join());
-    if (changes.length > 0) checkPlan(configured(swarm, plan), plan);
+    if (changes.length === 0) continue;
+    checkPlan(configured(swarm, plan), plan);
+    // A hunt must not move, repeat or drop them.
+    expect(changes.some(isFree)).toBe(false);
   }
   expect(sequences).toEqual(new Set(['', 'add-broker', 'add-broker,remove-broker']));
 });

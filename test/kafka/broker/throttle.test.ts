@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { configResource } from '../../../src/kafka/metadata/config-def.ts';
+import { offsetsTopic } from '../../../src/kafka/metadata/internal-topics.ts';
 import { throttleConfigs } from '../../../src/kafka/metadata/throttle-configs.ts';
+import { findCoordinatorApi } from '../../../src/kafka/protocol/apis/10-find-coordinator.ts';
 import { alterReplicaLogDirsApi } from '../../../src/kafka/protocol/apis/34-alter-replica-log-dirs.ts';
 import { describeLogDirsApi } from '../../../src/kafka/protocol/apis/35-describe-log-dirs.ts';
 import { incrementalAlterConfigsApi } from '../../../src/kafka/protocol/apis/44-incremental-alter-configs.ts';
@@ -10,7 +12,7 @@ import { TestCluster } from './cluster.ts';
 const batch = ['x'.repeat(10_000)];
 
 async function set(cluster: TestCluster, resource: string, name: string, value: string | null) {
-  const resourceType = resource === 'orders' ? configResource.topic : configResource.broker;
+  const resourceType = /^\d*$/.test(resource) ? configResource.broker : configResource.topic;
   const configs = [{ name, value, configOperation: value === null ? 1 : 0 }];
   const { responses } = await cluster.call(Number(resource) || 1, incrementalAlterConfigsApi, 1, {
     resources: [{ resourceType, resourceName: resource, configs }],
@@ -83,6 +85,15 @@ describe.each([
       expect((await cluster.produce(1, 'orders', 0, batch)).errorCode).toBe(0);
     expect(cluster.world.now - beganUs).toBeLessThan(500_000);
   });
+});
+
+it('accepts the lists of throttled replicas for an internal topic', async () => {
+  const cluster = new TestCluster();
+  await cluster.allBrokersLive();
+  await cluster.call(1, findCoordinatorApi, 1, { key: 'group', keyType: 0 });
+  await cluster.leaderOf(offsetsTopic, 0);
+  await set(cluster, offsetsTopic, throttleConfigs.leader.replicas, '0:1');
+  await set(cluster, offsetsTopic, throttleConfigs.leader.replicas, null);
 });
 
 it('limits a move between log directories', async () => {
