@@ -44,17 +44,29 @@ export function createTlsServer(
     onError?.(nameOf(socket), String(socket.authorizationError ?? 'no client certificate'));
     socket.destroy();
   });
-  server.on('tlsClientError', (error: Error & { reason?: string }, socket: TLSSocket) => {
-    onError?.(nameOf(socket), String(socket.authorizationError ?? error.reason ?? error.message));
-    socket.destroy();
-  });
+  server.on(
+    'tlsClientError',
+    (error: NodeJS.ErrnoException & { reason?: string }, socket: TLSSocket) => {
+      // A health check connects and leaves.
+      const hasLeft = error.code === 'ECONNRESET' && !socket.authorizationError;
+      if (!hasLeft)
+        onError?.(
+          nameOf(socket),
+          String(socket.authorizationError ?? error.reason ?? error.message),
+        );
+      socket.destroy();
+    },
+  );
   return server;
 }
 
-/** OpenSSL prints one escaped name a line, in the opposite order of RFC 2253. */
+/** Runtimes print one name a line, in the opposite order of RFC 2253. Deno does not escape it. */
 function subjectOf(socket: TLSSocket): string {
   const { subject = '' } = new X509Certificate(socket.getPeerCertificate().raw);
-  return subject.split('\n').reverse().join(',').replaceAll(' + ', '+');
+  const escaped = subject.replace(/\\.| \+ |[,;<>"+]/g, (found) =>
+    found.length === 1 ? `\\${found}` : found.replace(' + ', '+'),
+  );
+  return escaped.split('\n').reverse().join(',');
 }
 
 /**
