@@ -117,6 +117,14 @@ export interface NodeSettings {
   // groups whose broker assigns (KIP-848)
   readonly groupConsumerSessionTimeoutMs: number;
   readonly groupConsumerHeartbeatIntervalMs: number;
+  /** Minimum session timeout that can be set for one group. */
+  readonly groupConsumerMinSessionTimeoutMs: number;
+  /** Maximum session timeout that can be set for one group. */
+  readonly groupConsumerMaxSessionTimeoutMs: number;
+  /** Minimum heartbeat interval that can be set for one group. */
+  readonly groupConsumerMinHeartbeatIntervalMs: number;
+  /** Maximum heartbeat interval that can be set for one group. */
+  readonly groupConsumerMaxHeartbeatIntervalMs: number;
   readonly groupConsumerMaxSize: number;
   /** Comma-separated assignor names; the first is the default. */
   readonly groupConsumerAssignors: string;
@@ -275,6 +283,10 @@ export const defaultNodeSettings: NodeSettings = {
   transactionVersion: 2,
   groupConsumerSessionTimeoutMs: 45_000,
   groupConsumerHeartbeatIntervalMs: 5000,
+  groupConsumerMinSessionTimeoutMs: 45_000,
+  groupConsumerMaxSessionTimeoutMs: 60_000,
+  groupConsumerMinHeartbeatIntervalMs: 5000,
+  groupConsumerMaxHeartbeatIntervalMs: 15_000,
   groupConsumerMaxSize: 2_147_483_647,
   groupConsumerAssignors: 'uniform,range',
   groupConsumerMigrationPolicy: 'bidirectional',

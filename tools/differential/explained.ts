@@ -311,8 +311,8 @@ export const explanations: readonly Explanation[] = [
     standing: 'not yet',
     what: 'APIs that are not served',
     why:
-      'Share groups, access control, quotas and telemetry are not in ApiVersions. A request ' +
-      'for them closes the connection.',
+      'Share groups, streams groups, delegation tokens and telemetry are not in ApiVersions. A ' +
+      'request for them closes the connection.',
     cases: /: the shortest request$/,
     ours: /^(closed|0|\(absent\))$/,
   },
@@ -371,7 +371,7 @@ export const explanations: readonly Explanation[] = [
   {
     standing: 'not yet',
     what: 'Settings of brokers for security',
-    why: 'Ordeal has no encryption, authentication or authorization, and does not list their settings.',
+    why: 'DescribeConfigs does not list them. Ordeal reads them only at the start.',
     cases: /^DescribeConfigs .*: (broker|all brokers)/,
     path: /\.configs\[(ssl|sasl|security|delegation|authorizer|principal|listener\.security|connection\.failed|connections\.max\.reauth)\.[a-z0-9._]+\]$/,
     ours: /^\(absent\)$/,
@@ -390,7 +390,15 @@ export const explanations: readonly Explanation[] = [
     why: 'It goes to a fixed node, which is the coordinator in only one of the clusters.',
     cases: /^EndTxn v0: the shortest request$/,
     apache: /00(10|31)$/,
-    ours: /00(10|31)$/,
+    ours: /00(0f|10|31)$/,
+  },
+  {
+    standing: 'better',
+    what: 'The shortest DescribeAcls',
+    why: 'It is compared as bytes, and the text of SECURITY_DISABLED differs.',
+    cases: /^DescribeAcls v1: the shortest request$/,
+    apache: /^0000004d000000000036/,
+    ours: /^0000004d000000000036/,
   },
   {
     standing: 'better',
@@ -415,8 +423,8 @@ export const explanations: readonly Explanation[] = [
     standing: 'not yet',
     what: 'Features and their levels in ApiVersions',
     why:
-      'Ordeal has only the metadata.version of 4.0, and no feature levels for groups, share ' +
-      'groups or voter changes.',
+      'Ordeal has only the metadata.version of 4.0, and no feature levels for consumer, ' +
+      'share or streams groups.',
     cases: /^ApiVersions v[34]: /,
     path: /\.(supported|finalized)Features\[/,
   },

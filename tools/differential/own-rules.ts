@@ -66,9 +66,9 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
     'Keystores and listeners can be replaced.',
   ],
   [
-    'Bounds of a group’s own session timeout and heartbeat interval',
-    'Always Apache’s defaults: 45 to 60 s, and 5 to 15 s.',
-    '`group.consumer.min.*` and `group.consumer.max.*` change them.',
+    'The first batch of a transactional producer that a partition does not know',
+    'Any sequence number is accepted.',
+    'With transaction version 2, only 0.',
   ],
   [
     'A JoinGroup that a later one of the same member replaces',

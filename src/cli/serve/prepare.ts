@@ -1,4 +1,4 @@
-/** From the flags, files and variables of `serve` to a cluster. Nothing is stored if one is wrong. */
+/** From the flags, files and variables of `serve` to a cluster. A wrong one stores nothing. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

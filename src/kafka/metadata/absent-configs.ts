@@ -193,12 +193,6 @@ export const absentConfigs: readonly AbsentConfig[] = [
     'only the total number of connections is limited',
     [['max.connections.per.ip.overrides', anyText, '', 'dynamic']],
   ),
-  family('A limit on a consumer group setting.', alwaysSo, [
-    ['group.consumer.max.heartbeat.interval.ms', int(1), '15000'],
-    ['group.consumer.max.session.timeout.ms', int(1), '60000'],
-    ['group.consumer.min.heartbeat.interval.ms', int(1), '5000'],
-    ['group.consumer.min.session.timeout.ms', int(1), '45000'],
-  ]),
   family(
     'How often a target assignment may be computed.',
     'it is computed in the heartbeat that needs it',

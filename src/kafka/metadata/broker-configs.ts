@@ -243,6 +243,10 @@ const nodeConfigs: readonly BrokerConfig[] = [
     int(1),
     'Heartbeat interval of consumer group members.',
   ),
+  fixed('groupConsumerMinSessionTimeoutMs', int(1), 'Minimum session timeout of a group.'),
+  fixed('groupConsumerMaxSessionTimeoutMs', int(1), 'Maximum session timeout of a group.'),
+  fixed('groupConsumerMinHeartbeatIntervalMs', int(1), 'Minimum heartbeat interval of a group.'),
+  fixed('groupConsumerMaxHeartbeatIntervalMs', int(1), 'Maximum heartbeat interval of a group.'),
   fixed('groupConsumerMaxSize', int(1), 'How many members a consumer group may have.'),
   fixed(
     'groupConsumerMigrationPolicy',

@@ -2,6 +2,7 @@
  * Settings of groups (KIP-848, KIP-932, KIP-1071) and of client metrics (KIP-714). Those of
  * consumer groups do their work; the others are kept and told.
  */
+import type { NodeSettings } from '../config.ts';
 import { byName, type ConfigDef, type ConfigKind, configType, valueProblem } from './config-def.ts';
 import { boolean, int, list, oneOf } from './config-kinds.ts';
 
@@ -29,7 +30,7 @@ const offsetReset: ConfigKind = {
   },
 };
 
-/** Sorted by name. The bounds are those that a broker's own settings have by default. */
+/** Sorted by name. Those without effect have the default bounds of a broker. */
 export const groupConfigs: readonly ConfigDef[] = [
   {
     ...group(
@@ -42,15 +43,15 @@ export const groupConfigs: readonly ConfigDef[] = [
   },
   group(
     'consumer.heartbeat.interval.ms',
-    int(5000, 15_000),
+    int(1),
     '5000',
-    'Heartbeat interval of consumer group members.',
+    'Heartbeat interval of consumer group members, within the bounds that the broker sets.',
   ),
   group(
     'consumer.session.timeout.ms',
-    int(45_000, 60_000),
+    int(1),
     '45000',
-    'Session timeout of consumer group members.',
+    'Session timeout of consumer group members, within the bounds that the broker sets.',
   ),
   group(
     'share.assignment.interval.ms',
@@ -183,8 +184,26 @@ const clientMetrics = byName(clientMetricsConfigs);
 export const groupConfig = (name: string): ConfigDef | undefined => groups.get(name);
 export const clientMetricsConfig = (name: string): ConfigDef | undefined => clientMetrics.get(name);
 
-export const groupConfigProblem = (values: ReadonlyMap<string, string>): string | null =>
-  problemIn(groups, values, 'Unknown group config name: ');
+export function groupConfigProblem(
+  values: ReadonlyMap<string, string>,
+  settings: NodeSettings,
+): string | null {
+  const bounded = new Map(groups);
+  const bound = (name: string, least: number, most: number): void => {
+    bounded.set(name, { ...groups.get(name)!, kind: int(least, most) });
+  };
+  bound(
+    'consumer.session.timeout.ms',
+    settings.groupConsumerMinSessionTimeoutMs,
+    settings.groupConsumerMaxSessionTimeoutMs,
+  );
+  bound(
+    'consumer.heartbeat.interval.ms',
+    settings.groupConsumerMinHeartbeatIntervalMs,
+    settings.groupConsumerMaxHeartbeatIntervalMs,
+  );
+  return problemIn(bounded, values, 'Unknown group config name: ');
+}
 
 export const clientMetricsProblem = (values: ReadonlyMap<string, string>): string | null =>
   problemIn(clientMetrics, values, 'Unknown client metrics configuration: ');

@@ -309,6 +309,19 @@ describe('altering settings of groups and client metrics', () => {
     expect(codes(16, 'm', 'match', 'everyone')).toBe(errorCode.invalidConfig);
   });
 
+  it('bounds the session of a group by the settings of the broker', () => {
+    const context = cluster({ partitions: [{}] });
+    const settings = { ...context.settings, groupConsumerMinSessionTimeoutMs: 6_000 };
+    const code = (value: string) => {
+      const configs = [{ name: 'consumer.session.timeout.ms', configOperation: set, value }];
+      const resources = [{ resourceType: 32, resourceName: 'g', configs }];
+      const request = { resources, validateOnly: false };
+      return alterConfigs({ ...context, settings }, request).response.responses[0]?.errorCode;
+    };
+    const { none, invalidConfig } = errorCode;
+    expect(['5999', '6000', '60001'].map(code)).toEqual([invalidConfig, none, invalidConfig]);
+  });
+
   it('keeps the session of a group longer than what lies between its heartbeats', () => {
     const context = cluster({ partitions: [{}] });
     const settings = { ...context.settings, groupConsumerSessionTimeoutMs: 6_000 };

@@ -2,6 +2,7 @@
  * What activities must be to the cluster, its topics and its clients. Each problem names field,
  * value and remedy.
  */
+
 import { TopicNames, topicNameProblem } from '../../../kafka/controller/topics/topic-names.ts';
 import { brokerConfigsProblem } from '../../../kafka/metadata/broker-configs.ts';
 import { groupConfigProblem } from '../../../kafka/metadata/group-configs.ts';
@@ -16,6 +17,7 @@ import {
 } from '../../activities/registry.ts';
 import { groupsOf, membersOf } from '../group.ts';
 import type { Scenario } from '../scenario.ts';
+import { nodeSettings } from '../settings.ts';
 import { mostPartitions } from '../size.ts';
 import { mostBackWithIds } from '../workload.ts';
 import { coordinatorTopics } from './coordinator-topics.ts';
@@ -133,7 +135,7 @@ function groupProblems(
   activity: Activity,
   { configuresGroup }: Consequences,
   field: string,
-  { workload }: Scenario,
+  { cluster, workload }: Scenario,
 ): string[] {
   const problems: string[] = [];
   const names = groupsOf(workload).map(({ name }) => name);
@@ -144,7 +146,7 @@ function groupProblems(
   if (configuresGroup === undefined) return problems;
   const entries = Object.entries(configuresGroup.configs);
   const values = entries.filter((entry): entry is [string, string] => entry[1] !== null);
-  const wrong = groupConfigProblem(new Map(values));
+  const wrong = groupConfigProblem(new Map(values), nodeSettings(cluster.settings));
   if (wrong !== null) problems.push(`${field}.configs: ${wrong}`);
   if (entries.length === 0) problems.push(`${field}.configs: set at least one`);
   return problems;

@@ -87,7 +87,7 @@ const groups: ConfigOwner = {
     const sessionMs = after.get(sessionTimeout) ?? settings.groupConsumerSessionTimeoutMs;
     const isTooShort = Number(sessionMs) <= Number(heartbeatMs);
     const tooShort = `${sessionTimeout} must be greater than ${heartbeatInterval}`;
-    return invalid(groupConfigProblem(after) ?? (isTooShort ? tooShort : null));
+    return invalid(groupConfigProblem(after, settings) ?? (isTooShort ? tooShort : null));
   },
 };
 
