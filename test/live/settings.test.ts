@@ -40,7 +40,7 @@ const compose = {
   KAFKA_LISTENERS: 'CONTROLLER://:29093,PLAINTEXT_HOST://:9092,PLAINTEXT://:19092',
   KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT_HOST://localhost:39092,PLAINTEXT://broker:19092',
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP:
-    'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:SASL_PLAINTEXT',
+    'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
   KAFKA_CONTROLLER_QUORUM_VOTERS: '7@broker:29093',
   KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
   KAFKA_INTER_BROKER_LISTENER_NAME: 'PLAINTEXT',
@@ -60,13 +60,14 @@ describe('the environment of the apache/kafka image', () => {
       listeners: {
         broker: [
           { name: 'PLAINTEXT', bindHost: '0.0.0.0', advertised: { host: 'broker', port: 19_092 } },
-          { name: 'PLAINTEXT_HOST', protocol: 'SASL_PLAINTEXT', port: 9092 },
+          { name: 'PLAINTEXT_HOST', protocol: 'PLAINTEXT', port: 9092 },
         ],
       },
     });
     expect(clientAddress(layout, 7)).toEqual({ host: 'localhost', port: 39_092 });
     expect(warnings).toEqual([
       expect.stringContaining('listener PLAINTEXT on 0.0.0.0:19092 has no authentication'),
+      expect.stringContaining('listener PLAINTEXT_HOST on 0.0.0.0:9092 has no authentication'),
       expect.stringContaining('listener CONTROLLER on 0.0.0.0:29093 has no authentication'),
     ]);
   });
@@ -138,22 +139,24 @@ describe('listeners', () => {
     expect(warnings).toHaveLength(1);
   });
 
-  it('protect the controller as the brokers by default', () => {
-    expect(configured(set('listeners=SASL_SSL://:0')).node.listeners?.controller.protocol).toBe(
-      'SASL_SSL',
-    );
+  it('with SASL need no warning, and protect the controller in the same way by default', () => {
+    const { node, warnings } = configured(set('listeners=SASL_PLAINTEXT://:0', 'ordeal.users=a:b'));
+    expect(node.listeners?.controller.protocol).toBe('SASL_PLAINTEXT');
+    expect(warnings).toEqual([]);
   });
 
   it.each([
-    [['listeners=SASL_SSL://:0'], 0],
-    [['listeners=SSL://:0'], 1],
-    [['listeners=SSL://:0', 'ssl.client.auth=required'], 0],
-    [
-      ['listeners=SSL://:0', 'ssl.client.auth=required', 'listener.name.ssl.ssl.client.auth=none'],
-      1,
-    ],
-  ])('%j beyond loopback get %i warnings', (flags, count) => {
-    expect(configured(set(...flags)).warnings).toHaveLength(count);
+    [[], 1],
+    [['ssl.client.auth=required'], 0],
+    [['ssl.client.auth=required', 'listener.name.ssl.ssl.client.auth=none'], 1],
+  ])('with TLS and %j get %i warnings beyond loopback', (flags, count) => {
+    const pem = (name: string): string => join(import.meta.dirname, `../fixtures/tls/${name}.pem`);
+    const stores = [
+      `ssl.keystore.location=${pem('broker')}`,
+      `ssl.truststore.location=${pem('ca')}`,
+    ];
+    const { warnings } = configured(set('listeners=SSL://:0', ...stores, ...flags));
+    expect(warnings.filter((text) => text.includes('no authentication'))).toHaveLength(count);
   });
 
   it('are beyond loopback unless the address proves otherwise', () => {
@@ -200,6 +203,7 @@ describe('broker settings', () => {
       ),
     );
     expect(warnings).toEqual([
+      '--set: ssl.key.password has no effect with these listeners',
       '--set: num.io.threads has no effect: a node is single-threaded',
       '--set: my.plugin.key is not a known broker setting and is ignored',
       '--set: replica.fetch.backoff.ms is outside the range that Ordeal supports, so 10 is used',
@@ -215,7 +219,7 @@ describe('broker settings', () => {
     [['listeners=9092'], 'entry 1 is not of the form NAME://host:port'],
     [['listeners=A://:1'], 'listener A has no protocol'],
     [['listeners=SSL://:1,PLAINTEXT://:1'], 'SSL and PLAINTEXT share port 1'],
-    [['listeners=SSL://:65535'], 'port 65537 does not exist'],
+    [['listeners=PLAINTEXT://:65535'], 'port 65537 does not exist'],
     [['listeners=SSL://:1', 'advertised.listeners=A://a:1'], 'A is not in listeners'],
     [['advertised.listeners=SSL://0.0.0.0:1'], 'clients cannot connect to 0.0.0.0'],
     [['inter.broker.listener.name=SSL'], 'expected one of PLAINTEXT'],

@@ -39,9 +39,18 @@ function compiled(pattern: string): RE2JS | string {
   }
 }
 
-/** A counted repetition, quoted text, an escape, a character class, or any other character. */
-const token =
-  /\{(\d{1,4})(?:,(\d{0,4}))?\}|\\Q.*?(?:\\E|$)|\\x\{\w{1,8}\}|\\.|\[\^?\]?(?:\[:\^?\w{1,8}:\]|\\.|[^\]])*\]?|./gs;
+const token = new RegExp(
+  [
+    /\{(\d{1,4})(?:,(\d{0,4}))?\}/, // a counted repetition
+    /\\Q.*?(?:\\E|$)/, // quoted text
+    /\\x\{\w{1,8}\}|\\./, // an escape
+    /\[\^?\]?(?:\[:\^?\w{1,8}:\]|\\.|[^\]])*\]?/, // a character class
+    /./,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+  'gs',
+);
 
 /** The number of elements if every counted repetition is written out. */
 function expandedSize(pattern: string): number {
