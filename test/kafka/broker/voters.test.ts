@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type NodeId, zeroUuid } from '../../../src/base/ids.ts';
+import { KafkaClient } from '../../../src/kafka/client/client.ts';
 import type { NodeConfig } from '../../../src/kafka/config.ts';
 import { describeConfigsApi } from '../../../src/kafka/protocol/apis/32-describe-configs.ts';
 import { describeQuorumApi } from '../../../src/kafka/protocol/apis/55-describe-quorum.ts';
@@ -134,4 +135,27 @@ describe('the controller listener', () => {
     const { results } = await cluster.callController(11, describeConfigsApi, 4, { resources });
     expect(results[0]!.configs).toMatchObject([{ value: '5' }]);
   });
+});
+
+it('the admin client describes the quorum, changes it and lists resources', async () => {
+  const cluster = await started();
+  await cluster.createTopic('orders', 1, 1);
+  const results: unknown[] = [];
+  cluster.world.addMachine('admin').start((host) => {
+    const bootstrap = [{ host: 'm1', port: 9092 }];
+    const admin = new KafkaClient({ host, clientId: 'admin', bootstrap }).admin();
+    const run = async (): Promise<void> => {
+      const { voters, observers } = await admin.describeQuorum();
+      const spare = observers.find(({ nodeId }) => nodeId === 12)!;
+      await admin.addVoter({ ...spare, host: 'm12', port: 9093 });
+      await admin.removeVoter(voters[0]!);
+      results.push(await admin.removeVoter(voters[0]!).catch(({ code }) => code));
+      results.push((await admin.describeQuorum()).voters.map(({ nodeId }) => nodeId));
+      results.push(await admin.listConfigResources('topic'));
+    };
+    void run();
+    return { stop() {} };
+  });
+  await cluster.until('three results', () => results.length === 3);
+  expect(results).toEqual([errorCode.voterNotFound, [12], ['orders']]);
 });
