@@ -85,7 +85,7 @@ describe('an observer', () => {
 });
 
 describe('in a log of the epochs 2, 2, 4, 4', () => {
-  const log = new MemoryLog();
+  const log = new MemoryLog([1, 2, 3]);
   for (const epoch of [2, 2, 4, 4]) log.append(epoch, 'x');
 
   it.each([
