@@ -33,8 +33,8 @@ export class ServedCluster {
   }
 
   /** Ports and a folder, and no node yet. */
-  static async prepare(): Promise<ServedCluster> {
-    return new ServedCluster(await freePorts(6), mkdtempSync(join(tmpdir(), 'ordeal-serve-')));
+  static async prepare(ports = 6): Promise<ServedCluster> {
+    return new ServedCluster(await freePorts(ports), mkdtempSync(join(tmpdir(), 'ordeal-serve-')));
   }
 
   get brokers(): string[] {

@@ -16,6 +16,8 @@ export interface Cluster {
   /** The broker's port of each node. */
   readonly ports: readonly number[];
   readonly controllerPorts: readonly number[];
+  /** Open only in a secured cluster. */
+  readonly saslPorts: readonly number[];
   /** What its processes said, for when one of them ends. */
   output(): string;
   /** Starts a node that ended. */
@@ -31,18 +33,40 @@ class RemovedError extends Error {
   }
 }
 
-export async function startOurs(onRemoval: OnRemoval): Promise<Cluster> {
-  const cluster = await ServedCluster.prepare();
+export const saslUsers = ['nobody', 'viewer', 'writer'] as const;
+
+/** An authorizer and a SASL listener. The plain listener stays, and its clients may do anything. */
+function securedSettings(id: number, first: number): Record<string, string> {
+  const address = (listener: number): string =>
+    `127.0.0.1:${first + listener * nodeIds.length + id - 1}`;
+  const users = saslUsers.map((user) => `user_${user}="password"`).join(' ');
+  const module = (name: string): string => `org.apache.kafka.common.security.${name} required`;
+  return {
+    listeners: `PLAINTEXT://${address(0)},CONTROLLER://${address(1)},SASL://${address(2)}`,
+    'listener.security.protocol.map':
+      'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
+    'listener.name.sasl.plain.sasl.jaas.config': `${module('plain.PlainLoginModule')} ${users};`,
+    'listener.name.sasl.scram-sha-256.sasl.jaas.config': `${module('scram.ScramLoginModule')};`,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  };
+}
+
+export async function startOurs(onRemoval: OnRemoval, isSecured = false): Promise<Cluster> {
+  const cluster = await ServedCluster.prepare(9);
   let isRemoved = false;
   onRemoval(async () => {
     isRemoved = true;
     await cluster.remove();
   });
-  await cluster.startAll();
+  const settings = Object.entries(isSecured ? securedSettings(1, cluster.port) : {});
+  await cluster.startAll(...settings.flatMap(([name, value]) => ['--set', `${name}=${value}`]));
   return {
     name: 'ours',
     ports: nodeIds.map((id) => cluster.port + id - 1),
     controllerPorts: nodeIds.map((id) => cluster.port + nodeIds.length + id - 1),
+    saslPorts: nodeIds.map((id) => cluster.port + 2 * nodeIds.length + id - 1),
     output: () => cluster.output,
     revive(node) {
       if (isRemoved) throw new RemovedError();
@@ -54,20 +78,21 @@ export async function startOurs(onRemoval: OnRemoval): Promise<Cluster> {
 export interface Apache {
   readonly jars: string;
   readonly javaOptions: readonly string[];
+  readonly isSecured?: boolean;
 }
 
 /** Apache Kafka out of the jars in a folder; resolves when the processes are started. */
 export async function startApache(
-  { jars, javaOptions }: Apache,
+  { jars, javaOptions, isSecured }: Apache,
   onRemoval: OnRemoval,
 ): Promise<Cluster> {
-  const first = await freePorts(6);
+  const first = await freePorts(9);
   const folder = mkdtempSync(join(tmpdir(), 'differential-apache-'));
   const clusterId = randomBytes(16).toString('base64url');
   const java = ['-cp', join(jars, '*'), '-Xmx700m', ...javaOptions];
   const files = nodeIds.map((id) => {
     const file = join(folder, `node-${id}.properties`);
-    writeFileSync(file, properties(id, first, join(folder, `data-${id}`)));
+    writeFileSync(file, properties(id, first, join(folder, `data-${id}`), isSecured));
     return file;
   });
   const processes: ChildProcess[] = [];
@@ -101,6 +126,7 @@ export async function startApache(
     name: 'apache',
     ports: nodeIds.map((id) => first + id - 1),
     controllerPorts: nodeIds.map((id) => first + nodeIds.length + id - 1),
+    saslPorts: nodeIds.map((id) => first + 2 * nodeIds.length + id - 1),
     output: () => output,
     revive: (node) => void start('kafka.Kafka', files[node - 1]!),
   };
@@ -113,7 +139,7 @@ async function kill(child: ChildProcess): Promise<void> {
 }
 
 /** Defaults wherever an answer shows them; internal topics are small, to be made quickly. */
-function properties(id: number, first: number, data: string): string {
+function properties(id: number, first: number, data: string, isSecured = false): string {
   const controller = (node: number): string => `127.0.0.1:${first + nodeIds.length + node - 1}`;
   const lines = {
     'process.roles': 'broker,controller',
@@ -127,6 +153,7 @@ function properties(id: number, first: number, data: string): string {
     'group.consumer.assignment.interval.ms': 0,
     'share.coordinator.state.topic.num.partitions': 3,
     'share.coordinator.state.topic.replication.factor': 3,
+    ...(isSecured && securedSettings(id, first)),
   };
   return Object.entries(lines)
     .map(([key, value]) => `${key}=${value}\n`)

@@ -22,6 +22,8 @@ export type Body<A extends Api> = RequestInput<A> | ((scene: Scene) => RequestIn
 export interface StepOptions extends Manner {
   /** The node that is asked: 1 unless given. */
   readonly node?: number;
+  /** Asks its SASL listener, after these requests. Their responses are not compared. */
+  readonly sasl?: readonly Uint8Array[];
   /** Asks its controller listener. */
   readonly controller?: boolean;
   /** Asks the node that coordinates this group. */
@@ -112,6 +114,8 @@ export class Group {
   readonly cases: Case[] = [];
   /** So many cases are led at the same time: for those that wait for a time limit of the broker. */
   readonly atOnce: number;
+  /** It runs on clusters with an authorizer and a SASL listener. */
+  isSecured = false;
 
   constructor(name: string, atOnce = 1) {
     this.name = name;

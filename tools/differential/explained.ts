@@ -23,6 +23,14 @@ export const explanations: readonly Explanation[] = [
   ...quorumExplanations,
   {
     standing: 'better',
+    what: 'An ACL with ANY or MATCH',
+    why: 'INVALID_REQUEST; Apache fails with UNKNOWN_SERVER_ERROR.',
+    cases: /^CreateAcls /,
+    apache: /^-1$/,
+    ours: /^42$/,
+  },
+  {
+    standing: 'better',
     what: 'Produce with null records',
     why: 'Ordeal returns INVALID_RECORD. Apache never responds, and the client times out.',
     cases: /^Produce .*: null records/,

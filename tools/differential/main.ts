@@ -38,14 +38,21 @@ async function main(): Promise<number> {
     console.error(`--only: no group has "${values.only}" in its name`);
     return exitCode.usage;
   }
-  const { judged, broken } = await withClusters({ jars, javaOptions }, (partners) =>
-    compare(chosen, partners, (soFar) => {
-      if (values.report !== undefined) writeFileSync(values.report, openReport(version, soFar));
-    }),
-  );
-  if (broken !== null) {
-    console.error(broken);
-    return exitCode.unexplained;
+  const judged: Judged[] = [];
+  for (const isSecured of [false, true]) {
+    const some = chosen.filter((group) => group.isSecured === isSecured);
+    if (some.length === 0) continue;
+    const outcome = await withClusters({ jars, javaOptions, isSecured }, (partners) =>
+      compare(some, partners, (soFar) => {
+        if (values.report === undefined) return;
+        writeFileSync(values.report, openReport(version, [...judged, ...soFar]));
+      }),
+    );
+    if (outcome.broken !== null) {
+      console.error(outcome.broken);
+      return exitCode.unexplained;
+    }
+    judged.push(...outcome.judged);
   }
   if (values.only === '') {
     const page = resolve(import.meta.dirname, '../../docs/reference/kafka-differences.md');

@@ -110,4 +110,41 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
     'Ordeal has its own formats, which DumpLogSegments cannot read. It can read `.log` files.',
     'DumpLogSegments reads all of them.',
   ],
+  ['SASL PLAIN', 'It accepts SCRAM users too.', 'Only the users of its login module.'],
+  [
+    'A SCRAM client that repeats its nonce (librdkafka before 2.6.1)',
+    'It is accepted.',
+    'Rejected since 3.8.1.',
+  ],
+  [
+    'A `PLAINTEXT` controller listener beside a listener that authenticates',
+    'It requires SASL.',
+    'It is open.',
+  ],
+  [
+    'A SASL token, or a repeated re-authentication',
+    'A SCRAM message has at most 8 KiB. A session can be renewed at any time.',
+    '512 KiB, and once a second.',
+  ],
+  [
+    'A fetch over its quota',
+    'It returns its records with the throttle time.',
+    'It returns no records.',
+  ],
+  [
+    '`controller_mutation_rate`',
+    'Each broker measures it over the quota window.',
+    'The controller keeps one token bucket.',
+  ],
+  [
+    'A connection over `connection_creation_rate`',
+    'It is closed at its first request.',
+    'It is delayed for up to a second, and then closed.',
+  ],
+  [
+    '`request_percentage`',
+    'It counts the time until a handler returns, which is zero in a trial.',
+    'It counts network and I/O thread time.',
+  ],
+  ['A quota for an `ip`', 'It takes an address.', 'It also takes a host name.'],
 ];

@@ -117,13 +117,20 @@ export class Partner {
     kept?: KeptConnections,
   ): Promise<Exchange> {
     const node = await this.#nodeOf(each);
-    const port = each.controller ? this.cluster.controllerPorts[node - 1]! : this.#port(node);
+    const { controllerPorts, ports, saslPorts } = this.cluster;
+    const port = (each.controller ? controllerPorts : each.sasl ? saslPorts : ports)[node - 1]!;
+    const { sasl = [] } = each;
     const socket = each.on === undefined ? undefined : kept?.get(each.on, port);
-    const got = await exchange(port, frameOf(each, this.#scene(answers)), each, socket);
+    const got = await exchange(
+      port,
+      Buffer.concat([...sasl, frameOf(each, this.#scene(answers))]),
+      each,
+      socket,
+    );
     if (each.thenCloses) socket?.destroy();
     // A dead node is the fault of a case before; those that follow shall have it again.
     if (got.ending === 'refused') await this.#revive(node);
-    return got;
+    return { ...got, answers: got.answers.slice(sasl.length) };
   }
 
   async #nodeOf({ awayFrom, coordinatorOf, node = 1, transactionOf }: Step): Promise<number> {
@@ -184,6 +191,7 @@ export class Partner {
     return {
       nodeOfPort: new Map([
         ...this.cluster.ports.map((port, index) => [port, index + 1] as const),
+        ...this.cluster.saslPorts.map((port, index) => [port, index + 1] as const),
         ...this.cluster.controllerPorts.map((port, index) => [port, index + 1] as const),
       ]),
       topicOfId: this.#topicOfId,

@@ -82,7 +82,7 @@ export async function withClusters<T>(
   };
   try {
     // One after the other: each takes the neighbouring ports that it finds free.
-    const ours = await keep(startOurs(onRemoval));
+    const ours = await keep(startOurs(onRemoval, kafka.isSecured));
     const apache = await keep(startApache(kafka, onRemoval));
     console.log(`both clusters are ready (${Math.round((Date.now() - startMs) / 1000)} s)`);
     return await work([apache, ours]);

@@ -16,8 +16,7 @@ import {
   passwordVerifier,
   scramMechanisms,
 } from '../../kafka/security/sasl/scram-keys.ts';
-import type { Scenario } from '../config/scenario.ts';
-import { ownMachinesOf } from '../services/own-machines.ts';
+import { type HasMachines, ownMachinesOf } from '../services/own-machines.ts';
 import { Warnings } from '../services/warnings.ts';
 import { securityRecords } from './records.ts';
 import type { ScenarioSecurity } from './schema.ts';
@@ -75,7 +74,7 @@ export class Credentials {
   /** By salt. */
   readonly #keys = new Map<string, Uint8Array>();
 
-  constructor(scenario: Scenario) {
+  constructor(scenario: HasMachines & { readonly security?: ScenarioSecurity | undefined }) {
     for (const [service, names] of ownMachinesOf(scenario)) {
       if (scenario.machines[service]!.entry === undefined) continue;
       for (const name of names) this.#serviceOf.set(name, service);

@@ -12,11 +12,13 @@ import { metadataApi } from '../protocol/apis/03-metadata.ts';
 import { offsetCommitApi } from '../protocol/apis/08-offset-commit.ts';
 import { offsetFetchApi } from '../protocol/apis/09-offset-fetch.ts';
 import { findCoordinatorApi } from '../protocol/apis/10-find-coordinator.ts';
+import { joinGroupApi } from '../protocol/apis/11-join-group.ts';
 import { syncGroupApi } from '../protocol/apis/14-sync-group.ts';
 import { describeGroupsApi } from '../protocol/apis/15-describe-groups.ts';
 import { createTopicsApi } from '../protocol/apis/19-create-topics.ts';
 import { deleteTopicsApi } from '../protocol/apis/20-delete-topics.ts';
 import { deleteRecordsApi } from '../protocol/apis/21-delete-records.ts';
+import { initProducerIdApi } from '../protocol/apis/22-init-producer-id.ts';
 import { offsetForLeaderEpochApi } from '../protocol/apis/23-offset-for-leader-epoch.ts';
 import { addPartitionsToTxnApi } from '../protocol/apis/24-add-partitions-to-txn.ts';
 import { writeTxnMarkersApi } from '../protocol/apis/27-write-txn-markers.ts';
@@ -125,6 +127,14 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
         }
       : { errorCode, topics: [] },
   ),
+  row(initProducerIdApi, (_, errorCode) => ({ errorCode, producerId: -1, producerEpoch: -1 })),
+  row(joinGroupApi, (_, errorCode, version) => ({
+    errorCode,
+    protocolName: version >= 7 ? null : '',
+    leader: '',
+    memberId: '',
+    members: [],
+  })),
   row(syncGroupApi, (_, errorCode) => ({ errorCode, assignment: noBytes })),
   row(describeGroupsApi, ({ groups }, errorCode) => ({
     groups: groups.map((groupId) => ({
@@ -156,7 +166,7 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
     coordinators: coordinatorKeys.map((key) => ({ key, ...nobody, errorCode })),
   })),
   row(createTopicsApi, ({ topics }, errorCode) => ({
-    topics: topics.map(({ name }) => ({ name, errorCode, errorMessage: null, configs: null })),
+    topics: topics.map(({ name }) => ({ name, errorCode, errorMessage: null, configs: [] })),
   })),
   row(deleteTopicsApi, ({ topics, topicNames }, errorCode) => ({
     responses: [...topics, ...topicNames.map((name) => ({ name, topicId: undefined }))].map(
@@ -189,7 +199,10 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
   // Before version 3 only directories had codes.
   row(describeLogDirsApi, (_, errorCode, version) => ({
     errorCode,
-    results: version >= 3 ? [] : [{ errorCode, logDir: '', topics: [] }],
+    results:
+      version >= 3 || errorCode === codes.clusterAuthorizationFailed
+        ? []
+        : [{ errorCode, logDir: '', topics: [] }],
   })),
   row(createPartitionsApi, ({ topics }, errorCode) => ({
     throttleTimeMs: 0,
@@ -248,8 +261,8 @@ const perThing: ReadonlyMap<number, Make> = new Map<number, Make>([
       transactionState: '',
       transactionTimeoutMs: 0,
       transactionStartTimeMs: 0,
-      producerId: -1,
-      producerEpoch: -1,
+      producerId: 0,
+      producerEpoch: 0,
       topics: [],
     })),
   })),

@@ -138,6 +138,7 @@ describe('every API in every version', () => {
 });
 
 const examples: { readonly [type: string]: unknown } = {
+  int8: 2,
   string: 'a',
   uuid: zeroUuid,
   int32: 0,

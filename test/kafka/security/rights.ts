@@ -46,7 +46,13 @@ export function requirements(topicId: string, wallMs: number) {
   };
   const topics = [topic];
   const numbered = [{ ...topic, partitions: [0] }];
-  const group = { groupId: 'g', topics, sessionTimeoutMs: 6000 };
+  const group = {
+    groupId: 'g',
+    topics,
+    sessionTimeoutMs: 6000,
+    protocolType: 'x',
+    protocolName: 'y',
+  };
   const txn = { transactionalId: 't' };
   const produce = (batch) => ({
     acks: 1,
@@ -122,7 +128,11 @@ export function requirements(topicId: string, wallMs: number) {
     DeleteTopics: [
       [
         ['delete topic doomed'],
-        { topics: [{ name: 'doomed', topicId: zeroUuid }], topicNames: ['doomed'] },
+        {
+          topics: [{ name: 'doomed', topicId: zeroUuid }],
+          topicNames: ['doomed'],
+          timeoutMs: 1000,
+        },
         { also: '!delete cluster' },
       ],
     ],

@@ -32,6 +32,7 @@ import {
 import { severalConnections } from './connections.ts';
 import { almostRequests, noRequests, notServed } from './frames.ts';
 import { recreatedTopics } from './recreated-topics.ts';
+import { missingRights, saslExchanges, securityAdmin, withoutAuthorizer } from './security.ts';
 
 export const groups = (): readonly Group[] => [
   // Before anybody has changed the settings of brokers.
@@ -80,4 +81,8 @@ export const groups = (): readonly Group[] => [
   noRequests(),
   notServed(),
   beyondBounds(),
+  withoutAuthorizer(),
+  saslExchanges(),
+  missingRights(),
+  securityAdmin(),
 ];

@@ -41,7 +41,7 @@ const nothing = {
   lastStableOffset: -1,
   logStartOffset: -1,
   records: new Uint8Array(0),
-  abortedTransactions: null,
+  abortedTransactions: [],
   divergingEpoch: null,
   currentLeader: null,
   preferredReadReplica: -1,

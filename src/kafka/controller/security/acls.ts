@@ -6,7 +6,7 @@ import type { createAclsApi } from '../../protocol/apis/30-create-acls.ts';
 import type { deleteAclsApi } from '../../protocol/apis/31-delete-acls.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { RequestOf, ResponseInput } from '../../protocol/schema.ts';
-import { matches } from '../../security/acl/filter.ts';
+import { hasKnownNumbers, matches } from '../../security/acl/filter.ts';
 import {
   type Acl,
   clusterName,
@@ -21,6 +21,8 @@ import type { Tenure } from '../tenure.ts';
 
 const done = { errorCode: errorCode.none, errorMessage: '' } as const;
 
+const unknownNumber = 'The resource type, pattern type, operation or permission type is unknown.';
+
 const keyOf = (acl: Acl): string =>
   JSON.stringify([
     acl.resourceType,
@@ -33,6 +35,7 @@ const keyOf = (acl: Acl): string =>
   ]);
 
 function aclProblem(acl: Acl): string | null {
+  if (!hasKnownNumbers(acl)) return unknownNumber;
   const isFilter =
     acl.resourceType === resource.any ||
     acl.patternType < pattern.literal ||
@@ -89,8 +92,10 @@ export function deleteAcls(
   return {
     records: [...ids].map((id) => ({ type: 'remove-acl', body: { id } })),
     response: {
-      filterResults: found.map((some) => ({
-        errorCode: errorCode.none,
+      filterResults: found.map((some, i) => ({
+        ...(hasKnownNumbers(filters[i]!)
+          ? { errorCode: errorCode.none }
+          : { errorCode: errorCode.invalidRequest, errorMessage: unknownNumber }),
         matchingAcls: some.map((acl) => ({ ...acl, errorCode: errorCode.none })),
       })),
     },

@@ -9,8 +9,11 @@ export interface AclFilter extends Omit<Acl, 'resourceName' | 'principal' | 'hos
 
 const isOf = (numbers: object, value: number): boolean => Object.values(numbers).includes(value);
 
-/** Kafka closes the connection of a request with a number that it does not know. */
+/** Kafka closes the connection of a request with a 0, which stands for UNKNOWN. */
 export const isWellFormed = (given: AclFilter): boolean =>
+  ![given.resourceType, given.patternType, given.operation, given.permissionType].includes(0);
+
+export const hasKnownNumbers = (given: AclFilter): boolean =>
   isOf(resource, given.resourceType) &&
   isOf(pattern, given.patternType) &&
   isOf(operation, given.operation) &&

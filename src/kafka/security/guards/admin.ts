@@ -80,6 +80,15 @@ function deletion(name: string | null, id: string, context: GuardContext): numbe
     : errorCode.unknownTopicOrPartition;
 }
 
+/** A denied id is shown with its name to those who may describe the topic. */
+const deletedNames = filtering<typeof deleteTopicsApi>((response, { access, image }) => ({
+  ...response,
+  responses: response.responses.map((result) => {
+    const name = result.name ?? image.topicsById.get(result.topicId ?? zeroUuid)?.name;
+    return name && access.allows('describe', 'topic', name) ? { ...result, name } : result;
+  }),
+}));
+
 const needing = (operation: Operation, apis: readonly Api[]): GuardRow[] =>
   apis.map((api) => guarded(api, onCluster(operation)));
 
@@ -93,6 +102,7 @@ export const adminGuards: readonly GuardRow[] = [
   ),
   guarded(
     deleteTopicsApi,
+    deletedNames,
     each('topics', 'responses', ({ name, topicId }, context) => deletion(name, topicId, context)),
     each('topicNames', 'responses', (name, context) => deletion(name, zeroUuid, context)),
   ),

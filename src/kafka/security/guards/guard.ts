@@ -160,6 +160,8 @@ export const each =
     );
     const merged = (response: unknown): ResponseInput<A> => {
       const fields = response as Fields;
+      // An error of the whole request replaces those of its items.
+      if (fields.errorCode) return fields;
       return { ...fields, [results]: [...((fields[results] ?? []) as unknown[]), ...errors] };
     };
     // A request that has no response reports an error by closing the connection.
