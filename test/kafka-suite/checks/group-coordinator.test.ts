@@ -151,11 +151,28 @@ it('no-false-fencing: the current generation is rejected', () => {
   expect(new Classic().beats('a', illegalGeneration).broken()).toEqual(['no-false-fencing']);
 });
 
-it('no-false-fencing: not while a KIP-848 heartbeat may have converted the group', () => {
-  const scene = new Classic();
-  const terms = { instanceId: null, rebalanceTimeoutMs: 30_000, subscribedTopicNames: ['orders'] };
-  scene.receives('ConsumerGroupHeartbeat', { memberId: 'c', memberEpoch: 0, ...terms });
-  expect(scene.beats('a', illegalGeneration).broken()).toEqual([]);
+it('no-false-fencing: excused only while a KIP-848 heartbeat may have converted the group', () => {
+  const after = (then: (respond, scene: Classic) => unknown): string[] => {
+    const scene = new Classic();
+    const terms = {
+      instanceId: null,
+      rebalanceTimeoutMs: 30_000,
+      subscribedTopicNames: ['orders'],
+    };
+    then(
+      scene.receives('ConsumerGroupHeartbeat', { memberId: 'c', memberEpoch: 0, ...terms }),
+      scene,
+    );
+    return [...scene.beats('a', illegalGeneration).broken(), ...scene.judge.rules];
+  };
+  const timedOut = { errorCode: errorCode.coordinatorNotAvailable };
+  expect(after(() => {})).toEqual(['conversion-uncommitted']);
+  expect(after((respond) => respond(timedOut))).toEqual(['conversion-uncommitted']);
+  expect(after((respond) => respond({ errorCode: errorCode.groupIdNotFound }))).toEqual([
+    'no-false-fencing',
+  ]);
+  const commits = (_, scene) => scene.commitRequest(3, { memberId: 'a', generation: 1 });
+  expect(after(commits)).toEqual(['no-false-fencing']);
 });
 
 it('rebalance-starts: the others hear that a member has left', () => {

@@ -103,3 +103,11 @@ export const slowNetwork: Excuse = {
   scope:
     'Lost partitions and closes of a member whose session is at most 50 times the latency or three times its longest tail.',
 };
+
+export const conversionUncommitted: Excuse = {
+  name: 'conversion-uncommitted',
+  reason:
+    'A KIP-848 heartbeat may have converted the group, which changes its generation before the records are committed.',
+  scope:
+    'Classic members of that group at that coordinator, until the heartbeat is decided or a later write of the group succeeds.',
+};

@@ -2,6 +2,7 @@
  * Verifies that a coordinator rejects removed members and old generations, and accepts current
  * ones. It does not verify the epochs of KIP-848 commits, which `offsets-watch.ts` does.
  */
+
 import { atRisk } from '../../../../base/mark.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
 import { errorCode, errorName } from '../../../../kafka/protocol/errors.ts';
@@ -9,6 +10,7 @@ import type { KafkaEvents } from '../../../model/events.ts';
 import { type GroupResponse, isCommit } from '../../../model/groups/served/exchange.ts';
 import type { ServedGroup } from '../../../model/groups/served/served-group.ts';
 import type { Report } from '../../contract.ts';
+import { conversionUncommitted } from '../excuses.ts';
 import { responseEvidence } from './evidence.ts';
 import { noFalseFencing, staleMemberRejected } from './properties.ts';
 
@@ -24,7 +26,13 @@ export const fencingWatch = (report: Report): EventHandlers<KafkaEvents> => ({
     const evidence = [responseEvidence(response)] as const;
     const place = { atUs: response.atUs, partition: null, evidence };
     if (stale !== null) report(staleMemberRejected, { ...place, about: { ...about, why: stale } });
-    else report(noFalseFencing, { ...place, about: { ...about, error: errorName(response.code) } });
+    else {
+      const mayBeConverted =
+        response.code === errorCode.illegalGeneration && served.inDoubt.size > 0;
+      const excusedBy = mayBeConverted ? conversionUncommitted : null;
+      const error = errorName(response.code);
+      report(noFalseFencing, { ...place, about: { ...about, error }, excusedBy });
+    }
   },
 });
 
@@ -49,9 +57,7 @@ function isFencedFalsely(served: ServedGroup, { code, request }: GroupResponse):
   if (member === undefined || generation <= 0 || generation !== memberGeneration) return false;
   atRisk(noFalseFencing);
   if (member.identity.session !== null) {
-    // An unanswered KIP-848 heartbeat may have converted the group, whose epochs then move on.
-    const isCurrent = generation === served.generation && served.unanswered.size === 0;
-    return code === errorCode.illegalGeneration && isCurrent;
+    return code === errorCode.illegalGeneration && generation === served.generation;
   }
   const isFenced = code === errorCode.fencedMemberEpoch || code === errorCode.staleMemberEpoch;
   // A static member that has left keeps its id under another epoch.

@@ -24,6 +24,7 @@ export function applyRequest(served: ServedGroup, request: GroupRequest): void {
   if (api === 'ConsumerGroupHeartbeat') {
     const identity = identities.get(memberId);
     served.unanswered.set(memberId, request);
+    served.inDoubt.add(request);
     // It may convert a classic group.
     served.isUndisturbed = false;
     if (identity !== undefined && generation === 0) identity.rejoinedOrder = received.order;

@@ -22,6 +22,7 @@ export function applyResponse(served: ServedGroup, response: GroupResponse, onRe
   const { code, request, sent } = response;
   const { api, received } = request;
   const member = served.members.get(request.memberId);
+  settleDoubts(served, response);
   if (member !== undefined) member.heardUs = sent.localUs;
   if (api === 'SyncGroup' && code !== errorCode.none) served.isUndisturbed = false;
   const isGone = code === errorCode.unknownMemberId || code === errorCode.fencedInstanceId;
@@ -35,6 +36,19 @@ export function applyResponse(served: ServedGroup, response: GroupResponse, onRe
   else if (api === 'ConsumerGroupHeartbeat') reconciled(served, response);
   else if (api === 'LeaveGroup') left(served, response);
   else if (api === 'SyncGroup' && member?.generation === request.generation) member.isSynced = true;
+}
+
+const failedWrites: readonly number[] = [
+  errorCode.coordinatorNotAvailable,
+  errorCode.notCoordinator,
+];
+
+/** A successful write is answered after all earlier records of its partition are committed. */
+function settleDoubts({ inDoubt }: ServedGroup, { code, request }: GroupResponse): void {
+  if (!failedWrites.includes(code)) inDoubt.delete(request);
+  const isWrite = request.api === 'ConsumerGroupHeartbeat' || request.api === 'OffsetCommit';
+  if (code !== errorCode.none || !isWrite) return;
+  for (const one of inDoubt) if (one.received.order < request.received.order) inDoubt.delete(one);
 }
 
 function heard(member: ServedMember, { code, request: { received } }: GroupResponse): void {

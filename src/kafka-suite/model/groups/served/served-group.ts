@@ -46,6 +46,8 @@ export class ServedGroup {
   readonly revoking = new Map<string, Micros>();
   /** By member id, its last ConsumerGroupHeartbeat, unless that one has succeeded. */
   readonly unanswered = new Map<string, GroupRequest>();
+  /** ConsumerGroupHeartbeats whose records may be applied and not yet committed. */
+  readonly inDoubt = new Set<GroupRequest>();
   /** JoinGroup and SyncGroup requests without a response. */
   readonly waiting = new Set<GroupRequest>();
   /** Ids that it has handed out and that have not joined, with the latest time they expire. */
