@@ -27,7 +27,7 @@ const modified = (): [string, number][] =>
     .map((path) => [path, statSync(join(data, path)).mtimeMs]);
 
 it.each([
-  ['cluster.json', { ...stored, version: 2, regions: [] }, 'format version 2'],
+  ['cluster.json', { ...stored, version: 3, regions: [] }, 'format version 3'],
   ['b3/format.json', { version: 4 }, 'format version 4'],
 ])('serve refuses a newer %s and starts no node', async (name, content, message) => {
   writeFileSync(join(data, name), JSON.stringify(content));
@@ -66,7 +66,7 @@ it('cluster() upgrades real files, uses all log directories and locks the nodes'
     await kafka.close();
   }
   const text = (path: string): string => readFileSync(join(data, path), 'latin1');
-  expect(JSON.parse(text('cluster.json'))).toEqual({ ...stored, version: 1, logDirectories: 2 });
+  expect(JSON.parse(text('cluster.json'))).toEqual({ ...stored, version: 2, logDirectories: 2 });
   expect(JSON.parse(text('b1/format.json'))).toEqual({ version: 3 });
   expect(text('b1/disk2/meta.properties')).toContain('node.id=1');
   const segment = 'b1/orders-0/00000000000000000000.log';

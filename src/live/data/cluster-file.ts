@@ -12,8 +12,8 @@ import { foundingIds } from '../layout.ts';
 import { formatFileName, parseDataFormat } from './format.ts';
 
 export const clusterFileName = 'cluster.json';
-/** A file without a version has the same fields, or lacks `logDirectories`. */
-export const clusterFileVersion = 1;
+/** Version 2 added `nodes`. A file without a version may also lack `logDirectories`. */
+export const clusterFileVersion = 2;
 
 export const mostSlot = 999;
 

@@ -12,6 +12,7 @@ import { families } from '../../../src/live/metrics/families.ts';
 import { clusterOptionsSchema } from '../../../src/live/test-cluster/options.ts';
 import { fieldsOf, fieldTable, parametersOf } from './fields.ts';
 import { code, glossary, page, table } from './markdown.ts';
+import { securitySettings } from './security.ts';
 import type { Sources } from './types.ts';
 
 const isLive = (kind: string): boolean => liveKinds.some(({ name }) => name === kind);
@@ -84,6 +85,7 @@ export function livePage(sources: Sources): string {
         ({ method, path, does }) => [`${method} ${path}`, does],
       ),
     ),
+    ...securitySettings(),
     '## Metrics',
     'The counters of a node start at zero with each of its processes. A node that is down or paused has no series of its own.',
     glossary(

@@ -36,11 +36,12 @@ describe('every API against every missing right', () => {
         async () =>
           (await cluster.call(1, metadataApi, 12, { topics: [{ name: 'orders' }] })).topics[0],
       );
+    await cluster.createTopic('unread', 1, 1);
     await cluster.call(1, findCoordinatorApi, 1, { key: 'g' });
     await cluster.run(1);
     await cluster.call(1, offsetCommitApi, 8, {
-      groupId: 'g',
-      topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 0 }] }],
+      groupId: 'kept',
+      topics: [{ name: 'unread', partitions: [{ partitionIndex: 0, committedOffset: 0 }] }],
     });
     const table = {
       ...requirements(topicId, cluster.wallMs),
