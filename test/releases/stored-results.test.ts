@@ -53,7 +53,12 @@ describe.each(['2ca8315d', '2ca0dccc'])('the results of %s', (commit) => {
       for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
       expect(stdout).toContain(runs[2].violations[0].message);
       expect(stdout).toContain(runs[2].faults[0].effect);
-    } else expect(stdout).toContain(join(failed, 'replay', 'report.html'));
+    } else {
+      // Brokers list more APIs since then, so no seed has the same digest.
+      expect(stdout).toContain('offset 1 of orders-0 was acknowledged (acks=1) for value 1');
+      expect(stdout).toContain(`digest ${runs[0].digest}`);
+      expect(stdout).toContain('This is the recorded result');
+    }
     expect(text('reports/latest/results.json')).toBe(before);
   });
 
