@@ -16,6 +16,6 @@ export const quorumExplanations: readonly Explanation[] = [
     what: 'FetchSnapshot in an old epoch',
     why: 'Ordeal returns FENCED_LEADER_EPOCH and the leader. Apache returns UNKNOWN_SERVER_ERROR.',
     cases: /^FetchSnapshot v\d: an old epoch$/,
-    path: /\.(errorCode$|topics\[)/,
+    path: /\.(errorCode$|topics\[|nodeEndpoints\[)/,
   },
 ];

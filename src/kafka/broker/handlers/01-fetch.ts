@@ -154,7 +154,7 @@ function refused(result: FetchResult, version: number, leaders: NodeId[]): Parti
     errorCode: code,
     highWatermark: -1,
     currentLeader: currentLeader ?? undefined,
-    abortedTransactions: isUnknown ? [] : null,
+    abortedTransactions: isUnknown ? [] : result.abortedTransactions,
     records: noRecords,
   };
 }
