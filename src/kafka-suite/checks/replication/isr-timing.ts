@@ -64,6 +64,8 @@ export function isrTimingInvariant(context: CheckContext): Invariant {
         const known = brokers.get(observation.node) ?? new Map();
         brokers.set(observation.node, known.set(observation.broker, observation));
       },
+      'snapshot-loaded': ({ observation }) =>
+        brokers.set(observation.node, new Map(observation.brokers.map((one) => [one.broker, one]))),
     },
     receipts: {
       Fetch: ({ node, request, atUs }) => {

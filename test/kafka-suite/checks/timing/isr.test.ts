@@ -88,6 +88,24 @@ describe('caught-up-rejoins', () => {
     expect(outside(1, false, isr([1, 2], [1, 2, 3]))).toEqual([]);
   });
 
+  it('by what the leader knows from a snapshot', () => {
+    const loaded = (fenced: boolean): string[] => {
+      const known = registered(fenced);
+      const snapshot = {
+        kind: 'snapshot-loaded',
+        node: known.node,
+        offset: 99,
+        brokers: [known],
+        partitions: [],
+      };
+      const stage = leader()
+        .shows(isr([1, 2]), registered(!fenced), snapshot)
+        .wait(1);
+      return fetches(fetches(stage, 1).wait(1_100), 1).found;
+    };
+    expect([loaded(true), loaded(false)]).toEqual([[], ['caught-up-rejoins']]);
+  });
+
   it('unless it is behind or fenced', () => {
     expect([outside(0, false), outside(1, true)]).toEqual([[], []]);
   });
