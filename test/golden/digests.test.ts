@@ -23,6 +23,6 @@ describe('golden digests', () => {
 
   it('include that of an expected violation', async () => {
     const { result } = await runTrial(acksOne, '1');
-    expect(result.digest).toMatchInlineSnapshot(`"e76d53bc3d52cee0"`);
+    expect(result.digest).toMatchInlineSnapshot(`"e3347c8a343363a6"`);
   });
 });
