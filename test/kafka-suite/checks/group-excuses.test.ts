@@ -57,6 +57,21 @@ describe('offsets-moved', () => {
   });
 });
 
+it('abandoned-commit-arrived excuses one repetition, after a commit that had ended', () => {
+  const repeats = (late: number | null, times = 1): string[] => {
+    const scene = started({ commits: 'before' });
+    takesOver(scene, 2, 2, 3);
+    if (late !== null) scene.offset(late, { memberId: 'a', generation: 1 });
+    for (let time = 0; time < times; time++) takesOver(scene, 3, 3);
+    return scene.outcome().filter((name) => /^(processed-once|abandoned)/.test(name));
+  };
+  expect(repeats(2)).toEqual(['abandoned-commit-arrived']);
+  expect(repeats(2, 2)).toEqual(['processed-once', 'abandoned-commit-arrived']);
+  // No member had committed offset 3 by then.
+  expect(repeats(3)).toEqual(['processed-once']);
+  expect(repeats(null)).toEqual(['processed-once']);
+});
+
 it('offsets-expired excuses repetitions after an expiry, not before it', () => {
   const repeats = (expires: 'before' | 'after'): string[] => {
     const scene = started({ commits: 'before', offsetsExpire: true });

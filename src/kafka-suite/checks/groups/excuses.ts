@@ -8,6 +8,14 @@ export const offsetsMoved: Excuse = {
     'The records of that group and partition between the old and the new offset, once for each change that the coordinator accepted.',
 };
 
+export const abandonedCommitArrived: Excuse = {
+  name: 'abandoned-commit-arrived',
+  reason:
+    'A commit request that its client had retried or given up reached the coordinator after later commits, and moved the offset back.',
+  scope:
+    'One repetition of the records of that group and partition between the two offsets, if the commit had already ended for its client.',
+};
+
 export const offsetsExpired: Excuse = {
   name: 'offsets-expired',
   reason: 'The committed offset expired, so the group started again by `auto.offset.reset`.',

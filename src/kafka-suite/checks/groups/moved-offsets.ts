@@ -2,10 +2,12 @@
 
 import type { Micros, Offset } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
+import type { Commit } from '../../history/groups.ts';
 import type { ToldOffset } from '../../model/groups/group-log.ts';
 import { hasPredecessor, plainNameOf, topicOf } from '../../model/incarnations.ts';
 import type { Case } from '../contract.ts';
 import {
+  abandonedCommitArrived,
   offsetsExpired,
   offsetsMoved,
   removedBeforeRead,
@@ -63,6 +65,7 @@ export class MovedOffsets {
       for (const partition of log.partitions)
         for (const [told, before] of log.changes(partition))
           if (told.isReset || told.isLoaded) this.#addChange(log.group, partition, told, before);
+          else if (told.offset < before) this.#addRewind(log.group, partition, told, before);
   }
 
   /**
@@ -143,6 +146,22 @@ export class MovedOffsets {
     const high = Math.max(before, this.#highestStaged(group, partition, atUs));
     if (offset < high)
       this.#add(group, partition, { ...jump, direction: 'repeats', low: offset, high });
+  }
+
+  /** Kafka accepts a delayed copy of a commit for as long as its member keeps the same epoch. */
+  #addRewind(group: string, partition: string, { atUs, offset }: ToldOffset, high: Offset): void {
+    const { commits, stays } = this.#given.history.groups;
+    const same = commits.filter(
+      ({ invokedUs, offsets, stay }) =>
+        invokedUs <= atUs &&
+        stays[stay]!.group === group &&
+        offsets.some((one) => one.offset === offset && plainNameOf(one.partition) === partition),
+    );
+    const isOver = ({ completedUs, isTransactional, outcome }: Commit): boolean =>
+      !isTransactional && outcome !== 'pending' && completedUs < atUs;
+    if (same.length === 0 || !same.every(isOver)) return;
+    const excuse = abandonedCommitArrived;
+    this.#add(group, partition, { atUs, excuse, direction: 'repeats', low: offset, high });
   }
 
   /** A reset also overrides an offset whose transaction is still open. */
