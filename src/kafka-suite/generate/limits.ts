@@ -11,6 +11,9 @@ import { isFastNetwork } from './swarm.ts';
 /** Each limit is tight in one seed of so many. */
 const oneInTight = 5;
 
+/** A split batch carries two records per round trip, so a higher rate builds a lasting backlog. */
+const mostRateOfSplitBatches = 100;
+
 type Choices = Readonly<Record<string, readonly unknown[]>>;
 
 const ofBrokers = {
@@ -55,6 +58,10 @@ export function withLimits(scenario: Scenario, random: RandomStream): Scenario {
   const fetch = someOf(ofConsumers, random);
   const files = someOf(ofFiles, random);
   const sizes = someOf({ 'max.message.bytes': [String(fewRecordsBytes(workload))] }, random);
+  const recordsPerSecond =
+    sizes['max.message.bytes'] === undefined
+      ? workload.recordsPerSecond
+      : Math.min(workload.recordsPerSecond, mostRateOfSplitBatches);
   const memory = random.int(2) === 0 ? someOf(ofMemory, random) : {};
   // Also where none is due: who takes away too much must show.
   const looks = { transactionRemoveExpiredTransactionCleanupIntervalMs: 2_000 };
@@ -65,7 +72,7 @@ export function withLimits(scenario: Scenario, random: RandomStream): Scenario {
       ...topic,
       configs: { ...topic.configs, ...limits[at], ...files, ...sizes },
     })),
-    workload: { ...workload, fetch },
+    workload: { ...workload, fetch, recordsPerSecond },
   };
 }
 
