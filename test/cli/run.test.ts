@@ -81,12 +81,13 @@ describe('ordeal run', () => {
   });
 
   it('names with --verify the first event that differs, and ends with 3', async () => {
-    // Once, at another call in each process, a message takes a microsecond longer.
+    // Once, a message takes longer. Processes differ in the message or in the delay.
     folder.write(
       'fickle.ts',
       `const { floor } = Math;
       let calls = 0;
-      Math.floor = (x) => floor(x) + (delays() && ++calls === which ? 1 : 0);
+      Math.floor = (x) => floor(x) + (delays() && ++calls === which ? longer : 0);
+      const longer = 1000 + (process.pid % 997);
       const which = 20 + (process.pid % 79);
       const delays = () => calls < which && new Error().stack.includes('/sim/latency.');
       export default ${folder.fieldsOf('calm').replace('calm', 'fickle')};`,
