@@ -77,7 +77,7 @@ echo '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[2,3
 move=("$tools.reassign.ReassignPartitionsCommand" --reassignment-json-file "$work/move.json")
 expect 'throttle limit was set to 50000' admin "${move[@]}" --execute --throttle 50000
 expect 'Clearing broker-level throttles' admin "${move[@]}" --verify
-expect 'CurrentVoters: +\[\{"id": 1' admin $tools.MetadataQuorumCommand describe --status
+expect 'CurrentVoters:( .*"id": [123],){3}' admin $tools.MetadataQuorumCommand describe --status
 controller=yes expect Leader admin $tools.MetadataQuorumCommand describe --replication
 controller=yes expect 'AuthorizationException' alice $tools.MetadataQuorumCommand describe --status
 
