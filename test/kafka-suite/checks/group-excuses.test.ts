@@ -72,6 +72,20 @@ it('abandoned-commit-arrived excuses one repetition, after a commit that had end
   expect(repeats(null)).toEqual(['processed-once']);
 });
 
+it('abandoned-commit-arrived does not excuse a member that commits a lower offset itself', () => {
+  const scene = started({ commits: 'before' });
+  takesOver(scene, 2, 2, 3);
+  const { groups } = scene.history;
+  const offsets = [{ partition: 'orders-0', offset: 2 }];
+  const signature = { memberId: 'a', epoch: 1 };
+  const { stay, completedUs: invokedUs } = groups.commits.at(-1)!;
+  groups.invokeCommit({ stay, invokedUs, signature, offsets });
+  scene.offset(2, { memberId: 'a', generation: 1 });
+  takesOver(scene, 3, 3);
+  expect(scene.outcome()).toContain('processed-once');
+  expect(scene.outcome()).not.toContain('abandoned-commit-arrived');
+});
+
 it('offsets-expired excuses repetitions after an expiry, not before it', () => {
   const repeats = (expires: 'before' | 'after'): string[] => {
     const scene = started({ commits: 'before', offsetsExpire: true });
