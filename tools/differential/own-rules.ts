@@ -76,7 +76,7 @@ export const ownRules: readonly (readonly [what: string, ours: string, apache: s
     'No response.',
   ],
   [
-    'A static member of a classic group returns while it owed a rejoin',
+    'A static member of a classic group returns while it was required to rejoin',
     'The group rebalances.',
     'The member gets its old assignment, and the partitions that it gave up stay unassigned.',
   ],
