@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { type Disk, DiskError, type DiskFile } from '../../../host/disk.ts';
 import { isFile, readBytes } from '../../loader/package-files.ts';
 import { type ModuleContext, systemError } from '../context.ts';
+import { devicesOf, standardDevices } from './devices.ts';
 import { ProjectFiles } from './project-files.ts';
 import { Dirent, Stats } from './stats.ts';
 
@@ -24,6 +25,7 @@ export type OpenFile =
       position: number;
     }
   | { readonly is: 'directory'; readonly path: string }
+  | { readonly is: 'device'; readonly write: (bytes: Uint8Array) => void }
   | { readonly is: 'code'; readonly bytes: Uint8Array; position: number };
 
 const texts: Readonly<Record<string, string>> = {
@@ -55,9 +57,14 @@ export class Files {
   readonly #project: ProjectFiles;
   readonly #cwd: () => string;
   readonly #open = new Map<number, OpenFile>();
+  readonly #devices: ReadonlyMap<string, OpenFile>;
   #nextDescriptor = 3;
 
-  constructor({ host, loader, process, project }: ModuleContext) {
+  constructor({ host, loader, process, project, realm }: ModuleContext) {
+    this.#devices = devicesOf(realm);
+    for (const [descriptor, path] of standardDevices.entries()) {
+      this.#open.set(descriptor, this.#devices.get(path) as OpenFile);
+    }
     this.#disk = host.disk;
     this.#project = new ProjectFiles(host.disk, project.root, loader.packages);
     this.#cwd = () => process.cwd();
@@ -71,6 +78,7 @@ export class Files {
   exists(path: PathLike): boolean {
     const absolute = this.absolute(path);
     return (
+      this.#devices.has(absolute) ||
       this.#project.has(absolute) ||
       this.#disk.exists(this.#project.onDisk(absolute)) ||
       absolute === '/'
@@ -79,6 +87,7 @@ export class Files {
 
   stat(path: PathLike, syscall = 'stat'): Stats {
     const absolute = this.absolute(path);
+    if (this.#devices.has(absolute)) return new Stats('device', 0);
     if (this.#disk.exists(this.#project.onDisk(absolute)) || absolute === '/') {
       if (this.#isDirectory(absolute)) return new Stats('directory', 4096);
       return this.#attempt(syscall, absolute, () => {
@@ -117,6 +126,7 @@ export class Files {
   read(descriptor: number, length: number, position: number | null): Uint8Array {
     const opened = this.opened(descriptor, 'read');
     if (opened.is === 'directory') throw fileError('EISDIR', 'read');
+    if (opened.is === 'device') return new Uint8Array();
     const at = position ?? opened.position;
     const bytes =
       opened.is === 'code'
@@ -128,6 +138,10 @@ export class Files {
 
   write(descriptor: number, bytes: Uint8Array, position: number | null): number {
     const opened = this.opened(descriptor, 'write');
+    if (opened.is === 'device') {
+      opened.write(bytes);
+      return bytes.length;
+    }
     if (opened.is !== 'file' || !opened.writes) throw fileError('EBADF', 'write');
     const { file, appends } = opened;
     const at = appends ? file.size() : (position ?? opened.position);
@@ -145,12 +159,14 @@ export class Files {
   size(descriptor: number): number {
     const opened = this.opened(descriptor, 'fstat');
     if (opened.is === 'directory') return 4096;
+    if (opened.is === 'device') return 0;
     return opened.is === 'code' ? opened.bytes.length : opened.file.size();
   }
 
   async sync(descriptor: number): Promise<void> {
     const opened = this.opened(descriptor, 'fsync');
     if (opened.is === 'code') return;
+    if (opened.is === 'device') throw fileError('EINVAL', 'fsync');
     if (opened.is === 'directory') {
       this.#attempt('fsync', '', () => this.#project.prepareDirectory(opened.path));
     }
@@ -240,6 +256,8 @@ export class Files {
   }
 
   #openFile(absolute: string, flags: Flags): OpenFile {
+    const device = this.#devices.get(absolute);
+    if (device !== undefined) return device;
     const path = this.#project.onDisk(absolute);
     const isThere = this.#disk.exists(path);
     if (flags.isExclusive && this.exists(absolute)) throw fileError('EEXIST', 'open', absolute);

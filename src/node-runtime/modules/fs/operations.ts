@@ -125,11 +125,10 @@ function lister(files: Files): Operation {
 function onDescriptors(files: Files): Record<string, Operation> {
   return {
     close: (descriptor: number) => files.close(descriptor),
-    fstat: (descriptor: number) =>
-      new Stats(
-        files.opened(descriptor, 'fstat').is === 'directory' ? 'directory' : 'file',
-        files.size(descriptor),
-      ),
+    fstat(descriptor: number) {
+      const { is } = files.opened(descriptor, 'fstat');
+      return new Stats(is === 'code' ? 'file' : is, files.size(descriptor));
+    },
     ftruncate: (descriptor: number, size?: number) => files.truncate(descriptor, size),
     fchmod() {},
     futimes() {},

@@ -1,8 +1,7 @@
 /** What node:fs tells of a file. Times and owners are not kept: all files are root's, of 1970. */
-type Kind = 'file' | 'directory';
+type Kind = 'file' | 'directory' | 'device';
 
-const fileMode = 0o100_644;
-const directoryMode = 0o040_755;
+const modes = { file: 0o100_644, directory: 0o040_755, device: 0o020_666 };
 
 export class Stats {
   readonly #kind: Kind;
@@ -15,7 +14,7 @@ export class Stats {
   constructor(kind: Kind, size: number) {
     this.#kind = kind;
     this.size = size;
-    this.mode = kind === 'file' ? fileMode : directoryMode;
+    this.mode = modes[kind];
     this.blocks = Math.ceil(size / 512);
     const own = this as Record<string, unknown>;
     for (const name of ['dev', 'ino', 'nlink', 'uid', 'gid', 'rdev']) own[name] = 0;
@@ -50,7 +49,7 @@ export class Stats {
   }
 
   isCharacterDevice(): boolean {
-    return false;
+    return this.#kind === 'device';
   }
 }
 
