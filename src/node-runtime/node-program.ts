@@ -7,6 +7,7 @@ import type { Host, Program } from '../host/host.ts';
 import { entryPath } from './loader/resolve.ts';
 import type { CodeObservers } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
+import { versionMembers } from './process/node-version.ts';
 import { receiveSignal } from './process/process-object.ts';
 import { projectOf } from './process/project.ts';
 import { type Output, Realm } from './process/realm.ts';
@@ -24,6 +25,8 @@ export interface NodeProgramOptions extends CodeObservers {
   readonly args?: readonly string[];
   /** All of `process.env`. The real environment is not visible. */
   readonly env?: Readonly<Record<string, string>>;
+  /** What `process.version` reports: `'22.12.0'`, or `'22'`. It does not change the APIs. */
+  readonly nodeVersion?: string | undefined;
   /** Receives the process's standard output and error. */
   readonly onOutput?: (stream: Output, text: string, host: Host) => void;
   /** Extra modules by specifier. Each function is called once per process. */
@@ -33,7 +36,9 @@ export interface NodeProgramOptions extends CodeObservers {
 export function nodeProgram(options: NodeProgramOptions): Program {
   const entry = entryPath(options.entry);
   const project = projectOf(entry, options.cwd);
-  const { args = [], env = {}, provide = {}, onOutput } = options;
+  const { args = [], env = {}, provide = {}, onOutput, nodeVersion } = options;
+  // Rejects a malformed version before any process starts.
+  versionMembers(nodeVersion);
   return (host) => {
     mapStacks();
     const realm = new Realm({
@@ -42,7 +47,7 @@ export function nodeProgram(options: NodeProgramOptions): Program {
       onOutput: (stream, text) => onOutput?.(stream, text, host),
     });
     realm.enter(() => {
-      const loader = assemble({ realm, entry, project, args, env, provide });
+      const loader = assemble({ realm, entry, project, args, env, provide, nodeVersion });
       loader.runMain(entry).catch((error: unknown) => {
         realm.probe?.entryFailed(error);
         realm.uncaught(error, 'uncaughtException');

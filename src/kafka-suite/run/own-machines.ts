@@ -180,7 +180,7 @@ class Instance {
   }
 
   async #program(instance: number): Promise<Program> {
-    const { entry, program, args, cwd, env } = this.#settings;
+    const { entry, program, args, cwd, env, nodeVersion } = this.#settings;
     const { experiment, machine } = this.#parts;
     const trial = this.#trial();
     if (program !== undefined) return (host) => program(host, trial);
@@ -195,6 +195,7 @@ class Instance {
       entry: entry!,
       args,
       cwd,
+      nodeVersion,
       env: { ...brokers, MACHINE: machine.name, INSTANCE: String(instance), ...env },
       onOutput: (_, text) => {
         experiment.history.processes.said(machine.name, text);

@@ -4,6 +4,7 @@
  */
 import * as z from 'zod';
 import type { Host, RunningProgram } from '../../host/host.ts';
+import { nodeVersionAdvice, nodeVersionPattern } from '../../node-runtime/process/node-version.ts';
 import { machineProperties } from '../checks/services/properties.ts';
 import type { ProcessTrial } from './process-trial.ts';
 
@@ -35,6 +36,8 @@ const machineSchema = z.strictObject({
   args: z.array(z.string()).max(100).default([]),
   /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
   env: z.record(z.string(), z.string()).default({}),
+  /** What `process.version` reports: `'22.12.0'`, or `'22'`. It does not change the APIs. */
+  nodeVersion: z.string().regex(nodeVersionPattern, nodeVersionAdvice).optional(),
   /** A function on the simulated host, instead of `entry`. */
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
@@ -97,6 +100,9 @@ export function machineProblems(given: HasMachines): string[] {
   for (const [name, { entry, program }] of Object.entries(given.machines))
     if ((entry === undefined) === (program === undefined))
       problems.push(`machines.${name}: give either entry or program`);
+  for (const [name, { program, nodeVersion }] of Object.entries(given.machines))
+    if (program !== undefined && nodeVersion !== undefined)
+      problems.push(`machines.${name}.nodeVersion: it applies to an entry, not to a program`);
   if (all.length > mostMachines)
     problems.push(`machines: ${all.length} in all are more than ${mostMachines}`);
   return problems;

@@ -25,12 +25,14 @@ export interface Assembly {
   readonly project: Project;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  readonly nodeVersion: string | undefined;
   /** Modules of the trial's own, by specifier. */
   readonly provide: Readonly<Record<string, (host: Host) => unknown>>;
 }
 
 /** Gives the loader of the process, ready to run its entry. */
-export function assemble({ realm, entry, project, args, env, provide }: Assembly): ModuleLoader {
+export function assemble(assembly: Assembly): ModuleLoader {
+  const { realm, project, provide } = assembly;
   const { host } = realm;
   const modules = new Map<string, unknown>();
   const provided = new Map<string, unknown>();
@@ -38,10 +40,8 @@ export function assemble({ realm, entry, project, args, env, provide }: Assembly
   const chance = new Chance(host);
   const nowMs = sinceStartMs(realm);
   const process = processMembers(realm, {
-    entry,
+    ...assembly,
     cwd: project.cwd,
-    args,
-    env,
   }) as unknown as ForeignProcess;
   const builtin = (name: string): unknown => {
     let module = modules.get(name);

@@ -7,6 +7,7 @@ import type { EventEmitter } from 'node:events';
 import { posix } from 'node:path';
 import { microsPerMs, microsPerSecond } from '../../base/time.ts';
 import { RefusedError } from '../loader/refused.ts';
+import { versionMembers } from './node-version.ts';
 import type { Realm } from './realm.ts';
 
 export interface ProcessOptions {
@@ -14,6 +15,7 @@ export interface ProcessOptions {
   readonly cwd: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  readonly nodeVersion: string | undefined;
 }
 
 /** What the rest of the wing needs of it. */
@@ -23,7 +25,6 @@ export interface ForeignProcess extends EventEmitter {
   cwd(): string;
 }
 
-const nodeVersion = '20.19.5';
 const memoryBytes = 1 << 30;
 const nanosPerMicro = 1000;
 const signals: Readonly<Record<string, number>> = {
@@ -38,6 +39,7 @@ export function processMembers(realm: Realm, options: ProcessOptions): Record<st
   const pid = 2 + host.random.stream('foreign/pid').int(30_000);
   const members: Record<string, unknown> = {
     ...constants,
+    ...versionMembers(options.nodeVersion),
     ...refusals,
     pid,
     argv: [constants.execPath, options.entry, ...options.args],
@@ -136,11 +138,8 @@ export function receiveSignal(realm: Realm, name: string): void {
 
 const constants = {
   title: 'node',
-  version: `v${nodeVersion}`,
-  versions: { node: nodeVersion, v8: '11.3.244.8-node.30', uv: '1.46.0', modules: '115' },
   arch: 'x64',
   platform: 'linux',
-  release: { name: 'node', lts: 'Iron' },
   argv0: 'node',
   execPath: '/usr/bin/node',
   execArgv: [],
