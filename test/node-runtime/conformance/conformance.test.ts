@@ -1,8 +1,8 @@
-/** Each program prints in a trial what it prints on real Node. See programs.mjs. */
+/** Each program prints in a trial what it prints on real Node. See programs.ts. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Stage } from '../stage.ts';
-import { outcome, programs, runOnNode } from './programs.mjs';
+import { outcome, programs, runOnNode } from './programs.ts';
 
 const isNode20 = !('Deno' in globalThis || 'Bun' in globalThis) && /^v20\./.test(process.version);
 const cases = programs.map((program) => [program.name, program] as const);

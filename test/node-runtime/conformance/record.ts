@@ -1,6 +1,6 @@
-/** `node record.mjs [text]` records real Node's output of the programs whose name has the text. */
+/** `npx tsx record.ts [text]` records Node's output of the programs whose name has the text. */
 import { writeFileSync } from 'node:fs';
-import { programs, runOnNode } from './programs.mjs';
+import { programs, runOnNode } from './programs.ts';
 
 for (const program of programs.filter(({ name }) => name.includes(process.argv[2] ?? ''))) {
   const { output, stderr } = runOnNode(program);

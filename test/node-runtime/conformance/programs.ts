@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-export const programs = readdirSync(import.meta.dirname, { recursive: true })
+export const programs = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' })
   .filter((name) => /^[^/]+\/[^/]+\.[cm]js$/.test(name))
   .sort()
   .map((name) => {
@@ -18,9 +18,10 @@ export const programs = readdirSync(import.meta.dirname, { recursive: true })
   });
 
 /** What is compared: standard output, and the exit code unless it is 0. */
-export const outcome = (stdout, code) => (code === 0 ? stdout : `${stdout}[exit code ${code}]\n`);
+export const outcome = (stdout: string, code: unknown): string =>
+  code === 0 ? stdout : `${stdout}[exit code ${code}]\n`;
 
-export function runOnNode({ entry, cwd, env }) {
+export function runOnNode({ entry, cwd, env }: (typeof programs)[number]) {
   const options = { cwd, env: { TZ: 'UTC', ...env }, encoding: 'utf8', timeout: 60_000 };
   const { stdout, stderr, status, signal } = spawnSync(process.execPath, [entry], options);
   return { output: outcome(stdout, status ?? signal), stderr };
