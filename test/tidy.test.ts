@@ -27,12 +27,7 @@ const below = (layer: string): string[] =>
 const deterministicWings = ['base', 'host', 'sim', 'kafka', 'harness', 'kafka-suite'];
 
 /** The files whose task it is to touch what is banned elsewhere. */
-const free = [
-  'src/sim/pump.ts',
-  'src/sim/guard.ts',
-  'src/sim/doors.ts',
-  'src/kafka/records/zstd-codec.ts',
-];
+const free = ['src/sim/pump.ts', 'src/sim/guard.ts', 'src/sim/doors.ts', 'src/base/zstd-codec.ts'];
 
 const ambient: readonly [RegExp, string][] = [
   [/\bDate\.now\b|\bnew Date\(\)/, 'system time'],

@@ -16,7 +16,7 @@ import { clusterFacts, refuse, workerThreads } from './refusals.ts';
 import { makeStream, makeStreamConsumers, makeWebStreams } from './stream.ts';
 import { makeTimers, makeTimersPromises } from './timers.ts';
 import { makeTls } from './tls.ts';
-import { makeZlib } from './zlib.ts';
+import { makeZlib } from './zlib/zlib.ts';
 
 export const runtimeModules: Readonly<Record<string, MakeModule>> = {
   assert: passFunction('assert'),
