@@ -52,5 +52,7 @@ export interface RunningProgram {
    * it, an unhandled rejection fails a simulated run. `wasThrown` is true for an exception from a
    * listener that the runtime called.
    */
-  onRejection?(reason: unknown, wasThrown?: boolean): void;
+  onRejection?(reason: unknown, wasThrown?: boolean, promise?: unknown): void;
+  /** A promise that was reported to `onRejection` has got a handler. */
+  onRejectionHandled?(promise: unknown): void;
 }

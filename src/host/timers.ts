@@ -18,4 +18,6 @@ export interface Timers {
    * for in turn.
    */
   soon(callback: () => void): void;
+  /** Makes the current event take longer. Only a simulated host has it. */
+  block?(durationUs: Micros): void;
 }

@@ -55,8 +55,9 @@ export function nodeProgram(options: NodeProgramOptions): Program {
     });
     return {
       stop: () => realm.enter(() => receiveSignal(realm, 'SIGTERM')),
-      onRejection: (reason, wasThrown) =>
-        realm.uncaught(reason, wasThrown ? 'uncaughtException' : 'unhandledRejection'),
+      onRejection: (reason, wasThrown, promise) =>
+        wasThrown ? realm.uncaught(reason, 'uncaughtException') : realm.rejected(reason, promise),
+      onRejectionHandled: (promise) => realm.rejectionHandled(promise),
     };
   };
 }

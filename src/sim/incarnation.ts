@@ -21,7 +21,8 @@ export class SimProcess implements Mortal {
   readonly kernel: Kernel;
   readonly #effects: { eventsDeferred: number };
   gate = gateOpen;
-  onRejection: ((reason: unknown, wasThrown?: boolean) => void) | null = null;
+  onRejection: Mortal['onRejection'] = null;
+  onRejectionHandled?: (promise: unknown) => void;
   /** Virtual time up to which a disk call holds the process up; Infinity while the disk stalls. */
   blockedUntil: Micros = 0;
   #paused = false;

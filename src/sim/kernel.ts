@@ -33,7 +33,8 @@ export interface Mortal {
   readonly ended: boolean;
   readonly machine: string;
   /** Takes what nobody handled; null: it fails the run. */
-  readonly onRejection: ((reason: unknown, wasThrown?: boolean) => void) | null;
+  readonly onRejection: ((reason: unknown, wasThrown?: boolean, promise?: unknown) => void) | null;
+  readonly onRejectionHandled?: (promise: unknown) => void;
 }
 
 /**
@@ -187,11 +188,15 @@ export class Kernel implements Pumped {
     return current !== null && current.onRejection !== null && !current.ended;
   }
 
-  onRejection(reason: unknown, wasThrown = false): void {
+  onRejectionHandled(promise: unknown): void {
+    this.current?.onRejectionHandled?.(promise);
+  }
+
+  onRejection(reason: unknown, wasThrown = false, promise?: unknown): void {
     const { current } = this;
     if (current?.ended === true) return;
     if (current === null || current.onRejection === null) this.fail(reason);
-    else this.#guarded(() => current.onRejection?.(reason, wasThrown));
+    else this.#guarded(() => current.onRejection?.(reason, wasThrown, promise));
   }
 
   /** Stops the run. The first failure stays, and is of the process whose event it is. */

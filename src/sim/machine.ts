@@ -153,7 +153,8 @@ export class Machine {
       if (owner.ended) return;
       this.#running = running;
       if (running.onRejection !== undefined) {
-        owner.onRejection = (reason, wasThrown) => running.onRejection?.(reason, wasThrown);
+        owner.onRejection = (...values) => running.onRejection?.(...values);
+        owner.onRejectionHandled = (promise) => running.onRejectionHandled?.(promise);
       }
     });
   }

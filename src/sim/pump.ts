@@ -11,7 +11,8 @@ export interface Pumped {
   /** Whether the latest step must hear of its rejections before the next one. */
   readonly awaitsRejections: boolean;
   /** A rejection or, if it was thrown, an exception nobody handled, of one of the latest steps. */
-  onRejection(reason: unknown, wasThrown?: boolean): void;
+  onRejection(reason: unknown, wasThrown?: boolean, promise?: unknown): void;
+  onRejectionHandled?(promise: unknown): void;
 }
 
 const later: (callback: () => void) => unknown = setImmediate;
@@ -91,7 +92,9 @@ function leave(): void {
   stepping = false;
 }
 
-const onRejection = (reason: unknown): void => latest?.onRejection(reason);
+const onRejection = (reason: unknown, promise: unknown): void =>
+  latest?.onRejection(reason, false, promise);
+const onHandled = (promise: unknown): void => latest?.onRejectionHandled?.(promise);
 
 /** What is thrown between steps is the business of whoever runs the simulation. */
 function onThrown(error: unknown, origin: unknown): void {
@@ -108,12 +111,14 @@ function takeRejections(): void {
   for (const event of [rejected, thrown]) ambient.removeAllListeners(event);
   ambient.on(rejected, onRejection);
   ambient.on(thrown, onThrown);
+  ambient.on('rejectionHandled', onHandled);
 }
 
 function giveRejectionsBack(): void {
   if (--active > 0) return;
   ambient.off(rejected, onRejection);
   ambient.off(thrown, onThrown);
+  ambient.off('rejectionHandled', onHandled);
   for (const listener of outsiders) ambient.on(rejected, listener);
   for (const listener of outsidersOfThrown) ambient.on(thrown, listener);
   [outsiders, outsidersOfThrown] = [[], []];

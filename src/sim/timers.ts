@@ -28,6 +28,10 @@ export class SimTimers implements Timers {
     this.#owner.kernel.soon(this.#owner, callback);
   }
 
+  block(durationUs: Micros): void {
+    this.#owner.block(durationUs);
+  }
+
   /** A change of drift may have put off the moment at which the timer is due. */
   fire(event: KernelEvent): void {
     const clock = this.#clock;

@@ -9,3 +9,7 @@ export const builtinNames: ReadonlySet<string> = new Set([
   ...['timers/promises', 'tls', 'trace_events', 'tty', 'url', 'util', 'util/types', 'v8', 'vm'],
   ...['wasi', 'worker_threads', 'zlib'],
 ]);
+
+/** Whether `require(specifier)` names a built-in module. */
+export const isBuiltin = (specifier: string): boolean =>
+  specifier === 'node:test' || builtinNames.has(specifier.replace(/^node:/, ''));

@@ -11,7 +11,14 @@ import { isTypeScript } from '../typescript/compiler.ts';
 import { builtinNames } from './builtin-names.ts';
 import { type Import, type Links, linksOf } from './links.ts';
 import { readText, realPath } from './package-files.ts';
-import { entryPath, formatOf, packageAround, type Resolved, resolve } from './resolve.ts';
+import {
+  entryPath,
+  formatOf,
+  isUnresolved,
+  packageAround,
+  type Resolved,
+  resolve,
+} from './resolve.ts';
 
 export interface ImportCheckOptions {
   /** Specifiers that the program is given by `provide`. */
@@ -128,7 +135,7 @@ function tryToResolve(link: Pick<Import, 'specifier' | 'way'>, from: string): Re
   try {
     return resolve(link.specifier, from, link.way);
   } catch (error) {
-    if (String((error as { code?: unknown }).code).endsWith('MODULE_NOT_FOUND')) return null;
+    if (isUnresolved(error)) return null;
     throw error;
   }
 }

@@ -1,36 +1,38 @@
 /**
  * Sources as functions. A file is read and compiled once for the life of this runtime; each process
- * calls the function anew with its own globals, and so gets its own instance of the module. The
- * globals of the simulated machine are parameters of an outer function, hence they stand in for
- * those of the runtime, and a module may still declare a name of theirs as its own.
+ * calls the function anew with its own globals, and so gets its own instance of the module.
+ * global-scope.ts describes how the code finds those globals.
  */
 import MagicString from 'magic-string';
 import { instrumented } from '../probe/instrument.ts';
 import { isUserFile } from '../source/sites.ts';
-import { readSource, type Source } from '../source/source.ts';
+import { readSource, Source } from '../source/source.ts';
 import { registerScript } from '../source/stacks.ts';
 import { syntaxErrorAt } from '../source/syntax-error.ts';
 import { parseTree } from '../source/syntax-tree.ts';
 import { withoutTailCalls } from '../source/tail-calls.ts';
-import { freeNames, type ModuleBody, moduleBody, rewrittenScript } from './module-syntax.ts';
+import { freeNamesOf, parametersOf } from './free-names.ts';
+import type { FreeNames, Update } from './global-scope.ts';
+import { type ModuleBody, moduleBody, rewrittenScript } from './module-syntax.ts';
 import type { Format } from './resolve.ts';
 
-export interface CompiledScript {
-  readonly format: 'commonjs';
-  /** Parameters: the globals by the names that `globals` lists. Gives the module's function. */
-  readonly make: (...globals: unknown[]) => ScriptFunction;
-  readonly globals: readonly string[];
+export interface Wrapped<T> {
+  /** Takes the scope, then the values of `parameters`. Gives the module's function. */
+  readonly make: (scope: object) => (...values: unknown[]) => [Update, T];
+  readonly parameters: readonly string[];
+  readonly free: FreeNames;
 }
 
-export interface CompiledModule extends Omit<ModuleBody, 'edits'> {
+export interface CompiledScript extends Wrapped<ScriptFunction> {
+  readonly format: 'commonjs';
+}
+
+export interface CompiledModule extends Omit<ModuleBody, 'edits'>, Wrapped<ModuleFunction> {
   readonly format: 'module';
-  readonly make: (...globals: unknown[]) => ModuleFunction;
-  readonly globals: readonly string[];
 }
 
 export interface CompiledJson {
   readonly format: 'json';
-  readonly text: string;
 }
 
 export type Compiled = CompiledScript | CompiledModule | CompiledJson;
@@ -52,36 +54,31 @@ const moduleParameters = ['__export', '__imports', '__import', '__meta', '__plai
 const evaluate = eval;
 const cache = new Map<string, Compiled>();
 
-/** The names of globals that the simulated machine has its own values for. */
-export interface Shadowed {
-  readonly names: readonly string[];
-  /** Those of them that take long to make: only a module that really uses them gets them. */
-  readonly costly: ReadonlySet<string>;
-}
-
 /** `isProbed`: a user file is instrumented for a probe. Packages never are. */
-export function compile(path: string, shadowed: Shadowed, isProbed = false): Compiled {
+export function compile(path: string, isProbed = false): Compiled {
   const variant = isProbed && isUserFile(path) ? 'probed' : '';
   let compiled = cache.get(variant + path);
   if (compiled === undefined) {
-    compiled = compileFile(path, { ...shadowed, variant });
+    compiled = compileFile(path, variant);
     cache.set(variant + path, compiled);
   }
   return compiled;
 }
 
-interface Target extends Shadowed {
-  readonly variant: 'probed' | '';
-}
+/** CommonJS text that a program supplies for a file, such as the output of a require hook. */
+export const compileText = (path: string, text: string): CompiledScript =>
+  compileScript(new Source(path, text, false, null), 'supplied');
 
-function compileFile(path: string, target: Target): Compiled {
+type Variant = 'probed' | 'supplied' | '';
+
+function compileFile(path: string, variant: Variant): Compiled {
   const { source, format: declared } = readSource(path);
-  if (declared === 'json') return { format: declared, text: source.code };
+  if (declared === 'json') return { format: declared };
   const format = declared === 'unsaid' ? formatByTrial(source.code) : declared;
   try {
-    const prepare = target.variant === 'probed' ? instrumented : withoutTailCalls;
+    const prepare = variant === 'probed' ? instrumented : withoutTailCalls;
     const ready = isUserFile(path) ? prepare(source, format) : source;
-    return format === 'module' ? compileModule(ready, target) : compileScript(ready, target);
+    return format === 'module' ? compileModule(ready, variant) : compileScript(ready, variant);
   } catch (error) {
     throw error instanceof SyntaxError ? located(error, source, format) : error;
   }
@@ -111,53 +108,37 @@ export function formatByTrial(source: string): Format {
   }
 }
 
-function compileScript(source: Source, target: Target): CompiledScript {
-  const edits = rewrittenScript(source.code) ?? new MagicString(source.code);
+function compileScript(source: Source, variant: Variant): CompiledScript {
+  const edits =
+    rewrittenScript(source.code, isUserFile(source.path)) ?? new MagicString(source.code);
   if (source.code.startsWith('#!')) edits.overwrite(0, 2, '//');
-  const globals = globalsIn(source.code, edits.toString(), 'script', target);
   const head = `function (${scriptParameters.join(', ')})`;
-  return { format: 'commonjs', globals, make: wrap(source, edits, head, globals, target) };
+  const free = freeNamesOf(source.code, true);
+  return { format: 'commonjs', free, ...wrap<ScriptFunction>(source, edits, head, variant) };
 }
 
-function compileModule(source: Source, target: Target): CompiledModule {
-  const { edits, ...links } = moduleBody(source.code);
-  const globals = globalsIn(source.code, edits.toString(), 'module', target);
+function compileModule(source: Source, variant: Variant): CompiledModule {
+  const { edits, ...links } = moduleBody(source.code, isUserFile(source.path));
   const head = `${links.isAsync ? 'async function ' : 'function* '}(${moduleParameters.join(', ')})`;
-  return { format: 'module', ...links, globals, make: wrap(source, edits, head, globals, target) };
+  const free = freeNamesOf(source.code, false);
+  return {
+    format: 'module',
+    ...links,
+    free,
+    ...wrap<ModuleFunction>(source, edits, head, variant),
+  };
 }
 
-/** Only globals that the source names become parameters. */
-function wrap<T>(
-  source: Source,
-  edits: MagicString,
-  head: string,
-  globals: readonly string[],
-  { variant }: Target,
-): (...globals: unknown[]) => T {
-  edits.prepend(`(function (${globals.join(', ')}) { return ${head} { `).append('\n}; })');
+function wrap<T>(source: Source, edits: MagicString, head: string, variant: Variant) {
+  const parameters = parametersOf(edits.toString());
+  const cases = parameters.map((name) => `case '${name}': ${name} = __value; break;`);
+  const update = `(__name, __value) => { switch (__name) { ${cases.join(' ')} } }`;
+  const outer = `(function (__scope) { with (__scope) return function (${parameters.join(', ')})`;
+  edits.prepend(`${outer} { return [${update}, ${head} { `).append('\n}]; }; })');
   const script = source.edited(edits);
-  return evaluate(script.code + registerScript(script, variant)) as (...globals: unknown[]) => T;
+  const make = evaluate(script.code + registerScript(script, variant)) as Wrapped<T>['make'];
+  return { make, parameters };
 }
-
-/** `code`: what was made of the source. */
-function globalsIn(
-  source: string,
-  code: string,
-  sourceType: 'script' | 'module',
-  { names, costly }: Shadowed,
-): string[] {
-  const named = names.filter((name) => code.includes(name));
-  const plain = named.some((name) => costly.has(name)) ? withoutComments(source) : '';
-  const hasCostly = named.some((name) => costly.has(name) && isWord(name, plain));
-  const free = hasCostly ? freeNames(source, sourceType) : null;
-  return named.filter((name) => !costly.has(name) || free?.has(name) === true);
-}
-
-/** Without those that have their lines for themselves: most of what is said of a name. */
-const withoutComments = (source: string): string =>
-  source.replace(/^[ \t]*(?:\/\*[\s\S]*?\*\/|\/\/[^\n]*)/gm, '');
-
-const isWord = (name: string, source: string): boolean => new RegExp(`\\b${name}\\b`).test(source);
 
 const withoutHashbang = (source: string): string =>
   source.startsWith('#!') ? `//${source}` : source;

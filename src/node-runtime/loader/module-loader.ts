@@ -4,281 +4,221 @@
  * modules are linked as a whole, then run in the order of their imports. Modules of the runtime
  * come from `builtin`, which gives the simulated ones.
  */
-import { dirname, resolve as resolvePath } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { dirname } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { codedError } from '../modules/coded-error.ts';
 import { keepSitesIn } from '../probe/libraries.ts';
-import { type CompiledModule, type CompiledScript, compile, type Shadowed } from './compile.ts';
-import { type Dependency, evaluate, type LinkedModule, showStars } from './linked-module.ts';
+import { CommonJs, nativeAddon, type Require, type ScriptModule } from './commonjs.ts';
+import {
+  type Compiled,
+  type CompiledModule,
+  compile,
+  compileText,
+  type Wrapped,
+} from './compile.ts';
+import type { GlobalScope } from './global-scope.ts';
+import {
+  checkImportedNames,
+  type Dependency,
+  evaluate,
+  type LinkedModule,
+  showNames,
+} from './linked-module.ts';
 import { type Namespace, newNamespace, required, show, showExports } from './namespace.ts';
 import { realPath } from './package-files.ts';
-import { RefusedError } from './refused.ts';
 import { packageAround, type Resolved, resolve } from './resolve.ts';
 
 export interface LoaderOptions {
-  /** The globals of this process that stand in for the runtime's, by name. */
-  readonly globals: Readonly<Record<string, unknown>>;
-  /** Names of globals that are made when they are first used. */
-  readonly costly: ReadonlySet<string>;
+  readonly scope: GlobalScope;
+  readonly cwd: () => string;
   /** A module of the runtime; throws where there is none. */
   readonly builtin: (name: string) => unknown;
   /** What a module gets in place of what a specifier leads to; undefined: nothing else. */
   readonly given: (specifier: string, from: string) => unknown;
   /** Whether user files are instrumented for a probe. */
   readonly isProbed?: boolean;
+  /** For packages that implement built-in modules: they ignore replaced timers and the like. */
+  readonly isInternal?: boolean;
 }
 
-/** What CommonJS code knows as `module`. */
-export interface ScriptModule {
-  exports: unknown;
-  id: string;
-  readonly path: string;
-  readonly filename: string;
-  loaded: boolean;
-  readonly children: ScriptModule[];
-  readonly paths: string[];
-  parent: ScriptModule | null;
-  require: Require;
-}
-
-export interface Require {
-  (specifier: string): unknown;
-  resolve(specifier: string): string;
-  readonly cache: Record<string, ScriptModule>;
-  main: ScriptModule | undefined;
-  readonly extensions: object;
+/** A module that is no ECMAScript module: its namespace is filled when it has run. */
+interface Other {
+  readonly namespace: Namespace;
+  readonly fill: () => void;
 }
 
 const plain = (value: unknown): unknown => value;
 
 export class ModuleLoader {
   readonly #options: LoaderOptions;
-  readonly #scripts: Record<string, ScriptModule> = Object.create(null);
   readonly #modules = new Map<string, LinkedModule>();
-  readonly #others = new Map<
-    string,
-    { readonly namespace: Namespace; readonly fill: () => void }
-  >();
-  readonly #shadowed: Shadowed;
+  readonly #others = new Map<string, Other>();
+  readonly commonJs: CommonJs;
   /** Folders of packages of which a module was loaded: their files may be read. */
   readonly packages = new Set<string>();
-  #main: ScriptModule | undefined;
 
   constructor(options: LoaderOptions) {
     this.#options = options;
-    this.#shadowed = { names: Object.keys(options.globals), costly: options.costly };
+    this.commonJs = new CommonJs({
+      ...options,
+      run: (module, filename, text) => this.#runScript(module, filename, text),
+      loading: (filename) => this.#notePackage(filename),
+      loaded: options.isProbed ? keepSitesIn : () => {},
+    });
   }
 
   /** Runs a file as the process's entry. */
   async runMain(path: string): Promise<void> {
     const file = realPath(path);
-    if (this.#compile(file).format === 'module') await this.#importFile(file);
-    else this.#script(file, null, true);
-  }
-
-  /** `require` for the code of `file`. */
-  requireFor(file: string, parent: ScriptModule | null = null): Require {
-    const require = (specifier: string): unknown => this.#require(specifier, file, parent);
-    return Object.assign(require, {
-      resolve: (specifier: string) => nameOf(resolve(specifier, file, 'require')),
-      cache: this.#scripts,
-      main: this.#main,
-      extensions: Object.create(null) as object,
-    });
+    if (this.#compile(file).format === 'module') await this.importModule(urlOf(file), file);
+    else this.commonJs.Module._load(file, null, true);
   }
 
   /** Node's createRequire: `from` is a path or a file URL. */
   createRequire(from: string | URL): Require {
-    const text = String(from);
-    return this.requireFor(text.startsWith('file:') ? fileURLToPath(text) : resolvePath(text));
+    return this.commonJs.createRequire(from);
   }
 
   /** `import` would be a name that tools take for the keyword. */
   async importModule(specifier: string, from: string): Promise<Namespace> {
-    const given = this.#options.given(specifier, from);
-    if (given !== undefined) return this.#filled(this.#given(specifier, given));
-    const resolved = resolve(specifier, from, 'import');
-    if (resolved.is === 'file') return this.#importFile(resolved.path);
-    return this.#filled(this.#builtin(resolved.name));
-  }
-
-  async #importFile(path: string): Promise<Namespace> {
-    if (this.#compile(path).format !== 'module') return this.#filled(this.#file(path));
-    const module = this.#link(path);
-    await evaluate(module);
-    return module.namespace;
-  }
-
-  #filled({ namespace, fill }: { namespace: Namespace; fill: () => void }): Namespace {
-    fill();
+    // As in Node, the caller's code ends first, and a module's promises run before its ticks.
+    await null;
+    const added: string[] = [];
+    const [dependency, namespace] = this.#linking(added, () => this.#find(specifier, from, added));
+    if (dependency.is === 'module') await evaluate(dependency.module);
+    else dependency.fill();
     return namespace;
   }
 
-  #require(specifier: string, from: string, parent: ScriptModule | null): unknown {
-    const given = this.#options.given(specifier, from);
-    if (given !== undefined) return given;
-    const resolved = resolve(specifier, from, 'require');
-    if (resolved.is === 'builtin') return this.#options.builtin(resolved.name);
-    const known = this.#scripts[resolved.path];
-    if (known !== undefined) return known.exports;
-    if (this.#compile(resolved.path).format !== 'module') {
-      return this.#script(resolved.path, parent).exports;
+  #notePackage(path: string): void {
+    this.packages.add(packageAround(path)?.directory ?? dirname(path));
+  }
+
+  #compile(path: string): Compiled {
+    if (path.endsWith('.node')) throw nativeAddon(path);
+    return compile(path, this.#options.isProbed === true);
+  }
+
+  #runScript(module: ScriptModule, filename: string, text: string | null): void {
+    const compiled = text === null ? this.#compile(filename) : compileText(filename, text);
+    if (compiled.format !== 'commonjs') {
+      module.exports = this.#requireModule(filename);
+      return;
     }
-    const module = this.#link(resolved.path);
-    if (module.isAsync) throw requiresAsync(resolved.path);
+    const load = async (specifier: unknown) => this.importModule(`${specifier}`, filename);
+    const [exports, require] = [module.exports, this.commonJs.requireOf(module)];
+    const run = this.#withGlobals(compiled, null);
+    run.call(exports, exports, require, module, filename, dirname(filename), load);
+  }
+
+  #requireModule(path: string): unknown {
+    const added: string[] = [];
+    const module = this.#linking(added, () => this.#link(path, '', added));
+    if (module.isAsync) {
+      const message = `require() cannot be used on a module with top-level await: ${path}`;
+      throw codedError('ERR_REQUIRE_ASYNC_MODULE', message);
+    }
     void evaluate(module);
-    if (module.state === 'failed') throw module.error;
     return required(module.namespace);
   }
 
-  #compile(path: string) {
-    if (path.endsWith('.node')) {
-      throw new RefusedError(
-        `the native addon ${path}`,
-        'use a package, or a setting of this one, that is JavaScript or WebAssembly only',
-      );
-    }
-    const directory = packageAround(path)?.directory;
-    this.packages.add(directory ?? dirname(path));
-    return compile(path, this.#shadowed, this.#options.isProbed === true);
+  #withGlobals<T>({ make, parameters, free }: Wrapped<T>, locals: Namespace | null): T {
+    const { scope, isInternal = false } = this.#options;
+    const values = parameters.map((name) =>
+      isInternal ? scope.initial[name] : scope.valueOf(name),
+    );
+    const [update, body] = make(scope.scopeFor(free, locals))(...values);
+    if (!isInternal) scope.watch(update);
+    return body;
   }
 
-  #script(path: string, parent: ScriptModule | null, isMain = false): ScriptModule {
-    const known = this.#scripts[path];
-    if (known !== undefined) return known;
-    const compiled = this.#compile(path);
-    const module = this.#newScript(path, parent, isMain);
-    this.#scripts[path] = module;
-    parent?.children.push(module);
+  /** Links a graph as a whole: after an error, none of the `added` modules stays. */
+  #linking<T>(added: string[], link: () => T): T {
     try {
-      if (compiled.format === 'json') module.exports = JSON.parse(compiled.text);
-      else this.#runScript(module, compiled as CompiledScript);
+      const linked = link();
+      const modules = added.map((key) => this.#modules.get(key)!);
+      for (const module of modules) showNames(module);
+      for (const module of modules) checkImportedNames(module);
+      return linked;
     } catch (error) {
-      delete this.#scripts[path];
+      for (const key of added) this.#modules.delete(key);
       throw error;
     }
-    if (this.#options.isProbed) keepSitesIn(path, module.exports);
-    module.loaded = true;
-    return module;
-  }
-
-  #newScript(path: string, parent: ScriptModule | null, isMain: boolean): ScriptModule {
-    const module: Omit<ScriptModule, 'require'> & { require?: Require } = {
-      exports: {},
-      id: isMain ? '.' : path,
-      path: dirname(path),
-      filename: path,
-      loaded: false,
-      children: [],
-      paths: [],
-      parent,
-    };
-    const complete = module as ScriptModule;
-    if (isMain) this.#main = complete;
-    complete.require = this.requireFor(path, complete);
-    return complete;
-  }
-
-  #runScript(module: ScriptModule, { make, globals }: CompiledScript): void {
-    const { filename, require } = module;
-    const load = (specifier: unknown) => this.importModule(String(specifier), filename);
-    const run = make(...this.#values(globals));
-    run.call(module.exports, module.exports, require, module, filename, module.path, load);
-  }
-
-  #values(names: readonly string[]): unknown[] {
-    return names.map((name) => this.#options.globals[name]);
   }
 
   /** Makes a module's instance and those of all that it imports; nothing of them runs yet. */
-  #link(path: string): LinkedModule {
-    const known = this.#modules.get(path);
+  #link(path: string, suffix: string, added: string[]): LinkedModule {
+    const known = this.#modules.get(path + suffix);
     if (known !== undefined) return known;
     const compiled = this.#compile(path) as CompiledModule;
+    this.#notePackage(path);
     const module: LinkedModule = {
-      path,
-      compiled,
-      namespace: newNamespace(),
-      imports: [],
-      dependencies: [],
-      isAsync: compiled.isAsync,
+      ...{ path, compiled, namespace: newNamespace(), imports: [], dependencies: [], getters: {} },
+      ...{ isAsync: compiled.isAsync, run: null, done: null, error: null },
       state: 'linked',
-      run: null,
-      done: null,
-      error: null,
     };
-    this.#modules.set(path, module);
+    this.#modules.set(path + suffix, module);
+    added.push(path + suffix);
     for (const specifier of compiled.imports) {
-      const dependency = this.#dependency(specifier, path, module);
+      const [dependency, namespace] = this.#find(specifier, path, added);
       module.dependencies.push(dependency);
+      module.imports.push(namespace);
       if (dependency.is === 'module' && dependency.module.isAsync) module.isAsync = true;
     }
-    this.#instantiate(module);
+    this.#instantiate(module, suffix);
     return module;
   }
 
-  #dependency(specifier: string, from: string, importer: LinkedModule): Dependency {
+  #find(specifier: string, from: string, added: string[]): [Dependency, Namespace] {
     const given = this.#options.given(specifier, from);
-    const resolved = given === undefined ? resolve(specifier, from, 'import') : null;
-    if (resolved?.is === 'file' && this.#compile(resolved.path).format === 'module') {
-      const module = this.#link(resolved.path);
-      importer.imports.push(module.namespace);
-      return { is: 'module', module };
+    if (given !== undefined) return this.#other(`given ${specifier}`, () => given);
+    const resolved = resolve(specifier, from, 'import');
+    if (resolved.is === 'builtin') {
+      return this.#other(`builtin ${resolved.name}`, () => this.#options.builtin(resolved.name));
     }
-    const other = this.#other(specifier, given, resolved);
-    importer.imports.push(other.namespace);
-    return { is: 'other', fill: other.fill };
+    const { path, suffix = '' } = resolved;
+    if (this.#compile(path).format === 'module') {
+      const module = this.#link(path, suffix, added);
+      return [{ is: 'module', module }, module.namespace];
+    }
+    const load = (): unknown => this.commonJs.Module._load(path, undefined, false);
+    return this.#other(`file ${path}`, load, path);
   }
 
-  #other(specifier: string, given: unknown, resolved: Resolved | null) {
-    if (resolved === null) return this.#given(specifier, given);
-    return resolved.is === 'builtin' ? this.#builtin(resolved.name) : this.#file(resolved.path);
-  }
-
-  #given(specifier: string, exports: unknown) {
-    return this.#lazy(`given ${specifier}`, () => exports);
-  }
-
-  #builtin(name: string) {
-    return this.#lazy(`builtin ${name}`, () => this.#options.builtin(name));
-  }
-
-  #file(path: string) {
-    // A `.ts` file written with `export` is a module to its importers, whatever it compiles to.
-    return this.#lazy(`file ${path}`, () => this.#script(path, null).exports, /\.tsx?$/.test(path));
-  }
-
-  /** A module that is no ECMAScript module: its namespace is filled when it has run. */
-  #lazy(key: string, load: () => unknown, keepsDefault = false) {
+  #other(key: string, load: () => unknown, path = ''): [Dependency, Namespace] {
     let other = this.#others.get(key);
     if (other === undefined) {
       const namespace = newNamespace();
       let isFilled = false;
       const fill = (): void => {
         if (isFilled) return;
-        showExports(namespace, load(), keepsDefault);
+        // A `.ts` file written with `export` is a module to its importers, whatever it compiles to.
+        showExports(namespace, load(), /\.tsx?$/.test(path));
         isFilled = true;
       };
       other = { namespace, fill };
       this.#others.set(key, other);
     }
-    return other;
+    return [{ is: 'other', fill: other.fill }, other.namespace];
   }
 
   /** Runs the first half of the body, which hands over the getters of its exports. */
-  #instantiate(module: LinkedModule): void {
-    const { compiled, namespace, path } = module;
-    const define = (getters: Record<string, () => unknown>): void => {
-      for (const [name, get] of Object.entries(getters)) show(namespace, name, get);
+  #instantiate(module: LinkedModule, suffix: string): void {
+    const { compiled, path } = module;
+    const locals = Object.create(null) as Namespace;
+    const define = (getters: LinkedModule['getters'], imports: LinkedModule['getters'] = {}) => {
+      module.getters = getters;
+      for (const [name, get] of Object.entries(imports)) show(locals, name, get);
     };
-    const load = (specifier: unknown) => this.importModule(String(specifier), path);
-    const body = compiled.make(...this.#values(compiled.globals));
+    const load = async (specifier: unknown) => this.importModule(`${specifier}`, path);
+    const body = this.#withGlobals(compiled, locals);
     let begin = (): void => {};
     const gate = compiled.isAsync
       ? new Promise<void>((resolve) => {
           begin = resolve;
         })
       : undefined;
-    const running = body(define, module.imports, load, this.#meta(path), plain, gate);
+    const running = body(define, module.imports, load, metaOf(path, suffix), plain, gate);
     if (running instanceof Promise) {
       // A failure is told by who waits for the module; until then it is nobody's.
       running.catch(() => {});
@@ -290,25 +230,23 @@ export class ModuleLoader {
       (running as Iterator<void>).next();
       module.run = () => void (running as Iterator<void>).next();
     }
-    showStars(module);
-  }
-
-  #meta(path: string): object {
-    const toUrl = (resolved: Resolved): string =>
-      resolved.is === 'file' ? pathToFileURL(resolved.path).href : `node:${resolved.name}`;
-    return {
-      url: pathToFileURL(path).href,
-      filename: path,
-      dirname: dirname(path),
-      resolve: (specifier: string) => toUrl(resolve(specifier, path, 'import')),
-    };
   }
 }
 
-const nameOf = (resolved: Resolved): string =>
-  resolved.is === 'file' ? resolved.path : resolved.name;
+const urlOf = (path: string): string => pathToFileURL(path).href;
 
-function requiresAsync(path: string): Error {
-  const message = `require() cannot be used on a module with top-level await: ${path}`;
-  return Object.assign(new Error(message), { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+function metaOf(path: string, suffix: string): object {
+  const toUrl = (found: Resolved): string =>
+    found.is === 'file' ? urlOf(found.path) + (found.suffix ?? '') : `node:${found.name}`;
+  const url = urlOf(path) + suffix;
+  return Object.assign(Object.create(null), {
+    dirname: dirname(path),
+    filename: path,
+    // A path need not exist.
+    resolve: (specifier: string) =>
+      /^\.{0,2}\//.test(specifier)
+        ? new URL(specifier, url).href
+        : toUrl(resolve(specifier, path, 'import')),
+    url,
+  });
 }

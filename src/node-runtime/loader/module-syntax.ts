@@ -26,6 +26,8 @@ export interface ModuleBody {
   /** The imports all of whose names are exported anew. */
   readonly stars: readonly string[];
   readonly exportNames: readonly string[];
+  /** The names that it takes from other modules, each with its index in `imports`. */
+  readonly importedNames: readonly (readonly [number, string])[];
   readonly isAsync: boolean;
 }
 
@@ -36,19 +38,22 @@ const analyze: typeof Analyze = (...values) =>
   );
 
 const options = { ecmaVersion: 'latest', ranges: true } as const;
+/** Without `ignoreEval`, no name is resolved in a scope that has a direct `eval`. */
+const scopeOptions = { ecmaVersion: 2024, ignoreEval: true } as const;
 const own = { name: '__ordeal_', first: '__ordeal_default' };
 
 export function parseModule(source: string): Program {
   return parse(source, { ...options, sourceType: 'module', allowHashBang: true });
 }
 
-export function moduleBody(source: string): ModuleBody {
+/** `countsLoops`: loops that never await are watched too. */
+export function moduleBody(source: string, countsLoops = false): ModuleBody {
   const program = parseModule(source);
   const text = new MagicString(source);
   if (source.startsWith('#!')) text.overwrite(0, 2, '//');
   const walk = new Walk(program);
   const imports = [...new Set(program.body.flatMap((node) => sourceOf(node) ?? []))];
-  const scope = analyze(program as never, { ecmaVersion: 2024, sourceType: 'module' });
+  const scope = analyze(program as never, { ...scopeOptions, sourceType: 'module' });
   const moduleScope = scope.scopes.find(({ type }) => type === 'module') as Scope;
   const bindings = importBindings(program, imports);
   for (const variable of moduleScope.variables) {
@@ -58,42 +63,59 @@ export function moduleBody(source: string): ModuleBody {
   const exported = new Map<string, string>();
   const stars: string[] = [];
   for (const node of program.body) rewriteStatement(text, node, { imports, exported, stars });
-  rewriteCalls(text, walk);
+  rewriteCalls(text, walk, countsLoops);
   for (const [name, value] of exported) exported.set(name, bindings.get(value) ?? value);
   const isAsync = walk.awaitsAtTop;
   const head = [
     ...imports.map((_, index) => `const ${own.name}${index} = __imports[${index}];`),
-    `__export({ ${[...exported].map(([name, value]) => getter(name, value)).join(', ')} });`,
+    `__export(${getters(exported)}${walk.evaluates ? `, ${getters(bindings)}` : ''});`,
     isAsync ? 'await __begin;' : 'yield;',
   ];
   text.prepend(`'use strict'; ${head.join(' ')} `);
   const exportNames = [...exported.keys()];
-  return { edits: text, imports, stars, exportNames, isAsync };
+  const importedNames = namesImportedBy(program, imports);
+  return { edits: text, imports, stars, exportNames, importedNames, isAsync };
+}
+
+function namesImportedBy(program: Program, imports: readonly string[]): [number, string][] {
+  return program.body.flatMap((node) => {
+    const index = imports.indexOf(sourceOf(node) as string);
+    if (index < 0 || !('specifiers' in node)) return [];
+    return node.specifiers.flatMap((specifier): [number, string][] => {
+      if (specifier.type === 'ImportNamespaceSpecifier') return [];
+      if (specifier.type === 'ImportDefaultSpecifier') return [[index, 'default']];
+      const name = specifier.type === 'ImportSpecifier' ? specifier.imported : specifier.local;
+      return [[index, nameOf(name as Name)]];
+    });
+  });
 }
 
 /** A script with what it asks of the engine led to the process; null where it asks nothing. */
-export function rewrittenScript(source: string): MagicString | null {
-  const mayTurn = /\bawait\b/.test(source) && /\b(?:for|while)\b/.test(source);
-  if (!mayTurn && !/\bimport\s*\(|\.localeCompare\b/.test(source)) return null;
+export function rewrittenScript(source: string, countsLoops: boolean): MagicString | null {
+  const mayTurn = (countsLoops || /\bawait\b/.test(source)) && /\b(?:for|while)\b/.test(source);
+  if (
+    !mayTurn &&
+    !/\bimport\s*\(|\.localeCompare\b|\.toLocaleString\((?:\)|undefined)/.test(source)
+  )
+    return null;
   const flags = { sourceType: 'script', allowReturnOutsideFunction: true } as const;
   const program = parse(source, { ...options, ...flags, allowHashBang: true });
   const text = new MagicString(source);
-  rewriteCalls(text, new Walk(program));
+  rewriteCalls(text, new Walk(program), countsLoops);
   return text;
 }
 
-/** The names that a source takes from outside of itself. */
-export function freeNames(source: string, sourceType: 'script' | 'module'): Set<string> {
-  const flags = { sourceType, allowReturnOutsideFunction: true, allowHashBang: true } as const;
-  const program = parse(source, { ...options, ...flags });
-  const kind = sourceType === 'script' ? 'commonjs' : 'module';
-  const { globalScope } = analyze(program as never, { ecmaVersion: 2024, sourceType: kind });
-  return new Set(
-    globalScope?.through.map(({ identifier }) => (identifier as { name: string }).name),
-  );
+/** The undeclared names that a script assigns outside strict mode. */
+export function implicitGlobals(source: string): Set<string> {
+  const flags = { sourceType: 'script', allowReturnOutsideFunction: true } as const;
+  const program = parse(source, { ...options, ...flags, allowHashBang: true });
+  const { globalScope } = analyze(program as never, { ...scopeOptions, sourceType: 'commonjs' });
+  const written = globalScope?.through.filter((use) => use.isWrite() && !use.from.isStrict);
+  return new Set(written?.map(({ identifier }) => (identifier as { name: string }).name));
 }
 
-const getter = (name: string, value: string): string => `${JSON.stringify(name)}: () => ${value}`;
+const getters = (values: ReadonlyMap<string, string>): string =>
+  `{ ${[...values].map(([name, value]) => `${JSON.stringify(name)}: () => ${value}`).join(', ')} }`;
 
 /** Local names of imports, and how each is read. */
 function importBindings(program: Program, imports: readonly string[]): Map<string, string> {
@@ -237,10 +259,18 @@ function patternNames(pattern: AnyNode): string[] {
 }
 
 /**
- * `import(…)` and `import.meta` become what the loader hands in, `a.localeCompare(b)` a function of the
- * process: the engine's own depends on its tables. `a?.localeCompare(b)` asks for that function first.
+ * `import(…)` and `import.meta` become what the loader hands in, `a.localeCompare(b)` and
+ * `a.toLocaleString()` functions of the process: the engine's own depend on the real machine.
  */
-function rewriteCalls(text: MagicString, walk: Walk): void {
+function rewriteCalls(text: MagicString, walk: Walk, countsLoops: boolean): void {
+  const counted = countsLoops ? walk.open.filter((loop) => !walk.turning.has(loop)) : [];
+  for (const loop of [...walk.turning, ...counted]) {
+    const { body } = loop;
+    const turn = walk.turning.has(loop) ? awaitingTurn : '__loops();';
+    const isBlock = body.type === 'BlockStatement';
+    text.appendLeft(body.start + (isBlock ? 1 : 0), `${isBlock ? '' : '{'} ${turn} `);
+    if (!isBlock) text.appendLeft(body.end, '}');
+  }
   for (const node of walk.dynamicImports) {
     text.overwrite(node.start, node.start + 'import'.length, '__import');
   }
@@ -250,25 +280,21 @@ function rewriteCalls(text: MagicString, walk: Walk): void {
       original.lastIndexOf('.', property.start),
       original.indexOf('(', property.end),
     ];
+    const name = `'${original.slice(property.start, property.end)}'`;
     if (mayStop) {
-      text.appendLeft(start, '__comparing(');
+      text.appendLeft(start, `__localizedIfAny(${name}, `);
       text.overwrite(dot - (optional ? 1 : 0), bracket, ')?.');
       continue;
     }
     const isEmpty = /^\s*\)/.test(original.slice(bracket + 1));
-    text.appendLeft(start, '__localeCompare(');
+    text.appendLeft(start, `__localized(${name}, `);
     text.overwrite(dot, bracket + 1, isEmpty ? '' : ', ');
-  }
-  for (const { body } of walk.turning) {
-    const isBlock = body.type === 'BlockStatement';
-    text.appendLeft(body.start + (isBlock ? 1 : 0), `${isBlock ? '' : '{'} ${turn} `);
-    if (!isBlock) text.appendRight(body.end, '}');
   }
   for (const node of walk.metas) text.overwrite(node.start, node.end, '__meta');
 }
 
 /** Waits for ever once the process spins. */
-const turn = 'if (__spins()) await __spins.forever;';
+const awaitingTurn = 'if (__spins()) await __spins.forever;';
 
 interface Comparison {
   readonly start: number;
@@ -289,6 +315,9 @@ class Walk {
   /** Calls of localeCompare: where each begins, and its name. */
   readonly comparisons: Comparison[] = [];
   awaitsAtTop = false;
+  evaluates = false;
+  /** Loops without a counter, which may wait for something that cannot happen meanwhile. */
+  readonly open: Loop[] = [];
   /** Loops that wait in each turn: when nothing that they wait for takes time, they never end. */
   readonly turning = new Set<Loop>();
   /** The innermost loops around the current node, within its function. */
@@ -299,6 +328,7 @@ class Walk {
   }
 
   #call(node: CallExpression): void {
+    if (node.callee.type === 'Identifier' && node.callee.name === 'eval') this.evaluates = true;
     if (!isComparison(node)) return;
     const { property, optional } = node.callee as MemberExpression;
     this.comparisons.push({ start: node.start, property, optional, mayStop: mayStop(node) });
@@ -312,6 +342,7 @@ class Walk {
       node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await);
     if (awaits && functions === 0) this.awaitsAtTop = true;
     if (awaits) for (const loop of this.#loops) this.turning.add(loop);
+    if (isLoop(node) && !('update' in node && node.update)) this.open.push(node);
     const outer = this.#loops;
     if (isFunction(node)) this.#loops = [];
     else if (isLoop(node)) this.#loops = [...outer, node];
@@ -327,9 +358,11 @@ class Walk {
   }
 }
 
-function isComparison({ callee }: CallExpression): boolean {
+function isComparison({ callee, optional }: CallExpression): boolean {
   if (callee.type !== 'MemberExpression' || callee.computed) return false;
-  return callee.property.type === 'Identifier' && callee.property.name === 'localeCompare';
+  if (callee.object.type === 'Super' || callee.property.type !== 'Identifier' || optional)
+    return false;
+  return /^(localeCompare|toLocaleString)$/.test(callee.property.name);
 }
 
 /** Whether a `?.` in it may leave out what follows. */

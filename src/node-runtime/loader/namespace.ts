@@ -15,12 +15,10 @@ export function show(namespace: Namespace, name: string, get: () => unknown): vo
 
 /** A CommonJS module as imports see it: its exports as the default, its properties as names. */
 export function showExports(namespace: Namespace, exports: unknown, keepsDefault: boolean): void {
-  show(namespace, 'default', () => exports);
-  if ((typeof exports !== 'object' && typeof exports !== 'function') || exports === null) return;
-  const object = exports as Record<string, unknown>;
-  const hasDefault = keepsDefault && object.__esModule === true;
-  for (const name of Object.keys(object)) {
-    if (name !== 'default' || hasDefault) show(namespace, name, () => object[name]);
+  const object = (Object(exports) === exports ? exports : {}) as Record<string, unknown>;
+  const hasDefault = keepsDefault && object.__esModule === true && 'default' in object;
+  for (const name of ['default', ...Object.keys(object)].sort()) {
+    show(namespace, name, name === 'default' && !hasDefault ? () => exports : () => object[name]);
   }
 }
 

@@ -4,7 +4,7 @@
  * files also resolve as the compiler does: by tsconfig paths, without extensions, `.js` for `.ts`.
  */
 import { dirname, extname, join, resolve as resolvePath } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { exports as exportsOf, imports as importsOf } from 'resolve.exports';
 import { isTypeScript } from '../typescript/compiler.ts';
 import { aliasesOf } from '../typescript/tsconfig.ts';
@@ -16,7 +16,8 @@ export type Format = 'commonjs' | 'module' | 'json' | 'native';
 
 /** A module of the runtime, by its name without `node:`, or a file. */
 export type Resolved = { readonly is: 'builtin'; readonly name: string } | ResolvedFile;
-type ResolvedFile = { readonly is: 'file'; readonly path: string };
+/** `suffix`: the query and fragment of an import, which make another instance of the module. */
+type ResolvedFile = { readonly is: 'file'; readonly path: string; readonly suffix?: string };
 
 export interface PackageDescription {
   readonly directory: string;
@@ -38,6 +39,7 @@ const relative = /^(\.{1,2}(\/|$)|\/)/;
 const folderName = /(^|\/)\.{0,2}$/;
 const packageName = /^(@[^/]+\/[^/]+|[^@/][^/]*)(\/.*)?$/;
 const packages = new Map<string, PackageDescription | null>();
+const unresolved = new WeakSet<object>();
 const resolutions = new Map<string, Resolved | null>();
 
 /** Throws an error with Node's code when there is no such module. */
@@ -83,7 +85,12 @@ export function packageAround(path: string): PackageDescription | null {
 function look(specifier: string, from: string, way: Way): Resolved | null {
   if (specifier.startsWith('node:')) return { is: 'builtin', name: specifier.slice(5) };
   if (builtinNames.has(specifier)) return { is: 'builtin', name: specifier };
-  if (specifier.startsWith('file:')) return asFile(fileURLToPath(specifier), way);
+  const isUrl = way === 'import' && relative.test(specifier) && /[%?#]/.test(specifier);
+  if (isUrl || specifier.startsWith('file:')) {
+    const url = new URL(specifier, pathToFileURL(from));
+    const found = asFile(fileURLToPath(url), way);
+    return found && { ...found, suffix: url.search + url.hash };
+  }
   if (relative.test(specifier)) {
     return asFile(resolvePath(dirname(from), specifier), way, folderName.test(specifier));
   }
@@ -188,7 +195,7 @@ function exported(described: PackageDescription, entry: string, way: Way): strin
 
 const conditions = (way: Way) => ({
   unsafe: true,
-  conditions: ['node', way, 'default'],
+  conditions: ['node', 'module-sync', way, 'default'],
 });
 
 /** An import names its file in full; `require` leaves out endings and names folders. */
@@ -221,7 +228,44 @@ function packageAt(directory: string): PackageDescription | null {
 }
 
 function notFound(specifier: string, from: string, way: Way): Error {
+  const coded = (code: string, message: string): Error => {
+    const error = Object.assign(new Error(message), { code });
+    unresolved.add(error);
+    return error;
+  };
+  const scheme = way === 'import' ? /^(?!file:)[a-z][a-z\d+.-]*:/i.exec(specifier)?.[0] : undefined;
   const message = `Cannot find module '${specifier}' imported from ${from}`;
-  const code = way === 'require' ? 'MODULE_NOT_FOUND' : 'ERR_MODULE_NOT_FOUND';
-  return Object.assign(new Error(message), { code });
+  if (scheme !== undefined) {
+    return coded('ERR_UNSUPPORTED_ESM_URL_SCHEME', `${message}: ${scheme} URLs are not supported`);
+  }
+  if (way === 'import' && relative.test(specifier)) {
+    const isFolder = isDirectory(resolvePath(dirname(from), specifier));
+    if (isFolder) return coded('ERR_UNSUPPORTED_DIR_IMPORT', `${message}: it is a directory`);
+  }
+  if (specifier.startsWith('#') && packageAround(from)?.imports !== undefined) {
+    return coded('ERR_PACKAGE_IMPORT_NOT_DEFINED', `${message}: "imports" does not define it`);
+  }
+  if (isHidden(specifier, from, way)) {
+    return coded('ERR_PACKAGE_PATH_NOT_EXPORTED', `${message}: "exports" does not define it`);
+  }
+  if (way === 'import') return coded('ERR_MODULE_NOT_FOUND', message);
+  const error = coded(
+    'MODULE_NOT_FOUND',
+    `Cannot find module '${specifier}'\nRequire stack:\n- ${from}`,
+  );
+  return Object.assign(error, { requireStack: [from] });
 }
+
+/** Whether the package is installed, and its `exports` leave the specifier out. */
+function isHidden(specifier: string, from: string, way: Way): boolean {
+  const [, name, inside = ''] = packageName.exec(specifier) ?? [];
+  if (name === undefined || relative.test(specifier)) return false;
+  for (let folder = dirname(from); ; folder = dirname(folder)) {
+    const found = packageAt(join(folder, 'node_modules', name));
+    if (found !== null) return found.exports != null && exported(found, `.${inside}`, way) === null;
+    if (folder === dirname(folder)) return false;
+  }
+}
+
+/** Whether `resolve` threw it because the specifier leads nowhere. */
+export const isUnresolved = (error: unknown): boolean => unresolved.has(error as object);

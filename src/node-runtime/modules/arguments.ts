@@ -1,6 +1,6 @@
 /** Node's checks of arguments, with its error codes and messages. */
 import { inspect } from 'node:util';
-import { codedError } from './context.ts';
+import { codedError } from './coded-error.ts';
 
 const subject = (name: string): string =>
   `The "${name}" ${name.includes('.') ? 'property' : 'argument'}`;

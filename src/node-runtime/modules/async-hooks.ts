@@ -13,11 +13,23 @@ type AnyFunction = (...values: unknown[]) => unknown;
 const real = runtimeModule('async_hooks') as unknown as typeof AsyncHooks;
 const contexts = new real.AsyncLocalStorage<Context>();
 
+function switchTo(context: Context): void {
+  if (contexts.getStore() !== context) contexts.enterWith(context);
+}
+
 export const makeAsyncHooks: MakeModule = ({ realm }) => {
   const bindBefore = realm.bind;
   realm.bind = <T extends () => void>(task: T): T => {
     const [context, bound] = [contexts.getStore(), bindBefore(task)];
-    return (() => (contexts.getStore() === context ? bound() : contexts.run(context, bound))) as T;
+    return (() => {
+      switchTo(context);
+      bound();
+    }) as T;
+  };
+  realm.resetContext = () => switchTo(undefined);
+  realm.captureContext = () => {
+    const context = contexts.getStore();
+    return () => switchTo(context);
   };
   const hook = { enable: () => hook, disable: () => hook };
   return {

@@ -7,6 +7,7 @@ import type { ForeignProcess } from '../process/process-object.ts';
 import type { Project } from '../process/project.ts';
 import type { Realm } from '../process/realm.ts';
 import type { ProcessTimers } from '../process/timers.ts';
+import { codedError } from './coded-error.ts';
 
 export interface ModuleContext {
   readonly realm: Realm;
@@ -25,15 +26,7 @@ export interface ModuleContext {
 
 export type MakeModule = (context: ModuleContext) => unknown;
 
-/** An error as Node makes them, with its code. */
-export function codedError(
-  code: string,
-  message: string,
-  more: object = {},
-  Kind: new (message: string) => Error = Error,
-): Error & { code: string } {
-  return Object.assign(new Kind(message), { code, ...more });
-}
+export { codedError };
 
 /** The numbers that Linux gives to the errors of the simulated machine. */
 const numbers: Readonly<Record<string, number>> = {

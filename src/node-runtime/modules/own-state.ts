@@ -1,9 +1,10 @@
 /**
  * Modules that show the process itself: node:process, node:console, node:module, node:perf_hooks.
  */
-import { builtinNames } from '../loader/builtin-names.ts';
+import { builtinNames, isBuiltin } from '../loader/builtin-names.ts';
 import { RefusedError } from '../loader/refused.ts';
 import type { MakeModule } from './context.ts';
+import { eventLoopDelay } from './event-loop-delay.ts';
 import { refusedCall } from './refusals.ts';
 
 export const makeProcess: MakeModule = ({ process }) => process;
@@ -16,14 +17,11 @@ export const makeModule: MakeModule = ({ loader }) => {
       'modules of a simulated process are loaded as they are',
     );
   };
-  class Module {}
+  const { Module } = loader.commonJs;
   return Object.assign(Module, {
     Module,
     builtinModules: [...builtinNames],
-    isBuiltin: (name: string) => builtinNames.has(name.replace(/^node:/, '')),
-    createRequire: (from: string | URL) => loader.createRequire(from),
-    _cache: loader.createRequire('/').cache,
-    _extensions: {},
+    isBuiltin,
     register: hook('register'),
     registerHooks: hook('registerHooks'),
     syncBuiltinESMExports() {},
@@ -32,8 +30,8 @@ export const makeModule: MakeModule = ({ loader }) => {
   });
 };
 
-export const makePerformanceHooks: MakeModule = ({ globals }) => {
-  const { performance } = globals as { performance: object };
+export const makePerformanceHooks: MakeModule = (context) => {
+  const { performance } = context.globals as { performance: object };
   class PerformanceObserver {
     static supportedEntryTypes: string[] = [];
     observe(): void {}
@@ -46,7 +44,7 @@ export const makePerformanceHooks: MakeModule = ({ globals }) => {
     performance,
     PerformanceObserver,
     constants: {},
-    monitorEventLoopDelay: refusedCall('perf_hooks', 'monitorEventLoopDelay'),
+    monitorEventLoopDelay: ({ resolution = 10 } = {}) => eventLoopDelay(context, resolution),
     createHistogram: refusedCall('perf_hooks', 'createHistogram'),
   };
 };

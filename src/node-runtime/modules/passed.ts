@@ -101,6 +101,7 @@ export const makeV8: MakeModule = () => {
     serialize,
     deserialize,
     getHeapStatistics: () => statistics,
+    getHeapSpaceStatistics: () => [],
     setFlagsFromString() {},
     startupSnapshot: { isBuildingSnapshot: () => false },
   };

@@ -5,6 +5,8 @@
  */
 import { parseEnv } from 'node:util';
 import type { Host } from '../../host/host.ts';
+import { isBuiltin } from '../loader/builtin-names.ts';
+import { GlobalScope } from '../loader/global-scope.ts';
 import { ModuleLoader } from '../loader/module-loader.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { simulatedPerformance } from '../modules/own-state.ts';
@@ -13,10 +15,12 @@ import { globalTimers } from '../modules/timers.ts';
 import { Chance, simulatedMath } from './chance.ts';
 import { simulatedConsole } from './console.ts';
 import { simulatedDate } from './dates.ts';
+import { globalsOfModules } from './global-names.ts';
 import { defineLazily, makeGlobals } from './globals.ts';
 import { type ForeignProcess, processMembers, sinceStartMs } from './process-object.ts';
 import type { Project } from './project.ts';
 import type { Output, Realm } from './realm.ts';
+import { simulatedIntl } from './time-zone.ts';
 import { ProcessTimers } from './timers.ts';
 
 export interface Assembly {
@@ -53,16 +57,20 @@ export function assemble(assembly: Assembly): ModuleLoader {
     }
     return module;
   };
+  const wallMs = (): number => realm.readClock().wallMs();
+  const zone = (): string => process.env.TZ?.replace(/^:/, '') || 'UTC';
   const globals = makeGlobals({
     realm,
     process,
     timers: globalTimers({ timers }),
-    date: simulatedDate(() => host.clock.wallMs()),
+    date: simulatedDate(wallMs, zone),
     math: simulatedMath(chance),
     performance: simulatedPerformance(nowMs, host.clock.wallMs()),
     console: simulatedConsole(realm, nowMs),
     lazy: {
       crypto: () => (builtin('crypto') as { webcrypto: unknown }).webcrypto,
+      Intl: () => simulatedIntl(wallMs, zone),
+      ...moduleGlobals(builtin),
       ...fetchGlobals((specifier) => context.own(specifier)),
     },
   });
@@ -73,15 +81,10 @@ export function assemble(assembly: Assembly): ModuleLoader {
     if (!provided.has(specifier)) provided.set(specifier, make(host));
     return provided.get(specifier);
   };
-  const loader = new ModuleLoader({
-    globals,
-    costly,
-    builtin,
-    given,
-    isProbed: realm.probe !== null,
-  });
+  const shared = { scope: new GlobalScope(globals), cwd: () => process.cwd(), builtin, given };
+  const loader = new ModuleLoader({ ...shared, isProbed: realm.probe !== null });
   // Ordeal's own packages are not among the modules that foreign code sees.
-  const inner = new ModuleLoader({ globals, costly, builtin, given });
+  const inner = new ModuleLoader({ ...shared, isInternal: true });
   // Named as JavaScript: from a `.ts` file, resolving would load the compiler and a tsconfig.
   const own = inner.createRequire(new URL('assemble.js', import.meta.url));
   const context: ModuleContext = {
@@ -94,7 +97,14 @@ export function assemble(assembly: Assembly): ModuleLoader {
 
 /** What belongs to `fetch`: Node's own implementation, the package undici, in the process. */
 const fetchClasses = ['Request', 'Response', 'Headers', 'FormData'] as const;
-const costly = new Set(['crypto', ...fetchClasses]);
+
+function moduleGlobals(builtin: (name: string) => unknown): Record<string, () => unknown> {
+  return Object.fromEntries(
+    Object.entries(globalsOfModules).flatMap(([module, names]) =>
+      names.map((name) => [name, () => (builtin(module) as Record<string, unknown>)[name]]),
+    ),
+  );
+}
 
 function fetchGlobals(own: (specifier: string) => unknown): Record<string, () => unknown> {
   type Undici = Record<string, (...values: unknown[]) => unknown>;
@@ -125,6 +135,8 @@ function completeProcess({ process, module, realm }: ModuleContext): void {
     exitCode: () => process.exitCode,
   };
   Object.assign(process, {
+    getBuiltinModule: (id: string) =>
+      isBuiltin(id) ? module(id.replace(/^node:/, '')) : undefined,
     loadEnvFile(path = '.env'): void {
       const { readFileSync } = module('fs') as typeof import('node:fs');
       const values = Object.entries(parseEnv(readFileSync(path, 'utf8')));

@@ -1,11 +1,13 @@
 /**
- * `Date` of a simulated machine: its wall clock, in UTC and without a locale, so that a date means
+ * `Date` of a simulated machine: its wall clock, in the process's time zone, so that a date means
  * the same wherever a trial runs. Dates of the runtime count as instances too.
  */
+import { formatOf, instantOf, offsetMs, zoneName } from './time-zone.ts';
+
 type Fields = [number, number, number?, number?, number?, number?, number?];
 
 const RealDate = globalThis.Date;
-/** What `Date` reads and writes in local time, which here is UTC. */
+/** What `Date` reads and writes in local time. */
 const localNames = [
   ...['Date', 'Day', 'FullYear', 'Hours', 'Milliseconds', 'Minutes', 'Month', 'Seconds'],
 ];
@@ -13,23 +15,26 @@ const days = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 const months = [
   ...['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'],
 ];
-const hasZone = /(Z|GMT|UTC|[+-]\d{2}:?\d{2}|\([A-Z]+\))\s*$/i;
+const hasZone = /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)(?![a-z])|:\d\d?(\.\d+)?\s*([ap]m\s*)?[+-]\d/i;
 const dateOnly = /^[+-]?\d{4,6}(-\d{2}){0,2}$/;
 
 /** `nowMs`: the machine's wall clock. */
-export function simulatedDate(nowMs: () => number): DateConstructor {
+export function simulatedDate(nowMs: () => number, zone: () => string): DateConstructor {
   function SimulatedDate(...values: unknown[]): string | Date {
     if (new.target === undefined) return new Simulated(nowMs()).toString();
-    return Reflect.construct(RealDate, [timeOf(values, nowMs)], new.target) as Date;
+    return Reflect.construct(RealDate, [timeOf(values, nowMs, zone)], new.target) as Date;
   }
   const Simulated = SimulatedDate as unknown as DateConstructor;
   Object.defineProperty(Simulated, 'name', { value: 'Date' });
   Object.defineProperty(Simulated, 'length', { value: 7 });
   Object.defineProperty(Simulated, Symbol.hasInstance, {
-    value: (value: unknown) => value instanceof RealDate,
+    value(this: DateConstructor, value: object): boolean {
+      if (this === Simulated) return value instanceof RealDate;
+      return Object.prototype.isPrototypeOf.call(this.prototype, value);
+    },
   });
   const prototype = Object.create(RealDate.prototype) as Date;
-  for (const [name, value] of Object.entries(methods())) {
+  for (const [name, value] of Object.entries(methods(zone))) {
     Object.defineProperty(prototype, name, { value, writable: true, configurable: true });
   }
   Object.defineProperty(prototype, 'constructor', {
@@ -40,17 +45,17 @@ export function simulatedDate(nowMs: () => number): DateConstructor {
   Object.defineProperty(Simulated, 'prototype', { value: prototype });
   Simulated.now = nowMs;
   Simulated.UTC = RealDate.UTC;
-  Simulated.parse = (text) => parsed(String(text));
+  Simulated.parse = (text) => parsed(String(text), zone());
   return Simulated;
 }
 
-function timeOf(values: readonly unknown[], nowMs: () => number): number {
+function timeOf(values: readonly unknown[], nowMs: () => number, zone: () => string): number {
   if (values.length === 0) return nowMs();
-  if (values.length > 1) return RealDate.UTC(...(values.map(Number) as Fields));
+  if (values.length > 1) return instantOf(zone(), RealDate.UTC(...(values.map(Number) as Fields)));
   const [value] = values;
   if (value instanceof RealDate) return value.getTime();
   const primitive = typeof value === 'object' && value !== null ? toPrimitive(value) : value;
-  return typeof primitive === 'string' ? parsed(primitive) : Number(primitive);
+  return typeof primitive === 'string' ? parsed(primitive, zone()) : Number(primitive);
 }
 
 function toPrimitive(value: object): unknown {
@@ -58,61 +63,97 @@ function toPrimitive(value: object): unknown {
   return typeof own === 'object' ? String(value) : own;
 }
 
-/** Local time is UTC, whatever the zone of the machine that runs the trial. */
-function parsed(text: string): number {
-  const trimmed = text.trim();
+function parsed(text: string, zone: string): number {
+  const trimmed = text.replace(/\([^)]*\)/g, ' ').trim();
   if (hasZone.test(trimmed) || dateOnly.test(trimmed)) return RealDate.parse(trimmed);
   const isIso = /^[+-]?\d{4,6}-\d{2}-\d{2}T/.test(trimmed);
-  return RealDate.parse(isIso ? `${trimmed}Z` : `${trimmed} UTC`);
+  return instantOf(zone, RealDate.parse(isIso ? `${trimmed}Z` : `${trimmed} UTC`));
 }
 
-function methods(): Record<string, (this: Date, ...values: number[]) => unknown> {
+type Methods = Record<string, (this: Date, ...values: never[]) => unknown>;
+
+/** A date whose UTC fields are the local ones of `date`. */
+const shifted = (date: Date, zone: string): Date =>
+  new RealDate(date.getTime() + offsetMs(zone, date.getTime()));
+
+function methods(zone: () => string): Methods {
   const real = RealDate.prototype as unknown as Record<string, (...values: number[]) => number>;
-  const made: Record<string, (this: Date, ...values: number[]) => unknown> = {};
+  const made: Methods = {};
   for (const name of localNames) {
-    for (const way of ['get', 'set']) {
-      const utc = real[`${way}UTC${name}`];
-      if (utc === undefined) continue;
-      made[`${way}${name}`] = function (...values) {
-        return utc.apply(this, values);
-      };
-    }
+    const [get, set] = [real[`getUTC${name}`]!, real[`setUTC${name}`]];
+    made[`get${name}`] = function () {
+      return get.call(shifted(this, zone()));
+    };
+    if (set === undefined) continue;
+    made[`set${name}`] = function (...values: number[]) {
+      return this.setTime(instantOf(zone(), set.apply(shifted(this, zone()), values)));
+    };
   }
-  return { ...made, ...texts };
+  const text = (make: (date: Date, zone: string, ...values: never[]) => string) =>
+    function (this: Date, ...values: never[]): string {
+      return Number.isNaN(this.getTime()) ? 'Invalid Date' : make(this, zone(), ...values);
+    };
+  return {
+    ...made,
+    getTimezoneOffset() {
+      return (this.getTime() - shifted(this, zone()).getTime()) / 60_000;
+    },
+    getYear() {
+      return this.getFullYear() - 1900;
+    },
+    toString: text((date, zone) => `${dayText(date, zone)} ${timeText(date, zone)}`),
+    toDateString: text(dayText),
+    toTimeString: text(timeText),
+    toLocaleString: text(localeText([dayFields, timeFields])),
+    toLocaleDateString: text(localeText([dayFields])),
+    toLocaleTimeString: text(localeText([timeFields])),
+  };
 }
 
-const two = (value: number): string => String(value).padStart(2, '0');
-const dayOf = (date: Date): string => {
-  const [day, month] = [days[date.getUTCDay()], months[date.getUTCMonth()]];
-  return `${day} ${month} ${two(date.getUTCDate())} ${date.getUTCFullYear()}`;
-};
-const timeOfDay = (date: Date): string =>
-  [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(':');
-const localDay = (date: Date): string =>
-  `${date.getUTCMonth() + 1}/${date.getUTCDate()}/${date.getUTCFullYear()}`;
-const localTime = (date: Date): string => {
-  const hours = date.getUTCHours();
-  const rest = [date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(':');
-  return `${hours % 12 === 0 ? 12 : hours % 12}:${rest} ${hours < 12 ? 'AM' : 'PM'}`;
-};
+const two = (value: number): string => String(Math.floor(value)).padStart(2, '0');
 
-/** A text of a date, or what Date says of an invalid one. */
-const textBy = (make: (date: Date) => string) =>
-  function (this: Date): string {
-    return Number.isNaN(this.getTime()) ? 'Invalid Date' : make(this);
+function dayText(date: Date, zone: string): string {
+  const local = shifted(date, zone);
+  const [day, month] = [days[local.getUTCDay()], months[local.getUTCMonth()]];
+  return `${day} ${month} ${two(local.getUTCDate())} ${local.getUTCFullYear()}`;
+}
+
+function timeText(date: Date, zone: string): string {
+  const local = shifted(date, zone);
+  const time = [local.getUTCHours(), local.getUTCMinutes(), local.getUTCSeconds()].map(two);
+  const minutes = (local.getTime() - date.getTime()) / 60_000;
+  const offset =
+    (minutes < 0 ? '-' : '+') + two(Math.abs(minutes) / 60) + two(Math.abs(minutes) % 60);
+  const name = zone === 'UTC' ? 'Coordinated Universal Time' : zoneName(zone, +date, 'long');
+  return `${time.join(':')} GMT${offset} (${name})`;
+}
+
+/** Three default fields, then the other options that replace the defaults. */
+const dayFields = ['year', 'month', 'day', 'weekday', 'dateStyle'];
+const timeFields = ['hour', 'minute', 'second', 'dayPeriod', 'fractionalSecondDigits', 'timeStyle'];
+
+const localeText =
+  (kinds: string[][]) =>
+  (date: Date, zone: string, locale?: unknown, given: Record<string, unknown> = {}): string => {
+    const isChosen = kinds.flat().some((name) => given[name] !== undefined);
+    const defaults = isChosen ? [] : kinds.flatMap((names) => names.slice(0, 3));
+    const fields = Object.fromEntries(defaults.map((name) => [name, 'numeric']));
+    const format = formatOf(locale, { ...given, ...fields, timeZone: given.timeZone ?? zone });
+    // Versions of ICU differ in the space before AM and PM.
+    return format.format(date).replaceAll('\u202f', ' ');
   };
-const zone = 'GMT+0000 (Coordinated Universal Time)';
-const whole = (date: Date): string => `${dayOf(date)} ${timeOfDay(date)} ${zone}`;
 
-const texts: Record<string, (this: Date) => unknown> = {
-  getTimezoneOffset: () => 0,
-  getYear() {
-    return this.getUTCFullYear() - 1900;
-  },
-  toString: textBy(whole),
-  toDateString: textBy(dayOf),
-  toTimeString: textBy((date) => `${timeOfDay(date)} ${zone}`),
-  toLocaleString: textBy((date) => `${localDay(date)}, ${localTime(date)}`),
-  toLocaleDateString: textBy(localDay),
-  toLocaleTimeString: textBy(localTime),
-};
+/** `structuredClone`, whose dates belong to the process. */
+export function cloneWithDates({ prototype }: DateConstructor): typeof structuredClone {
+  return (original, options) => {
+    const clone = structuredClone(original, options);
+    const parts = new Set<unknown>([clone]);
+    for (const part of parts) {
+      if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part)) continue;
+      if (part instanceof RealDate) Object.setPrototypeOf(part, prototype);
+      const isCollection = part instanceof Map || part instanceof Set;
+      for (const inner of isCollection ? part : Object.values(part)) parts.add(inner);
+    }
+    return clone;
+  };
+}

@@ -1,11 +1,12 @@
 /**
  * The globals that stand in for the runtime's while foreign code runs: whatever has to do with
- * time, chance, the outside or the engine. All others (Object, Promise, URL, Buffer, …) are the
- * runtime's own. Names that other runtimes than Node have do not exist here.
+ * time, chance, the outside or the engine. global-names.ts lists those that are the runtime's own.
  */
 import { RefusedError } from '../loader/refused.ts';
 import { readableStreamClass } from '../modules/web-streams.ts';
-import { comparing, localeCompare } from './locale.ts';
+import { cloneWithDates } from './dates.ts';
+import { passedGlobals } from './global-names.ts';
+import { localized, localizedIfAny } from './locale.ts';
 import type { Realm } from './realm.ts';
 
 export type Globals = Record<string, unknown>;
@@ -22,17 +23,10 @@ export interface GlobalParts {
   readonly lazy: Readonly<Record<string, () => unknown>>;
 }
 
-/** What Node of the simulated machine does not know, though the runtime may. */
-const absent = [
-  ...['Deno', 'Bun', 'window', 'self', 'document', 'navigator', 'Navigator', 'location', 'prompt'],
-  ...['alert', 'confirm', 'Worker', 'WebSocket', 'EventSource', 'XMLHttpRequest', 'localStorage'],
-  ...['sessionStorage', 'caches', 'indexedDB', 'gc', 'require', 'module', 'exports'],
-];
-
 export function makeGlobals(parts: GlobalParts): Globals {
   const { realm } = parts;
   const globals: Globals = {};
-  for (const name of absent) globals[name] = undefined;
+  for (const name of passedGlobals) globals[name] = (globalThis as Globals)[name];
   Object.assign(globals, parts.timers, {
     process: parts.process,
     Date: parts.date,
@@ -40,9 +34,11 @@ export function makeGlobals(parts: GlobalParts): Globals {
     performance: parts.performance,
     console: parts.console,
     queueMicrotask: microtasks(realm),
-    __localeCompare: localeCompare,
+    structuredClone: cloneWithDates(parts.date),
+    __localized: localized,
     __probe: realm.probe?.global,
-    __comparing: comparing,
+    __localizedIfAny: localizedIfAny,
+    __loops: () => realm.loops(),
     __spins: Object.assign(() => realm.spins(), { forever: new Promise(() => {}) }),
     AbortSignal: abortSignal(parts.timers),
     ReadableStream: readableStreamClass(),
@@ -55,9 +51,7 @@ export function makeGlobals(parts: GlobalParts): Globals {
     WebAssembly: webAssembly(),
   });
   for (const [name, make] of Object.entries(parts.lazy)) defineLazily(globals, name, make);
-  const world = globalObject(globals);
-  globals.globalThis = world;
-  globals.global = world;
+  defineLazily(globals, 'File', () => fileClass(parts.date.now));
   return globals;
 }
 
@@ -81,29 +75,13 @@ export function defineLazily(target: object, name: string, make: () => unknown):
   });
 }
 
-/** `globalThis`: the runtime's names with ours before them; what is put there stays with us. */
-function globalObject(globals: Globals): object {
-  const world = Object.create(null) as object;
-  for (const name of Object.getOwnPropertyNames(globalThis)) {
-    if (name in globals) continue;
-    const get = (): unknown => (globalThis as unknown as Globals)[name];
-    const define = (value: unknown): void =>
-      void Object.defineProperty(world, name, { value, writable: true, configurable: true });
-    Object.defineProperty(world, name, { get, set: define, configurable: true });
-  }
-  for (const name of Object.keys(globals)) {
-    if (absent.includes(name) || name.startsWith('__')) continue;
-    const get = (): unknown => globals[name];
-    const set = (value: unknown): void => {
-      globals[name] = value;
-    };
-    Object.defineProperty(world, name, { get, set, enumerable: true, configurable: true });
-  }
-  for (const name of ['globalThis', 'global']) {
-    Object.defineProperty(world, name, { value: world, writable: true, configurable: true });
-  }
-  Object.defineProperty(world, Symbol.toStringTag, { value: 'global' });
-  return world;
+function fileClass(nowMs: () => number): unknown {
+  return new Proxy(File, {
+    construct(Real, [parts, name, options], target) {
+      const lastModified = options?.lastModified ?? nowMs();
+      return Reflect.construct(Real, [parts, name, { ...options, lastModified }], target);
+    },
+  });
 }
 
 /** A microtask is a promise job; what it throws is an exception of the process. */

@@ -11,20 +11,25 @@ interface CompareOptions {
 const marks = /\p{M}/gu;
 const piece = /\d+|\D+/g;
 
-/** Stands in for `text.localeCompare(other)`; anything but a text has a method of its own. */
-export function localeCompare(text: unknown, other: unknown, ...given: unknown[]): unknown {
-  if (typeof text !== 'string' && !(text instanceof String)) {
-    const own = text as { localeCompare(...values: unknown[]): unknown };
-    return own.localeCompare(other, ...given);
+type Localized = 'localeCompare' | 'toLocaleString';
+type Methods = Record<Localized, (...values: unknown[]) => unknown>;
+
+export const defaultLocale = 'en-US';
+
+/** Stands in for `value[method](…)`, whose result would depend on the real machine's locale. */
+export function localized(method: Localized, value: unknown, ...given: unknown[]): unknown {
+  if (method === 'localeCompare' && (typeof value === 'string' || value instanceof String)) {
+    return compareTexts(String(value), String(given[0]), (given[2] ?? {}) as CompareOptions);
   }
-  const [, options = {}] = given as [unknown, CompareOptions?];
-  return compareTexts(String(text), String(other), options);
+  const isNumeric = typeof value === 'number' || typeof value === 'bigint' || Array.isArray(value);
+  if (isNumeric) given[0] ??= defaultLocale;
+  return (value as Methods)[method](...given);
 }
 
-/** The same where the text may be missing: `text?.localeCompare(other)`. */
-export function comparing(text: unknown): ((...values: unknown[]) => unknown) | undefined {
-  if (text === undefined || text === null) return undefined;
-  return (other, ...given) => localeCompare(text, other, ...given);
+/** The same where the value may be missing: `value?.localeCompare(other)`. */
+export function localizedIfAny(method: Localized, value: unknown): unknown {
+  if (value === undefined || value === null) return undefined;
+  return (...given: unknown[]) => localized(method, value, ...given);
 }
 
 function compareTexts(text: string, other: string, options: CompareOptions): number {

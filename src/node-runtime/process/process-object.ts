@@ -49,8 +49,8 @@ export function processMembers(realm: Realm, options: ProcessOptions): Record<st
       if (typeof callback !== 'function') throw new TypeError('The callback must be a function');
       realm.nextTick(values.length === 0 ? (callback as () => void) : () => callback(...values));
     },
-    uptime: () => (host.clock.monotonicUs() - startUs) / microsPerSecond,
-    hrtime: highResolutionTime(host),
+    uptime: () => (realm.readClock().monotonicUs() - startUs) / microsPerSecond,
+    hrtime: highResolutionTime(realm),
     exit(code?: number | string) {
       const given = code === undefined ? members.exitCode : Number(code);
       if (code !== undefined) members.exitCode = given;
@@ -85,9 +85,9 @@ function environment(given: Readonly<Record<string, string>>): Record<string, st
   );
 }
 
-function highResolutionTime({ clock }: Realm['host']) {
+function highResolutionTime(realm: Realm) {
   const hrtime = (since?: readonly [number, number]): [number, number] => {
-    const now = clock.monotonicUs();
+    const now = realm.readClock().monotonicUs();
     const time: [number, number] = [
       Math.floor(now / microsPerSecond),
       (now % microsPerSecond) * nanosPerMicro,
@@ -99,7 +99,7 @@ function highResolutionTime({ clock }: Realm['host']) {
       : [time[0] - since[0], nanos];
   };
   return Object.assign(hrtime, {
-    bigint: () => BigInt(clock.monotonicUs()) * BigInt(nanosPerMicro),
+    bigint: () => BigInt(realm.readClock().monotonicUs()) * BigInt(nanosPerMicro),
   });
 }
 
@@ -190,7 +190,7 @@ function refuse(name: string) {
 }
 
 /** Milliseconds since the process began, with a fraction: what `performance.now` tells. */
-export function sinceStartMs({ host }: Realm): () => number {
-  const startUs = host.clock.monotonicUs();
-  return () => (host.clock.monotonicUs() - startUs) / microsPerMs;
+export function sinceStartMs(realm: Realm): () => number {
+  const startUs = realm.host.clock.monotonicUs();
+  return () => (realm.readClock().monotonicUs() - startUs) / microsPerMs;
 }

@@ -39,6 +39,8 @@ type Task = () => void;
 
 /** In one event: more than any work that comes to an end. */
 const mostTurns = 1_000_000;
+const mostLoopTurns = 500_000_000;
+const longestBusyMs = 600_000;
 const noEvents: RealmEvents = { has: () => false, emit: () => {}, exitCode: () => undefined };
 
 export class Realm {
@@ -58,6 +60,19 @@ export class Realm {
   #hasEnded = false;
   /** Turns of loops since the event began. */
   #turns = 0;
+  #loopTurns = 0;
+  #clockReads = 0;
+  #busyMs = 0;
+  /** Events without a delay since the process was last idle, and when the latest is due. */
+  #streak = 0;
+  #streakEndUs = 0;
+  /** Rejections that wait for the ticks of their event, which may still handle them. */
+  readonly #rejections = new Map<unknown, unknown>();
+  #tickRounds = 0;
+  /** Clears the async context before an event. */
+  resetContext: () => void = () => {};
+  /** Gives a function that restores the current async context. */
+  captureContext: () => () => void = () => () => {};
   /** What may still bring the process to life: timers, sockets, servers, calls under way. */
   #handles = 0;
 
@@ -76,8 +91,26 @@ export class Realm {
 
   /** Runs foreign code, in an event of its own. */
   enter(task: Task): void {
-    if (this.#hasEnded) return;
     this.#turns = 0;
+    this.#loopTurns = 0;
+    this.#clockReads = 0;
+    this.#busyMs = 0;
+    this.#resume(task);
+  }
+
+  /** `enter` for the events of a socket, which run in the async context that opened it. */
+  entrance(): (task: Task) => void {
+    const restore = this.captureContext();
+    return (task) =>
+      this.enter(() => {
+        restore();
+        task();
+      });
+  }
+
+  #resume(task: Task): void {
+    if (this.#hasEnded) return;
+    this.resetContext();
     this.#isInside = true;
     if (this.probe === null) this.#run(task);
     else this.probe.event(() => this.#run(task));
@@ -91,7 +124,53 @@ export class Realm {
    * for ever, and nothing else of it runs: here that ends it, as whoever watches over it would.
    */
   spins(): boolean {
-    if (++this.#turns < mostTurns) return false;
+    return ++this.#turns >= mostTurns && this.#endSpinning();
+  }
+
+  /** Called in each turn of a loop of user code that has no counter and never awaits. */
+  loops(): void {
+    if (++this.#loopTurns >= mostLoopTurns && this.#endSpinning()) throw new Exited('busy loop');
+  }
+
+  /** The clock. Many reads in one event take time, so that a busy wait comes to an end. */
+  readClock(): Host['clock'] {
+    if (++this.#clockReads >= (this.#busyMs < 100 ? 1000 : 100)) {
+      this.#clockReads = 0;
+      this.#turns = 0;
+      this.host.timers.block?.(1000);
+      if (++this.#busyMs > longestBusyMs && this.#endSpinning()) throw new Exited('busy wait');
+    }
+    return this.host.clock;
+  }
+
+  /** The delay of an event that is due at once. It grows to 1 ms while the process polls. */
+  pollingDelayUs(): number {
+    const nowUs = this.host.clock.monotonicUs();
+    // Drift rounds the time at which an event runs.
+    this.#streak = nowUs > this.#streakEndUs + 2 ? 0 : this.#streak + 1;
+    const delayUs = Math.min(1000, Math.floor(this.#streak / 1000));
+    this.#streakEndUs = nowUs + delayUs;
+    return delayUs;
+  }
+
+  /** The runtime found no handler. It counts once the event's ticks and promises have all run. */
+  rejected(reason: unknown, promise: unknown): void {
+    this.#rejections.set(promise, reason);
+    let rounds = this.#tickRounds;
+    const check = (): void => {
+      if (this.#ticksAreDue || rounds !== this.#tickRounds) {
+        rounds = this.#tickRounds;
+        this.host.timers.soon(check);
+      } else if (this.#rejections.delete(promise)) this.uncaught(reason, 'unhandledRejection');
+    };
+    check();
+  }
+
+  rejectionHandled(promise: unknown): void {
+    this.#rejections.delete(promise);
+  }
+
+  #endSpinning(): true {
     if (!this.#hasEnded) {
       this.output('stderr', 'a loop turns and turns, and nothing that it waits for takes time\n');
       this.end(137, spinning);
@@ -106,7 +185,8 @@ export class Realm {
     this.#ticksAreDue = true;
     this.host.timers.soon(() => {
       this.#ticksAreDue = false;
-      this.enter(() => {});
+      this.#tickRounds++;
+      if (!this.spins()) this.#resume(() => {});
     });
   }
 
@@ -116,7 +196,7 @@ export class Realm {
   later(task: Task, delayUs = 0): void {
     const release = this.beginOperation();
     const bound = this.bind(task);
-    this.host.timers.after(delayUs, () => {
+    this.host.timers.after(delayUs || this.pollingDelayUs(), () => {
       release();
       this.enter(bound);
     });
@@ -215,7 +295,9 @@ export class Realm {
   }
 
   #runTicks(): void {
-    for (let next = 0; next < this.#ticks.length; next++) this.#run(this.#ticks[next] as Task);
+    for (let next = 0; next < this.#ticks.length; next++) {
+      if (!this.spins()) this.#run(this.#ticks[next] as Task);
+    }
     this.#ticks = [];
   }
 
@@ -226,7 +308,7 @@ export class Realm {
     this.host.timers.soon(() => {
       this.#endIsDue = false;
       if (this.#handles > 0 || this.#hasEnded) return;
-      if (this.#ticks.length > 0) this.#endIfIdle();
+      if (this.#ticks.length + this.#rejections.size > 0) this.#endIfIdle();
       else this.#endIdle();
     });
   }

@@ -237,7 +237,7 @@ export class ProcessTimers {
   #armImmediates(): void {
     if (this.#immediateIsDue || this.#immediates.length === 0) return;
     this.#immediateIsDue = true;
-    this.realm.host.timers.after(0, () => {
+    this.realm.host.timers.after(this.realm.pollingDelayUs(), () => {
       this.#immediateIsDue = false;
       const run = this.#nextImmediate();
       this.#armImmediates();

@@ -162,6 +162,7 @@ function accepted(server: Inside, connection: Connection): ConnectionHandler {
     realm.enter(() => server.emit('drop', {}));
     return { onData() {}, onClose() {} };
   }
+  realm.resetContext();
   const socket = new server.Socket(options);
   const [machine = '', port = '0'] = connection.peer.split(':');
   addressOf(machine, host.machine);
@@ -172,12 +173,13 @@ function accepted(server: Inside, connection: Connection): ConnectionHandler {
     door.sockets.delete(socket);
     closeIfEmpty(server);
   });
+  const handler = handlerOf(socket);
   realm.enter(() => {
     if (options.pauseOnConnect === true) socket.pause();
     server.emit('connection', socket);
     if (!socket.destroyed && !socket.isPaused()) socket.read(0);
   });
-  return handlerOf(socket);
+  return handler;
 }
 
 function closeIfEmpty(server: Inside): void {

@@ -296,13 +296,14 @@ function dial(socket: Inside, name: string, port: number): void {
   const { realm, host } = socket.context;
   const machine = machineOf(name, host.machine);
   socket.wire.peer = { machine, port };
+  const enter = realm.entrance();
   const handler = handlerOf(socket);
   const connection = host.network.connect(
     { host: machine, port },
     {
       ...handler,
       onOpen: () =>
-        realm.enter(() => {
+        enter(() => {
           if (socket.destroyed) return;
           socket.connecting = false;
           socket.emit('connect');
@@ -317,13 +318,13 @@ function dial(socket: Inside, name: string, port: number): void {
 /** What the connection tells. */
 export function handlerOf(socket: Inside | Socket) {
   const inside = socket as Inside;
-  const { realm } = inside.context;
+  const enter = inside.context.realm.entrance();
   return {
-    onData: (bytes: Uint8Array) => realm.enter(() => onData(inside, bytes)),
-    onEnd: () => realm.enter(() => onEnd(inside)),
-    onClose: (reason: CloseReason) => realm.enter(() => onClose(inside, reason)),
+    onData: (bytes: Uint8Array) => enter(() => onData(inside, bytes)),
+    onEnd: () => enter(() => onEnd(inside)),
+    onClose: (reason: CloseReason) => enter(() => onClose(inside, reason)),
     onDrain: () =>
-      realm.enter(() => {
+      enter(() => {
         const { waitingWrite } = inside.wire;
         inside.wire.waitingWrite = null;
         waitingWrite?.();

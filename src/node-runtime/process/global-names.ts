@@ -1,0 +1,50 @@
+/** The globals that a process takes from the runtime. Whatever is not listed does not exist. */
+export const passedGlobals: readonly string[] = [
+  ...['Object', 'Function', 'Array', 'Number', 'Boolean', 'String', 'Symbol', 'BigInt', 'Promise'],
+  ...['RegExp', 'JSON', 'Proxy', 'Map', 'Set', 'WeakMap', 'WeakSet', 'Error', 'AggregateError'],
+  ...['EvalError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError', 'URIError'],
+  ...['Infinity', 'NaN', 'undefined', 'eval', 'parseFloat', 'parseInt', 'isFinite', 'isNaN'],
+  ...['decodeURI', 'decodeURIComponent', 'encodeURI', 'encodeURIComponent', 'escape', 'unescape'],
+  ...['ArrayBuffer', 'SharedArrayBuffer', 'DataView', 'Atomics', 'Uint8Array', 'Int8Array'],
+  ...['Uint16Array', 'Int16Array', 'Uint32Array', 'Int32Array', 'Float32Array', 'Float64Array'],
+  ...['Uint8ClampedArray', 'BigUint64Array', 'BigInt64Array', 'Buffer', 'atob', 'btoa', 'Blob'],
+  ...['URL', 'URLSearchParams', 'TextEncoder', 'TextDecoder', 'DOMException', 'AbortController'],
+  ...[
+    'Event',
+    'CustomEvent',
+    'EventTarget',
+    'MessageEvent',
+    'MessagePort',
+    'Crypto',
+    'CryptoKey',
+    'SubtleCrypto',
+  ],
+];
+
+/** Node shows these in `Object.keys(globalThis)`. */
+export const enumerableGlobals: ReadonlySet<string> = new Set([
+  ...['global', 'clearImmediate', 'setImmediate', 'clearInterval', 'clearTimeout', 'setInterval'],
+  ...['setTimeout', 'queueMicrotask', 'structuredClone', 'atob', 'btoa', 'performance', 'fetch'],
+  'crypto',
+]);
+
+/** Globals that only some runtimes have. They are hidden in the same way on all of them. */
+export const runtimeSpecificGlobals: ReadonlySet<string> = new Set([
+  ...['Deno', 'Bun', 'window', 'self', 'navigator', 'Navigator', 'location', 'name', 'close'],
+  ...['Worker', 'WebSocket', 'EventSource', 'localStorage', 'sessionStorage', 'caches', 'gc'],
+  ...['Temporal', 'Iterator', 'Float16Array', 'SuppressedError', 'DisposableStack', 'URLPattern'],
+  ...['AsyncDisposableStack', 'reportError', 'postMessage', 'addEventListener', 'FileReader'],
+  ...['ErrorEvent', 'CloseEvent', 'alert', 'confirm', 'prompt'],
+]);
+
+/** Globals that are also exports of a built-in module, by module. */
+export const globalsOfModules: Readonly<Record<string, readonly string[]>> = {
+  'stream/web': [
+    ...['ReadableStreamDefaultReader', 'ReadableStreamBYOBReader', 'ReadableStreamBYOBRequest'],
+    ...['ReadableByteStreamController', 'ReadableStreamDefaultController', 'TransformStream'],
+    ...['TransformStreamDefaultController', 'WritableStream', 'WritableStreamDefaultWriter'],
+    ...['WritableStreamDefaultController', 'ByteLengthQueuingStrategy', 'CountQueuingStrategy'],
+    ...['TextEncoderStream', 'TextDecoderStream', 'CompressionStream', 'DecompressionStream'],
+  ],
+  perf_hooks: ['PerformanceObserver'],
+};

@@ -1,0 +1,61 @@
+/** Local time of a process: the IANA zone in `TZ`, or UTC. The real machine's zone never counts. */
+import { defaultLocale } from './locale.ts';
+
+const dayMs = 86_400_000;
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+export function formatOf(locale: unknown, options: object): Intl.DateTimeFormat {
+  const key = JSON.stringify([locale, options]);
+  let format = formats.get(key);
+  if (format === undefined) {
+    format = new Intl.DateTimeFormat((locale ?? defaultLocale) as string, options);
+    formats.set(key, format);
+  }
+  return format;
+}
+
+export function zoneName(timeZone: string, ms: number, timeZoneName: string): string {
+  const parts = formatOf(undefined, { timeZone, timeZoneName }).formatToParts(ms);
+  return parts.find(({ type }) => type === 'timeZoneName')?.value ?? timeZone;
+}
+
+/** Local time minus UTC at an instant, in milliseconds. */
+export function offsetMs(timeZone: string, ms: number): number {
+  if (timeZone === 'UTC' || !(Math.abs(ms) <= 8.64e15)) return 0;
+  const text = zoneName(timeZone, ms, 'longOffset');
+  const [, sign, h = 0, m = 0, s = 0] = /(\D)(\d+):(\d+)(?::(\d+))?/.exec(text) ?? [];
+  return (sign === '+' ? 1000 : -1000) * (Number(h) * 3600 + Number(m) * 60 + Number(s));
+}
+
+/** A local time that is skipped or repeated takes the offset from before the change. */
+export function instantOf(timeZone: string, localMs: number): number {
+  const offsets = [-dayMs, dayMs].map((shift) => offsetMs(timeZone, localMs + shift));
+  const fitting = offsets.find((offset) => offsetMs(timeZone, localMs - offset) === offset);
+  return localMs - (fitting ?? offsets[0]!);
+}
+
+/** `Intl` with the process's locale, zone and clock as defaults. */
+export function simulatedIntl(nowMs: () => number, zone: () => string): object {
+  const intl = Object.create(Object.prototype, Object.getOwnPropertyDescriptors(Intl));
+  for (const name of Object.getOwnPropertyNames(Intl)) {
+    const Real = intl[name];
+    if (!('supportedLocalesOf' in Real)) continue;
+    const make = ([locale = defaultLocale, options]: unknown[], target: typeof Real): object => {
+      if (name !== 'DateTimeFormat') return Reflect.construct(Real, [locale, options], target);
+      const given = options as Intl.DateTimeFormatOptions | undefined;
+      const zoned = { ...given, timeZone: given?.timeZone ?? zone() };
+      const made = Reflect.construct(Real, [locale, zoned], target) as Intl.DateTimeFormat;
+      for (const method of ['format', 'formatToParts'] as const) {
+        const real = made[method].bind(made);
+        const value = (date: number | Date = nowMs()): unknown => real(date);
+        Object.defineProperty(made, method, { value, configurable: true });
+      }
+      return made;
+    };
+    intl[name] = new Proxy(Real, {
+      apply: (_, __, values) => make(values, Real),
+      construct: (_, values, target) => make(values, target),
+    });
+  }
+  return intl;
+}
