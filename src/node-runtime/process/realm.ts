@@ -156,6 +156,15 @@ export class Realm {
   /** The runtime found no handler. It counts once the event's ticks and promises have all run. */
   rejected(reason: unknown, promise: unknown): void {
     this.#rejections.set(promise, reason);
+    if (this.#ticksAreDue && promise instanceof Promise) {
+      // Deno reports a late handler too late. `then` and `await` both read `constructor`.
+      const kind = promise.constructor;
+      const get = (): unknown => {
+        this.rejectionHandled(promise);
+        return kind;
+      };
+      Reflect.defineProperty(promise, 'constructor', { get, configurable: true });
+    }
     let rounds = this.#tickRounds;
     const check = (): void => {
       if (this.#ticksAreDue || rounds !== this.#tickRounds) {
