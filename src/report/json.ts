@@ -87,6 +87,7 @@ function runOf(record: RunRecord) {
     partitionLoad: record.partitionLoad,
     ...(record.processes === undefined ? {} : { processes: record.processes }),
     ...(record.warnings === undefined ? {} : { warnings: record.warnings }),
+    ...(record.standIns === undefined ? {} : { standIns: record.standIns }),
   };
 }
 

@@ -122,6 +122,10 @@ const run = z.looseObject({
     )
     .optional()
     .describe('anomalies of services that fail no trial'),
+  standIns: z
+    .array(z.looseObject({ name: z.string(), message: z.string() }))
+    .optional()
+    .describe('what ran in place of a real part, and how it differs'),
   next: z
     .object({ reproduce: z.string(), shrink: z.string().optional() })
     .optional()

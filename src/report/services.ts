@@ -92,3 +92,10 @@ export function warningLines(records: readonly TrialResult[]): string {
   });
   return lines.join('');
 }
+
+/** A line for each part that was not the real one. */
+export function standInLines(records: readonly TrialResult[]): string {
+  const all = records.flatMap(({ standIns = [] }) => standIns);
+  const lines = all.map(({ name, message }) => printable(`stand-in: ${name}: ${message}`));
+  return [...new Set(lines)].map((line) => `${line}\n`).join('');
+}

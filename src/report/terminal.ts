@@ -24,7 +24,7 @@ import {
   type SweepEnd,
   type SweepProblem,
 } from './reporter.ts';
-import { serviceTable, stepsOf, storyLines, warningLines } from './services.ts';
+import { serviceTable, standInLines, stepsOf, storyLines, warningLines } from './services.ts';
 import {
   evidenceInWords,
   faultInWords,
@@ -70,7 +70,7 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
       const summary = end.records.length === 0 ? '' : `${summaryTable(end.records)}\n\n`;
       const skew = skewTable(end.records);
-      const warnings = warningLines(end.records);
+      const warnings = warningLines(end.records) + standInLines(end.records);
       const services = `${serviceTable(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
       return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${closing(end, planned)}`;
     },

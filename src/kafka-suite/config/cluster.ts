@@ -5,7 +5,7 @@ import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
 import { administratorName } from '../activities/registry.ts';
 import type { Cast } from '../faults/targets/target.ts';
 import type { Roster } from '../model/roster.ts';
-import { ownMachinesOf } from '../services/own-machines.ts';
+import { dependenciesOf, instancesOf } from '../services/own-machines.ts';
 import { type GroupMember, membersOf } from './group.ts';
 import type { Scenario } from './scenario.ts';
 import { nodeSettings } from './settings.ts';
@@ -75,7 +75,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
   });
   const { workload } = scenario;
   const members = membersOf(workload);
-  const own = ownMachinesOf(scenario);
+  const own = instancesOf(scenario);
   const ids = [...new Set([...brokers.map((_, i) => i + 1), ...separateIds])];
   return {
     nodes: ids.map((nodeId) => ({ machine: machineOf(nodeId), config: configOf(nodeId) })),
@@ -91,6 +91,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,
+      dependencies: dependenciesOf(scenario),
       transactional: transactionalOf(workload, members),
       clients: [
         ...numbered('p', workload.producers),

@@ -4,7 +4,7 @@ import { endpointsOf } from '../services/flow/endpoint.ts';
 import { allEndsOf, endsOf } from '../services/flow/ends.ts';
 import { recordsOfFile } from '../services/load/file.ts';
 import { loadMachine } from '../services/load/load.ts';
-import { ownMachinesOf } from '../services/own-machines.ts';
+import { instancesOf, ownMachinesOf } from '../services/own-machines.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
 
 /** Their contents are kept in memory. */
@@ -91,7 +91,7 @@ function flowProblems(scenario: Scenario): string[] {
   for (const host of endpointsOf(scenario.expect).keys()) {
     const isTaken =
       /^([abckmp]\d+|admin|load|final|inspector|operator|auditor|localhost|[\d.]+|\[.*)$/;
-    if (!isTaken.test(host) && !machines.includes(host)) continue;
+    if (!isTaken.test(host) && ![...instancesOf(scenario).values()].flat().includes(host)) continue;
     const remedy =
       'use a host name of its own, such as http://bank, and pass it to the service in env';
     problems.push(`expect: the recording endpoint cannot run on "${host}": ${remedy}`);

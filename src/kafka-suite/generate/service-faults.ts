@@ -83,6 +83,19 @@ const crashWhileWaiting: Pattern = (c) => [
   { kind: 'crash', target: c.machine, atMs: c.atMs + c.between(500, 2_500), durationMs: 1_000 },
 ];
 
+/** A dependency that keeps its data in memory is not crashed: every service would lose data. */
+function onDependency(target: string, { isDurable }: { readonly isDurable: boolean }): Pattern[] {
+  const kinds = ['pause', 'isolate'] as const;
+  const ending = ['crash', 'power-loss', 'restart'] as const;
+  return [
+    (c) => [{ kind: 'lost-answer', target, answers: c.between(1, 4), durationMs: 5_000 }],
+    ...[...kinds, ...(isDurable ? ending : [])].map(
+      (kind): Pattern =>
+        (c) => [{ kind, target, durationMs: c.between(500, 8_000) }],
+    ),
+  ];
+}
+
 /**
  * Each seed uses a part of the patterns. A third of the seeds spare the service: while its group
  * rebalances it sends nothing, and a fault of a broker cannot show what it does with a failed send.
@@ -108,8 +121,15 @@ export function drawServiceFaults(
   random: RandomStream,
 ): Fault[] {
   if (faults.service === undefined) return [];
-  const machines = [...roster.own.values()].flat();
+  const { dependencies = new Map() } = roster;
+  const machines = [...roster.own.values()].flat().filter((name) => !dependencies.has(name));
   const mix = machines.length === 0 ? [isolateLeader, ...onBrokers] : drawMix(random);
+  for (const [name, dependency] of dependencies) {
+    const patterns = onDependency(name, dependency);
+    // About a third of a seed's faults, of up to three kinds.
+    const chosen = [0, 1, 2].map(() => drawOne(patterns, random));
+    mix.push(...Array.from({ length: Math.ceil(mix.length / 2) }, (_, at) => chosen[at % 3]!));
+  }
   const between = (least: number, most: number): number => least + random.int(most - least + 1);
   const { everyMs } = faults.service;
   const step = (): number => between(Math.ceil(everyMs / 2), Math.floor(everyMs * 1.5));

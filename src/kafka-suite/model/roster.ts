@@ -14,5 +14,10 @@ export interface Roster extends Topology {
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** Clients that write transactions, under ids called as they are. */
   readonly transactional: readonly string[];
+  /** The entries of `own` that are not services. */
+  readonly dependencies?: ReadonlyMap<
+    string,
+    { readonly kind: string; readonly isDurable: boolean }
+  >;
   machineOf(node: NodeId): string;
 }

@@ -7,14 +7,14 @@ import { hasServices } from '../config/service-fields.ts';
 import { type Disturbance, Findings } from '../services/context.ts';
 import { loadMachine } from '../services/load/load.ts';
 import { Observer } from '../services/observe/observer.ts';
-import { ownMachinesOf } from '../services/own-machines.ts';
+import { instancesOf, ownMachinesOf, servicesIn } from '../services/own-machines.ts';
 import { Services } from '../services/services.ts';
 import type { Setting } from './experiment.ts';
 
 export function observerOf(experiment: Setting): Observer {
   const { world, history, model, view, cluster, scenario, guarantees } = experiment;
   const { numPartitions, autoCreateTopicsEnable } = cluster.nodes[0]!.config.settings;
-  const own = [...ownMachinesOf(scenario).values()].flat();
+  const own = [...instancesOf(scenario).values()].flat();
   return new Observer({
     ...{ world, history, view, guarantees, numPartitions, autoCreateTopicsEnable },
     logs: model.logs,
@@ -33,13 +33,15 @@ export function servicesOf(
 ): Services | null {
   const { scenario, history, model, report, world } = experiment;
   if (!hasServices(scenario)) return null;
-  const { machines, load, expect: flows, mayBreak } = scenario;
+  const { load, expect: flows, mayBreak } = scenario;
+  const machines = servicesIn(scenario);
   const context = {
     ...{ machines, history, observer, sourceRoot },
     whyMayBeLost: (partition: string) =>
       whyCommittedMayBeLost(partition, world.now, experiment.guarantees, model),
     findings: new Findings(report, machines, mayBreak),
     reports: [],
+    dependencies: new Map(),
     now: () => world.now,
     disturbances: (fromUs: Micros, toUs: Micros) =>
       disturbancesOf(experiment).filter((one) => one.fromUs <= toUs && one.toUs >= fromUs),

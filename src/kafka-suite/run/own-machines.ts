@@ -10,6 +10,7 @@ import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { onForeignExit } from '../checks/services/exits.ts';
 import type { Scenario } from '../config/scenario.ts';
+import { missingPackages } from '../dependencies/packages.ts';
 import type { ProcessEvent } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
 import { probeOf } from '../services/observe/code-log.ts';
@@ -19,11 +20,14 @@ import { type OwnMachine, ownMachinesOf } from '../services/own-machines.ts';
 import type { OpenOperation, ProcessTrial } from '../services/process-trial.ts';
 import type { Services } from '../services/services.ts';
 import type { Orders } from './clients.ts';
+import { dependencyEnv } from './dependencies.ts';
 import type { Experiment } from './experiment.ts';
 
 /** Throws InvalidInputError where a machine has an entry or an import that cannot load. */
 export function checkEntries({ machines }: Pick<Scenario, 'machines'>): void {
-  for (const [name, { entry }] of Object.entries(machines)) {
+  for (const [name, { entry, dependency }] of Object.entries(machines)) {
+    const missing = dependency && missingPackages(dependency.kind, dependency.packages);
+    if (missing) throw new InvalidInputError(`machines.${name}: ${missing}`);
     if (entry === undefined) continue;
     try {
       checkImports(entry, { provided: ['ordeal/process'] });
@@ -189,6 +193,7 @@ class Instance {
     const brokers = Object.fromEntries(
       brokerVariables.map((one) => [one, trial.brokers.join(',')]),
     );
+    const addresses = { ...brokers, ...dependencyEnv(experiment) };
     const now = () => experiment.world.now;
     const probe = probeOf(() => this.#current.code, now, this.#isBroker);
     return nodeProgram({
@@ -196,7 +201,7 @@ class Instance {
       args,
       cwd,
       nodeVersion,
-      env: { ...brokers, MACHINE: machine.name, INSTANCE: String(instance), ...env },
+      env: { ...addresses, MACHINE: machine.name, INSTANCE: String(instance), ...env },
       onOutput: (_, text) => {
         experiment.history.processes.said(machine.name, text);
         this.#current.printed(text, now());

@@ -5,6 +5,7 @@ import type { Evidence } from '../checks/evidence.ts';
 import type { ViolationSubject } from '../checks/property.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import type { FaultKindName } from '../faults/registry.ts';
+import type { StandIn } from '../services/context.ts';
 import type { Warning } from '../services/warnings.ts';
 
 /** The outcome of one fault of the plan. */
@@ -30,6 +31,8 @@ export interface TrialResult extends BaseResult {
   readonly processes?: readonly ProcessRecord[];
   /** Anomalies of services that fail no trial, and settings that have no effect. */
   readonly warnings?: readonly Warning[];
+  /** What ran in place of a real part, such as a database or a native client library. */
+  readonly standIns?: readonly StandIn[];
   /** Missing in results of earlier releases, and in later passing runs of a long sweep. */
   readonly partitionLoad?: readonly TopicLoad[];
   /** The property in the scenario's `breaks`, or null. */

@@ -11,6 +11,7 @@ import type { ObservedTransaction } from '../services/observe/transactions.ts';
 import type { Services } from '../services/services.ts';
 import { abortProgram } from '../workload/abort-transactions.ts';
 import { brokersOf, type Orders } from './clients.ts';
+import { awaitDependencies, startDependencies } from './dependencies.ts';
 import type { Experiment } from './experiment.ts';
 import { startOwnMachines, stopOwnMachines } from './own-machines.ts';
 
@@ -39,9 +40,10 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   if (services === null) return;
   experiment.history.othersWrite = true;
   startEndpoints(experiment, services);
+  await startDependencies(experiment, services);
   await startOwnMachines(experiment, services, orders);
   if (scenario.load.length === 0) return;
-  const hasMachines = Object.keys(scenario.machines).length > 0;
+  const hasMachines = Object.keys(services.context.machines).length > 0;
   await pollWhile(experiment, () => hasMachines && !services.areListening, listenWithinUs);
   const role = {
     loads: scenario.load,
@@ -61,12 +63,7 @@ function startEndpoints({ scenario, world }: Experiment, { context }: Services):
       ends,
       onProblem: (problem) => void context.findings.inconclusive.push(problem),
       onCall(call, status, peer) {
-        const [machine, port] = peer.split(':') as [string, string];
-        const incarnation = world.machine(machine).incarnationOfPort(Number(port));
-        const site = context.observer.processes
-          .of({ machine, incarnation })
-          ?.code.siteOfLastWrite(Number(port));
-        const origin = { machine, incarnation, atUs: world.now, ...(site ? { site } : {}) };
+        const origin = context.observer.originOfPeer(peer);
         context.observer.recorder.add({ is: 'http', ...origin, ...call, status });
       },
     });
@@ -108,6 +105,7 @@ export async function finishServices(experiment: Experiment, isHealthy: boolean)
     context.observer.transactions.open.filter(({ begin }) => context.observer.processes.of(begin));
   const abortsAgain = (): boolean => abort(experiment, leftOpen());
   await pollWhile(experiment, abortsAgain, finishWithinUs);
+  await awaitDependencies(experiment, services);
 }
 
 async function catchUp(experiment: Experiment, services: Services): Promise<void> {

@@ -11,6 +11,7 @@ import type { Traffic, TrialResult } from './result.ts';
 
 export function summarize(experiment: Experiment): Summary {
   const { history, services, observer } = experiment;
+  const { standIns = [] } = services?.context.findings ?? {};
   const own = trafficOf(experiment, (name) => !observer.isWorkload(name));
   return {
     operations: {
@@ -26,6 +27,7 @@ export function summarize(experiment: Experiment): Summary {
       partitionLoad: partitionLoadOf(experiment),
       ...processesOf(experiment),
       ...warningsOf(experiment),
+      ...(standIns.length === 0 ? {} : { standIns }),
     },
   };
 }
@@ -98,7 +100,7 @@ function processesOf(experiment: Experiment): Pick<TrialResult, 'processes'> {
   const { ends, output } = history.processes;
   const processes = names.map((machine) => ({
     machine,
-    started: world.machine(machine).incarnation,
+    started: world.machines.find(({ name }) => name === machine)?.incarnation ?? 0,
     ends: ends
       .filter((end) => end.machine === machine)
       .map(({ atUs, code, reason }) => ({ at: microsToMs(atUs), code, reason })),

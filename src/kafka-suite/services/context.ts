@@ -3,6 +3,7 @@ import type { Micros, Offset } from '../../base/ids.ts';
 import type { About } from '../../harness/check/property.ts';
 import type { Report } from '../checks/contract.ts';
 import type { Property } from '../checks/property.ts';
+import type { RunningDependency } from '../dependencies/dependency.ts';
 import type { History } from '../history/history.ts';
 import type { EventOrigin } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
@@ -26,7 +27,10 @@ export interface ReportedFact extends EventOrigin {
 }
 
 export interface ServiceContext {
+  /** The services, without the dependencies. */
   readonly machines: OwnMachines;
+  /** Those that have been started, by machine name. */
+  readonly dependencies: Map<string, RunningDependency>;
   readonly history: History;
   readonly observer: Observer;
   /** The setting under which the partition may have lost committed records by now, or null. */
@@ -42,10 +46,19 @@ export interface ServiceContext {
   committedOffset(group: string, partition: string): Offset;
 }
 
+/** Something that ran in place of a real part. */
+export interface StandIn {
+  /** The machine or the package. */
+  readonly name: string;
+  /** How it differs, and which bugs a trial therefore cannot find. */
+  readonly message: string;
+}
+
 export class Findings {
   readonly warnings = new Warnings();
   /** Why the trial checked too little to pass. */
   readonly inconclusive: string[] = [];
+  readonly standIns: StandIn[] = [];
   readonly #report: Report;
   readonly #machines: OwnMachines;
   readonly #mayBreak: readonly string[];
@@ -54,6 +67,11 @@ export class Findings {
     this.#report = report;
     this.#machines = machines;
     this.#mayBreak = mayBreak;
+  }
+
+  /** States in the result that something ran in place of a real part, and how it differs. */
+  standIn(name: string, message: string): void {
+    if (!this.standIns.some((one) => one.name === name)) this.standIns.push({ name, message });
   }
 
   isRelaxed({ name }: { readonly name: string }, service: string): boolean {

@@ -6,6 +6,7 @@ import * as z from 'zod';
 import type { Host, RunningProgram } from '../../host/host.ts';
 import { nodeVersionAdvice, nodeVersionPattern } from '../../node-runtime/process/node-version.ts';
 import { machineProperties } from '../checks/services/properties.ts';
+import { type Dependency, dependencySchema } from '../dependencies/dependency.ts';
 import type { ProcessTrial } from './process-trial.ts';
 
 /** A program written against the host interface, called once per process. */
@@ -22,7 +23,7 @@ const mostInstances = 16;
 const mostMachines = 32;
 const hourMs = 3_600_000;
 
-/** One of `entry` and `program` says what runs. */
+/** One of `entry`, `program` and `dependency` says what runs. */
 const machineSchema = z.strictObject({
   /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
   entry: z
@@ -42,6 +43,8 @@ const machineSchema = z.strictObject({
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
     .optional(),
+  /** Set by `postgres()`, `redis()` and `schemaRegistry()`, which return a whole entry. */
+  dependency: dependencySchema.optional(),
   /** The number of instances: `billing`, or `billing1`, `billing2`, … */
   count: z.int().min(1).max(mostInstances).default(1),
   /**
@@ -72,8 +75,23 @@ export interface HasMachines {
   readonly machines: OwnMachines;
 }
 
-/** The machines of each name, in the order in which they were written. */
-export function ownMachinesOf({ machines }: HasMachines): ReadonlyMap<string, readonly string[]> {
+/** The entries that are not dependencies. */
+export const servicesIn = ({ machines }: HasMachines): OwnMachines =>
+  Object.fromEntries(Object.entries(machines).filter(([, one]) => one.dependency === undefined));
+
+export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, Dependency> =>
+  new Map(
+    Object.entries(machines).flatMap(([name, { dependency }]) =>
+      dependency === undefined ? [] : [[name, dependency]],
+    ),
+  );
+
+/** The instances of each service, in the order in which they were written. */
+export const ownMachinesOf = (given: HasMachines): ReadonlyMap<string, readonly string[]> =>
+  instancesOf({ machines: servicesIn(given) });
+
+/** The same for services and dependencies. */
+export function instancesOf({ machines }: HasMachines): ReadonlyMap<string, readonly string[]> {
   return new Map(
     Object.entries(machines).map(([name, { count }]) => [
       name,
@@ -88,7 +106,7 @@ const taken = /^([abckmp]\d+|admin|auditor|controller|final|inspector)$/;
 export const isReservedName = (machine: string): boolean => taken.test(machine);
 
 export function machineProblems(given: HasMachines): string[] {
-  const all = [...ownMachinesOf(given)].flatMap(([name, machines]) =>
+  const all = [...instancesOf(given)].flatMap(([name, machines]) =>
     machines.map((machine) => ({ name, machine })),
   );
   const problems = all.flatMap(({ name, machine }, index) => {
@@ -97,13 +115,28 @@ export function machineProblems(given: HasMachines): string[] {
     const before = all.findIndex((other) => other.machine === machine);
     return before === index ? [] : [`machines.${name}: "${machine}" is there twice`];
   });
-  for (const [name, { entry, program }] of Object.entries(given.machines))
+  for (const [name, { entry, program }] of Object.entries(servicesIn(given)))
     if ((entry === undefined) === (program === undefined))
       problems.push(`machines.${name}: give either entry or program`);
   for (const [name, { program, nodeVersion }] of Object.entries(given.machines))
     if (program !== undefined && nodeVersion !== undefined)
       problems.push(`machines.${name}.nodeVersion: it applies to an entry, not to a program`);
+  problems.push(...[...dependenciesOf(given).keys()].flatMap((name) => unusedFields(given, name)));
   if (all.length > mostMachines)
     problems.push(`machines: ${all.length} in all are more than ${mostMachines}`);
   return problems;
+}
+
+/** The fields of a service have no effect on a dependency. */
+function unusedFields({ machines }: HasMachines, name: string): string[] {
+  const defaults: Record<string, unknown> = machineSchema.parse({});
+  const { dependency, ...fields } = machines[name]!;
+  return Object.entries(fields)
+    .filter(
+      ([field, value]) =>
+        String(JSON.stringify(value) ?? value) !== String(JSON.stringify(defaults[field])),
+    )
+    .map(
+      ([field]) => `machines.${name}.${field}: ${dependency!.kind}() does not use it: remove it`,
+    );
 }

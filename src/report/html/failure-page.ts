@@ -60,6 +60,7 @@ export function failurePage(page: FailurePage): string {
 ${firstScreen(page, title)}
 ${others(record)}
 ${warnings(record)}
+${standIns(record)}
 ${windowNote(page)}
 <section id="explorer" aria-label="The whole trial" aria-busy="true">
   <noscript><p>The timeline of the trial needs JavaScript.</p></noscript>
@@ -218,6 +219,13 @@ function warnings({ warnings: all = [] }: RunRecord): Markup | null {
       html`<li>${kind}: <code>${rule}</code> (${count}×) ${message}</li>`,
   );
   return html`<details class="others"><summary>${counted(all.length, 'warning')}</summary>
+<ul>${lines}</ul></details>`;
+}
+
+function standIns({ standIns: all = [] }: RunRecord): Markup | null {
+  if (all.length === 0) return null;
+  const lines = all.map(({ name, message }) => html`<li><code>${name}</code>: ${message}</li>`);
+  return html`<details class="others"><summary>${counted(all.length, 'stand-in')}</summary>
 <ul>${lines}</ul></details>`;
 }
 

@@ -1,5 +1,6 @@
 /** Faults on the SASL credentials of a service. */
-import type { MachineProfile } from '../../../harness/faults/topology.ts';
+import type { MachineProfile, Topology } from '../../../harness/faults/topology.ts';
+import type { Roster } from '../../model/roster.ts';
 import { kafkaKind } from '../kind.ts';
 
 const common = {
@@ -7,8 +8,8 @@ const common = {
   onClients: 'own',
   fields: {},
   notGenerated: 'only a service that uses SASL has credentials',
-  unsupported: (_: unknown, { name, role }: MachineProfile): string | null =>
-    role === 'service'
+  unsupported: (_: unknown, { name, role }: MachineProfile, topology: Topology): string | null =>
+    role === 'service' && !(topology as Roster).dependencies?.has(name)
       ? null
       : `${name} does not authenticate: target one of the scenario's machines`,
   messages: { sessionsExpired: 'closed % expired sessions', loginsRejected: 'rejected % logins' },

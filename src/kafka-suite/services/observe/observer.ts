@@ -10,6 +10,7 @@ import type { Said } from '../../../kafka/rpc/tap.ts';
 import type { Machine } from '../../../sim/machine.ts';
 import type { World } from '../../../sim/world.ts';
 import type { History } from '../../history/history.ts';
+import type { EventOrigin } from '../../history/observed.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import { type AdminOptions, observeAdmin } from './admin.ts';
 import { observeCommits, type StartOffset } from './commits.ts';
@@ -87,6 +88,15 @@ export class Observer {
         }
       }
     }
+  }
+
+  /** For a connection that is not Kafka's. The site is the line that last wrote to it. */
+  originOfPeer(peer: string): EventOrigin {
+    const { world } = this.#options;
+    const [machine, port] = peer.split(':') as [string, string];
+    const incarnation = world.machine(machine).incarnationOfPort(Number(port));
+    const site = this.processes.of({ machine, incarnation })?.code.siteOfLastWrite(Number(port));
+    return { machine, incarnation, atUs: world.now, ...(site ? { site } : {}) };
   }
 
   isWorkload(machine: string): boolean {

@@ -1,0 +1,20 @@
+/** Finds the optional peer dependencies that a dependency runs on. */
+import { entryPath, resolve } from '../../node-runtime/loader/resolve.ts';
+
+/** The file that `require(specifier)` loads from Ordeal's own location; null if there is none. */
+export function peerFile(specifier: string): string | null {
+  // Named as JavaScript: from a `.ts` file, resolving would load the compiler and a tsconfig.
+  const from = entryPath(import.meta.url).replace(/\.ts$/, '.js');
+  try {
+    const found = resolve(specifier, from, 'require');
+    return found.is === 'file' ? found.path : null;
+  } catch {
+    return null;
+  }
+}
+
+/** What to install, or null if nothing is missing. */
+export function missingPackages(kind: string, packages: readonly string[]): string | null {
+  const missing = packages.filter((name) => peerFile(name) === null).join(' ');
+  return missing === '' ? null : `${kind}() needs a package: run npm install --save-dev ${missing}`;
+}

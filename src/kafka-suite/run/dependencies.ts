@@ -1,0 +1,57 @@
+/** Starts the dependencies of a scenario before its services, and waits for them at the end. */
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { Inconclusive } from '../../harness/system.ts';
+import type { DependencyTrial } from '../dependencies/dependency.ts';
+import { dependenciesOf } from '../services/own-machines.ts';
+import type { Services } from '../services/services.ts';
+import type { Experiment } from './experiment.ts';
+
+const readyWithinUs = secondsToMicros(60);
+const stepUs = msToMicros(50);
+
+export async function startDependencies(experiment: Experiment, services: Services): Promise<void> {
+  const { scenario, world, arena } = experiment;
+  const { findings, dependencies } = services.context;
+  for (const [name, dependency] of dependenciesOf(scenario)) {
+    findings.standIn(name, dependency.standIn);
+    const running = await dependency.create(trialOf(experiment, services, name));
+    dependencies.set(name, running);
+    arena.supervisor.run(world.addMachine(name), running.program);
+  }
+  await awaitDependencies(experiment, services);
+}
+
+/** Throws Inconclusive if one does not become ready. */
+export async function awaitDependencies(
+  experiment: Experiment,
+  { context }: Services,
+): Promise<void> {
+  const { world } = experiment;
+  const deadlineUs = world.now + readyWithinUs;
+  for (const [name, running] of context.dependencies) {
+    while (world.machine(name).state !== 'running' || !running.isReady()) {
+      if (world.now >= deadlineUs)
+        throw new Inconclusive(`${name} was not ready within 60 s: see its log with replay --logs`);
+      await experiment.runUntil(world.now + stepUs);
+    }
+  }
+}
+
+/** The variables through which services find the dependencies. The first of a kind wins. */
+export const dependencyEnv = ({ scenario }: Experiment): Record<string, string> =>
+  Object.assign({}, ...[...dependenciesOf(scenario)].reverse().map(([name, one]) => one.env(name)));
+
+function trialOf(experiment: Experiment, services: Services, machine: string): DependencyTrial {
+  const { context } = services;
+  return {
+    machine,
+    context,
+    originOf: (peer) => experiment.observer.originOfPeer(peer),
+    record: (event) => experiment.observer.recorder.add(event),
+    giveUp(reason) {
+      if (services.isHopeless) return;
+      context.findings.inconclusive.unshift(`${machine}: ${reason}`);
+      services.isHopeless = true;
+    },
+  };
+}
