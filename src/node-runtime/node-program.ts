@@ -4,13 +4,16 @@
  * from the host; each incarnation begins with module instances of its own.
  */
 import type { Host, Program } from '../host/host.ts';
+import { realPath } from './loader/package-files.ts';
 import { entryPath } from './loader/resolve.ts';
-import type { CodeObservers } from './probe/probe.ts';
+import type { CodeObservers, Crash } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
 import { versionMembers } from './process/node-version.ts';
 import { receiveSignal } from './process/process-object.ts';
 import { projectOf } from './process/project.ts';
 import { type Output, Realm } from './process/realm.ts';
+import type { RuntimeName } from './runtimes/markers.ts';
+import { adviceFor, defaultDirectory, runtimeOf } from './runtimes/runtimes.ts';
 import { mapStacks } from './source/stacks.ts';
 
 export interface NodeProgramOptions extends CodeObservers {
@@ -27,6 +30,8 @@ export interface NodeProgramOptions extends CodeObservers {
   readonly env?: Readonly<Record<string, string>>;
   /** What `process.version` reports: `'22.12.0'`, or `'22'`. It does not change the APIs. */
   readonly nodeVersion?: string | undefined;
+  /** The runtime that the program is written for. Default: detected from its files. */
+  readonly runtime?: RuntimeName | undefined;
   /** Receives the process's standard output and error. */
   readonly onOutput?: (stream: Output, text: string, host: Host) => void;
   /** Extra modules by specifier. Each function is called once per process. */
@@ -35,20 +40,39 @@ export interface NodeProgramOptions extends CodeObservers {
 
 export function nodeProgram(options: NodeProgramOptions): Program {
   const entry = entryPath(options.entry);
-  const project = projectOf(entry, options.cwd);
-  const { args = [], env = {}, provide = {}, onOutput, nodeVersion } = options;
+  const runtime = runtimeOf(entry, options.runtime);
+  const { root } = projectOf(entry, undefined);
+  const project = projectOf(entry, options.cwd ?? defaultDirectory(runtime, realPath(entry), root));
+  const {
+    args = [],
+    env = {},
+    provide = {},
+    onOutput,
+    nodeVersion = runtime.nodeVersion,
+  } = options;
   // Rejects a malformed version before any process starts.
   versionMembers(nodeVersion);
   return (host) => {
     mapStacks();
+    const onCrash = (crash: Crash): void => {
+      const advice = adviceFor(runtime, crash);
+      if (advice !== null) realm.output('stderr', `${advice}\n`);
+      options.onCrash?.(advice === null ? crash : { ...crash, message: advice });
+    };
     const realm = new Realm({
       host,
-      observers: options,
+      observers: { ...options, onCrash },
       onOutput: (stream, text) => onOutput?.(stream, text, host),
     });
     realm.enter(() => {
-      const loader = assemble({ realm, entry, project, args, env, provide, nodeVersion });
-      loader.runMain(entry).catch((error: unknown) => {
+      const settings = { entry, project, args, env, provide, nodeVersion, runtime };
+      const { loader, added } = assemble({ realm, ...settings });
+      added.beforeEntry?.();
+      let running = loader.runMain(entry);
+      if (added.afterEntry !== undefined) {
+        running = running.then(() => loader.importModule(entry, entry)).then(added.afterEntry);
+      }
+      running.catch((error: unknown) => {
         realm.probe?.entryFailed(error);
         realm.uncaught(error, 'uncaughtException');
       });

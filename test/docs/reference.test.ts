@@ -4,6 +4,7 @@ import { aliasesPage } from './reference/aliases.ts';
 import { apiPage } from './reference/api.ts';
 import { bugsPage } from './reference/bugs.ts';
 import { cliPage } from './reference/cli.ts';
+import { denoAndBunPage } from './reference/deno-and-bun.ts';
 import { faultsPage, livePage } from './reference/faults.ts';
 import { formatsPage } from './reference/formats.ts';
 import { propertiesPage } from './reference/properties.ts';
@@ -19,6 +20,7 @@ describe('a page that is generated from registries', () => {
     ['aliases', aliasesPage],
     ['bugs', bugsPage],
     ['cli', cliPage],
+    ['deno-and-bun', denoAndBunPage],
     ['formats', formatsPage],
     ['properties', propertiesPage],
     ['settings', settingsPage],

@@ -87,8 +87,10 @@ function summaryOf(found: Discovered): string {
 }
 
 function manifestOf(project: string): string {
-  const path = join(project, 'package.json');
-  if (existsSync(path)) return readFileSync(path, 'utf8');
+  const path = ['package.json', 'deno.json', 'deno.jsonc']
+    .map((name) => join(project, name))
+    .find(existsSync);
+  if (path !== undefined) return readFileSync(path, 'utf8');
   throw new UsageError(`init: there is no package.json in ${project}: run npm init there first`);
 }
 

@@ -25,12 +25,12 @@ import type { Experiment } from './experiment.ts';
 
 /** Throws InvalidInputError where a machine has an entry or an import that cannot load. */
 export function checkEntries({ machines }: Pick<Scenario, 'machines'>): void {
-  for (const [name, { entry, dependency }] of Object.entries(machines)) {
+  for (const [name, { entry, runtime, dependency }] of Object.entries(machines)) {
     const missing = dependency && missingPackages(dependency.kind, dependency.packages);
     if (missing) throw new InvalidInputError(`machines.${name}: ${missing}`);
     if (entry === undefined) continue;
     try {
-      checkImports(entry, { provided: ['ordeal/process'] });
+      checkImports(entry, { provided: ['ordeal/process'], runtime });
     } catch (error) {
       throw new InvalidInputError(`machines.${name}.entry: ${(error as Error).message}`);
     }
@@ -184,7 +184,7 @@ class Instance {
   }
 
   async #program(instance: number): Promise<Program> {
-    const { entry, program, args, cwd, env, nodeVersion } = this.#settings;
+    const { entry, program, args, cwd, env, nodeVersion, runtime } = this.#settings;
     const { experiment, machine } = this.#parts;
     const trial = this.#trial();
     if (program !== undefined) return (host) => program(host, trial);
@@ -201,6 +201,7 @@ class Instance {
       args,
       cwd,
       nodeVersion,
+      runtime,
       env: { ...addresses, MACHINE: machine.name, INSTANCE: String(instance), ...env },
       onOutput: (_, text) => {
         experiment.history.processes.said(machine.name, text);

@@ -39,6 +39,8 @@ const machineSchema = z.strictObject({
   env: z.record(z.string(), z.string()).default({}),
   /** What `process.version` reports: `'22.12.0'`, or `'22'`. It does not change the APIs. */
   nodeVersion: z.string().regex(nodeVersionPattern, nodeVersionAdvice).optional(),
+  /** The runtime that the service is written for. Default: detected from its files. */
+  runtime: z.enum(['node', 'deno', 'bun']).optional(),
   /** A function on the simulated host, instead of `entry`. */
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
@@ -118,9 +120,10 @@ export function machineProblems(given: HasMachines): string[] {
   for (const [name, { entry, program }] of Object.entries(servicesIn(given)))
     if ((entry === undefined) === (program === undefined))
       problems.push(`machines.${name}: give either entry or program`);
-  for (const [name, { program, nodeVersion }] of Object.entries(given.machines))
-    if (program !== undefined && nodeVersion !== undefined)
-      problems.push(`machines.${name}.nodeVersion: it applies to an entry, not to a program`);
+  for (const [name, machine] of Object.entries(given.machines))
+    for (const field of ['nodeVersion', 'runtime'] as const)
+      if (machine.program !== undefined && machine[field] !== undefined)
+        problems.push(`machines.${name}.${field}: it applies to an entry, not to a program`);
   problems.push(...[...dependenciesOf(given).keys()].flatMap((name) => unusedFields(given, name)));
   if (all.length > mostMachines)
     problems.push(`machines: ${all.length} in all are more than ${mostMachines}`);

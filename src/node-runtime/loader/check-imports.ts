@@ -4,6 +4,8 @@
  * entry file: what it requires may be optional.
  */
 import { dirname, relative } from 'node:path';
+import { detectRuntime, resolvers } from '../runtimes/detect.ts';
+import type { RuntimeName } from '../runtimes/markers.ts';
 import { isUserFile } from '../source/sites.ts';
 import { readSource } from '../source/source.ts';
 import { siteOfSyntaxError } from '../source/syntax-error.ts';
@@ -23,6 +25,7 @@ import {
 export interface ImportCheckOptions {
   /** Specifiers that the program is given by `provide`. */
   readonly provided?: readonly string[];
+  readonly runtime?: RuntimeName | undefined;
 }
 
 /** By entry and options: null, or the error. */
@@ -32,13 +35,13 @@ const onlyWithPrefix = new Set(['test', 'sqlite']);
 /** Throws an error that names the file, the line, the specifier and the remedy. */
 export function checkImports(
   entry: string | URL,
-  { provided = [] }: ImportCheckOptions = {},
+  { provided = [], runtime }: ImportCheckOptions = {},
 ): void {
   const path = realPath(entryPath(entry));
-  const key = [path, ...provided].join('\n');
+  const key = [path, runtime, ...provided].join('\n');
   if (!results.has(key)) {
     try {
-      new ImportCheck(path, provided).file(path);
+      new ImportCheck(path, provided, runtime ?? detectRuntime(path)).file(path);
       results.set(key, null);
     } catch (error) {
       results.set(key, error as Error);
@@ -51,10 +54,12 @@ export function checkImports(
 class ImportCheck {
   readonly #root: string;
   readonly #provided: readonly string[];
+  readonly #runtime: RuntimeName;
   readonly #links = new Map<string, Links>();
   readonly #checked = new Set<string>();
 
-  constructor(entry: string, provided: readonly string[]) {
+  constructor(entry: string, provided: readonly string[], runtime: RuntimeName) {
+    this.#runtime = runtime;
     this.#root = packageAround(entry)?.directory ?? dirname(entry);
     this.#provided = provided;
   }
@@ -73,8 +78,10 @@ class ImportCheck {
       const place = at === null ? this.#name(from) : `${this.#name(at.file)}:${at.line}`;
       throw new Error(`${place}: cannot import '${link.specifier}': ${problem}`);
     };
-    const resolved = tryToResolve(link, from) ?? fail(notFound(link, from));
+    const found = this.#resolve(link, from);
+    const resolved = typeof found === 'string' ? fail(found) : found;
     if (resolved.is === 'builtin') {
+      if (link.specifier === 'bun') return;
       const exists = builtinNames.has(resolved.name) || onlyWithPrefix.has(resolved.name);
       if (!exists) fail('Node 20 has no such module. Check its name.');
       return;
@@ -97,6 +104,17 @@ class ImportCheck {
     }
   }
 
+  /** The module, or why there is none. */
+  #resolve(link: Pick<Import, 'specifier' | 'way'>, from: string): Resolved | string {
+    try {
+      return resolvers[this.#runtime](link.specifier, from, link.way);
+    } catch (error) {
+      const { problem } = error as { problem?: string };
+      if (problem === undefined && !/^(MODULE_NOT_FOUND$|ERR_)/.test(String(code))) throw error;
+      return problem ?? notFound(link, from);
+    }
+  }
+
   /** Null when that cannot be known without running the file. */
   #exports(path: string, name: string, seen: Set<string>): boolean | null {
     if (seen.has(path)) return false;
@@ -106,8 +124,10 @@ class ImportCheck {
     if (exports === null) return null;
     if (exports.names.includes(name)) return true;
     const found = (name === 'default' ? [] : exports.stars).map((specifier) => {
-      const target = tryToResolve({ specifier, way: 'import' }, path);
-      return target?.is === 'file' ? this.#exports(target.path, name, seen) : null;
+      const target = this.#resolve({ specifier, way: 'import' }, path);
+      return typeof target !== 'string' && target.is === 'file'
+        ? this.#exports(target.path, name, seen)
+        : null;
     });
     return found.includes(true) || (found.includes(null) ? null : false);
   }
@@ -140,7 +160,9 @@ function tryToResolve(link: Pick<Import, 'specifier' | 'way'>, from: string): Re
   }
 }
 
-function notFound({ specifier, way }: Import, from: string): string {
+function notFound({ specifier, way }: Pick<Import, 'specifier' | 'way'>, from: string): string {
+  const [, forDeno, forBun] = /^(?:(npm|jsr|https?):|(bun)(?::|$))/.exec(specifier) ?? [];
+  if (forDeno ?? forBun) return `set runtime: '${forBun ?? 'deno'}' on the machine.`;
   if (way === 'import' && tryToResolve({ specifier, way: 'require' }, from) !== null) {
     return 'it resolves only for `require`. In an ES module, name the file with its extension.';
   }

@@ -37,6 +37,7 @@ interface ResolveOptions {
 /** What CommonJS needs of the loader. */
 export interface ScriptHost {
   cwd(): string;
+  readonly resolve?: typeof resolve;
   given(specifier: string, from: string): unknown;
   builtin(name: string): unknown;
   /** Runs JavaScript as the module. `text` is null for the file's own text. */
@@ -171,7 +172,7 @@ export class CommonJs {
     let failure: unknown;
     for (const from of paths?.map(inFolder) ?? [this.#fileOf(parent)]) {
       try {
-        const found = resolve(request, from, 'require');
+        const found = (this.#host.resolve ?? resolve)(request, from, 'require');
         return found.is === 'file' ? found.path : `node:${found.name}`;
       } catch (error) {
         failure ??= error;

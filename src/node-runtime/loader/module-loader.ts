@@ -39,6 +39,10 @@ export interface LoaderOptions {
   readonly isProbed?: boolean;
   /** For packages that implement built-in modules: they ignore replaced timers and the like. */
   readonly isInternal?: boolean;
+  /** Replaces Node's resolution, for the specifiers of Deno or Bun. */
+  readonly resolve?: typeof resolve;
+  /** More members of `import.meta`. */
+  readonly meta?: ((path: string) => object) | undefined;
 }
 
 /** A module that is no ECMAScript module: its namespace is filled when it has run. */
@@ -172,7 +176,7 @@ export class ModuleLoader {
   #find(specifier: string, from: string, added: string[]): [Dependency, Namespace] {
     const given = this.#options.given(specifier, from);
     if (given !== undefined) return this.#other(`given ${specifier}`, () => given);
-    const resolved = resolve(specifier, from, 'import');
+    const resolved = (this.#options.resolve ?? resolve)(specifier, from, 'import');
     if (resolved.is === 'builtin') {
       return this.#other(`builtin ${resolved.name}`, () => this.#options.builtin(resolved.name));
     }
@@ -218,7 +222,8 @@ export class ModuleLoader {
           begin = resolve;
         })
       : undefined;
-    const running = body(define, module.imports, load, metaOf(path, suffix), plain, gate);
+    const meta = metaOf(path, suffix, this.#options);
+    const running = body(define, module.imports, load, meta, plain, gate);
     if (running instanceof Promise) {
       // A failure is told by who waits for the module; until then it is nobody's.
       running.catch(() => {});
@@ -235,18 +240,18 @@ export class ModuleLoader {
 
 const urlOf = (path: string): string => pathToFileURL(path).href;
 
-function metaOf(path: string, suffix: string): object {
+function metaOf(path: string, suffix: string, options: LoaderOptions): object {
   const toUrl = (found: Resolved): string =>
     found.is === 'file' ? urlOf(found.path) + (found.suffix ?? '') : `node:${found.name}`;
   const url = urlOf(path) + suffix;
-  return Object.assign(Object.create(null), {
+  return Object.assign(Object.create(null), options.meta?.(path), {
     dirname: dirname(path),
     filename: path,
     // A path need not exist.
     resolve: (specifier: string) =>
       /^\.{0,2}\//.test(specifier)
         ? new URL(specifier, url).href
-        : toUrl(resolve(specifier, path, 'import')),
+        : toUrl((options.resolve ?? resolve)(specifier, path, 'import')),
     url,
   });
 }

@@ -8,10 +8,13 @@ import type { Host } from '../../host/host.ts';
 import { isBuiltin } from '../loader/builtin-names.ts';
 import { GlobalScope } from '../loader/global-scope.ts';
 import { ModuleLoader } from '../loader/module-loader.ts';
+import { realPath } from '../loader/package-files.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { simulatedPerformance } from '../modules/own-state.ts';
 import { runtimeModules } from '../modules/registry.ts';
 import { globalTimers } from '../modules/timers.ts';
+import { resolvers } from '../runtimes/detect.ts';
+import type { Runtime, RuntimeParts } from '../runtimes/runtime.ts';
 import { Chance, simulatedMath } from './chance.ts';
 import { simulatedConsole } from './console.ts';
 import { simulatedDate } from './dates.ts';
@@ -30,12 +33,18 @@ export interface Assembly {
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly nodeVersion: string | undefined;
+  readonly runtime: Runtime;
   /** Modules of the trial's own, by specifier. */
   readonly provide: Readonly<Record<string, (host: Host) => unknown>>;
 }
 
+interface Assembled {
+  readonly loader: ModuleLoader;
+  readonly added: RuntimeParts;
+}
+
 /** Gives the loader of the process, ready to run its entry. */
-export function assemble(assembly: Assembly): ModuleLoader {
+export function assemble(assembly: Assembly): Assembled {
   const { realm, project, provide } = assembly;
   const { host } = realm;
   const modules = new Map<string, unknown>();
@@ -47,6 +56,7 @@ export function assemble(assembly: Assembly): ModuleLoader {
     ...assembly,
     cwd: project.cwd,
   }) as unknown as ForeignProcess;
+  const added = assembly.runtime.start(() => context, realPath(assembly.entry));
   const builtin = (name: string): unknown => {
     let module = modules.get(name);
     if (module === undefined) {
@@ -72,17 +82,19 @@ export function assemble(assembly: Assembly): ModuleLoader {
       Intl: () => simulatedIntl(wallMs, zone),
       ...moduleGlobals(builtin),
       ...fetchGlobals((specifier) => context.own(specifier)),
+      ...added.globals,
     },
   });
   const given = (specifier: string, from: string): unknown => {
     if (from.includes(streamPackage)) return forStreams[specifier]?.(context);
-    const make = provide[specifier];
+    const make = provide[specifier] ?? added.modules?.[specifier];
     if (make === undefined) return undefined;
     if (!provided.has(specifier)) provided.set(specifier, make(host));
     return provided.get(specifier);
   };
   const shared = { scope: new GlobalScope(globals), cwd: () => process.cwd(), builtin, given };
-  const loader = new ModuleLoader({ ...shared, isProbed: realm.probe !== null });
+  const ofRuntime = { resolve: resolvers[assembly.runtime.name], meta: added.meta };
+  const loader = new ModuleLoader({ ...shared, ...ofRuntime, isProbed: realm.probe !== null });
   // Ordeal's own packages are not among the modules that foreign code sees.
   const inner = new ModuleLoader({ ...shared, isInternal: true });
   // Named as JavaScript: from a `.ts` file, resolving would load the compiler and a tsconfig.
@@ -92,7 +104,7 @@ export function assemble(assembly: Assembly): ModuleLoader {
     module: builtin,
   };
   completeProcess(context);
-  return loader;
+  return { loader, added };
 }
 
 /** What belongs to `fetch`: Node's own implementation, the package undici, in the process. */

@@ -163,6 +163,10 @@ export class ProcessTimers {
   };
 
   /** Makes a timer known by its number. */
+  withId(id: number): Timeout | undefined {
+    return this.#byId.get(id);
+  }
+
   know(timeout: Timeout): void {
     this.#byId.set(timeout.id, timeout);
   }

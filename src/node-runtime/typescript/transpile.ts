@@ -5,6 +5,7 @@
 import type { ts } from '@ts-morph/common';
 import { readText } from '../loader/package-files.ts';
 import { formatOf } from '../loader/resolve.ts';
+import { markedRuntime } from '../runtimes/markers.ts';
 import { syntaxErrorAt } from '../source/syntax-error.ts';
 import { compiler, messageOf } from './compiler.ts';
 import { optionsFor, usesTypeScript5 } from './tsconfig.ts';
@@ -78,7 +79,8 @@ function formatFor(path: string, source: string, { module = 0 }: ts.CompilerOpti
   if (path.endsWith('.mts') || formatOf(path) === 'module') return 'module';
   if (needsModule(path, source)) return 'module';
   const { ES2015, ESNext, Preserve } = compiler().ModuleKind;
-  const emitsModules = (module >= ES2015 && module <= ESNext) || module === Preserve;
+  const emitsModules =
+    (module >= ES2015 && module <= ESNext) || module === Preserve || markedRuntime(path) !== 'node';
   const usesCommonJs = /\brequire[(.]|\b__(?:dir|file)name\b|\bmodule\.exports\b|\bexport\s*=/;
   return emitsModules && !usesCommonJs.test(source) ? 'module' : 'commonjs';
 }

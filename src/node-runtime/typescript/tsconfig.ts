@@ -2,6 +2,7 @@
 import { dirname, join, resolve } from 'node:path';
 import type { ts } from '@ts-morph/common';
 import { isFile, readText } from '../loader/package-files.ts';
+import { denoConfigsAbove, markedRuntime } from '../runtimes/markers.ts';
 import { compiler, messageOf } from './compiler.ts';
 
 interface Config {
@@ -17,11 +18,18 @@ const fatalCodes = new Set([5083, 6053, 18000]);
 
 /** Null when there is no tsconfig.json. Throws when it cannot be read. */
 export function optionsFor(file: string): ts.CompilerOptions | null {
-  const path = file.includes('/node_modules/') ? null : findAbove(file, 'tsconfig.json');
+  const path = file.includes('/node_modules/') ? null : configOf(file);
   if (path === null) return null;
   const { options, references } = configAt(path);
   const owner = references.find((reference) => filesOf(reference).has(file));
   return owner === undefined ? options : configAt(owner).options;
+}
+
+/** In a Deno project, the `compilerOptions` of deno.json take precedence. */
+function configOf(file: string): string | null {
+  const ofDeno = markedRuntime(file) === 'deno' ? denoConfigsAbove(file) : [];
+  const withOptions = ofDeno.find((path) => readText(path).includes('"compilerOptions"'));
+  return withOptions ?? findAbove(file, 'tsconfig.json');
 }
 
 /** The paths that `paths` and `baseUrl` give for a bare specifier, in the order to try them. */

@@ -81,14 +81,19 @@ export class Files {
       this.#devices.has(absolute) ||
       this.#project.has(absolute) ||
       this.#disk.exists(this.#project.onDisk(absolute)) ||
-      absolute === '/'
+      absolute === '/' ||
+      absolute === '/tmp'
     );
   }
 
   stat(path: PathLike, syscall = 'stat'): Stats {
     const absolute = this.absolute(path);
     if (this.#devices.has(absolute)) return new Stats('device', 0);
-    if (this.#disk.exists(this.#project.onDisk(absolute)) || absolute === '/') {
+    if (
+      this.#disk.exists(this.#project.onDisk(absolute)) ||
+      absolute === '/' ||
+      absolute === '/tmp'
+    ) {
       if (this.#isDirectory(absolute)) return new Stats('directory', 4096);
       return this.#attempt(syscall, absolute, () => {
         const file = this.#disk.open(this.#project.onDisk(absolute));
@@ -282,7 +287,7 @@ export class Files {
 
   #isDirectory(absolute: string): boolean {
     const path = this.#project.onDisk(absolute);
-    if (path === '') return true;
+    if (path === '' || absolute === '/tmp') return true;
     if (!this.#disk.exists(path)) return this.#project.hasDirectory(absolute);
     try {
       this.#disk.list(path);

@@ -24,6 +24,8 @@ export interface MessageEvents {
 type RawHead = Omit<MessageHead, 'method'> & { readonly method: number };
 type Hooks = Record<number, (...values: never[]) => unknown>;
 
+const sliceBytes = 16_384;
+
 export const methods: readonly string[] = [...HTTPParser.methods].sort();
 
 export class MessageParser {
@@ -52,7 +54,14 @@ export class MessageParser {
 
   /** Gives the number of bytes that were read, fewer behind an upgrade, or what is wrong. */
   execute(bytes: Buffer): number | Error {
-    return this.#parser.execute(bytes) as number | Error;
+    // The parser counts all of a chunk that begins with a head against the limit of heads.
+    for (let at = 0; at < bytes.length; at += sliceBytes) {
+      const slice = bytes.subarray(at, at + sliceBytes);
+      const read = this.#parser.execute(slice) as number | Error;
+      if (read instanceof Error) return read;
+      if (read < slice.length) return at + read;
+    }
+    return bytes.length;
   }
 
   /** The stream has ended; gives what is wrong with that. */

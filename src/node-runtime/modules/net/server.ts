@@ -71,6 +71,12 @@ export function makeServerClass(context: ModuleContext, Socket: SocketClass): Se
   return NetServer as unknown as ServerClass;
 }
 
+/** The servers of each process, by the port that they last bound. */
+const bound = new WeakMap<ModuleContext, Map<number, Server>>();
+
+const portsOf = (context: ModuleContext): Map<number, Server> =>
+  bound.get(context) ?? bound.set(context, new Map()).get(context)!;
+
 const methods = {
   listen(this: Inside, ...values: unknown[]) {
     const [options, callback] = listenArguments(values);
@@ -84,11 +90,15 @@ const methods = {
     options.signal?.addEventListener('abort', () => this.close());
     hold(this);
     const { network } = this.context.host;
+    const ports = portsOf(this.context);
+    const isTaken = ports.get(options.port)?.address()?.port === options.port;
     this.door.listener = network.listen(
       options.port,
       (connection) => accepted(this, connection),
       (error) => this.context.realm.enter(() => ready(this, options.port, error)),
     );
+    this.listening = !isTaken;
+    if (!isTaken) ports.set(this.door.listener.port, this);
     return this;
   },
 
@@ -141,11 +151,11 @@ const methods = {
 function ready(server: Inside, port: number, error: Error | null): void {
   if (server.door.listener === null) return;
   if (error === null) {
-    server.listening = true;
     server.emit('listening');
     return;
   }
   server.door.listener = null;
+  server.listening = false;
   letGo(server);
   const about = `${server.door.host}:${port}`;
   server.emit(

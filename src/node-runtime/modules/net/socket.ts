@@ -242,7 +242,7 @@ const methods = {
 
   get remoteAddress(): string | undefined {
     const { wire, context } = this as unknown as Inside;
-    return wire.peer === null ? undefined : addressOf(wire.peer.machine, context.host.machine);
+    return wire.peer === null ? undefined : addressTowards(wire.peer.machine, wire, context);
   },
 
   get remotePort(): number | undefined {
@@ -255,18 +255,23 @@ const methods = {
 
   get localAddress(): string | undefined {
     const { wire, context } = this as unknown as Inside;
-    return wire.connection === null ? undefined : addressOf(context.host.machine, '');
+    return wire.connection === null
+      ? undefined
+      : addressTowards(context.host.machine, wire, context);
   },
 
-  /** The host does not tell it; code only ever prints it. */
   get localPort(): number | undefined {
-    return (this as unknown as Inside).wire.connection === null ? undefined : 0;
+    return (this as unknown as Inside).wire.connection?.port;
   },
 
   get localFamily(): string | undefined {
     return (this as unknown as Inside).wire.connection === null ? undefined : 'IPv4';
   },
 };
+
+/** Both ends of a connection within one machine have the loopback address. */
+const addressTowards = (machine: string, { peer }: Wire, { host }: ModuleContext): string =>
+  peer?.machine === host.machine ? '127.0.0.1' : addressOf(machine, '');
 
 /** A socket that has closed may connect again, as clients do that keep one for all their life. */
 function reopen(socket: Inside): void {
@@ -375,7 +380,7 @@ function onClose(socket: Inside, reason: CloseReason): void {
 function connectError(socket: Inside, code: string): Error {
   const { peer } = socket.wire;
   assert(peer !== null, 'a socket that connects knows its peer');
-  const address = addressOf(peer.machine, socket.context.host.machine);
+  const address = addressTowards(peer.machine, socket.wire, socket.context);
   const about = `${address}:${peer.port}`;
   return systemError('connect', code, about, { address, port: peer.port });
 }

@@ -1,0 +1,3 @@
+import { orders } from './orders.ts';
+
+export default orders('respond-first', { RESPOND_FIRST: '1' });

@@ -1,0 +1,29 @@
+/** The `.env` files that Bun loads before a program starts. */
+import type { ModuleContext } from '../modules/context.ts';
+
+type Variables = Record<string, string>;
+
+const assignment =
+  /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(?:"((?:\\[\s\S]|[^"\\])*)"|'([^']*)'|`([^`]*)`|([^#\n]*))/gm;
+const reference = /\\\$|\$(\w+)|\$\{(\w+)(?::-([^}]*))?\}/g;
+
+/** A later file overrides an earlier one, and the machine's `env` overrides all of them. */
+export function loadEnvFiles({ module, process: { env } }: ModuleContext): void {
+  const { existsSync, readFileSync } = module('fs') as typeof import('node:fs');
+  const mode = /^(production|test)$/.exec(env.BUN_ENV ?? env.NODE_ENV ?? '')?.[0] ?? 'development';
+  const local = mode === 'test' ? [] : ['.env.local'];
+  const given = { ...env };
+  for (const name of ['.env', `.env.${mode}`, ...local, `.env.${mode}.local`]) {
+    if (!existsSync(name)) continue;
+    for (const [, key = '', double, ...others] of readFileSync(name, 'utf8').matchAll(assignment)) {
+      const [single, backtick, bare = ''] = others;
+      const unescaped = double?.replaceAll('\\n', '\n').replaceAll('\\r', '\r');
+      env[key] = given[key] ?? expanded(unescaped ?? single ?? backtick ?? bare.trim(), env);
+    }
+  }
+}
+
+const expanded = (text: string, known: Variables): string =>
+  text.replace(reference, (found, plain?: string, braced?: string, otherwise = '') =>
+    found === '\\$' ? '$' : (known[plain ?? braced ?? ''] ?? otherwise),
+  );

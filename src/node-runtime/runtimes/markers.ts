@@ -1,0 +1,36 @@
+/** The files that show which runtime a project is written for. */
+import { dirname, join } from 'node:path';
+import { isFile } from '../loader/package-files.ts';
+
+export const runtimeNames = ['node', 'deno', 'bun'] as const;
+export type RuntimeName = (typeof runtimeNames)[number];
+
+export const denoConfigNames = ['deno.json', 'deno.jsonc'];
+const markers: Readonly<Record<RuntimeName, readonly string[]>> = {
+  node: ['package-lock.json', 'yarn.lock', 'pnpm-lock.yaml'],
+  deno: denoConfigNames,
+  bun: ['bunfig.toml', 'bun.lock', 'bun.lockb'],
+};
+
+/** The folders above a file, nearest first. */
+export function foldersAbove(file: string): string[] {
+  const folder = dirname(file);
+  return folder === file ? [] : [folder, ...foldersAbove(folder)];
+}
+
+export const firstFileIn = (folder: string, names: readonly string[]): string | undefined =>
+  names.map((name) => join(folder, name)).find(isFile);
+
+/** The nearest folder with a marker decides. Markers of several runtimes mean Node. */
+export function markedRuntime(file: string): RuntimeName {
+  if (file.includes('/node_modules/')) return 'node';
+  for (const folder of foldersAbove(file)) {
+    const found = runtimeNames.filter((name) => firstFileIn(folder, markers[name]));
+    if (found.length > 0) return found.length === 1 ? found[0]! : 'node';
+  }
+  return 'node';
+}
+
+/** The deno.json files above a file, nearest first. A workspace member inherits from its root. */
+export const denoConfigsAbove = (file: string): string[] =>
+  foldersAbove(file).flatMap((folder) => firstFileIn(folder, denoConfigNames) ?? []);

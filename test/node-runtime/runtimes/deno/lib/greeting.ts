@@ -1,0 +1,2 @@
+export const greeting: string = 'hello';
+export const isMain = import.meta.main;

@@ -1,0 +1,1 @@
+export const greeting: string = await Promise.resolve('scoped hello');

@@ -1,0 +1,1 @@
+export { greeting as scoped } from 'greeting';
