@@ -4,6 +4,7 @@
  * from the host; each incarnation begins with module instances of its own.
  */
 import type { Host, Program } from '../host/host.ts';
+import { type Addons, addonLoaders } from './addons.ts';
 import { realPath } from './loader/package-files.ts';
 import { entryPath } from './loader/resolve.ts';
 import type { CodeObservers, Crash } from './probe/probe.ts';
@@ -36,6 +37,8 @@ export interface NodeProgramOptions extends CodeObservers {
   readonly onOutput?: (stream: Output, text: string, host: Host) => void;
   /** Extra modules by specifier. Each function is called once per process. */
   readonly provide?: Readonly<Record<string, (host: Host) => unknown>>;
+  /** Native addons that are supplied in JavaScript, by name. */
+  readonly addons?: Addons;
 }
 
 export function nodeProgram(options: NodeProgramOptions): Program {
@@ -43,13 +46,7 @@ export function nodeProgram(options: NodeProgramOptions): Program {
   const runtime = runtimeOf(entry, options.runtime);
   const { root } = projectOf(entry, undefined);
   const project = projectOf(entry, options.cwd ?? defaultDirectory(runtime, realPath(entry), root));
-  const {
-    args = [],
-    env = {},
-    provide = {},
-    onOutput,
-    nodeVersion = runtime.nodeVersion,
-  } = options;
+  const { args = [], env = {}, addons = {}, onOutput, nodeVersion = runtime.nodeVersion } = options;
   // Rejects a malformed version before any process starts.
   versionMembers(nodeVersion);
   return (host) => {
@@ -65,6 +62,7 @@ export function nodeProgram(options: NodeProgramOptions): Program {
       onOutput: (stream, text) => onOutput?.(stream, text, host),
     });
     realm.enter(() => {
+      const provide = { ...addonLoaders(addons, realm), ...options.provide };
       const settings = { entry, project, args, env, provide, nodeVersion, runtime };
       const { loader, added } = assemble({ realm, ...settings });
       added.beforeEntry?.();

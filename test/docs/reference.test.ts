@@ -10,6 +10,7 @@ import { formatsPage } from './reference/formats.ts';
 import { propertiesPage } from './reference/properties.ts';
 import { scenarioPage } from './reference/scenario.ts';
 import { settingsPage } from './reference/settings.ts';
+import { standInsPage } from './reference/stand-ins.ts';
 import { Sources } from './reference/types.ts';
 
 const fileOf = (name: string): string => `../../docs/reference/${name}.md`;
@@ -24,6 +25,7 @@ describe('a page that is generated from registries', () => {
     ['formats', formatsPage],
     ['properties', propertiesPage],
     ['settings', settingsPage],
+    ['stand-ins', standInsPage],
   ])('is up to date: %s', async (name, generate) => {
     await expect(generate()).toMatchFileSnapshot(fileOf(name));
   });

@@ -91,7 +91,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,
-      dependencies: dependenciesOf(scenario),
+      dependencies: new Set(dependenciesOf(scenario).keys()),
       transactional: transactionalOf(workload, members),
       clients: [
         ...numbered('p', workload.producers),

@@ -1,8 +1,9 @@
 /** Finds the optional peer dependencies that a dependency runs on. */
-import { entryPath, resolve } from '../../node-runtime/loader/resolve.ts';
+import { readText } from '../../node-runtime/loader/package-files.ts';
+import { entryPath, packageAround, resolve } from '../../node-runtime/loader/resolve.ts';
 
 /** The file that `require(specifier)` loads from Ordeal's own location; null if there is none. */
-export function peerFile(specifier: string): string | null {
+function peerFile(specifier: string): string | null {
   // Named as JavaScript: from a `.ts` file, resolving would load the compiler and a tsconfig.
   const from = entryPath(import.meta.url).replace(/\.ts$/, '.js');
   try {
@@ -11,6 +12,13 @@ export function peerFile(specifier: string): string | null {
   } catch {
     return null;
   }
+}
+
+/** The file of the command that an installed package has under its own name. */
+export function peerCommand(name: string): string {
+  const { directory } = packageAround(peerFile(name)!)!;
+  const { bin } = JSON.parse(readText(`${directory}/package.json`));
+  return `${directory}/${typeof bin === 'string' ? bin : bin[name]}`;
 }
 
 /** What to install, or null if nothing is missing. */

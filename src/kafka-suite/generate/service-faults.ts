@@ -83,18 +83,12 @@ const crashWhileWaiting: Pattern = (c) => [
   { kind: 'crash', target: c.machine, atMs: c.atMs + c.between(500, 2_500), durationMs: 1_000 },
 ];
 
-/** A dependency that keeps its data in memory is not crashed: every service would lose data. */
-function onDependency(target: string, { isDurable }: { readonly isDurable: boolean }): Pattern[] {
-  const kinds = ['pause', 'isolate'] as const;
-  const ending = ['crash', 'power-loss', 'restart'] as const;
-  return [
-    (c) => [{ kind: 'lost-answer', target, answers: c.between(1, 4), durationMs: 5_000 }],
-    ...[...kinds, ...(isDurable ? ending : [])].map(
-      (kind): Pattern =>
-        (c) => [{ kind, target, durationMs: c.between(500, 8_000) }],
-    ),
-  ];
-}
+/** No crash: Redis keeps its data in memory, so even a correct service would lose data. */
+const onDependency = (target: string): Pattern[] => [
+  (c) => [{ kind: 'lost-answer', target, answers: c.between(1, 4), durationMs: 5_000 }],
+  (c) => [{ kind: 'pause', target, durationMs: c.between(500, 8_000) }],
+  (c) => [{ kind: 'isolate', target, durationMs: c.between(500, 8_000) }],
+];
 
 /**
  * Each seed uses a part of the patterns. A third of the seeds spare the service: while its group
@@ -121,11 +115,11 @@ export function drawServiceFaults(
   random: RandomStream,
 ): Fault[] {
   if (faults.service === undefined) return [];
-  const { dependencies = new Map() } = roster;
+  const { dependencies = new Set<string>() } = roster;
   const machines = [...roster.own.values()].flat().filter((name) => !dependencies.has(name));
   const mix = machines.length === 0 ? [isolateLeader, ...onBrokers] : drawMix(random);
-  for (const [name, dependency] of dependencies) {
-    const patterns = onDependency(name, dependency);
+  for (const name of dependencies) {
+    const patterns = onDependency(name);
     // About a third of a seed's faults, of up to three kinds.
     const chosen = [0, 1, 2].map(() => drawOne(patterns, random));
     mix.push(...Array.from({ length: Math.ceil(mix.length / 2) }, (_, at) => chosen[at % 3]!));

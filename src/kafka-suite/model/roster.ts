@@ -15,9 +15,6 @@ export interface Roster extends Topology {
   /** Clients that write transactions, under ids called as they are. */
   readonly transactional: readonly string[];
   /** The entries of `own` that are not services. */
-  readonly dependencies?: ReadonlyMap<
-    string,
-    { readonly kind: string; readonly isDurable: boolean }
-  >;
+  readonly dependencies?: ReadonlySet<string>;
   machineOf(node: NodeId): string;
 }

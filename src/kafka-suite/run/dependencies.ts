@@ -1,7 +1,6 @@
 /** Starts the dependencies of a scenario before its services, and waits for them at the end. */
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
-import type { DependencyTrial } from '../dependencies/dependency.ts';
 import { dependenciesOf } from '../services/own-machines.ts';
 import type { Services } from '../services/services.ts';
 import type { Experiment } from './experiment.ts';
@@ -14,7 +13,7 @@ export async function startDependencies(experiment: Experiment, services: Servic
   const { findings, dependencies } = services.context;
   for (const [name, dependency] of dependenciesOf(scenario)) {
     findings.standIn(name, dependency.standIn);
-    const running = await dependency.create(trialOf(experiment, services, name));
+    const running = await dependency.create();
     dependencies.set(name, running);
     arena.supervisor.run(world.addMachine(name), running.program);
   }
@@ -40,18 +39,3 @@ export async function awaitDependencies(
 /** The variables through which services find the dependencies. The first of a kind wins. */
 export const dependencyEnv = ({ scenario }: Experiment): Record<string, string> =>
   Object.assign({}, ...[...dependenciesOf(scenario)].reverse().map(([name, one]) => one.env(name)));
-
-function trialOf(experiment: Experiment, services: Services, machine: string): DependencyTrial {
-  const { context } = services;
-  return {
-    machine,
-    context,
-    originOf: (peer) => experiment.observer.originOfPeer(peer),
-    record: (event) => experiment.observer.recorder.add(event),
-    giveUp(reason) {
-      if (services.isHopeless) return;
-      context.findings.inconclusive.unshift(`${machine}: ${reason}`);
-      services.isHopeless = true;
-    },
-  };
-}

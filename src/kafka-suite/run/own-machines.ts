@@ -190,6 +190,8 @@ class Instance {
     if (program !== undefined) return (host) => program(host, trial);
     // Loaded where it is needed: it brings a whole runtime with it.
     const { nodeProgram } = await import('../../node-runtime/node-program.ts');
+    const { confluentBinding } = await import('../confluent/binding.ts');
+    const { findings } = this.#parts.services.context;
     const brokers = Object.fromEntries(
       brokerVariables.map((one) => [one, trial.brokers.join(',')]),
     );
@@ -208,6 +210,10 @@ class Instance {
         this.#current.printed(text, now());
       },
       provide: { 'ordeal/process': () => trial },
+      addons: {
+        'confluent-kafka-javascript': (context) =>
+          confluentBinding(context, (name, message) => findings.standIn(name, message)),
+      },
       onKeyDerived: (salt, key) => experiment.nodes.credentials.keyDerived(salt, key),
       onCrash: (crash) => void Object.assign(this.#current, { crash }),
       onExitCall: (_, exitSite) => void Object.assign(this.#current, { exitSite }),

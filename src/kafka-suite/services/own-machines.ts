@@ -45,7 +45,7 @@ const machineSchema = z.strictObject({
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
     .optional(),
-  /** Set by `postgres()`, `redis()` and `schemaRegistry()`, which return a whole entry. */
+  /** Set by `redis()` from `ordeal/redis`, which returns a whole entry. */
   dependency: dependencySchema.optional(),
   /** The number of instances: `billing`, or `billing1`, `billing2`, … */
   count: z.int().min(1).max(mostInstances).default(1),

@@ -175,7 +175,6 @@ export class Services {
       (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
     checkCommits(context);
     noteReplacedGroups(context, readersOf(context, this.completed), logs);
-    for (const dependency of context.dependencies.values()) dependency.conclude?.();
     for (const flow of this.flows) flow.conclude(logs, isBlocked);
     const services = new Map(
       [...instances].flatMap(([name, all]) => all.map((one) => [one, name])),

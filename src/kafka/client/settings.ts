@@ -23,6 +23,8 @@ export interface ClientOptions {
   readonly retryBackoffMaxMs?: number;
   readonly reconnectBackoffMs?: number;
   readonly reconnectBackoffMaxMs?: number;
+  /** Metadata requests ask the broker to create missing topics. Default: false. */
+  readonly allowAutoTopicCreation?: boolean;
   readonly rules?: ClientRules;
   /** Use API versions this many below the newest, as an older client would. */
   readonly versionsBack?: number;
@@ -36,6 +38,7 @@ export interface ClientSettings {
   readonly random: RandomStream;
   readonly rules: ClientRules;
   readonly versionsBack: number;
+  readonly allowAutoTopicCreation: boolean;
   readonly requestTimeoutUs: Micros;
   readonly connectTimeoutUs: Micros;
   readonly metadataMaxAgeUs: Micros;
@@ -52,6 +55,7 @@ export function resolveSettings(options: ClientOptions): ClientSettings {
     random: options.host.random.stream(`client/${options.clientId}`),
     rules: options.rules ?? clientRules,
     versionsBack: options.versionsBack ?? 0,
+    allowAutoTopicCreation: options.allowAutoTopicCreation ?? false,
     requestTimeoutUs: msToMicros(options.requestTimeoutMs ?? 30_000),
     connectTimeoutUs: msToMicros(options.connectTimeoutMs ?? 10_000),
     metadataMaxAgeUs: msToMicros(options.metadataMaxAgeMs ?? 300_000),

@@ -88,7 +88,9 @@ class ImportCheck {
     }
     const { path } = resolved;
     if (formatOf(path) === 'native') {
-      fail('it is a native addon. Use a package that is JavaScript or WebAssembly only.');
+      fail(
+        'it is a native addon. Use a package that is JavaScript or WebAssembly only, or run the service against cluster().',
+      );
     }
     if (formatOf(path) === 'json') {
       const problem = jsonProblem(path);
@@ -110,7 +112,7 @@ class ImportCheck {
       return resolvers[this.#runtime](link.specifier, from, link.way);
     } catch (error) {
       const { problem } = error as { problem?: string };
-      if (problem === undefined && !/^(MODULE_NOT_FOUND$|ERR_)/.test(String(code))) throw error;
+      if (problem === undefined && !isUnresolved(error)) throw error;
       return problem ?? notFound(link, from);
     }
   }

@@ -212,7 +212,7 @@ export class CommonJs {
 export const nativeAddon = (path: string): Error =>
   new RefusedError(
     `the native addon ${path}`,
-    'use a package, or a setting of this one, that is JavaScript or WebAssembly only',
+    'use a package, or a setting of this one, that is JavaScript or WebAssembly only, or run the service against cluster()',
   );
 
 /** The `node_modules` folders in which a file of `directory` looks for packages. */

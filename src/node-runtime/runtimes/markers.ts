@@ -7,7 +7,8 @@ export type RuntimeName = (typeof runtimeNames)[number];
 
 export const denoConfigNames = ['deno.json', 'deno.jsonc'];
 const markers: Readonly<Record<RuntimeName, readonly string[]>> = {
-  node: ['package-lock.json', 'yarn.lock', 'pnpm-lock.yaml'],
+  // A Node service may be installed or tested with another runtime, and must stay a Node service.
+  node: ['package.json', 'package-lock.json', 'yarn.lock', 'pnpm-lock.yaml'],
   deno: denoConfigNames,
   bun: ['bunfig.toml', 'bun.lock', 'bun.lockb'],
 };

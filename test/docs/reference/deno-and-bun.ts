@@ -38,7 +38,7 @@ The first rule that applies decides.
 | The machine has \`runtime\`. | That value: \`'node'\`, \`'deno'\` or \`'bun'\`. |
 | Your files import \`npm:\` or \`jsr:\`, or use \`Deno\` and never test whether it exists. | Deno |
 | Your files import \`bun\`, or use \`Bun\` and never test whether it exists. | Bun |
-| The nearest folder with a lock file or a runtime's configuration has only \`deno.json\` or \`deno.jsonc\`. | Deno |
+| The nearest folder with a \`package.json\`, a lock file or a runtime's configuration has only \`deno.json\` or \`deno.jsonc\`. | Deno |
 | That folder has only \`bunfig.toml\`, \`bun.lock\` or \`bun.lockb\`. | Bun |
 | Otherwise. | Node |
 

@@ -15,6 +15,7 @@ describe('the detected runtime', () => {
     ['node', 'no sign', {}],
     ['deno', 'deno.json', { 'deno.json': '{}' }],
     ['bun', 'bun.lock', { 'bun.lock': '' }],
+    ['node', 'a package.json', { 'bun.lock': '', 'package.json': '{}' }],
     ['node', 'two markers', { 'deno.json': '{}', 'bunfig.toml': '' }],
     ['node', 'an npm lock file', { 'deno.json': '{}', 'package-lock.json': '{}' }],
     ['deno', 'an npm: import', { 'main.mjs': "import x from 'npm:x';" }],

@@ -54,6 +54,7 @@ export class AssignedPartition {
   /** Taken out of `buffered`: handed over as soon as the next fetch is on its way. */
   delivering: Buffered | null = null;
   highWatermark: Offset = -1;
+  lastStableOffset: Offset = -1;
   logStartOffset: Offset = -1;
   /** The application wants nothing of it for now: nothing is fetched or handed over. */
   paused = false;

@@ -90,6 +90,8 @@ export interface ConsumerOptions {
   ) => void;
   /** Called when a partition stops because of an error. A `seek` resumes it. */
   readonly onError?: (error: ClientError, topic: string, partition: number) => void;
+  /** Called after each successful fetch, with or without records. */
+  readonly onFetched?: () => void;
   readonly onTruncation?: (truncation: Truncation) => void;
   /**
    * Called when the topic was recreated, so that the position may be invalid. Lagging brokers still

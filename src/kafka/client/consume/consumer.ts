@@ -176,6 +176,12 @@ export class Consumer {
     return this.#assigned(topic, partition).highWatermark;
   }
 
+  /** The log's bounds in the last fetch response; −1 before the first. */
+  bounds(topic: string, partition: number): { start: Offset; lastStable: Offset } {
+    const { logStartOffset, lastStableOffset } = this.#assigned(topic, partition);
+    return { start: logStartOffset, lastStable: lastStableOffset };
+  }
+
   /** Returns up to `maxRecords` fetched records without waiting. Do not use with `onRecords`. */
   poll(maxRecords = 500): ConsumedRecord[] {
     const polled: ConsumedRecord[] = [];
@@ -382,6 +388,7 @@ export class Consumer {
     }
     if (this.#options.onRecords !== undefined) this.#push(valid);
     else this.#pump();
+    this.#options.onFetched?.();
     this.#wakeWaiter();
   }
 

@@ -54,6 +54,7 @@ export class FetchHandler {
       return;
     }
     partition.highWatermark = answer.highWatermark;
+    partition.lastStableOffset = answer.lastStableOffset;
     partition.logStartOffset = answer.logStartOffset;
     const bytes = answer.records;
     if (bytes === null || bytes.length === 0) return;

@@ -40,6 +40,8 @@ export interface CommitterParts {
   readonly groupId: string;
   /** It is a member by KIP-848. */
   readonly hasMemberEpochs: boolean;
+  /** Leaves it to the coordinator to reject the commit of a consumer that is no member. */
+  readonly commitsAsNonMember?: boolean;
   readonly identity: () => MemberIdentity;
   readonly refused: (identity: MemberIdentity, code: number) => void;
   /** Told of each commit as it is asked for; what it returns, of its outcome. */
@@ -190,7 +192,7 @@ export class Committer {
       return;
     }
     const identity = this.#parts.identity();
-    if (identity.epoch < 0) {
+    if (identity.epoch < 0 && !this.#parts.commitsAsNonMember) {
       this.#settle(first, this.#error(first, 'the consumer is no member of its group', 0));
       return;
     }

@@ -13,6 +13,7 @@ export const coordinatorQuery = (key: string, type: KeyType = 'group') => ({
 
 export interface CoordinatorAnswer {
   readonly errorCode: number;
+  readonly nodeId: number;
   readonly host: string;
   readonly port: number;
 }

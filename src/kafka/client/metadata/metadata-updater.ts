@@ -110,7 +110,7 @@ export class MetadataUpdater {
     }
     const isFull = this.#wantsAll;
     const topics = isFull ? null : [...this.#topics].map((name) => ({ name }));
-    const body = { topics, allowAutoTopicCreation: false };
+    const body = { topics, allowAutoTopicCreation: this.#settings.allowAutoTopicCreation };
     connection.send(metadataApi, version, body, this.#settings.metadataTimeoutUs, (response) => {
       if (this.#closed) return;
       if (response === null) {

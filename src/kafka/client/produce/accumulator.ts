@@ -102,7 +102,8 @@ export class Accumulator {
     }
     batch.add(record, sizeBytes, onSent);
     this.#bufferedBytes += sizeBytes;
-    if (batch.sizeBytes >= this.#settings.batchBytes) batch.full = true;
+    const { batchBytes, batchRecords } = this.#settings;
+    if (batch.sizeBytes >= batchBytes || batch.records.length >= batchRecords) batch.full = true;
     return batch;
   }
 

@@ -1,6 +1,5 @@
 import type { Offset, Uuid, WallMs } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
-import { microsToMs } from '../../../base/time.ts';
 import { type ProduceResponse, produceApi } from '../../protocol/apis/00-produce.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { RpcFailure } from '../../rpc/contract.ts';
@@ -66,7 +65,7 @@ export function sendProduce(
   for (const batch of batches)
     batch.topicId =
       version < topicIdsSince ? zeroUuid : (cache.topic(batch.queue.topic)?.id ?? zeroUuid);
-  const timeoutMs = microsToMs(settings.requestTimeoutUs);
+  const timeoutMs = settings.ackTimeoutMs;
   const transactionalId = transaction?.id ?? null;
   const body = { transactionalId, acks: settings.acks, timeoutMs, topicData };
   if (settings.acks === 0) connection.sendOneWay(produceApi, version, body);

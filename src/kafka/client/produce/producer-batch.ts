@@ -25,6 +25,8 @@ export class ProducerBatch {
   /** Upper bound of its uncompressed bytes. */
   sizeBytes = batchHeaderSize;
   full = false;
+  /** Attempts that do not count against `retries`. */
+  uncounted = 0;
 
   producerId: ProducerId = -1;
   producerEpoch: ProducerEpoch = -1;

@@ -48,14 +48,22 @@ export interface ProducerOptions {
   readonly idempotent?: boolean;
   readonly lingerMs?: number;
   readonly batchBytes?: number;
+  /** The most records in a batch. Default: no limit. */
+  readonly batchRecords?: number;
   readonly maxRequestBytes?: number;
+  /** The most batches in a request. Default: no limit. */
+  readonly requestBatches?: number;
   readonly bufferBytes?: number;
   /** Requests in flight per broker. */
   readonly maxInFlight?: number;
   readonly retries?: number;
+  /** Whether an attempt at a former leader counts against `retries`. Default: true. */
+  readonly countsLeaderErrors?: boolean;
   readonly retryBackoffMs?: number;
   readonly retryBackoffMaxMs?: number;
   readonly requestTimeoutMs?: number;
+  /** How long the leader waits for its replicas. Default: `requestTimeoutMs`. */
+  readonly ackTimeoutMs?: number;
   readonly deliveryTimeoutMs?: number;
   /** How long a record may wait for its topic's metadata. */
   readonly maxBlockMs?: number;
@@ -70,12 +78,16 @@ export interface ProducerSettings {
   readonly idempotent: boolean;
   readonly lingerUs: Micros;
   readonly batchBytes: number;
+  readonly batchRecords: number;
   readonly maxRequestBytes: number;
+  readonly requestBatches: number;
   readonly bufferBytes: number;
   readonly maxInFlight: number;
   readonly retries: number;
+  readonly countsLeaderErrors: boolean;
   readonly retryBackoff: { readonly initialUs: Micros; readonly maxUs: Micros };
   readonly requestTimeoutUs: Micros;
+  readonly ackTimeoutMs: number;
   readonly deliveryTimeoutUs: Micros;
   readonly maxBlockUs: Micros;
   readonly partitioner: PartitionerName;
@@ -107,15 +119,19 @@ export function resolveProducerSettings(options: ProducerOptions): ProducerSetti
     idempotent: options.idempotent ?? couldBeIdempotent,
     lingerUs: msToMicros(options.lingerMs ?? 5),
     batchBytes: options.batchBytes ?? defaultBatchBytes,
+    batchRecords: options.batchRecords ?? Number.MAX_SAFE_INTEGER,
     maxRequestBytes: options.maxRequestBytes ?? 1_048_576,
+    requestBatches: options.requestBatches ?? Number.MAX_SAFE_INTEGER,
     bufferBytes: options.bufferBytes ?? 33_554_432,
     maxInFlight,
     retries: options.retries ?? Number.MAX_SAFE_INTEGER,
+    countsLeaderErrors: options.countsLeaderErrors ?? true,
     retryBackoff: {
       initialUs: msToMicros(options.retryBackoffMs ?? 100),
       maxUs: msToMicros(options.retryBackoffMaxMs ?? 1000),
     },
     requestTimeoutUs: msToMicros(options.requestTimeoutMs ?? 30_000),
+    ackTimeoutMs: Math.floor(options.ackTimeoutMs ?? options.requestTimeoutMs ?? 30_000),
     deliveryTimeoutUs: msToMicros(options.deliveryTimeoutMs ?? 120_000),
     maxBlockUs: msToMicros(options.maxBlockMs ?? 60_000),
     partitioner: options.partitioner ?? 'default',
@@ -123,6 +139,8 @@ export function resolveProducerSettings(options: ProducerOptions): ProducerSetti
     transaction: options.transaction ?? null,
   };
   check(maxInFlight >= 1, 'maxInFlight must be at least 1');
+  check(settings.batchRecords >= 1, 'batchRecords must be at least 1');
+  check(settings.requestBatches >= 1, 'requestBatches must be at least 1');
   check(settings.batchBytes >= 0, 'batchBytes must not be negative');
   check(
     settings.deliveryTimeoutUs >= settings.lingerUs + settings.requestTimeoutUs,

@@ -182,7 +182,8 @@ export class Sender {
         dueUs = group === null ? this.#pool.get(leader).retryAtUs : nowUs;
         const sizeBytes = queue.peek().sizeBytes;
         const roomBytes = settings.maxRequestBytes - sizeBytes;
-        if (group !== null && (group.sizeBytes <= roomBytes || group.batches.length === 0)) {
+        const isOpen = group !== null && group.batches.length < settings.requestBatches;
+        if (isOpen && (group.sizeBytes <= roomBytes || group.batches.length === 0)) {
           group.batches.push(queue.take(leaderEpoch));
           group.sizeBytes += sizeBytes;
         }
@@ -287,6 +288,7 @@ export class Sender {
         cache.noteLeader(topic, batch.topicId, index, leaderId, leaderEpoch, endpoints);
       if (news) mark('leader-told-with-error');
       else updater.request();
+      if (!settings.countsLeaderErrors && code !== errorCode.kafkaStorageError) batch.uncounted++;
     }
     if (batch.finished) return;
     // To give it up would leave a gap, which holds what is in doubt behind it until its deadline.
@@ -304,7 +306,8 @@ export class Sender {
   #retry(batch: ProducerBatch): boolean {
     const { settings, client } = this.#parts;
     const nowUs = this.#nowUs();
-    if (batch.attempts > settings.retries || nowUs >= batch.deadlineUs) return false;
+    if (batch.attempts - batch.uncounted > settings.retries || nowUs >= batch.deadlineUs)
+      return false;
     const delayUs = backoffDelayUs(settings.retryBackoff, batch.attempts, client.random);
     batch.notBeforeUs = nowUs + delayUs;
     return true;

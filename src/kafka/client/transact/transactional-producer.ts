@@ -207,6 +207,11 @@ export class TransactionalProducer {
     });
   }
 
+  /** Sends without lingering. `done` runs when every record sent so far has its outcome. */
+  flush(done: () => void): void {
+    this.#producer.flush(done);
+  }
+
   /**
    * Resolves once all of it counts, for whoever reads committed records. Where it rejects with the
    * outcome `failed` nothing of it ever will.

@@ -1,0 +1,62 @@
+/** Redis as a machine: the server of the package js-redis-server, in a simulated Node process. */
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { Host } from '../../host/host.ts';
+import type { Dependency, DependencyMachine, RunningDependency } from './dependency.ts';
+import { peerCommand } from './packages.ts';
+
+const server = 'js-redis-server';
+const port = 6379;
+
+const dependency: Dependency = {
+  kind: 'redis',
+  standIn:
+    `${server} ran in place of Redis. It has one node and keeps its data in memory, so a crash ` +
+    'loses all of it. Bugs that need replication, failover or persistence cannot be found.',
+  packages: [server],
+  env: (host) => ({ REDIS_URL: `redis://${host}:${port}` }),
+  create,
+};
+
+/**
+ * A Redis server for the `machines` of a scenario. Services get its address in `REDIS_URL`. It needs
+ * the package js-redis-server. A crash loses all data, so the service mix does not crash it.
+ */
+export function redis(...options: readonly never[]): DependencyMachine {
+  if (options.length > 0) throw new InvalidInputError('redis() takes no options: remove them');
+  return { dependency };
+}
+
+async function create(): Promise<RunningDependency> {
+  const { nodeProgram } = await import('../../node-runtime/node-program.ts');
+  const args = ['--port', String(port)];
+  const run = nodeProgram({ entry: peerCommand(server), args, runtime: 'node' });
+  let isListening = false;
+  return {
+    program(host) {
+      isListening = false;
+      return run(
+        onListening(host, () => {
+          isListening = true;
+        }),
+      );
+    },
+    isReady: () => isListening,
+  };
+}
+
+function onListening(host: Host, notify: () => void): Host {
+  const { machine, clock, timers, random, disk, points, network } = host;
+  return {
+    ...{ machine, clock, timers, random, disk, points },
+    network: {
+      connect: (address, handler) => network.connect(address, handler),
+      listen: (at, accept, ready) =>
+        network.listen(at, accept, (error) => {
+          if (error === null) notify();
+          ready(error);
+        }),
+    },
+    log: (level, message) => host.log(level, message),
+    exit: (code, reason) => host.exit(code, reason),
+  };
+}

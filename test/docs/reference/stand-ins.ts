@@ -1,0 +1,61 @@
+import { librdkafkaVersion } from '../../../src/kafka-suite/confluent/binding.ts';
+import {
+  globalSettings,
+  topicSettings,
+} from '../../../src/kafka-suite/confluent/settings/honoured.ts';
+import {
+  otherGlobalSettings,
+  otherTopicSettings,
+} from '../../../src/kafka-suite/confluent/settings/others.ts';
+import { redis } from '../../../src/redis.ts';
+import { generatedNote } from './markdown.ts';
+
+const names = (settings: object): string => `\`${Object.keys(settings).join('`, `')}\``;
+
+const otherSettings = [...otherGlobalSettings, ...otherTopicSettings]
+  .map(({ settings, treatment, note }) => `| ${names(settings)} | ${treatment} | ${note} |`)
+  .join('\n');
+
+export const standInsPage = (): string => `# Redis and Confluent's client
+
+${generatedNote}
+
+Both run as stand-ins for the real part. The terminal output and the result's \`standIns\` say so.
+
+## Redis
+
+Add \`cache: redis()\` to \`machines\`, with \`redis\` from \`ordeal/redis\`, and install the server with
+\`npm install --save-dev js-redis-server\`. That package asks for ioredis 5. With ioredis 6, add
+\`"overrides": { "js-redis-server": { "ioredis": "$ioredis" } }\` to your \`package.json\`.
+
+Services get \`REDIS_URL\` and connect with ioredis or node-redis. ${redis().dependency.standIn}
+
+The service mix pauses and isolates the server, and drops its responses. To crash it, script the
+fault with the machine's name as its target. Its commands are not in the observed history.
+See [the example](../../examples/redis-receipts/README.md).
+
+## Confluent's client
+
+\`@confluentinc/kafka-javascript\` 1.11 runs unmodified, in both of its APIs. Ordeal replaces its native addon with a binding on its own client, which has the defaults and settings of librdkafka ${librdkafkaVersion}. **librdkafka itself is not under test.**
+See [the example](../../examples/confluent-invoices/README.md).
+
+The tests compare the binding with output that \`tools/confluent/record.ts\` recorded from the real addon. These differ:
+
+- \`commitSync\` throws \`ERR_ORDEAL_REFUSED\`.
+- No log or statistics events are emitted.
+- A consumer prefetches one fetch response per partition.
+- \`message.timeout.ms\` starts again when a topic's metadata arrives.
+- Metadata requests time out after 10 s by default.
+- The texts of some rare broker errors are not librdkafka's.
+
+### Settings
+
+These are honoured: ${names({ ...globalSettings, ...topicSettings })}.
+
+For the others, a value other than the default is rejected, reported in the result, or
+has no effect on records, offsets and errors.
+
+| settings | treatment | note |
+|---|---|---|
+${otherSettings}
+`;

@@ -1,0 +1,21 @@
+/** The programs print on the binding what they printed on real librdkafka (tools/confluent). */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { confluentBinding } from '../../../src/kafka-suite/confluent/binding.ts';
+import { ForeignClients } from '../../node-runtime/clients/cluster.ts';
+
+const recorded: Record<string, string[]> = JSON.parse(
+  readFileSync(new URL('librdkafka.json', import.meta.url), 'utf8'),
+);
+
+it.each(Object.keys(recorded))('behaves as librdkafka: %s', async (name) => {
+  const clients = new ForeignClients('1');
+  await clients.createTopic('other', 1);
+  clients.startWith('app', '../../kafka-suite/confluent/programs/main.cjs', {
+    args: [name],
+    addons: { 'confluent-kafka-javascript': (context) => confluentBinding(context, () => {}) },
+  });
+  await clients.runWhile(() => clients.exits.length === 0, 100);
+  expect(clients.lines.app).toEqual(recorded[name]);
+  expect(clients.exits).toEqual(['app: 0 nothing left to do']);
+});

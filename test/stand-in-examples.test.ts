@@ -1,0 +1,19 @@
+/** The Redis and Confluent examples pass, and fail with their planted bugs. */
+import { expect, it } from 'vitest';
+import invoices from '../examples/confluent-invoices/invoices.ts';
+import noAwait from '../examples/confluent-invoices/no-await.ts';
+import markFirst from '../examples/redis-receipts/mark-first.ts';
+import receipts from '../examples/redis-receipts/receipts.ts';
+import { trial } from '../src/index.ts';
+
+it.each([
+  ['redis-receipts', receipts, markFirst, '1', 'cache'],
+  ['confluent-invoices', invoices, noAwait, '2', 'librdkafka'],
+])('%s', async (folder, correct, buggy, seed, standIn) => {
+  // The name seeds the trial, so both get the same faults.
+  const passing = await trial({ ...correct, name: buggy.name }, { seed });
+  expect(passing.result).toMatchObject({ verdict: 'pass', standIns: [{ name: standIn }] });
+  const { result } = await trial(buggy, { seed });
+  expect(result.violations.map(({ property }) => property)).toEqual(['flow-at-least-once']);
+  expect(JSON.stringify(result.violations)).toContain(`${folder}/main.mjs`);
+});
