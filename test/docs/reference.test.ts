@@ -7,6 +7,7 @@ import { cliPage } from './reference/cli.ts';
 import { denoAndBunPage } from './reference/deno-and-bun.ts';
 import { faultsPage, livePage } from './reference/faults.ts';
 import { formatsPage } from './reference/formats.ts';
+import { nodeModulesPage } from './reference/node-modules.ts';
 import { propertiesPage } from './reference/properties.ts';
 import { scenarioPage } from './reference/scenario.ts';
 import { settingsPage } from './reference/settings.ts';
@@ -23,6 +24,7 @@ describe('a page that is generated from registries', () => {
     ['cli', cliPage],
     ['deno-and-bun', denoAndBunPage],
     ['formats', formatsPage],
+    ['node-modules', nodeModulesPage],
     ['properties', propertiesPage],
     ['settings', settingsPage],
     ['stand-ins', standInsPage],

@@ -10,6 +10,7 @@ import { writePackage } from './stage.ts';
 
 const root = join(import.meta.dirname, '../..');
 const page = readFileSync(join(root, 'docs/node-runtime.md'), 'utf8');
+const modulesPage = readFileSync(join(root, 'docs/reference/node-modules.md'), 'utf8');
 
 /** The files of the page, by the names in their first lines. */
 const files = Object.fromEntries(
@@ -53,7 +54,7 @@ describe('the page on foreign code', () => {
 
   it('names every module of the runtime', () => {
     const names = Object.keys(runtimeModules).filter(
-      (name) => !page.includes(`\`node:${name}\``) && advice[name] === undefined,
+      (name) => !modulesPage.includes(`\`node:${name}\``) && advice[name] === undefined,
     );
     expect(names).toEqual([]);
   });
