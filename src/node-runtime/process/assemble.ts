@@ -23,7 +23,7 @@ import { defineLazily, makeGlobals } from './globals.ts';
 import { type ForeignProcess, processMembers, sinceStartMs } from './process-object.ts';
 import type { Project } from './project.ts';
 import type { Output, Realm } from './realm.ts';
-import { simulatedIntl } from './time-zone.ts';
+import { simulatedIntl, zoneOf } from './time-zone.ts';
 import { ProcessTimers } from './timers.ts';
 
 export interface Assembly {
@@ -68,7 +68,7 @@ export function assemble(assembly: Assembly): Assembled {
     return module;
   };
   const wallMs = (): number => realm.readClock().wallMs();
-  const zone = (): string => process.env.TZ?.replace(/^:/, '') || 'UTC';
+  const zone = (): string => zoneOf(process.env.TZ);
   const globals = makeGlobals({
     realm,
     process,

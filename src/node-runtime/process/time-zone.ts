@@ -14,6 +14,17 @@ export function formatOf(locale: unknown, options: object): Intl.DateTimeFormat 
   return format;
 }
 
+/** The zone that a value of `TZ` names. Any other value, such as a file path, means UTC. */
+export function zoneOf(variable: string | undefined): string {
+  const timeZone = variable?.replace(/^:/, '') || 'UTC';
+  try {
+    if (timeZone !== 'UTC') formatOf(undefined, { timeZone });
+    return timeZone;
+  } catch {
+    return 'UTC';
+  }
+}
+
 export function zoneName(timeZone: string, ms: number, timeZoneName: string): string {
   const parts = formatOf(undefined, { timeZone, timeZoneName }).formatToParts(ms);
   return parts.find(({ type }) => type === 'timeZoneName')?.value ?? timeZone;

@@ -56,7 +56,7 @@ const differences = [
   '`Event.timeStamp` reads the real clock. A service that uses it may not replay.',
   'A top-level `await` that never settles exits with 0, not 13.',
   'A reused HTTP keep-alive socket keeps the async context of its first request.',
-  'An invalid `TZ` throws. Node uses UTC.',
+  'A `TZ` that is not an IANA zone, such as `JST-9`, means UTC.',
   'A promise that calls itself without end hangs the trial.',
   'Brotli and zstd ignore parameters other than the quality or level.',
   "A machine's `nodeVersion` changes only the version that the process reports.",
