@@ -5,6 +5,7 @@
  */
 import * as z from 'zod';
 import type { Program } from '../../host/host.ts';
+import type { RecordCodec } from './record-codec.ts';
 
 /** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
 export interface Dependency {
@@ -26,6 +27,8 @@ export interface RunningDependency {
   readonly program: Program;
   /** Whether it serves requests. Services and final checks wait for it. */
   isReady(): boolean;
+  /** Set by a dependency that knows the schemas of records. */
+  readonly codec?: RecordCodec;
 }
 
 /** An entry of a scenario's `machines`. */

@@ -19,7 +19,10 @@ export interface EventOrigin {
   readonly site?: SourceSite;
 }
 
-/** The content of a record. Text fields are UTF-8; the byte fields are exact. */
+/**
+ * The content of a record. Text fields are UTF-8, or JSON for data of a schema in
+ * `schemaRegistry()`. The byte fields are exact.
+ */
 export interface RecordContent {
   readonly key: string | null;
   readonly value: string | null;

@@ -41,6 +41,8 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   experiment.history.othersWrite = true;
   startEndpoints(experiment, services);
   await startDependencies(experiment, services);
+  const codec = [...services.context.dependencies.values()].find((one) => one.codec)?.codec;
+  services.context.observer.codec = codec;
   await startOwnMachines(experiment, services, orders);
   if (scenario.load.length === 0) return;
   const hasMachines = Object.keys(services.context.machines).length > 0;

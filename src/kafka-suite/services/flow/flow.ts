@@ -12,7 +12,8 @@ export interface FlowRecord {
   readonly key: string | null;
   /**
    * UTF-8 text: the record's value, the facts as JSON, or the request's body. A tombstone has null
-   * here at run time, and in `valueBytes`.
+   * here at run time, and in `valueBytes`. With `schemaRegistry()`, a key or value in the Confluent
+   * wire format is decoded to JSON text.
    */
   readonly value: string;
   readonly headers: Readonly<Record<string, string | null>>;

@@ -9,6 +9,7 @@ import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Said } from '../../../kafka/rpc/tap.ts';
 import type { Machine } from '../../../sim/machine.ts';
 import type { World } from '../../../sim/world.ts';
+import type { RecordCodec } from '../../dependencies/record-codec.ts';
 import type { History } from '../../history/history.ts';
 import type { EventOrigin } from '../../history/observed.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
@@ -49,6 +50,8 @@ export class Observer {
   readonly startOffsets: StartOffset[] = [];
   /** By service, the topics that it asked for and that did not exist. */
   readonly unknownTopics = new Map<string, Set<string>>();
+  /** Decodes keys and values, once a schema registry has started. */
+  codec: RecordCodec | undefined;
   readonly #options: ObserverOptions;
   /** A machine is looked up at its first request: it is added after the observer is made. */
   readonly #clients = new Map<string, Machine | null>();
@@ -68,7 +71,7 @@ export class Observer {
   listen(read: (when: 'request' | 'response', api: string, show: (said: Said) => void) => void) {
     const { keepsRecords } = this.#options;
     const all: RequestHandlers[] = [
-      observeProduces(this.recorder, keepsRecords ? this.topics : null),
+      observeProduces(this.recorder, keepsRecords ? this.topics : null, () => this.codec),
       observeFetches(this.recorder, keepsRecords),
       observeGroups(this.recorder),
       observeCommits(this.recorder, this.startOffsets),

@@ -2,12 +2,17 @@
 import type { ProduceRequest, ProduceResponse } from '../../../kafka/protocol/apis/00-produce.ts';
 import { batchHeaderSize, crc, recordCount } from '../../../kafka/records/batch.ts';
 import { readRecords } from '../../../kafka/records/reader.ts';
+import type { RecordCodec } from '../../dependencies/record-codec.ts';
 import type { ProduceEvent, RecordContent } from '../../history/observed.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 import type { TopicLogs } from './topic-logs.ts';
 
 /** `topics` is null if nothing reads the contents of records. */
-export function observeProduces(recorder: Recorder, topics: TopicLogs | null): RequestHandlers {
+export function observeProduces(
+  recorder: Recorder,
+  topics: TopicLogs | null,
+  codecOf: () => RecordCodec | undefined,
+): RequestHandlers {
   const awaitingResponse = new WeakMap<ProduceRequest, ProduceEvent[]>();
 
   function onRequest({ origin, service, broker, body }: ClientRequest<ProduceRequest>): void {
@@ -26,7 +31,7 @@ export function observeProduces(recorder: Recorder, topics: TopicLogs | null): R
           acks: body.acks === 0 || body.acks === 1 ? body.acks : 'all',
           transactionalId: body.transactionalId,
           count: recordCount(bytes),
-          records: topics === null ? noRecords : contentsOf(bytes),
+          records: topics === null ? noRecords : contentsOf(bytes, codecOf()),
           offset: -1,
           outcome: 'unknown',
           error: null,
@@ -64,11 +69,13 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const textOf = (bytes: Uint8Array | null): string | null =>
   bytes === null ? null : decoder.decode(bytes);
 
-function contentsOf(batch: Uint8Array): readonly RecordContent[] {
+function contentsOf(batch: Uint8Array, codec: RecordCodec | undefined): readonly RecordContent[] {
+  const decoded = (bytes: Uint8Array | null): string | null =>
+    (bytes && codec?.decode(bytes)) ?? textOf(bytes);
   try {
     return readRecords(batch).map(({ key, value, headers }) => ({
-      key: textOf(key),
-      value: textOf(value),
+      key: decoded(key),
+      value: decoded(value),
       headers: Object.fromEntries(headers.map((header) => [header.key, textOf(header.value)])),
       keyBytes: key === null ? null : Uint8Array.from(key),
       valueBytes: value === null ? null : Uint8Array.from(value),

@@ -1,0 +1,16 @@
+/** Names a registered schema. */
+export interface SchemaChoice {
+  readonly subject: string;
+  /** The default is the latest version at the time of the record. */
+  readonly version?: number | undefined;
+  /** The full name of a Protobuf message. The default is the first in the file. */
+  readonly message?: string | undefined;
+}
+
+/** Converts keys and values with the schemas of one trial. It causes no simulated event. */
+export interface RecordCodec {
+  /** Throws an Error that says why the value cannot be encoded. */
+  encode(choice: SchemaChoice, value: unknown): Uint8Array;
+  /** JSON text, or null if the bytes are not data of a registered schema. */
+  decode(bytes: Uint8Array): string | null;
+}
