@@ -3,7 +3,7 @@ import type * as Fs from 'node:fs';
 import type { ModuleContext } from '../modules/context.ts';
 import { refusedMembers } from '../runtimes/unsupported.ts';
 import type { DenoErrors } from './errors.ts';
-import { readableOf, settleLater, writableOf } from './resource.ts';
+import { Resource, settleLater } from './resource.ts';
 
 export function fileInfo(stats: Fs.Stats): object {
   const { size, mtime, atime, birthtime, ctime, dev, ino, mode, nlink, uid, gid, rdev } = stats;
@@ -15,32 +15,21 @@ export function fileInfo(stats: Fs.Stats): object {
   };
 }
 
-export class FsFile {
+export class FsFile extends Resource {
   readonly #context: ModuleContext;
   readonly #errors: DenoErrors;
   readonly #appends: boolean;
   #descriptor: number | null;
   #position = 0;
-  #readable: ReadableStream | undefined;
-  #writable: WritableStream | undefined;
 
   constructor(context: ModuleContext, errors: DenoErrors, descriptor: number, appends = false) {
+    super(context);
     this.#context = context;
     this.#errors = errors;
     this.#descriptor = descriptor;
     this.#appends = appends;
     const locks = 'lock lockSync tryLock tryLockSync unlock unlockSync';
     Object.assign(this, refusedMembers('Deno.FsFile', [[locks, 'a machine runs one process']]));
-  }
-
-  get readable(): ReadableStream {
-    this.#readable ??= readableOf(this.#context, this);
-    return this.#readable;
-  }
-
-  get writable(): WritableStream {
-    this.#writable ??= writableOf(this.#context, this);
-    return this.#writable;
   }
 
   readSync(target: Uint8Array): number | null {

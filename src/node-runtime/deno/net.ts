@@ -7,7 +7,7 @@ import { RefusedError } from '../loader/refused.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { listenNow } from '../runtimes/fetch-server.ts';
 import type { DenoErrors } from './errors.ts';
-import { readableOf, writableOf } from './resource.ts';
+import { Resource } from './resource.ts';
 
 export interface Endpoint {
   readonly port?: number;
@@ -56,7 +56,7 @@ class Waiting {
   }
 }
 
-class Conn {
+class Conn extends Resource {
   readonly localAddr: object;
   readonly remoteAddr: object;
   readonly #context: ModuleContext;
@@ -64,10 +64,9 @@ class Conn {
   readonly #socket: Net.Socket;
   readonly #waiting: Waiting;
   #isClosed = false;
-  #readable: ReadableStream | undefined;
-  #writable: WritableStream | undefined;
 
   constructor(context: ModuleContext, errors: DenoErrors, socket: Net.Socket) {
+    super(context);
     this.#context = context;
     this.#errors = errors;
     this.#socket = socket;
@@ -75,16 +74,6 @@ class Conn {
     this.localAddr = tcpAddress(socket.localAddress, socket.localPort);
     this.remoteAddr = tcpAddress(socket.remoteAddress, socket.remotePort);
     for (const event of ['readable', 'end', 'error', 'close']) socket.on(event, this.#waiting.wake);
-  }
-
-  get readable(): ReadableStream {
-    this.#readable ??= readableOf(this.#context, this);
-    return this.#readable;
-  }
-
-  get writable(): WritableStream {
-    this.#writable ??= writableOf(this.#context, this);
-    return this.#writable;
   }
 
   async read(target: Uint8Array): Promise<number | null> {

@@ -1,14 +1,32 @@
 /** The `readable` and `writable` streams of a file or a connection. */
 import type { ModuleContext } from '../modules/context.ts';
 
-export interface Resource {
-  read(target: Uint8Array): Promise<number | null>;
-  write(bytes: Uint8Array): Promise<number>;
+export abstract class Resource {
+  readonly #context: ModuleContext;
+  #readable: ReadableStream | undefined;
+  #writable: WritableStream | undefined;
+
+  constructor(context: ModuleContext) {
+    this.#context = context;
+  }
+
+  abstract read(target: Uint8Array): Promise<number | null>;
+  abstract write(bytes: Uint8Array): Promise<number>;
   /** Closes it unless it is closed. */
-  [Symbol.dispose](): void;
+  abstract [Symbol.dispose](): void;
+
+  get readable(): ReadableStream {
+    this.#readable ??= readableOf(this.#context, this);
+    return this.#readable;
+  }
+
+  get writable(): WritableStream {
+    this.#writable ??= writableOf(this.#context, this);
+    return this.#writable;
+  }
 }
 
-export function readableOf({ module }: ModuleContext, resource: Resource): ReadableStream {
+function readableOf({ module }: ModuleContext, resource: Resource): ReadableStream {
   const { ReadableStream } = module('stream/web') as typeof import('node:stream/web');
   const target = new Uint8Array(65_536);
   return new ReadableStream(
@@ -28,7 +46,7 @@ export function readableOf({ module }: ModuleContext, resource: Resource): Reada
   ) as ReadableStream;
 }
 
-export function writableOf({ module }: ModuleContext, resource: Resource): WritableStream {
+function writableOf({ module }: ModuleContext, resource: Resource): WritableStream {
   const { WritableStream } = module('stream/web') as typeof import('node:stream/web');
   const close = (): void => resource[Symbol.dispose]();
   const write = async (bytes: Uint8Array): Promise<void> => void (await resource.write(bytes));

@@ -11,6 +11,7 @@ import { MalformedError } from '../../../kafka/protocol/malformed.ts';
 import { decodeResponse, encodeRequest } from '../../../kafka/protocol/message.ts';
 import { FrameSplitter } from '../../../kafka/rpc/framing.ts';
 import { textOf, utf8 } from '../../../kafka/security/sasl/encoding.ts';
+import { WrappedConnection } from '../../../kafka/security/sasl/wrapped-connection.ts';
 import { int32 } from '../settings/kinds.ts';
 import type { Login } from './login.ts';
 
@@ -38,11 +39,10 @@ function* authenticate(login: Login): Generator<Uint8Array, number | null, Uint8
   return step.value ? lifetimeMs : null;
 }
 
-export class SaslConnection implements Connection {
-  readonly peer: string;
+export class SaslConnection extends WrappedConnection {
   readonly #login: Login;
   readonly #handler: ConnectionHandler;
-  readonly #inner: Connection;
+  protected readonly inner: Connection;
   readonly #frames = new FrameSplitter(int32);
   #steps: ReturnType<typeof authenticate> | null = null;
   #unsent: Uint8Array[] = [];
@@ -56,14 +56,14 @@ export class SaslConnection implements Connection {
     connect: (handler: ConnectionHandler) => Connection,
     handler: ConnectionHandler,
   ) {
+    super();
     this.#login = login;
     this.#handler = handler;
-    this.#inner = connect({
+    this.inner = connect({
       onOpen: () => login.whenReady(() => this.#begin()),
       onData: (bytes) => this.#onData(bytes),
       onClose: (reason) => handler.onClose(this.#closeReason(reason)),
     });
-    this.peer = this.#inner.peer;
   }
 
   #closeReason(reason: CloseReason): CloseReason {
@@ -74,7 +74,7 @@ export class SaslConnection implements Connection {
   #begin(): void {
     this.#begunUs = this.#login.host.clock.monotonicUs();
     this.#steps = authenticate(this.#login);
-    this.#inner.write(this.#steps.next().value as Uint8Array);
+    this.inner.write(this.#steps.next().value as Uint8Array);
   }
 
   #onData(bytes: Uint8Array): void {
@@ -95,15 +95,15 @@ export class SaslConnection implements Connection {
 
   #continue(step: IteratorResult<Uint8Array, number | null>): void {
     if (!step.done) {
-      this.#inner.write(step.value);
+      this.inner.write(step.value);
     } else if (step.value === null) {
       this.#isRejected = true;
       this.#login.rejected();
-      this.#inner.close();
+      this.inner.close();
     } else {
       this.#steps = null;
       this.#renewAtUs = this.#begunUs + renewalShare * msToMicros(step.value || Infinity);
-      for (const frame of this.#unsent.splice(0)) this.#inner.write(frame);
+      for (const frame of this.#unsent.splice(0)) this.inner.write(frame);
       const opens = !this.#isOpen;
       this.#isOpen = true;
       if (opens) this.#handler.onOpen?.();
@@ -113,24 +113,8 @@ export class SaslConnection implements Connection {
   write(frame: Uint8Array): boolean {
     const isDue = this.#login.host.clock.monotonicUs() >= this.#renewAtUs;
     if (isDue && this.#steps === null) this.#begin();
-    if (this.#isOpen && this.#steps === null) return this.#inner.write(frame);
+    if (this.#isOpen && this.#steps === null) return this.inner.write(frame);
     this.#unsent.push(frame);
     return true;
-  }
-
-  pauseReading(): void {
-    this.#inner.pauseReading();
-  }
-  resumeReading(): void {
-    this.#inner.resumeReading();
-  }
-  endWriting(): void {
-    this.#inner.endWriting();
-  }
-  close(): void {
-    this.#inner.close();
-  }
-  reset(): void {
-    this.#inner.reset();
   }
 }

@@ -29,6 +29,7 @@ import {
   verifierOf,
   xor,
 } from './scram-keys.ts';
+import { WrappedConnection } from './wrapped-connection.ts';
 
 export interface NodeCredentials {
   readonly secret: string | undefined;
@@ -71,11 +72,10 @@ function* exchange(secret: string, nonce: string): Generator<Uint8Array, boolean
   return equalInConstantTime(signature, utf8(`v=${toBase64(sign(mechanism, serverKey, message))}`));
 }
 
-class NodeConnection implements Connection {
-  readonly peer: string;
+class NodeConnection extends WrappedConnection {
   readonly #host: Host;
   readonly #handler: ConnectionHandler;
-  readonly #inner: Connection;
+  protected readonly inner: Connection;
   readonly #frames = new FrameSplitter(4096);
   #exchange: ReturnType<typeof exchange> | null;
   #unsent: Uint8Array[] = [];
@@ -88,6 +88,7 @@ class NodeConnection implements Connection {
     secret: string,
     tls: TlsOptions | undefined,
   ) {
+    super();
     this.#host = host;
     this.#handler = handler;
     const steps = exchange(secret, scramNonce(host.random.stream(secretStream)));
@@ -97,9 +98,8 @@ class NodeConnection implements Connection {
       onDrain: () => handler.onDrain?.(),
       onClose: (reason) => handler.onClose(this.#closeReason(reason)),
     };
-    this.#inner = host.network.connect(address, events, tls);
-    this.peer = this.#inner.peer;
-    this.#inner.write(steps.next().value as Uint8Array);
+    this.inner = host.network.connect(address, events, tls);
+    this.inner.write(steps.next().value as Uint8Array);
   }
 
   /** Before the exchange has ended, nothing of the handler's was sent. */
@@ -115,16 +115,16 @@ class NodeConnection implements Connection {
     }
     const step = this.#step(this.#exchange, bytes);
     if (step === null) return;
-    if (typeof step !== 'boolean') this.#inner.write(step);
+    if (typeof step !== 'boolean') this.inner.write(step);
     else if (step) {
       this.#exchange = null;
-      for (const unsent of this.#unsent.splice(0)) this.#inner.write(unsent);
+      for (const unsent of this.#unsent.splice(0)) this.inner.write(unsent);
       this.#handler.onOpen?.();
     } else {
       this.#isRejected = true;
       const remedy = 'Give all nodes the same security settings and ordeal.node.secret';
       this.#host.log('warn', `${this.peer} does not accept this node. ${remedy}`);
-      this.#inner.close();
+      this.inner.close();
     }
   }
 
@@ -143,24 +143,8 @@ class NodeConnection implements Connection {
   }
 
   write(bytes: Uint8Array): boolean {
-    if (this.#exchange === null) return this.#inner.write(bytes);
+    if (this.#exchange === null) return this.inner.write(bytes);
     this.#unsent.push(bytes);
     return true;
-  }
-
-  pauseReading(): void {
-    this.#inner.pauseReading();
-  }
-  resumeReading(): void {
-    this.#inner.resumeReading();
-  }
-  endWriting(): void {
-    this.#inner.endWriting();
-  }
-  close(): void {
-    this.#inner.close();
-  }
-  reset(): void {
-    this.#inner.reset();
   }
 }

@@ -26,6 +26,8 @@ await Promise.all([producer.connect(), consumer.connect()]);
 await consumer.subscribe({ topics: ['orders'] });
 await consumer.run({
   async eachMessage({ message: { key, value } }) {
-    await producer.send({ topic: 'payments', messages: [{ key, value }] });
+    await producer
+      .send({ topic: 'payments', messages: [{ key, value }] })
+      .catch(() => process.exit(1));
   },
 });
