@@ -3,7 +3,7 @@
  * name that its package passes to `bindings`. Any other is an error.
  */
 import { Buffer } from 'node:buffer';
-import { RefusedError } from './loader/refused.ts';
+import { addonRefusal } from './loader/refused.ts';
 import type { Realm } from './process/realm.ts';
 
 export interface AddonContext {
@@ -14,13 +14,6 @@ export interface AddonContext {
 
 /** Each function returns the exports of an addon, and is called at most once per process. */
 export type Addons = Readonly<Record<string, (context: AddonContext) => unknown>>;
-
-export const addonAdvice =
-  'use a package that is JavaScript or WebAssembly only, or run the service as a real process ' +
-  "against cluster() from 'ordeal/cluster'";
-
-export const addonRefusal = (name: string): RefusedError =>
-  new RefusedError(`the native addon ${name}`, addonAdvice);
 
 /** Stand-ins for the packages that find and load addons, by specifier. */
 export function addonLoaders(addons: Addons, realm: Realm): Record<string, () => unknown> {

@@ -5,6 +5,7 @@
  */
 import type { Host, Program } from '../host/host.ts';
 import { type Addons, addonLoaders } from './addons.ts';
+import { loadAnalyzer } from './loader/module-syntax.ts';
 import { realPath } from './loader/package-files.ts';
 import { entryPath } from './loader/resolve.ts';
 import type { CodeObservers, Crash } from './probe/probe.ts';
@@ -49,6 +50,8 @@ export function nodeProgram(options: NodeProgramOptions): Program {
   const { args = [], env = {}, addons = {}, onOutput, nodeVersion = runtime.nodeVersion } = options;
   // Rejects a malformed version before any process starts.
   versionMembers(nodeVersion);
+  // A require hook such as tsx's reads files, which would be an escape during an event.
+  loadAnalyzer();
   return (host) => {
     mapStacks();
     const onCrash = (crash: Crash): void => {

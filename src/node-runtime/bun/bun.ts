@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { ModuleContext } from '../modules/context.ts';
 import { defineLazily } from '../process/globals.ts';
+import { fetchGlobals } from '../runtimes/fetch-classes.ts';
 import type { Runtime } from '../runtimes/runtime.ts';
 import { refusedMembers } from '../runtimes/unsupported.ts';
 import { loadEnvFiles } from './env-files.ts';
@@ -16,6 +17,7 @@ export const bun: Runtime = {
   start: (context, entry) => ({
     globals: {
       Bun: () => makeBun(context(), entry),
+      ...fetchGlobals(context),
       self: () => context().globals.globalThis,
       navigator: () => ({ userAgent: `Bun/${bunVersion}`, hardwareConcurrency: 1 }),
     },
@@ -45,6 +47,8 @@ function makeBun(context: ModuleContext, entry: string): object {
   const process = context.process as unknown as NodeJS.Process;
   const file = (path: string | number | URL, options?: { type?: string }): BunFile =>
     new BunFile(context, path, options?.type);
+  const semver = (name: string) =>
+    context.own(`semver/functions/${name}.js`) as (a: string, b: string) => unknown;
   const members = {
     ...refusedMembers('Bun', bunUnsupported),
     ...compression(context),
@@ -60,6 +64,11 @@ function makeBun(context: ModuleContext, entry: string): object {
       const delayMs = typeof time === 'number' ? time : time.getTime() - host.clock.wallMs();
       return new Promise<void>((wake) => (globals.setTimeout as typeof setTimeout)(wake, delayMs));
     },
+    semver: {
+      satisfies: (version: string, range: string) => semver('satisfies')(version, range),
+      order: (a: string, b: string) => semver('compare')(a, b),
+    },
+    gc: () => process.memoryUsage().heapUsed,
     nanoseconds: () => Math.round(process.uptime() * 1e9),
     randomUUIDv7: uuidV7(context),
     ...{ env: process.env, argv: process.argv, main: entry, cwd: process.cwd() },

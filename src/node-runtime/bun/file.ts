@@ -7,6 +7,7 @@ import type { ModuleContext } from '../modules/context.ts';
 
 type Target = string | number;
 type Data = string | ArrayBufferView | ArrayBuffer;
+type Content = Data | Blob | Response | Content[] | AsyncIterable<Data>;
 
 const utf8 = ';charset=utf-8';
 const types: Readonly<Record<string, string>> = {
@@ -21,6 +22,18 @@ const targetOf = (given: Target | URL): Target =>
 function bytesOf(data: Data): Uint8Array {
   if (ArrayBuffer.isView(data)) return viewOf(data);
   return data instanceof ArrayBuffer ? new Uint8Array(data) : Buffer.from(String(data));
+}
+
+const isData = (content: Content): content is Data =>
+  !Array.isArray(content) &&
+  !['arrayBuffer', Symbol.asyncIterator].some((key) => key in Object(content));
+
+async function collect(content: Content): Promise<Uint8Array> {
+  if (isData(content)) return bytesOf(content);
+  if ('arrayBuffer' in content) return bytesOf(await content.arrayBuffer());
+  const parts: Uint8Array[] = [];
+  for await (const part of content) parts.push(await collect(part));
+  return Buffer.concat(parts);
 }
 
 /** A Blob, so that it can be the body of a Response. Every read goes to the disk. */
@@ -82,9 +95,11 @@ export class BunFile extends Blob {
     return new ReadableStream({ pull }, { highWaterMark: 0 });
   }
 
-  async write(data: Data | Blob | Response, { createPath = true } = {}): Promise<number> {
-    const isBody = typeof data === 'object' && 'arrayBuffer' in data;
-    const bytes = bytesOf(isBody ? await data.arrayBuffer() : data);
+  async write(data: Content, { createPath = true } = {}): Promise<number> {
+    if (data === undefined || data === null) {
+      throw new TypeError('Bun.write(pathOrFdOrBlob, blob) expects a Blob-y thing to write');
+    }
+    const bytes = isData(data) ? bytesOf(data) : await collect(data);
     const target = this.#target;
     if (createPath && typeof target === 'string') {
       this.#fs.mkdirSync(dirname(target), { recursive: true });

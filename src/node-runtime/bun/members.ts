@@ -1,4 +1,5 @@
 /** The members of `Bun`. docs/reference/deno-and-bun.md is generated from these lists. */
+import { addonAdvice } from '../loader/refused.ts';
 import type { MemberGroups } from '../runtimes/unsupported.ts';
 
 export const bunVersion = '1.4.5';
@@ -9,6 +10,8 @@ export const bunSupported: MemberGroups = [
   ['env', '`process.env`, with the `.env` files that Bun loads.'],
   ['sleep nanoseconds', 'Virtual time.'],
   ['argv main cwd version revision isMainThread enableANSIColors', 'The simulated process.'],
+  ['semver', 'On the package semver.'],
+  ['gc', 'Returns the heap size. A simulated process never observes a collection.'],
   ['randomUUIDv7', 'Seeded randomness and virtual time.'],
   ['gzipSync gunzipSync deflateSync inflateSync', 'On `node:zlib`.'],
   ['zstdCompress zstdCompressSync zstdDecompress zstdDecompressSync', 'On `node:zlib`.'],
@@ -40,9 +43,9 @@ export const bunUnsupported: MemberGroups = [
   ['resolve resolveSync', 'use import.meta.resolve'],
   ['Glob FileSystemRouter mmap embeddedFiles', 'use node:fs'],
   ['secrets', 'pass secrets in the env of the machine'],
-  ['FFI', 'use a package that is JavaScript or WebAssembly only'],
+  ['FFI', addonAdvice],
   [
-    'Archive Cookie CookieMap Image JSONC JSON5 JSONL TOML XML YAML markdown semver color escapeHTML stringWidth stripANSI sliceAnsi wrapAnsi',
+    'Archive Cookie CookieMap Image JSONC JSON5 JSONL TOML XML YAML markdown color escapeHTML stringWidth stripANSI sliceAnsi wrapAnsi',
     'use a package from npm',
   ],
   [
@@ -50,7 +53,7 @@ export const bunUnsupported: MemberGroups = [
     'builds and tests run outside of the simulation',
   ],
   [
-    'FetchSession Terminal WebView gc generateHeapSnapshot shrink unsafe peek openInEditor',
+    'FetchSession Terminal WebView generateHeapSnapshot shrink unsafe peek openInEditor',
     'leave the call out in a trial',
   ],
 ];

@@ -2,14 +2,10 @@
 import type { Request, Response } from 'undici';
 import { RefusedError } from '../loader/refused.ts';
 import { codedError, type ModuleContext } from '../modules/context.ts';
-import {
-  type Exchange,
-  type FetchServer,
-  fetchClasses,
-  logError,
-  serveFetch,
-} from '../runtimes/fetch-server.ts';
+import { bodyOf, fetchClasses } from '../runtimes/fetch-classes.ts';
+import { type Exchange, type FetchServer, logError, serveFetch } from '../runtimes/fetch-server.ts';
 import { refusedMembers, refusing } from '../runtimes/unsupported.ts';
+import { BunFile } from './file.ts';
 import { matchRoute, type Routes } from './routes.ts';
 
 type Handler = (request: Request, server: object) => unknown;
@@ -121,7 +117,12 @@ async function respond(
     if (target instanceof Blob) return new Response(target);
     if (target instanceof Response) return target.clone();
     const response = await (target as Handler)(request, server);
-    if (response instanceof Response) return response;
+    if (response instanceof Response) {
+      const source = bodyOf(context, response)?.source;
+      // A missing file is an error of the handler, so it must show before the status is sent.
+      if (source instanceof BunFile && source.size === 0) await source.bytes();
+      return response;
+    }
     logError(context, new TypeError('Expected a Response object'));
     return new Response(null, { status: 204 });
   } catch (error) {

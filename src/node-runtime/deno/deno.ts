@@ -2,7 +2,8 @@
 import { pathToFileURL } from 'node:url';
 import type { ModuleContext } from '../modules/context.ts';
 import { defineLazily } from '../process/globals.ts';
-import { globalEvents } from '../runtimes/global-events.ts';
+import { fetchGlobals } from '../runtimes/fetch-classes.ts';
+import { defineHandlers, globalEvents } from '../runtimes/global-events.ts';
 import type { Runtime } from '../runtimes/runtime.ts';
 import { refusedMembers, refusing } from '../runtimes/unsupported.ts';
 import { DenoErrors } from './errors.ts';
@@ -17,6 +18,7 @@ export const deno: Runtime = {
   nodeVersion: '26.3.0',
   start(context, entry) {
     const errors = new DenoErrors();
+    const target = () => context().globals.globalThis as EventTarget;
     let hasServed = false;
     const startServer = (...values: unknown[]): object => {
       hasServed = true;
@@ -25,16 +27,19 @@ export const deno: Runtime = {
     return {
       globals: {
         Deno: () => Object.assign(makeDeno(context(), errors, entry), { serve: startServer }),
-        self: () => context().globals.globalThis,
+        ...fetchGlobals(context),
+        self: target,
         navigator: () => ({ userAgent: `Deno/${denoVersion}`, hardwareConcurrency: 1 }),
         ...globalEvents(context),
       },
       meta: (path) => ({ main: path === entry }),
       beforeEntry() {
         Object.assign(processOf(context()).versions, { deno: denoVersion });
+        defineHandlers(target());
       },
-      // What `deno serve` does.
       afterEntry(exports) {
+        target().dispatchEvent(new Event('load'));
+        // What `deno serve` does.
         const app = exports.default as { fetch?: (...values: unknown[]) => unknown } | undefined;
         if (!hasServed && typeof app?.fetch === 'function') startServer(app.fetch.bind(app));
       },

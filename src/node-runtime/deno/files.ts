@@ -73,8 +73,8 @@ export function fileFunctions(context: ModuleContext, errors: DenoErrors): objec
 const quoted = (path: unknown): string => `'${path instanceof URL ? fileURLToPath(path) : path}'`;
 
 const writing = (options: OpenOptions = {}): OpenOptions => ({
-  ...{ write: true, create: true, truncate: options.append !== true },
   ...options,
+  ...{ write: true, create: options.create ?? true, truncate: options.append !== true },
 });
 
 function blockingCalls(context: ModuleContext, errors: DenoErrors): Record<string, Call> {

@@ -1,4 +1,5 @@
 /** The members of `Deno`. docs/reference/deno-and-bun.md is generated from these lists. */
+import { addonAdvice } from '../loader/refused.ts';
 import type { MemberGroups } from '../runtimes/unsupported.ts';
 
 const withSync = (names: string): string => names.replace(/\w+/g, '$& $&Sync');
@@ -32,10 +33,7 @@ export const denoUnsupported: MemberGroups = [
     'Command ChildProcess Process run spawn spawnAndWait spawnAndWaitSync',
     'a machine runs one process; start another machine for the other program',
   ],
-  [
-    'dlopen UnsafeCallback UnsafePointer UnsafePointerView UnsafeFnPointer',
-    'use a package that is JavaScript or WebAssembly only',
-  ],
+  ['dlopen UnsafeCallback UnsafePointer UnsafePointerView UnsafeFnPointer', addonAdvice],
   [withSync('link symlink readLink'), 'the simulated disk has no links; copy the file'],
   ['watchFs', 'poll the file with Deno.stat'],
   ['upgradeWebSocket', 'use the package ws on a node:http server'],

@@ -5,6 +5,7 @@ import { type ParseError, parse } from 'jsonc-parser';
 import { isDirectory, isFile, namesIn, readText } from '../loader/package-files.ts';
 import { type Resolved, resolve, type Way } from '../loader/resolve.ts';
 import { denoConfigsAbove, foldersAbove } from '../runtimes/markers.ts';
+import { codeOnly } from '../runtimes/unsupported.ts';
 
 type Mappings = Readonly<Record<string, string>>;
 
@@ -31,7 +32,7 @@ export function resolveForDeno(specifier: string, from: string, way: Way): Resol
         : `Run \`npx jsr add ${name}\``;
     throw unavailable(target, `${found}. ${install}.`);
   }
-  if (!/^https?:/.test(target)) return resolve(target, from, way);
+  if (!/^https?:/.test(target)) return codeOnly(resolve(target, from, way));
   const advice = 'Save the module in the project, and map its URL to that file in deno.json.';
   throw unavailable(target, `a trial downloads nothing. ${advice}`);
 }
@@ -42,7 +43,8 @@ const unavailable = (specifier: string, problem: string): Error =>
     problem,
   });
 
-function mapped(specifier: string, from: string): string {
+/** The specifier after the import maps that apply to a file. */
+export function mapped(specifier: string, from: string): string {
   const referrer = pathToFileURL(from).href;
   const wanted = isPath(specifier) ? new URL(specifier, referrer).href : specifier;
   for (const path of denoConfigsAbove(from)) {
@@ -129,3 +131,7 @@ function satisfies(version: string, range: string): boolean {
   const fixed = operator === '^' ? caret : operator === '~' ? 2 : wanted.length;
   return differsAt >= fixed && actual[differsAt]! > wanted[differsAt]!;
 }
+
+/** The package that a specifier names, without `npm:`, its version and a path inside it. */
+export const packageOf = (specifier: string): string =>
+  (packageSpecifier.exec(specifier) ?? packageSpecifier.exec(`npm:${specifier}`))?.[2] ?? '';

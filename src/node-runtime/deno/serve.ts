@@ -1,7 +1,8 @@
 /** `Deno.serve`. */
 import type { Request, Response } from 'undici';
 import type { ModuleContext } from '../modules/context.ts';
-import { type Exchange, fetchClasses, logError, serveFetch } from '../runtimes/fetch-server.ts';
+import { fetchClasses } from '../runtimes/fetch-classes.ts';
+import { type Exchange, logError, serveFetch } from '../runtimes/fetch-server.ts';
 import type { DenoErrors } from './errors.ts';
 import { checkTcp, type Endpoint, tcpAddress } from './net.ts';
 
@@ -26,7 +27,14 @@ export function serve(context: ModuleContext, errors: DenoErrors, values: unknow
   const { hostname = '0.0.0.0', port = 8000, signal, onListen, cert } = options;
   const respond = responder(context, handler, options);
   const served = errors.translating(() =>
-    serveFetch(context, { hostname, port, isSecure: cert !== undefined, idleMs: 0, respond }),
+    serveFetch(context, {
+      hostname,
+      port,
+      isSecure: cert !== undefined,
+      idleMs: 0,
+      alwaysAborts: true,
+      respond,
+    }),
   );
   const addr = tcpAddress(hostname, served.port);
   const shutdown = (): Promise<void> => served.stop(false);

@@ -5,9 +5,10 @@
 import { dirname, extname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkType, invalidValue } from '../modules/arguments.ts';
+import { explainAddonFailure } from './addon-failure.ts';
 import { isBuiltin } from './builtin-names.ts';
 import { readText } from './package-files.ts';
-import { RefusedError } from './refused.ts';
+import { addonRefusal } from './refused.ts';
 import { resolve } from './resolve.ts';
 
 export interface ScriptModule {
@@ -155,7 +156,7 @@ export class CommonJs {
       }
     };
     const addon: Extension = (_, filename) => {
-      throw nativeAddon(filename);
+      throw addonRefusal(filename);
     };
     return Object.assign(Object.create(null), { '.js': script, '.json': json, '.node': addon });
   }
@@ -203,17 +204,12 @@ export class CommonJs {
       delete Module._cache[filename];
       const index = parent?.children?.indexOf(module) ?? -1;
       if (index >= 0) parent?.children.splice(index, 1);
+      explainAddonFailure(error, filename);
       throw error;
     }
     return module.exports;
   }
 }
-
-export const nativeAddon = (path: string): Error =>
-  new RefusedError(
-    `the native addon ${path}`,
-    'use a package, or a setting of this one, that is JavaScript or WebAssembly only, or run the service against cluster()',
-  );
 
 /** The `node_modules` folders in which a file of `directory` looks for packages. */
 function packageFolders(directory: string): string[] {

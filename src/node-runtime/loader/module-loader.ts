@@ -8,7 +8,8 @@ import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { codedError } from '../modules/coded-error.ts';
 import { keepSitesIn } from '../probe/libraries.ts';
-import { CommonJs, nativeAddon, type Require, type ScriptModule } from './commonjs.ts';
+import { explainAddonFailure } from './addon-failure.ts';
+import { CommonJs, type Require, type ScriptModule } from './commonjs.ts';
 import {
   type Compiled,
   type CompiledModule,
@@ -26,6 +27,7 @@ import {
 } from './linked-module.ts';
 import { type Namespace, newNamespace, required, show, showExports } from './namespace.ts';
 import { realPath } from './package-files.ts';
+import { addonRefusal } from './refused.ts';
 import { packageAround, type Resolved, resolve } from './resolve.ts';
 
 export interface LoaderOptions {
@@ -99,7 +101,7 @@ export class ModuleLoader {
   }
 
   #compile(path: string): Compiled {
-    if (path.endsWith('.node')) throw nativeAddon(path);
+    if (path.endsWith('.node')) throw addonRefusal(path);
     return compile(path, this.#options.isProbed === true);
   }
 
@@ -233,7 +235,14 @@ export class ModuleLoader {
       };
     } else {
       (running as Iterator<void>).next();
-      module.run = () => void (running as Iterator<void>).next();
+      module.run = () => {
+        try {
+          return void (running as Iterator<void>).next();
+        } catch (error) {
+          explainAddonFailure(error, path);
+          throw error;
+        }
+      };
     }
   }
 }

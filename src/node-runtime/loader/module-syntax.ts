@@ -32,10 +32,9 @@ export interface ModuleBody {
 }
 
 /** Loaded on first use, because scenarios without services import this file too. */
-const analyze: typeof Analyze = (...values) =>
-  (createRequire(import.meta.url)('eslint-scope') as { analyze: typeof Analyze }).analyze(
-    ...values,
-  );
+export const loadAnalyzer = (): typeof Analyze =>
+  (createRequire(import.meta.url)('eslint-scope') as { analyze: typeof Analyze }).analyze;
+const analyze: typeof Analyze = (...values) => loadAnalyzer()(...values);
 
 const options = { ecmaVersion: 'latest', ranges: true } as const;
 /** Without `ignoreEval`, no name is resolved in a scope that has a direct `eval`. */

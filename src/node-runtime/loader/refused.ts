@@ -12,3 +12,10 @@ export class RefusedError extends Error {
     this.call = call;
   }
 }
+
+export const addonAdvice =
+  'use a package that is JavaScript or WebAssembly only, or run the service as a real process ' +
+  "against cluster() from 'ordeal/cluster'";
+
+export const addonRefusal = (name: string): RefusedError =>
+  new RefusedError(`the native addon ${name}`, addonAdvice);

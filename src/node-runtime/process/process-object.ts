@@ -6,7 +6,7 @@
 import type { EventEmitter } from 'node:events';
 import { posix } from 'node:path';
 import { microsPerMs, microsPerSecond } from '../../base/time.ts';
-import { RefusedError } from '../loader/refused.ts';
+import { addonAdvice, RefusedError } from '../loader/refused.ts';
 import { versionMembers } from './node-version.ts';
 import type { Realm } from './realm.ts';
 
@@ -185,7 +185,10 @@ const refusals = Object.fromEntries(
 
 function refuse(name: string) {
   return () => {
-    throw new RefusedError(`process.${name}`, 'leave it out, or replace the package that calls it');
+    throw new RefusedError(
+      `process.${name}`,
+      name === 'dlopen' ? addonAdvice : 'leave it out, or replace the package that calls it',
+    );
   };
 }
 

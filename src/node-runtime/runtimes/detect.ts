@@ -1,24 +1,18 @@
-/** Chooses the runtime of a service whose scenario names none. Nothing of the service is run. */
+/**
+ * Chooses the runtime of a service whose scenario names none. Nothing of the service is run. A Node
+ * service may be installed or tested with Deno or Bun, so their files alone decide nothing.
+ */
 import type { AnyNode } from 'acorn';
 import { resolveForBun } from '../bun/resolve.ts';
-import { resolveForDeno } from '../deno/resolve.ts';
+import { mapped, resolveForDeno } from '../deno/resolve.ts';
 import { formatByTrial } from '../loader/compile.ts';
+import { linksOf } from '../loader/links.ts';
 import { readText, realPath } from '../loader/package-files.ts';
 import { resolve } from '../loader/resolve.ts';
-import { isUserFile } from '../source/sites.ts';
 import { readSource } from '../source/source.ts';
 import { childrenOf, parseTree } from '../source/syntax-tree.ts';
-import { markedRuntime, type RuntimeName } from './markers.ts';
-
-const specifiers = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
-const signs = [
-  { runtime: 'deno', global: 'Deno', imports: /^\s*(?:import|.*\bfrom)\s*['"](?:npm|jsr):/m },
-  {
-    runtime: 'bun',
-    global: 'Bun',
-    imports: /^\s*(?:import(?!\s+type).*|\}\s*from\s*)['"]bun['":]/m,
-  },
-] as const;
+import { markedRuntimes, type RuntimeName } from './markers.ts';
+import { allImports, codeOf, staticImports, userFiles } from './user-files.ts';
 
 export const resolvers: Readonly<Record<RuntimeName, typeof resolve>> = {
   node: resolve,
@@ -28,20 +22,59 @@ export const resolvers: Readonly<Record<RuntimeName, typeof resolve>> = {
 
 const detected = new Map<string, RuntimeName>();
 
-/** What the user's own files use decides, and otherwise the project's configuration files. */
 export function detectRuntime(entry: string): RuntimeName {
   const path = realPath(entry);
-  let runtime = detected.get(path);
-  if (runtime === undefined) {
-    const files = userFiles(path);
-    const used = signs.filter(
-      ({ global, imports }) =>
-        files.some((file) => imports.test(readText(file))) || needsGlobal(files, global),
-    );
-    runtime = used.length === 1 ? used[0]!.runtime : markedRuntime(path);
-    detected.set(path, runtime);
+  if (!detected.has(path)) detected.set(path, neededRuntime(path));
+  return detected.get(path)!;
+}
+
+function neededRuntime(entry: string): RuntimeName {
+  const files = userFiles(entry);
+  const loaded = userFiles(entry, staticImports);
+  const needsDeno = loaded.some((file) => hasImport(file, isForDeno)) || needsGlobal(files, 'Deno');
+  const needsBun = loaded.some((file) => hasImport(file, isForBun)) || needsGlobal(files, 'Bun');
+  if (needsDeno !== needsBun) return needsDeno ? 'deno' : 'bun';
+  const marked = markedRuntimes(entry).filter((name) => name !== 'node');
+  return marked.length === 1 && neverStartsOnNode(entry, files) ? marked[0]! : 'node';
+}
+
+const isForBun = (specifier: string): boolean => /^bun(:|$)/.test(specifier);
+
+function isForDeno(specifier: string, from: string): boolean {
+  if (/^(npm|jsr|https?):/.test(specifier)) return true;
+  // The trial provides this module, whatever an import map says.
+  if (specifier === 'ordeal/process' || mapped(specifier, from) === specifier) return false;
+  try {
+    resolve(specifier, from, 'import');
+    return false;
+  } catch {
+    return true;
   }
-  return runtime;
+}
+
+/** The syntax confirms what the text suggests, which may be a string or an import of types. */
+function hasImport(file: string, matches: (specifier: string, from: string) => boolean): boolean {
+  try {
+    return (
+      allImports(file).some((specifier) => matches(specifier, file)) &&
+      linksOf(file).imports.some(({ specifier }) => matches(specifier, file))
+    );
+  } catch {
+    // The import check reports a syntax error with its line.
+    return false;
+  }
+}
+
+/** Whether the service relies on its runtime to call its main function or to serve its handler. */
+function neverStartsOnNode(entry: string, files: readonly string[]): boolean {
+  const imports = files.flatMap(allImports);
+  if (imports.includes('elysia')) return !imports.some((name) => /^@elysia\w*\/node$/.test(name));
+  const code = codeOf(entry);
+  if (/\bif\s*\(import\.meta\.main\)/.test(code)) return true;
+  const exportsHandler =
+    /^export default\s*\{[\s\S]*?\b(?:fetch|routes)\b/m.test(code) ||
+    (/^export default\b/m.test(code) && imports.includes('hono'));
+  return exportsHandler && !files.some((file) => /\b(?:listen|serve)\(/.test(codeOf(file)));
 }
 
 /** Code that declares the name, or tests whether it exists, also runs without the global. */
@@ -68,22 +101,4 @@ function needsGlobal(files: readonly string[], name: string): boolean {
       return false;
     }
   });
-}
-
-/** The entry and the user files that it imports, found by text to keep start-up fast. */
-function userFiles(entry: string): string[] {
-  const files = new Set([entry]);
-  for (const file of files) {
-    for (const [, specifier = ''] of readText(file).matchAll(specifiers)) {
-      if (!/^(\.|[@#~$]\w*\/)/.test(specifier)) continue;
-      try {
-        const found = resolveForDeno(specifier, file, 'require');
-        const isCode = found.is === 'file' && /\.[cm]?[jt]sx?$/.test(found.path);
-        if (isCode && isUserFile(found.path)) files.add(found.path);
-      } catch {
-        // The text was no import, or the import check reports it.
-      }
-    }
-  }
-  return [...files];
 }

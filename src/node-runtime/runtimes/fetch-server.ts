@@ -3,6 +3,7 @@ import type * as Http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type * as Undici from 'undici';
 import { type ModuleContext, systemError } from '../modules/context.ts';
+import { bodyOf, fetchClasses } from './fetch-classes.ts';
 
 export interface FetchServerOptions {
   readonly port: number;
@@ -10,6 +11,8 @@ export interface FetchServerOptions {
   readonly isSecure: boolean;
   /** A connection without traffic is closed after this time. 0 means never. */
   readonly idleMs: number;
+  /** Whether `request.signal` also aborts after a complete response, as in Deno. */
+  readonly alwaysAborts?: boolean;
   /** Replaces values of the Content-Type header, whose defaults differ between runtimes. */
   readonly contentTypes?: ReadonlyMap<string, string>;
   /** It handles the errors of the user's code itself. */
@@ -31,8 +34,6 @@ export interface FetchServer {
   /** Stops listening. `abruptly` also closes connections with a request in progress. */
   stop(abruptly: boolean): Promise<void>;
 }
-
-export const fetchClasses = ({ own }: ModuleContext) => own('undici') as typeof Undici;
 
 /** Throws EADDRINUSE at once, as Deno and Bun do. */
 export function listenNow(server: import('node:net').Server, port: number, host: string): number {
@@ -62,7 +63,7 @@ export function serveFetch(context: ModuleContext, options: FetchServerOptions):
     const completed = new Promise<void>((resolve) => {
       outgoing.once('close', () => {
         served.pending--;
-        if (!outgoing.writableFinished) aborter.abort();
+        if (options.alwaysAborts || !outgoing.writableFinished) aborter.abort();
         if (!server.listening) context.realm.nextTick(() => server.closeIdleConnections());
         resolve();
       });
@@ -111,18 +112,13 @@ function requestOf(
   }
 }
 
-interface ResponseInternals {
-  getResponseState(response: unknown): { body?: { length: number | null; source: unknown } | null };
-}
-
 async function send(
   context: ModuleContext,
   response: Undici.Response,
   outgoing: Http.ServerResponse,
   { contentTypes }: FetchServerOptions,
 ): Promise<void> {
-  const { getResponseState } = context.own('undici/lib/web/fetch/response.js') as ResponseInternals;
-  const { body } = getResponseState(response);
+  const body = bodyOf(context, response);
   outgoing.statusCode = response.status;
   for (const [name, value] of response.headers) outgoing.appendHeader(name, value);
   const type = contentTypes?.get(response.headers.get('content-type') ?? '');

@@ -1,7 +1,7 @@
-/** `addEventListener` on the global object, for the events that end a process. */
+/** `addEventListener` on the global object, for the events that start and end a process. */
 import type { ModuleContext } from '../modules/context.ts';
 
-type Listener = (event: Event) => void;
+type Listener = ((event: Event) => void) | { handleEvent(event: Event): void };
 
 /** By event: the event of `process` behind it, and the property that holds the error. */
 const sources: Readonly<Record<string, readonly [string, string?]>> = {
@@ -17,7 +17,8 @@ export function globalEvents(context: () => ModuleContext): Record<string, () =>
     const all = listeners.get(event.type);
     for (const [listener, { once }] of [...(all ?? [])]) {
       if (once) all?.delete(listener);
-      listener(event);
+      if (typeof listener === 'function') listener(event);
+      else listener.handleEvent(event);
     }
     return !event.defaultPrevented;
   };
@@ -34,7 +35,13 @@ export function globalEvents(context: () => ModuleContext): Record<string, () =>
       realm.uncaught(error, source as 'uncaughtException');
     });
   };
-  const addEventListener = (type: string, listener: Listener, options?: object): void => {
+  const addEventListener = (
+    type: string,
+    listener: Listener,
+    options?: { once?: boolean; signal?: AbortSignal },
+  ): void => {
+    if (options?.signal?.aborted) return;
+    options?.signal?.addEventListener('abort', () => removeEventListener(type, listener));
     if (!listeners.has(type)) {
       listeners.set(type, new Map());
       if (Object.hasOwn(sources, type)) forward(type, sources[type]!);
@@ -48,4 +55,21 @@ export function globalEvents(context: () => ModuleContext): Record<string, () =>
     removeEventListener: () => removeEventListener,
     dispatchEvent: () => dispatchEvent,
   };
+}
+
+/** Defines `onload`, `onerror` and the like. */
+export function defineHandlers(target: EventTarget): void {
+  for (const type of ['load', ...Object.keys(sources)]) {
+    let handler: unknown = null;
+    const listener = (event: Event & { message?: string; error?: unknown }): void => {
+      if (typeof handler !== 'function') return;
+      if (type !== 'error') handler(event);
+      else if (handler(event.message, '', 0, 0, event.error) === true) event.preventDefault();
+    };
+    const set = (value: unknown): void => {
+      handler = value;
+      target.addEventListener(type, listener);
+    };
+    Object.defineProperty(target, `on${type}`, { get: () => handler, set, configurable: true });
+  }
 }

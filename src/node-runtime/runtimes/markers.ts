@@ -1,4 +1,4 @@
-/** The files that show which runtime a project is written for. */
+/** The files that show which runtimes a project is installed, tested or run with. */
 import { dirname, join } from 'node:path';
 import { isFile } from '../loader/package-files.ts';
 
@@ -7,7 +7,6 @@ export type RuntimeName = (typeof runtimeNames)[number];
 
 export const denoConfigNames = ['deno.json', 'deno.jsonc'];
 const markers: Readonly<Record<RuntimeName, readonly string[]>> = {
-  // A Node service may be installed or tested with another runtime, and must stay a Node service.
   node: ['package.json', 'package-lock.json', 'yarn.lock', 'pnpm-lock.yaml'],
   deno: denoConfigNames,
   bun: ['bunfig.toml', 'bun.lock', 'bun.lockb'],
@@ -22,14 +21,14 @@ export function foldersAbove(file: string): string[] {
 export const firstFileIn = (folder: string, names: readonly string[]): string | undefined =>
   names.map((name) => join(folder, name)).find(isFile);
 
-/** The nearest folder with a marker decides. Markers of several runtimes mean Node. */
-export function markedRuntime(file: string): RuntimeName {
-  if (file.includes('/node_modules/')) return 'node';
+/** The runtimes that have a marker in the nearest folder that has any. */
+export function markedRuntimes(file: string): RuntimeName[] {
+  if (file.includes('/node_modules/')) return [];
   for (const folder of foldersAbove(file)) {
     const found = runtimeNames.filter((name) => firstFileIn(folder, markers[name]));
-    if (found.length > 0) return found.length === 1 ? found[0]! : 'node';
+    if (found.length > 0) return found;
   }
-  return 'node';
+  return [];
 }
 
 /** The deno.json files above a file, nearest first. A workspace member inherits from its root. */

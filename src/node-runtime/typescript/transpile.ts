@@ -3,9 +3,11 @@
  * checked. The target is always ES2022, so `async` functions are the engine's own.
  */
 import type { ts } from '@ts-morph/common';
+import { mapped } from '../deno/resolve.ts';
 import { readText } from '../loader/package-files.ts';
 import { formatOf } from '../loader/resolve.ts';
-import { markedRuntime } from '../runtimes/markers.ts';
+import { markedRuntimes } from '../runtimes/markers.ts';
+import { staticImports, userFiles } from '../runtimes/user-files.ts';
 import { syntaxErrorAt } from '../source/syntax-error.ts';
 import { compiler, messageOf } from './compiler.ts';
 import { optionsFor, usesTypeScript5 } from './tsconfig.ts';
@@ -80,17 +82,30 @@ function formatFor(path: string, source: string, { module = 0 }: ts.CompilerOpti
   if (needsModule(path, source)) return 'module';
   const { ES2015, ESNext, Preserve } = compiler().ModuleKind;
   const emitsModules =
-    (module >= ES2015 && module <= ESNext) || module === Preserve || markedRuntime(path) !== 'node';
+    (module >= ES2015 && module <= ESNext) || module === Preserve || importsAsModule(path);
   const usesCommonJs = /\brequire[(.]|\b__(?:dir|file)name\b|\bmodule\.exports\b|\bexport\s*=/;
   return emitsModules && !usesCommonJs.test(source) ? 'module' : 'commonjs';
 }
 
+const awaiting = new Map<string, boolean>();
+
+/** Deno and Bun need no `"type": "module"`, so in their projects a file's imports can decide. */
+function importsAsModule(path: string): boolean {
+  if (markedRuntimes(path).every((name) => name === 'node')) return false;
+  if (staticImports(path).some((one) => /^(npm|jsr):/.test(mapped(one, path)))) return true;
+  return userFiles(path, staticImports).some((file) => {
+    if (!awaiting.has(file)) awaiting.set(file, needsModule(file, readText(file), false));
+    return awaiting.get(file);
+  });
+}
+
 /** Whether the file uses `import.meta` or top-level `await`. */
-function needsModule(path: string, source: string): boolean {
+function needsModule(path: string, source: string, countsMeta = true): boolean {
   if (!/\bimport\.meta\b|\bawait\b/.test(source)) return false;
   const ts = compiler();
   const visit = (node: ts.Node, isTop: boolean): boolean => {
-    if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword) return true;
+    if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword)
+      return countsMeta;
     const awaits = ts.isAwaitExpression(node) || (ts.isForOfStatement(node) && node.awaitModifier);
     if (awaits && isTop) return true;
     const staysTop = isTop && !ts.isFunctionLike(node);

@@ -2,7 +2,7 @@
 import { dirname, join, resolve } from 'node:path';
 import type { ts } from '@ts-morph/common';
 import { isFile, readText } from '../loader/package-files.ts';
-import { denoConfigsAbove, markedRuntime } from '../runtimes/markers.ts';
+import { denoConfigsAbove, markedRuntimes } from '../runtimes/markers.ts';
 import { compiler, messageOf } from './compiler.ts';
 
 interface Config {
@@ -25,11 +25,12 @@ export function optionsFor(file: string): ts.CompilerOptions | null {
   return owner === undefined ? options : configAt(owner).options;
 }
 
-/** In a Deno project, the `compilerOptions` of deno.json take precedence. */
+/** The `compilerOptions` of deno.json apply unless a tsconfig.json is at least as near. */
 function configOf(file: string): string | null {
-  const ofDeno = markedRuntime(file) === 'deno' ? denoConfigsAbove(file) : [];
-  const withOptions = ofDeno.find((path) => readText(path).includes('"compilerOptions"'));
-  return withOptions ?? findAbove(file, 'tsconfig.json');
+  const tsconfig = findAbove(file, 'tsconfig.json');
+  const ofDeno = markedRuntimes(file).includes('deno') ? denoConfigsAbove(file) : [];
+  const nearer = ofDeno.filter((path) => !tsconfig?.startsWith(join(dirname(path), '/')));
+  return nearer.find((path) => readText(path).includes('"compilerOptions"')) ?? tsconfig;
 }
 
 /** The paths that `paths` and `baseUrl` give for a bare specifier, in the order to try them. */

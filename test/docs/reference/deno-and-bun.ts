@@ -38,9 +38,11 @@ The first rule that applies decides.
 | The machine has \`runtime\`. | That value: \`'node'\`, \`'deno'\` or \`'bun'\`. |
 | Your files import \`npm:\` or \`jsr:\`, or use \`Deno\` and never test whether it exists. | Deno |
 | Your files import \`bun\`, or use \`Bun\` and never test whether it exists. | Bun |
-| The nearest folder with a \`package.json\`, a lock file or a runtime's configuration has only \`deno.json\` or \`deno.jsonc\`. | Deno |
-| That folder has only \`bunfig.toml\`, \`bun.lock\` or \`bun.lockb\`. | Bun |
+| An import resolves only through the import map of a \`deno.json\`. | Deno |
+| The service would not start on Node: its entry has \`if (import.meta.main)\`, it exports a \`fetch\` handler or a Hono app that nothing serves, or it uses Elysia without its Node adapter. | Deno if the project has a \`deno.json\`, Bun if it has a \`bunfig.toml\` or Bun's lock file |
 | Otherwise. | Node |
+
+A \`deno.json\` or \`bun.lock\` alone selects nothing. Set \`runtime: 'bun'\` for a service that needs Bun only to load its \`.env\` files.
 
 ## Deno ${denoVersion}
 
@@ -51,7 +53,7 @@ The first rule that applies decides.
 | \`jsr:\` | \`node_modules\`, after \`npx jsr add\`. |
 | \`https:\` | Rejected. Map the URL to a local file. |
 
-\`addEventListener\` receives \`unload\`, \`beforeunload\`, \`error\` and \`unhandledrejection\`.
+\`addEventListener\` and the \`on…\` properties receive \`load\`, \`unload\`, \`beforeunload\`, \`error\` and \`unhandledrejection\`.
 
 ${members(denoSupported, denoUnsupported)}
 
@@ -63,6 +65,9 @@ ${members(bunSupported, bunUnsupported)}
 
 - \`fetch\`, \`console\`, timers and the \`node:\` modules behave as on Node.
 - Packages load their Node build. The \`deno\` and \`bun\` export conditions are not used.
+- Language built-ins are those of the runtime that runs Ordeal. Node 20 lacks \`Promise.withResolvers\`, \`Object.groupBy\` and the \`Set\` operations.
+- Importing text, TOML or another asset is rejected. Read the file with \`node:fs\`.
+- There is no \`URLPattern\` or \`reportError\`. A Bun service has no global \`addEventListener\`, and its streams have no \`text()\` or \`json()\`.
 - There is no \`WebSocket\`, and \`Deno.serve\` does not compress responses.
 - Members of a Deno workspace cannot be imported by name. Add them to the import map.
 - \`bunfig.toml\` is not read, so \`preload\` does not run. Import those files from the entry.

@@ -14,7 +14,7 @@ const env = { GIVEN: 'machine', NO_COLOR: '1' };
 describe.each([
   ['deno', 'Deno', ['run', '-A', '--no-lock']],
   ['bun', 'Bun', ['run']],
-])('%s', (runtime, global, command) => {
+] as const)('%s', (runtime, global, command) => {
   const cwd = join(import.meta.dirname, runtime);
   const names = readdirSync(cwd).filter((name) => name.endsWith('.ts'));
   const recording = (name: string): string => join(cwd, name.replace(/ts$/, 'out'));
@@ -29,7 +29,13 @@ describe.each([
     const stage = new Stage({ tieBreak: 'random', splitWrites: true });
     const text = { stdout: '', stderr: '' };
     const entry = join(cwd, name);
-    stage.startEntry('app', { entry, cwd, env, onOutput: (to, more) => (text[to] += more) });
+    stage.startEntry('app', {
+      entry,
+      cwd,
+      env,
+      runtime,
+      onOutput: (to, more) => (text[to] += more),
+    });
     await stage.run(20);
     const code = Number.parseInt(stage.exits.app?.[0] ?? '', 10);
     expect(outcome(text.stdout, code), text.stderr).toBe(readFileSync(recording(name), 'utf8'));

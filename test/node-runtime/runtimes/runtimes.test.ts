@@ -11,10 +11,24 @@ const entryOf = (files: Record<string, string>): string =>
   join(writePackage({ 'main.mjs': '', ...files }), 'main.mjs');
 
 describe('the detected runtime', () => {
+  const mapsA = { 'deno.json': '{ "imports": { "a": "npm:b" } }', 'main.mjs': "import 'a';" };
+  const withBun = { 'package.json': '{}', 'bun.lock': '' };
+  const hono = "import { Hono } from 'hono';\nexport default app;";
+
   it.each<[string, string, Record<string, string>]>([
     ['node', 'no sign', {}],
-    ['deno', 'deno.json', { 'deno.json': '{}' }],
-    ['bun', 'bun.lock', { 'bun.lock': '' }],
+    ['node', 'only a deno.json', { 'deno.json': '{}' }],
+    ['node', 'only a bun.lock', { 'bun.lock': '' }],
+    ['deno', 'an import that needs the import map', mapsA],
+    ['node', 'a mapped import that Node finds too', { ...mapsA, 'node_modules/a/index.js': '' }],
+    ['deno', 'import.meta.main', { 'deno.json': '{}', 'main.mjs': 'if (import.meta.main) run();' }],
+    ['bun', 'an exported handler', { ...withBun, 'main.mjs': 'export default { fetch() {} };' }],
+    ['bun', 'an exported Hono app', { ...withBun, 'main.mjs': hono }],
+    ['node', 'a Hono app that it serves', { ...withBun, 'main.mjs': `${hono} serve(app);` }],
+    ['bun', 'Elysia', { ...withBun, 'main.mjs': "import 'elysia';" }],
+    ['node', 'an import in a comment', { 'main.mjs': "// import x from 'npm:x';" }],
+    ['node', 'an import in a string', { 'main.mjs': "`\nimport x from 'npm:x';`;" }],
+    ['node', 'an optional import', { 'main.mjs': "import('./a.mjs');", 'a.mjs': "import 'bun';" }],
     ['node', 'a package.json', { 'bun.lock': '', 'package.json': '{}' }],
     ['node', 'two markers', { 'deno.json': '{}', 'bunfig.toml': '' }],
     ['node', 'an npm lock file', { 'deno.json': '{}', 'package-lock.json': '{}' }],
@@ -37,6 +51,17 @@ describe('a Node service', () => {
   it('sees neither Deno nor Bun', async () => {
     const source = `console.log(typeof Deno, typeof Bun, 'Deno' in globalThis, process.versions.bun)`;
     expect(await linesOf(source)).toEqual(['undefined undefined false undefined']);
+  });
+
+  it('keeps its module format and its tsconfig.json below a deno.json', async () => {
+    const files = {
+      'deno.json': '{ "compilerOptions": {} }',
+      'app/tsconfig.json': '{ "compilerOptions": { "useDefineForClassFields": false } }',
+    };
+    const source = 'export class A { a?: 1 } console.log(typeof Deno, typeof module, new A());';
+    expect(await linesOf(source, { name: 'app/main.ts', files })).toEqual([
+      'undefined object A {}',
+    ]);
   });
 
   it('is told which runtime to set when it uses one', async () => {
@@ -62,6 +87,22 @@ describe.each([
     );
     expect(keys).toBe([...namesIn(supported), ...rejected].sort().join());
     expect(errors).toEqual(rejected.map((name) => `ERR_ORDEAL_REFUSED ${global}.${name}`));
+  });
+
+  it('imports TypeScript with a top-level await when package.json has no type', async () => {
+    const files = {
+      'package.json': '{}',
+      [runtime === 'deno' ? 'deno.json' : 'bun.lock']: '{}',
+      'a.ts': "export { env } from './b.ts';",
+      'b.ts': `export const env = await ${global}.env;`,
+    };
+    const source = "import { env } from './a.ts'; console.log(typeof env);";
+    expect(await linesOf(source, { name: 'main.ts', files })).toEqual(['object']);
+  });
+
+  it('rejects the import of an asset by name', () => {
+    const entry = entryOf({ 'main.mjs': "import './a.toml';", 'a.toml': 'a = 1' });
+    expect(() => checkImports(entry, { runtime })).toThrow(/main.mjs:1: .* a .toml file .*node:fs/);
   });
 
   it('serves the default export of its entry, and aborts a request whose client is gone', async () => {
