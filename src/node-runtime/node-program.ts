@@ -3,6 +3,7 @@
  * simulation. What it asks of its machine (network, time, chance, files, its own process) it gets
  * from the host; each incarnation begins with module instances of its own.
  */
+
 import type { Host, Program } from '../host/host.ts';
 import { type Addons, addonLoaders } from './addons.ts';
 import { loadAnalyzer } from './loader/module-syntax.ts';
@@ -10,6 +11,7 @@ import { realPath } from './loader/package-files.ts';
 import { entryPath } from './loader/resolve.ts';
 import type { CodeObservers, Crash } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
+import { applyNodeOptions } from './process/node-options.ts';
 import { versionMembers } from './process/node-version.ts';
 import { receiveSignal } from './process/process-object.ts';
 import { projectOf } from './process/project.ts';
@@ -69,11 +71,17 @@ export function nodeProgram(options: NodeProgramOptions): Program {
       const settings = { entry, project, args, env, provide, nodeVersion, runtime };
       const { loader, added } = assemble({ realm, ...settings });
       added.beforeEntry?.();
-      let running = loader.runMain(entry);
+      const preloading = applyNodeOptions(env.NODE_OPTIONS ?? '', { realm, loader, ...project });
+      realm.awaitsEntry = true;
+      let running = preloading?.then(() => loader.runMain(entry)) ?? loader.runMain(entry);
       if (added.afterEntry !== undefined) {
         running = running.then(() => loader.importModule(entry, entry)).then(added.afterEntry);
       }
-      running.catch((error: unknown) => {
+      const settled = (): void => {
+        realm.awaitsEntry = false;
+      };
+      running.then(settled, (error: unknown) => {
+        settled();
         realm.probe?.entryFailed(error);
         realm.uncaught(error, 'uncaughtException');
       });

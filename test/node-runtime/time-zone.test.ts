@@ -6,5 +6,5 @@ it.each([
   ['Nowhere/Land', '0'],
   [':Asia/Tokyo', '9'],
 ])('TZ=%s gives the local hour %s at midnight UTC', async (TZ, hour) => {
-  expect(await linesOf('console.log(new Date(0).getHours())', { env: { TZ } })).toEqual([hour]);
+  expect((await linesOf('console.log(new Date(0).getHours())', { env: { TZ } })).at(-1)).toBe(hour);
 });

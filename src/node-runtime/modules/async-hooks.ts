@@ -31,7 +31,13 @@ export const makeAsyncHooks: MakeModule = ({ realm }) => {
     const context = contexts.getStore();
     return () => switchTo(context);
   };
-  const hook = { enable: () => hook, disable: () => hook };
+  const hook = {
+    enable(): object {
+      realm.warnIgnored('async_hooks.createHook', 'use AsyncLocalStorage');
+      return hook;
+    },
+    disable: () => hook,
+  };
   return {
     AsyncLocalStorage: storageClass(),
     AsyncResource: real.AsyncResource,

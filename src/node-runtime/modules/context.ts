@@ -13,6 +13,8 @@ export interface ModuleContext {
   readonly realm: Realm;
   readonly host: Host;
   readonly chance: Chance;
+  /** Milliseconds since the process started, and the wall clock at that moment. */
+  readonly uptime: { readonly nowMs: () => number; readonly timeOrigin: number };
   readonly timers: ProcessTimers;
   readonly process: ForeignProcess;
   readonly project: Project;

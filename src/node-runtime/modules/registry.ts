@@ -1,4 +1,5 @@
 /** The modules of the runtime as the simulated machine has them: what answers to `node:…`. */
+
 import { makeAsyncHooks } from './async-hooks.ts';
 import type { MakeModule } from './context.ts';
 import { makeCrypto } from './crypto.ts';
@@ -9,8 +10,9 @@ import { makeFs, makeFsPromises } from './fs/fs.ts';
 import { makeHttp, makeHttps } from './http/http.ts';
 import { makeOs, makeTty } from './machine.ts';
 import { makeNet } from './net/net.ts';
-import { makeConsole, makeModule, makePerformanceHooks, makeProcess } from './own-state.ts';
+import { makeConsole, makeModule, makeProcess } from './own-state.ts';
 import { makePath, makeUrl, makeUtil, makeV8, pass, passFunction } from './passed.ts';
+import { makePerformanceHooks } from './performance/performance.ts';
 import { makeReadline } from './readline.ts';
 import { clusterFacts, refuse, workerThreads } from './refusals.ts';
 import { makeStream, makeStreamConsumers, makeWebStreams } from './stream.ts';

@@ -10,7 +10,6 @@ import { GlobalScope } from '../loader/global-scope.ts';
 import { ModuleLoader } from '../loader/module-loader.ts';
 import { realPath } from '../loader/package-files.ts';
 import type { ModuleContext } from '../modules/context.ts';
-import { simulatedPerformance } from '../modules/own-state.ts';
 import { runtimeModules } from '../modules/registry.ts';
 import { globalTimers } from '../modules/timers.ts';
 import { resolvers } from '../runtimes/detect.ts';
@@ -68,15 +67,15 @@ export function assemble(assembly: Assembly): Assembled {
     return module;
   };
   const wallMs = (): number => realm.readClock().wallMs();
-  const zone = (): string => zoneOf(process.env.TZ);
+  const zone = (): string => zoneOf(process.env.TZ, realm);
   const globals = makeGlobals({
     realm,
     process,
     timers: globalTimers({ timers }),
     date: simulatedDate(wallMs, zone),
     math: simulatedMath(chance),
-    performance: simulatedPerformance(nowMs, host.clock.wallMs()),
-    console: simulatedConsole(realm, nowMs),
+    nowMs,
+    console: simulatedConsole(realm, process, nowMs),
     lazy: {
       crypto: () => (builtin('crypto') as { webcrypto: unknown }).webcrypto,
       Intl: () => simulatedIntl(wallMs, zone),
@@ -102,6 +101,7 @@ export function assemble(assembly: Assembly): Assembled {
   const context: ModuleContext = {
     ...{ realm, host, chance, timers, process, project, globals, loader, own },
     module: builtin,
+    uptime: { nowMs, timeOrigin: host.clock.wallMs() },
   };
   completeProcess(context);
   return { loader, added };
@@ -132,7 +132,10 @@ const streamPackage = '/node_modules/readable-stream/';
 const forStreams: Readonly<Record<string, (context: ModuleContext) => unknown>> = {
   'process/': ({ process }) => process,
   'string_decoder/': ({ module }) => module('string_decoder'),
-  'abort-controller': ({ globals }) => ({ AbortController, AbortSignal: globals.AbortSignal }),
+  'abort-controller': ({ globals: { AbortController, AbortSignal } }) => ({
+    AbortController,
+    AbortSignal,
+  }),
 };
 
 /** Makes the process an emitter, with streams where it is read and written. */

@@ -9,9 +9,18 @@ interface Target {
   readonly nowMs: () => number;
 }
 
-export function simulatedConsole(realm: Realm, nowMs: () => number): Record<string, unknown> {
-  const target: Target = { print: (stream, text) => realm.output(stream, text), nowMs };
-  return { ...consoleOn(target), Console: consoleClass(nowMs) };
+export function simulatedConsole(
+  realm: Realm,
+  process: object,
+  nowMs: () => number,
+): Record<string, unknown> {
+  const print = (stream: Output, text: string): void => {
+    // Only a stream that the program has used can be patched. Creating one loads node:stream.
+    const used = Object.getOwnPropertyDescriptor(process, stream)?.value;
+    if (used !== undefined && Object.hasOwn(used, 'write')) used.write(text);
+    else realm.output(stream, text);
+  };
+  return { ...consoleOn({ print, nowMs }), Console: consoleClass(nowMs) };
 }
 
 /** Console on streams of the caller's own. */

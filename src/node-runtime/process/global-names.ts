@@ -8,17 +8,8 @@ export const passedGlobals: readonly string[] = [
   ...['ArrayBuffer', 'SharedArrayBuffer', 'DataView', 'Atomics', 'Uint8Array', 'Int8Array'],
   ...['Uint16Array', 'Int16Array', 'Uint32Array', 'Int32Array', 'Float32Array', 'Float64Array'],
   ...['Uint8ClampedArray', 'BigUint64Array', 'BigInt64Array', 'Buffer', 'atob', 'btoa', 'Blob'],
-  ...['URL', 'URLSearchParams', 'TextEncoder', 'TextDecoder', 'DOMException', 'AbortController'],
-  ...[
-    'Event',
-    'CustomEvent',
-    'EventTarget',
-    'MessageEvent',
-    'MessagePort',
-    'Crypto',
-    'CryptoKey',
-    'SubtleCrypto',
-  ],
+  ...['URL', 'URLSearchParams', 'TextEncoder', 'TextDecoder', 'DOMException'],
+  ...['EventTarget', 'MessagePort', 'Crypto', 'CryptoKey', 'SubtleCrypto'],
 ];
 
 /** Node shows these in `Object.keys(globalThis)`. */
@@ -46,5 +37,8 @@ export const globalsOfModules: Readonly<Record<string, readonly string[]>> = {
     ...['WritableStreamDefaultController', 'ByteLengthQueuingStrategy', 'CountQueuingStrategy'],
     ...['TextEncoderStream', 'TextDecoderStream', 'CompressionStream', 'DecompressionStream'],
   ],
-  perf_hooks: ['PerformanceObserver'],
+  perf_hooks: [
+    ...['performance', 'Performance', 'PerformanceEntry', 'PerformanceMark', 'PerformanceMeasure'],
+    ...['PerformanceObserver', 'PerformanceObserverEntryList', 'PerformanceResourceTiming'],
+  ],
 };

@@ -2,9 +2,11 @@
  * The globals that stand in for the runtime's while foreign code runs: whatever has to do with
  * time, chance, the outside or the engine. global-names.ts lists those that are the runtime's own.
  */
+
 import { RefusedError } from '../loader/refused.ts';
 import { readableStreamClass } from '../modules/web-streams.ts';
 import { cloneWithDates } from './dates.ts';
+import { eventGlobals } from './event-times.ts';
 import { passedGlobals } from './global-names.ts';
 import { localized, localizedIfAny } from './locale.ts';
 import type { Realm } from './realm.ts';
@@ -17,7 +19,7 @@ export interface GlobalParts {
   readonly timers: Globals;
   readonly date: DateConstructor;
   readonly math: Math;
-  readonly performance: unknown;
+  readonly nowMs: () => number;
   readonly console: unknown;
   /** Made when they are first used, since they take time to load. */
   readonly lazy: Readonly<Record<string, () => unknown>>;
@@ -31,7 +33,6 @@ export function makeGlobals(parts: GlobalParts): Globals {
     process: parts.process,
     Date: parts.date,
     Math: parts.math,
-    performance: parts.performance,
     console: parts.console,
     queueMicrotask: microtasks(realm),
     structuredClone: cloneWithDates(parts.date),
@@ -40,7 +41,7 @@ export function makeGlobals(parts: GlobalParts): Globals {
     __localizedIfAny: localizedIfAny,
     __loops: () => realm.loops(),
     __spins: Object.assign(() => realm.spins(), { forever: new Promise(() => {}) }),
-    AbortSignal: abortSignal(parts.timers),
+    ...eventGlobals(parts.nowMs, parts.timers.setTimeout as never),
     ReadableStream: readableStreamClass(),
     // reflect-metadata keeps its registry on this object, which must end with the process.
     Reflect: Object.create(Object.prototype, Object.getOwnPropertyDescriptors(Reflect)),
@@ -91,25 +92,12 @@ function microtasks(realm: Realm) {
     const bound = realm.bind(callback);
     void Promise.resolve().then(() => {
       try {
-        if (!realm.hasEnded) bound();
+        if (!realm.hasEnded && !realm.spins()) bound();
       } catch (error) {
         realm.uncaught(error, 'uncaughtException');
       }
     });
   };
-}
-
-function abortSignal(timers: Globals): unknown {
-  type Set = (run: () => void, delayMs: number) => { unref(): void };
-  const timeout = (delayMs: number): AbortSignal => {
-    const controller = new AbortController();
-    const reason = new DOMException('The operation was aborted due to timeout', 'TimeoutError');
-    (timers.setTimeout as Set)(() => controller.abort(reason), delayMs).unref();
-    return controller.signal;
-  };
-  return new Proxy(AbortSignal, {
-    get: (target, key) => (key === 'timeout' ? timeout : Reflect.get(target, key)),
-  });
 }
 
 /** Whether memory was collected shows when is the engine's affair; here it never is. */

@@ -75,6 +75,9 @@ export class Realm {
   captureContext: () => () => void = () => () => {};
   /** What may still bring the process to life: timers, sockets, servers, calls under way. */
   #handles = 0;
+  /** A process that runs out of work during a top-level `await` exits with 13. */
+  awaitsEntry = false;
+  readonly #ignored = new Set<string>();
 
   constructor({ host, onOutput, observers }: RealmOptions) {
     this.host = host;
@@ -240,6 +243,13 @@ export class Realm {
     this.host.log(stream === 'stdout' ? 'info' : 'warn', text.replace(/\n$/, ''));
   }
 
+  /** Names, once, a feature that has no effect here and that a program can run without. */
+  warnIgnored(feature: string, advice: string): void {
+    if (this.#ignored.has(feature)) return;
+    this.#ignored.add(feature);
+    this.output('stderr', `[ORDEAL_IGNORED] ${feature} has no effect in a trial: ${advice}\n`);
+  }
+
   /** process.exit: nothing of the process runs any more. */
   exit(code: number, reason = `exit ${code}`): never {
     if (!this.#isLeaving) this.#observers.onExitCall?.(code, siteOfCaller());
@@ -330,6 +340,7 @@ export class Realm {
       this.#endIsDue = false;
       if (this.#handles > 0) return;
       if (this.#ticks.length > 0) this.#endIfIdle();
+      else if (this.awaitsEntry) this.end(13, 'a top-level await never settled');
       else this.end(0, 'nothing left to do');
     });
   }

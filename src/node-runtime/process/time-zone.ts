@@ -1,5 +1,7 @@
 /** Local time of a process: the IANA zone in `TZ`, or UTC. The real machine's zone never counts. */
+
 import { defaultLocale } from './locale.ts';
+import type { Realm } from './realm.ts';
 
 const dayMs = 86_400_000;
 const formats = new Map<string, Intl.DateTimeFormat>();
@@ -14,13 +16,16 @@ export function formatOf(locale: unknown, options: object): Intl.DateTimeFormat 
   return format;
 }
 
-/** The zone that a value of `TZ` names. Any other value, such as a file path, means UTC. */
-export function zoneOf(variable: string | undefined): string {
-  const timeZone = variable?.replace(/^:/, '') || 'UTC';
+/** The zone that `TZ` names: an IANA zone, or whole hours as in `JST-9`. Otherwise UTC. */
+export function zoneOf(variable: string | undefined, realm: Realm): string {
+  const name = variable?.replace(/^:?(\/usr\/share\/zoneinfo\/|\/etc\/localtime$)?/, '') || 'UTC';
+  const [, sign, hours] = /^[A-Z]{3,4}([+-]?)(\d\d?)$/.exec(name) ?? [];
+  const timeZone = hours === undefined ? name : `Etc/GMT${sign || '+'}${Number(hours)}`;
   try {
     if (timeZone !== 'UTC') formatOf(undefined, { timeZone });
     return timeZone;
   } catch {
+    realm.warnIgnored(`TZ=${variable}`, 'local time is UTC; name a zone such as Asia/Tokyo');
     return 'UTC';
   }
 }

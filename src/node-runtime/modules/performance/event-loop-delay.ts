@@ -1,6 +1,6 @@
 /** `monitorEventLoopDelay`: how long a repeating timer takes in virtual time, in nanoseconds. */
-import type { Timeout } from '../process/timers.ts';
-import type { ModuleContext } from './context.ts';
+import type { Timeout } from '../../process/timers.ts';
+import type { ModuleContext } from '../context.ts';
 
 export function eventLoopDelay({ timers, host }: ModuleContext, resolutionMs: number): object {
   let samples: number[] = [];
