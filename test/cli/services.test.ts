@@ -82,7 +82,10 @@ describe('init --entry', () => {
 
   it('comments the flow out if no output matches an input', () => {
     const found = { inputs: ['in'], outputs: [{ topic: 'out', idField: null }], others: [] };
-    const text = scenarioText({ name: 'a', entry: '../a.ts', env: { A: "'\n" } }, found);
+    const text = scenarioText(
+      { name: 'a', entry: '../a.ts', env: { A: "'\n" } },
+      { ...found, needs: [] },
+    );
     expect(text).toContain("  //     to: 'out',");
     expect(text).toContain("env: { 'A': '\\'\\n' }");
   });

@@ -9,6 +9,7 @@ import { printable } from '../../report/printable.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { commandWords, runtime } from '../../sweep/self.ts';
 import type { Discovered, ServiceToRun } from '../../sweep/workers/discover.ts';
+import type { Need } from '../../sweep/workers/needs.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 import { templateFiles, writeFiles } from '../init/project-files.ts';
 import { matchedOutputs, scenarioText } from '../init/scenario-text.ts';
@@ -31,7 +32,7 @@ export function init(project: string): string {
     '# fix service/billing.ts: send the payment first, then commit the offset; run it again',
     ...testSteps(manifest, 'orders'),
   ];
-  return `${writeFiles(project, templateFiles())}${nextSteps(steps)}`;
+  return `${writeFiles(project, templateFiles(project))}${nextSteps(steps)}`;
 }
 
 /** Throws a UsageError, and writes nothing, if the service uses no topic. */
@@ -46,7 +47,7 @@ export async function initService(project: string, flags: InitFlags): Promise<st
   const path = relative(resolve(project, 'scenarios'), entry).split(/[\\/]/);
   const url = path.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
   const files = new Map([[`scenarios/${name}.ts`, scenarioText({ name, env, entry: url }, found)]]);
-  for (const [file, text] of templateFiles()) {
+  for (const [file, text] of templateFiles(project)) {
     if (file.startsWith('service/') || file.startsWith('scenarios/')) continue;
     const renamed = text
       .replaceAll('orders.ts', `${name}.ts`)
@@ -69,16 +70,22 @@ async function topicsOf(service: ServiceToRun): Promise<Discovered> {
   if (found.inputs.length + found.outputs.length + found.others.length > 0) return found;
   throw new UsageError(
     `--entry: the service used no topic${found.problem === null ? '' : `: ${printable(found.problem)}`}. ` +
-      'It finds the brokers b1:9092, b2:9092 and b3:9092 in KAFKA_BROKERS; set other variables ' +
-      'with --env NAME=value',
+      'It finds the brokers b1:9092, b2:9092 and b3:9092 in KAFKA_BROKERS' +
+      found.needs.map((need) => `, and ${addressOf(need)}`).join('') +
+      '; set other variables with --env NAME=value',
   );
 }
+
+const addressOf = ({ env }: Need): string => Object.entries(env)[0]!.reverse().join(' in ');
 
 function summaryOf(found: Discovered): string {
   const { inputs, outputs, problem } = found;
   const lines = [
     `reads:  ${inputs.join(', ') || 'no topic'}`,
     `writes: ${outputs.map(({ topic }) => topic).join(', ') || 'no topic that the sample records led to'}`,
+    ...found.needs.map(
+      (need) => `needs:  ${need.kind}() for ${need.client}, with ${addressOf(need)}`,
+    ),
     ...(problem === null ? [] : [`with sample records: ${printable(problem)}`]),
   ];
   if (inputs.length > 0 && matchedOutputs(found).length === 0)

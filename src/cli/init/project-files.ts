@@ -10,11 +10,29 @@ const forAgents = 'AGENTS.md';
 type Fate = 'written' | 'added to' | 'left as it is';
 
 /** The text of each template, by its path with forward slashes. */
-export function templateFiles(): Map<string, string> {
+export function templateFiles(project: string): Map<string, string> {
   const paths = readdirSync(templates, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => relative(templates, join(entry.parentPath, entry.name)).replaceAll('\\', '/'));
-  return new Map(paths.map((path) => [path, readFileSync(join(templates, path), 'utf8')]));
+  const textOf = (path: string): string => {
+    const text = readFileSync(join(templates, path), 'utf8');
+    return path.endsWith('.yml') ? withInstalls(text, project) : text;
+  };
+  return new Map(paths.map((path) => [path, textOf(path)]));
+}
+
+/** `npm ci` needs npm's lock file, which a project installed with Bun does not have. */
+function withInstalls(workflow: string, project: string): string {
+  const has = (...names: string[]): boolean =>
+    names.some((name) => existsSync(join(project, name)));
+  const usesBun = has('bun.lock', 'bun.lockb') && !has('package-lock.json');
+  if (!usesBun) return workflow;
+  return workflow
+    .replaceAll(', cache: npm', '')
+    .replaceAll(
+      '- run: npm ci',
+      '- uses: oven-sh/setup-bun@v2\n      - run: bun install --frozen-lockfile',
+    );
 }
 
 /** Returns a line for each file. Throws a UsageError if the project cannot be written to. */

@@ -12,6 +12,8 @@ export interface Written {
 export const quoted = (text: string): string =>
   `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 
+const keyOf = (name: string): string => (name.includes('-') ? quoted(name) : name);
+
 const listOf = (items: readonly string[]): string =>
   items.length === 1 ? items[0]! : `[${items.join(', ')}]`;
 
@@ -22,19 +24,25 @@ export const matchedOutputs = ({ outputs }: Discovered): Output[] =>
   outputs.filter(({ idField }) => idField !== null);
 
 export function scenarioText({ name, entry, env }: Written, found: Discovered): string {
-  const { inputs, outputs, others } = found;
+  const { inputs, outputs, others, needs } = found;
   const topics = [...inputs, ...outputs.map(({ topic }) => topic), ...others];
   const variables = Object.entries(env).map(([key, value]) => `${quoted(key)}: ${quoted(value)}`);
   const hasFlow = matchedOutputs(found).length > 0;
   const lines = [
     `import { ${hasFlow ? 'flow, ' : ''}scenario } from 'ordeal';`,
+    ...needs.map(({ kind, module }) => `import { ${kind} } from ${quoted(module)};`),
     '',
     'export default scenario({',
     `  name: ${quoted(name)},`,
     `  description: ${quoted(`The ${name} service keeps working while machines and networks fail.`)},`,
     `  topics: [${topics.map((topic) => `{ name: ${quoted(topic)} }`).join(', ')}],`,
     '  machines: {',
-    `    ${name.includes('-') ? quoted(name) : name}: {`,
+    ...needs.flatMap(({ machine, kind, env, todo }) => [
+      `    // The service finds it in ${Object.keys(env)[0]}.`,
+      ...(todo === undefined ? [] : [`    // ${todo}`]),
+      `    ${keyOf(machine)}: ${kind}(),`,
+    ]),
+    `    ${keyOf(name)}: {`,
     `      entry: new URL(${quoted(entry)}, import.meta.url),`,
     '      count: 2,',
     ...(variables.length === 0 ? [] : [`      env: { ${variables.join(', ')} },`]),

@@ -5,11 +5,14 @@
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { scenario } from '../../kafka-suite/config/validate.ts';
+import type { DependencyMachine } from '../../kafka-suite/dependencies/dependency.ts';
 import type { RecordContent } from '../../kafka-suite/history/observed.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { TrialOutcome } from '../../kafka-suite/run/trial.ts';
+import { entryPath } from '../../node-runtime/loader/resolve.ts';
 import { violationInWords } from '../../report/text/words.ts';
 import { UsageError } from '../exit.ts';
+import { type Need, needsOf } from './needs.ts';
 import { timedTrial, type Watch } from './timed-trial.ts';
 
 export interface ServiceToRun {
@@ -31,6 +34,7 @@ export interface Discovered {
   readonly outputs: readonly Output[];
   /** Topics that it asked for, but neither read nor wrote. */
   readonly others: readonly string[];
+  readonly needs: readonly Need[];
   /** What went wrong in the last run. */
   readonly problem: string | null;
 }
@@ -46,10 +50,12 @@ const mostRuns = 5;
 
 /** Throws a UsageError if the entry cannot be loaded. */
 export async function discover(service: ServiceToRun, watch: Watch): Promise<Discovered> {
+  const needed = neededBy(service);
+  const beside = Object.fromEntries(needed.map(([need, machine]) => [need.machine, machine]));
   const topics = new Set<string>();
   let inputs: string[] = [];
   for (let runs = 1; ; runs++) {
-    const outcome = await run(service, [...topics], inputs, watch);
+    const outcome = await run(service, beside, [...topics], inputs, watch);
     const { observed } = outcome.history;
     const written = observed.of('produce').filter(({ machine }) => machine === service.name);
     const read = [
@@ -74,7 +80,15 @@ export async function discover(service: ServiceToRun, watch: Watch): Promise<Dis
     const others = [...topics].filter((topic) => !inputs.includes(topic) && !targets.has(topic));
     const { violations, reason } = outcome.result;
     const problem = violations[0] === undefined ? reason : violationInWords(violations[0]);
-    return { inputs, outputs, others, problem };
+    return { inputs, outputs, others, needs: needed.map(([need]) => need), problem };
+  }
+}
+
+function neededBy({ entry, name }: ServiceToRun): [Need, DependencyMachine][] {
+  try {
+    return needsOf(entryPath(entry), name);
+  } catch (error) {
+    throw new UsageError(`--entry: ${(error as Error).message}`);
   }
 }
 
@@ -83,6 +97,7 @@ const isOrdinary = (topic: string): boolean =>
 
 async function run(
   { entry, env, name }: ServiceToRun,
+  beside: Readonly<Record<string, DependencyMachine>>,
   topics: readonly string[],
   inputs: readonly string[],
   watch: Watch,
@@ -97,7 +112,10 @@ async function run(
         partitions: 1,
       })),
       workload: { producers: 0, consumers: 0 },
-      machines: { [name]: { entry, env, catchUpWithinMs: 10_000, stopWithinMs: 10_000 } },
+      machines: {
+        ...beside,
+        [name]: { entry, env, catchUpWithinMs: 10_000, stopWithinMs: 10_000 },
+      },
       load: inputs.map((topic) => ({ topic, count: samples, record: sampleOf })),
       faults: {},
       phases: { chaosMs: inputs.length === 0 ? 10_000 : 0, calmMs: 2_000 },
@@ -105,7 +123,7 @@ async function run(
     return (await timedTrial(given, '1', { watch })).outcome as TrialOutcome;
   } catch (error) {
     if (!(error instanceof InvalidInputError)) throw error;
-    throw new UsageError(`--entry: ${error.message.replace(/^machines\.\S+\.entry: /, '')}`);
+    throw new UsageError(`--entry: ${error.message.replace(/^machines\.\S+: /, '')}`);
   }
 }
 

@@ -1,0 +1,71 @@
+/** `init --entry` for services on other runtimes, and for those that need more than Kafka. */
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, it } from 'vitest';
+import { needsOf } from '../../src/sweep/workers/needs.ts';
+import { writePackage } from '../node-runtime/stage.ts';
+import { captured } from './captured.ts';
+
+const service = (start: string, each = '', kafkajs = 'kafkajs'): string => `
+import { Kafka } from '${kafkajs}';
+${start}
+const kafka = new Kafka({ brokers: env.KAFKA_BROKERS.split(',') });
+const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'pay' })];
+await Promise.all([producer.connect(), consumer.connect()]);
+await consumer.subscribe({ topics: ['carts'], fromBeginning: true });
+await consumer.run({
+  async eachMessage({ message: { key, value } }) {
+    ${each}
+    await producer.send({ topic: 'bills', messages: [{ key, value }] });
+  },
+});`;
+
+/** Also runs the written scenario, without its faults. */
+async function init(files: Record<string, string>, ...flags: string[]) {
+  const project = writePackage(files);
+  symlinkSync(resolve(import.meta.dirname, '../../node_modules'), join(project, 'node_modules'));
+  const entry = Object.keys(files).find((name) => name.startsWith('main.'))!;
+  const { stdout, stderr } = await captured('init', project, '--entry', entry, ...flags);
+  expect(stdout, stderr).toMatch(/^reads: +carts\nwrites: bills\n/);
+  const file = join(project, 'scenarios/service.ts');
+  const written = readFileSync(file, 'utf8');
+  expect(written).toMatch(/^ +to: 'bills',/m);
+  const calm = 'faults: {}, phases: { chaosMs: 0, calmMs: 0 } });\n';
+  writeFileSync(file, written.replace(/\}\);\n$/, calm));
+  const run = await captured('run', file, '--runs', '1', '--output-dir', join(project, 'reports'));
+  expect(run.code, run.stdout + run.stderr).toBe(0);
+  return { stdout, project };
+}
+
+it('writes a scenario for a Deno service that needs Redis', async () => {
+  const start = `import { Redis } from 'store';
+    const env = Deno.env.toObject();
+    const redis = new Redis(env.REDIS_URL);
+    Deno.serve(() => new Response('up'));`;
+  const { stdout } = await init({
+    'deno.json': '{ "imports": { "store": "npm:ioredis" } }',
+    'main.ts': service(start, 'await redis.incr(key);', 'npm:kafkajs@2'),
+  });
+  expect(stdout).toContain('needs:  redis() for ioredis, with redis://cache:6379 in REDIS_URL');
+});
+
+it('writes a scenario and a workflow for a Bun service', async () => {
+  const { project } = await init({
+    'package.json': '{}',
+    'bun.lock': '{}',
+    'main.mjs': service("import { env } from 'bun';", 'await Bun.sleep(1);'),
+  });
+  const workflow = readFileSync(join(project, '.github/workflows/ordeal.yml'), 'utf8');
+  expect(workflow).toContain('bun install');
+  expect(workflow).not.toContain('npm');
+});
+
+it.each<[string, object, string[]]>([
+  ["const { createClient } = require('redis');", {}, ['cache-server']],
+  ["import type { Redis } from 'ioredis';\n// import 'redis';", { ioredis: '5' }, []],
+])('finds the needs of %j with the dependencies %j', (source, dependencies, machines) => {
+  const files = { 'main.js': "import './a.js';", 'a.js': source };
+  const project = writePackage({ ...files, 'package.json': JSON.stringify({ dependencies }) });
+  const needs = needsOf(join(project, 'main.js'), 'cache');
+  expect(needs.map(([{ machine }]) => machine)).toEqual(machines);
+});
