@@ -47,6 +47,7 @@ const facingOutside = [
   '../report/',
   './pump.',
   readsPackages,
+  '../node-runtime/loader/disk-cache.',
 ].map((path) => pathOf(new URL(path, import.meta.url).href));
 
 /** The doors of this runtime, found once: later ones might be guards. */

@@ -5,7 +5,7 @@ import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
 import { administratorName } from '../activities/registry.ts';
 import type { Cast } from '../faults/targets/target.ts';
 import type { Roster } from '../model/roster.ts';
-import { dependenciesOf, instancesOf } from '../services/own-machines.ts';
+import { databasesOf, dependenciesOf, instancesOf } from '../services/own-machines.ts';
 import { type GroupMember, membersOf } from './group.ts';
 import type { Scenario } from './scenario.ts';
 import { nodeSettings } from './settings.ts';
@@ -91,6 +91,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,
+      databases: new Set(databasesOf(scenario)),
       dependencies: new Set(dependenciesOf(scenario).keys()),
       transactional: transactionalOf(workload, members),
       clients: [

@@ -1,10 +1,10 @@
 /** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
 
 import { endpointsOf } from '../services/flow/endpoint.ts';
-import { allEndsOf, endsOf } from '../services/flow/ends.ts';
+import { allEndsOf, type End, endsOf } from '../services/flow/ends.ts';
 import { recordsOfFile } from '../services/load/file.ts';
 import { loadMachine } from '../services/load/load.ts';
-import { instancesOf, ownMachinesOf } from '../services/own-machines.ts';
+import { databasesOf, instancesOf, ownMachinesOf } from '../services/own-machines.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
 
 /** Their contents are kept in memory. */
@@ -40,6 +40,14 @@ function topicProblem({ topics }: Scenario, field: string, topic: string): strin
   const names = topics.map(({ name }) => name);
   if (names.includes(topic)) return [];
   return [`${field}: "${topic}" is not one of the topics (${names.join(', ')}): add it there`];
+}
+
+function databaseProblem(scenario: Scenario, field: string, { kind, database }: End): string[] {
+  const names = databasesOf(scenario);
+  if (kind !== 'sql' || (database === undefined ? names.length === 1 : names.includes(database)))
+    return [];
+  if (names.length === 0) return [`${field}: { sql } needs a database: add postgres() to machines`];
+  return [`${field}: set database of { sql } to one of ${names.join(', ')}`];
 }
 
 function loadProblems(scenario: Scenario): string[] {
@@ -79,12 +87,16 @@ function flowProblems(scenario: Scenario): string[] {
     const own = topics.flatMap(({ name }) => topicProblem(scenario, field, name));
     const { from, to, deadLetter } = endsOf(flow);
     const both = [...to.flat(), ...deadLetter].find((end) =>
-      from.some(({ kind, name }) => kind === end.kind && name === end.name),
+      from.some(
+        ({ kind, name, database }) =>
+          kind === end.kind && name === end.name && database === end.database,
+      ),
     );
     if (both !== undefined)
       own.push(
         `${field}: "${both.name}" is both input and output, so every input would match itself`,
       );
+    own.push(...allEndsOf(flow).flatMap((end) => databaseProblem(scenario, field, end)));
     if (machines.length === 0) own.push(`${field}: no service can write its outputs: add machines`);
     return own;
   });

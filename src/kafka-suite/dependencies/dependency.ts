@@ -5,6 +5,8 @@
  */
 import * as z from 'zod';
 import type { Program } from '../../host/host.ts';
+import type { ServiceContext } from '../services/context.ts';
+import type { WatchedQuery } from '../services/flow/watched-query.ts';
 import type { RecordCodec } from './record-codec.ts';
 
 /** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
@@ -15,10 +17,25 @@ export interface Dependency {
   readonly standIn: string;
   /** The optional peer dependencies that it needs. A missing one is a usage error. */
   readonly packages: readonly string[];
+  /** Its data survives a crash and a power loss, so the service mix injects both. */
+  readonly isDurable?: boolean;
   /** The variables that services get. `host` is the machine's name. */
   env(host: string): Readonly<Record<string, string>>;
   /** Called once per trial, outside simulated time. It may load packages. */
-  create(): Promise<RunningDependency>;
+  create(trial: DependencyTrial): Promise<RunningDependency>;
+}
+
+/** What a dependency can do in its trial. */
+export interface DependencyTrial {
+  /** Its machine. */
+  readonly name: string;
+  readonly context: ServiceContext;
+  /** The SQL queries of flows that run on it. */
+  readonly queries: readonly WatchedQuery[];
+  /** Whether a fault drops the response to this commit of `client`. */
+  losesCommitResponse(client: string): boolean;
+  /** Ends the trial as inconclusive, before a limit of the stand-in causes a false alarm. */
+  giveUp(reason: string): void;
 }
 
 /** A dependency in one trial. */
@@ -27,6 +44,8 @@ export interface RunningDependency {
   readonly program: Program;
   /** Whether it serves requests. Services and final checks wait for it. */
   isReady(): boolean;
+  /** Runs its final checks. Called when the services have stopped and it is ready. */
+  finish?(done: () => void): void;
   /** Set by a dependency that knows the schemas of records. */
   readonly codec?: RecordCodec;
 }
@@ -38,5 +57,5 @@ export interface DependencyMachine {
 
 export const dependencySchema: z.ZodType<Dependency, Dependency> = z.custom<Dependency>(
   (given) => typeof (given as Dependency | null)?.create === 'function',
-  'expected the result of redis() in place of this entry',
+  'expected the result of postgres(), redis() or schemaRegistry() in place of this entry',
 );

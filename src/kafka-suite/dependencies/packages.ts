@@ -14,9 +14,14 @@ function peerFile(specifier: string): string | null {
   }
 }
 
+export const peerDirectory = (name: string): string => packageAround(peerFile(name)!)!.directory;
+
+export const peerVersion = (name: string): string =>
+  JSON.parse(readText(`${peerDirectory(name)}/package.json`)).version;
+
 /** The file of the command that an installed package has under its own name. */
 export function peerCommand(name: string): string {
-  const { directory } = packageAround(peerFile(name)!)!;
+  const directory = peerDirectory(name);
   const { bin } = JSON.parse(readText(`${directory}/package.json`));
   return `${directory}/${typeof bin === 'string' ? bin : bin[name]}`;
 }

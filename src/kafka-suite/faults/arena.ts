@@ -17,6 +17,8 @@ export interface FaultContext extends BaseFaultContext {
   readonly requests: RequestsUnderFault;
   /** The SASL credentials of each service's machine. */
   readonly credentials: Pick<Credentials, 'of'>;
+  /** Active faults that drop the responses to SQL commits on or from a machine. */
+  readonly commitLosses: Set<{ readonly machine: string; left: number }>;
   /** The next process on a node's machine has these settings in place of the scenario's. */
   readonly reconfigure: (machine: Machine, settings: SettingsOverrides) => void;
   /** @deprecated Use `topology`. */

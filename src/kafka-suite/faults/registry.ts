@@ -15,6 +15,7 @@ import { bitRot } from './kinds/bit-rot.ts';
 import { expiredSessions, revokedCredentials } from './kinds/credentials.ts';
 import { failedDirectory } from './kinds/failed-directory.ts';
 import { lateRequest } from './kinds/late-request.ts';
+import { lostCommitResponse } from './kinds/lost-commit-response.ts';
 import { lostAnswer, lostResponse } from './kinds/lost-response.ts';
 import { misdirectedWrite } from './kinds/misdirected-write.ts';
 import { partitionError } from './kinds/partition-error.ts';
@@ -67,7 +68,10 @@ const kinds = [
   revokedCredentials,
 ] as const;
 
-const withAliases = [...kinds, onKafka(general.cutLink), lostAnswer] as const;
+/** Kinds for the user's services. Scenarios draw from `faultKindNames`, so these are not in it. */
+const forServices = [lostCommitResponse] as const;
+
+const withAliases = [...kinds, ...forServices, onKafka(general.cutLink), lostAnswer] as const;
 
 type Schema = (typeof withAliases)[number]['schema'];
 
@@ -82,6 +86,7 @@ export type FaultInput = z.input<typeof stockSchema>;
 export type FaultKindName = Fault['kind'];
 
 export const faultKinds: readonly AnyFaultKind[] = kinds;
+export const serviceFaultKinds: readonly AnyFaultKind[] = forServices;
 
 /** One name for each kind, spelled as the plans of built-in scenarios store it. */
 export const faultKindNames = kinds.map(({ name }) => storedName(name)) as readonly FaultKindName[];
@@ -132,7 +137,7 @@ export function ownFaultProblems(fault: Fault, own: readonly AnyFaultKind[]): st
     const issues = kind.schema.safeParse(fault).error?.issues ?? [];
     return issues.map(issueInWords);
   }
-  const known = [...kinds, ...own].map(({ name }) => name).join(', ');
+  const known = [...kinds, ...forServices, ...own].map(({ name }) => name).join(', ');
   return [`kind: "${fault.kind}" is not a fault kind. Use one of ${known}`];
 }
 

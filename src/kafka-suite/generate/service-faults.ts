@@ -83,12 +83,22 @@ const crashWhileWaiting: Pattern = (c) => [
   { kind: 'crash', target: c.machine, atMs: c.atMs + c.between(500, 2_500), durationMs: 1_000 },
 ];
 
-/** No crash: Redis keeps its data in memory, so even a correct service would lose data. */
 const onDependency = (target: string): Pattern[] => [
   (c) => [{ kind: 'lost-answer', target, answers: c.between(1, 4), durationMs: 5_000 }],
   (c) => [{ kind: 'pause', target, durationMs: c.between(500, 8_000) }],
   (c) => [{ kind: 'isolate', target, durationMs: c.between(500, 8_000) }],
 ];
+
+/** Not for Redis: it keeps its data in memory, so even a correct service would lose data. */
+const onDurable = (target: string): Pattern[] =>
+  (['crash', 'power-loss', 'restart'] as const).map((kind) => (c) => [
+    { kind, target, durationMs: c.between(200, 6_000) },
+  ]);
+
+const onDatabase = (target: string): Pattern[] =>
+  [1, 3].map((responses) => () => [
+    { kind: 'lost-commit-response', target, responses, durationMs: 5_000 },
+  ]);
 
 /**
  * Each seed uses a part of the patterns. A third of the seeds spare the service: while its group
@@ -110,7 +120,7 @@ function drawMix(random: RandomStream): Pattern[] {
 }
 
 export function drawServiceFaults(
-  { faults, phases }: Scenario,
+  { faults, phases, machines: declared }: Scenario,
   { roster, partitions }: Cast,
   random: RandomStream,
 ): Fault[] {
@@ -119,7 +129,11 @@ export function drawServiceFaults(
   const machines = [...roster.own.values()].flat().filter((name) => !dependencies.has(name));
   const mix = machines.length === 0 ? [isolateLeader, ...onBrokers] : drawMix(random);
   for (const name of dependencies) {
-    const patterns = onDependency(name);
+    const patterns = [
+      ...onDependency(name),
+      ...(declared[name]!.dependency!.isDurable ? onDurable(name) : []),
+      ...(roster.databases?.has(name) ? onDatabase(name) : []),
+    ];
     // About a third of a seed's faults, of up to three kinds.
     const chosen = [0, 1, 2].map(() => drawOne(patterns, random));
     mix.push(...Array.from({ length: Math.ceil(mix.length / 2) }, (_, at) => chosen[at % 3]!));

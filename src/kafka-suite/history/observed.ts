@@ -119,6 +119,24 @@ export interface HttpEvent extends EventOrigin {
   readonly status: number;
 }
 
+/** A statement on a `postgres()` machine, or the end of a transaction that wrote. */
+export interface SqlEvent extends EventOrigin {
+  readonly is: 'sql';
+  readonly step: 'statement' | 'commit' | 'rollback';
+  readonly database: string;
+  /** What `pg_backend_pid()` returns on its connection. */
+  readonly connection: number;
+  /** At most 2,000 characters, as is each parameter. */
+  readonly text: string;
+  readonly parameters: readonly (string | null)[];
+  /** The command tag of a statement that succeeded, such as `INSERT 0 1`. */
+  readonly result: string | null;
+  /** The SQLSTATE and the message of one that failed. */
+  readonly error: string | null;
+  /** Whether the database sent a response. */
+  isAcknowledged: boolean;
+}
+
 /** A service requested a change to a topic or a setting. It may or may not have been applied. */
 export interface AdminEvent extends EventOrigin {
   readonly is: 'admin';
@@ -134,7 +152,8 @@ export type ObservedEvent =
   | AssignmentEvent
   | TransactionEvent
   | ProcessEvent
-  | HttpEvent;
+  | HttpEvent
+  | SqlEvent;
 
 export type ObservedOf<Is extends ObservedEvent['is']> = ObservedEvent & { readonly is: Is };
 

@@ -18,6 +18,14 @@ export type StepFacts =
       readonly error: string | null;
     }
   | { readonly did: 'emit'; readonly record: string; readonly to: string }
+  | { readonly did: 'sql'; readonly text: string; readonly parameters: readonly (string | null)[] }
+  | {
+      readonly did: 'sql-commit';
+      readonly database: string;
+      readonly record: string | null;
+      readonly isAcknowledged: boolean;
+    }
+  | { readonly did: 'row-lost'; readonly record: string }
   /** `times`: how often the record had been delivered to the service by then. */
   | {
       readonly did: 'receive';

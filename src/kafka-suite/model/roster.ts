@@ -16,5 +16,7 @@ export interface Roster extends Topology {
   readonly transactional: readonly string[];
   /** The entries of `own` that are not services. */
   readonly dependencies?: ReadonlySet<string>;
+  /** The dependencies that run SQL. */
+  readonly databases?: ReadonlySet<string>;
   machineOf(node: NodeId): string;
 }

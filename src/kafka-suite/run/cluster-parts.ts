@@ -79,6 +79,7 @@ export function clusterParts(
     arena: {
       ...{ ...controls, view, health, topology: roster, roster, wholeness: health },
       requests: nodes.requests,
+      commitLosses: new Set(),
       credentials: nodes.credentials,
       reconfigure: (machine, settings) => nodes.reconfigure(machine, settings),
       onDiskReplaced: (machine) => events.emit('disk replaced', cluster.nodeOf(machine)),

@@ -10,21 +10,51 @@ const stepUs = msToMicros(50);
 
 export async function startDependencies(experiment: Experiment, services: Services): Promise<void> {
   const { scenario, world, arena } = experiment;
-  const { findings, dependencies } = services.context;
+  const { context } = services;
+  const { findings, dependencies } = context;
   for (const [name, dependency] of dependenciesOf(scenario)) {
     findings.standIn(name, dependency.standIn);
-    const running = await dependency.create();
+    const running = await dependency.create({
+      name,
+      context,
+      queries: context.queries.filter(({ database = name }) => database === name),
+      losesCommitResponse: (client) =>
+        [...arena.commitLosses].some(
+          (loss) => loss.left > 0 && [name, client].includes(loss.machine) && loss.left-- > 0,
+        ),
+      giveUp(reason) {
+        findings.inconclusive.push(reason);
+        services.isHopeless = true;
+      },
+    });
     dependencies.set(name, running);
     arena.supervisor.run(world.addMachine(name), running.program);
   }
   await awaitDependencies(experiment, services);
 }
 
-/** Throws Inconclusive if one does not become ready. */
-export async function awaitDependencies(
+/** Call it when the services have stopped. */
+export async function finishDependencies(
   experiment: Experiment,
-  { context }: Services,
+  services: Services,
 ): Promise<void> {
+  const { dependencies, observer, findings } = services.context;
+  await awaitDependencies(experiment, services);
+  for (const [name, running] of dependencies) {
+    if (!observer.processes.all.some(({ peers }) => peers.has(name)))
+      findings.warnings.add('unused-dependency', name, `no service ever connected to ${name}`);
+    if (running.finish === undefined) continue;
+    let isDone = false;
+    running.finish(() => {
+      isDone = true;
+    });
+    await experiment.runWhile(() => !isDone, experiment.world.now + readyWithinUs);
+    if (!isDone) throw new Inconclusive(`${name} did not finish its checks within 60 s`);
+  }
+}
+
+/** Throws Inconclusive if one does not become ready. */
+async function awaitDependencies(experiment: Experiment, { context }: Services): Promise<void> {
   const { world } = experiment;
   const deadlineUs = world.now + readyWithinUs;
   for (const [name, running] of context.dependencies) {

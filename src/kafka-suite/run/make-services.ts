@@ -41,6 +41,7 @@ export function servicesOf(
       whyCommittedMayBeLost(partition, world.now, experiment.guarantees, model),
     findings: new Findings(report, machines, mayBreak),
     reports: [],
+    queries: [],
     dependencies: new Map(),
     now: () => world.now,
     disturbances: (fromUs: Micros, toUs: Micros) =>

@@ -11,7 +11,7 @@ import type { ObservedTransaction } from '../services/observe/transactions.ts';
 import type { Services } from '../services/services.ts';
 import { abortProgram } from '../workload/abort-transactions.ts';
 import { brokersOf, type Orders } from './clients.ts';
-import { awaitDependencies, startDependencies } from './dependencies.ts';
+import { finishDependencies, startDependencies } from './dependencies.ts';
 import type { Experiment } from './experiment.ts';
 import { startOwnMachines, stopOwnMachines } from './own-machines.ts';
 
@@ -107,7 +107,7 @@ export async function finishServices(experiment: Experiment, isHealthy: boolean)
     context.observer.transactions.open.filter(({ begin }) => context.observer.processes.of(begin));
   const abortsAgain = (): boolean => abort(experiment, leftOpen());
   await pollWhile(experiment, abortsAgain, finishWithinUs);
-  await awaitDependencies(experiment, services);
+  await finishDependencies(experiment, services);
 }
 
 async function catchUp(experiment: Experiment, services: Services): Promise<void> {

@@ -62,6 +62,7 @@ function gotAnythingDone(history: History): boolean {
   if (acknowledged > 0) return true;
   if (!othersWrite) return false;
   const wasWritten = observed.of('produce').some(({ offset }) => offset >= 0);
+  if (observed.of('sql').some(({ step }) => step === 'commit')) return true;
   const facts = records.length + processes.reports.length + observed.of('http').length;
   return wasWritten || facts > 0 || operations.all.some(({ outcome }) => outcome === 'ok');
 }

@@ -7,6 +7,7 @@ import type { RunningDependency } from '../dependencies/dependency.ts';
 import type { History } from '../history/history.ts';
 import type { EventOrigin } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
+import type { WatchedQuery } from './flow/watched-query.ts';
 import type { Observer } from './observe/observer.ts';
 import type { OwnMachines } from './own-machines.ts';
 import type { Story } from './story/story.ts';
@@ -37,6 +38,8 @@ export interface ServiceContext {
   readonly whyMayBeLost: (partition: string) => string | null;
   readonly findings: Findings;
   readonly reports: ReportedFact[];
+  /** The SQL queries of the flows. */
+  readonly queries: WatchedQuery[];
   /** Source paths in stories are relative to it, if they are below it. */
   readonly sourceRoot: string | null;
   now(): Micros;

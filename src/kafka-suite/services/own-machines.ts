@@ -45,7 +45,7 @@ const machineSchema = z.strictObject({
   program: z
     .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
     .optional(),
-  /** Set by `redis()` from `ordeal/redis`, which returns a whole entry. */
+  /** Set by `postgres()`, `redis()` and `schemaRegistry()`, which return a whole entry. */
   dependency: dependencySchema.optional(),
   /** The number of instances: `billing`, or `billing1`, `billing2`, … */
   count: z.int().min(1).max(mostInstances).default(1),
@@ -87,6 +87,9 @@ export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, D
       dependency === undefined ? [] : [[name, dependency]],
     ),
   );
+
+export const databasesOf = (given: HasMachines): string[] =>
+  [...dependenciesOf(given)].flatMap(([name, { kind }]) => (kind === 'postgres' ? [name] : []));
 
 /** The instances of each service, in the order in which they were written. */
 export const ownMachinesOf = (given: HasMachines): ReadonlyMap<string, readonly string[]> =>

@@ -29,6 +29,8 @@ const kinds = {
   'uncommitted-offsets': 'warning',
   'setting-without-effect': 'warning',
   'rejected-by-broker': 'warning',
+  'unused-dependency': 'warning',
+  'blocking-transaction-ended': 'warning',
   'unknown-topic': 'warning',
   'load-not-sent': 'warning',
   'key-in-several-partitions': 'warning',

@@ -26,6 +26,10 @@ function withoutSite(step: ServiceStep): string {
       return produceInWords(step);
     case 'emit':
       return `${machine} sends ${step.record} to ${step.to}`;
+    case 'sql':
+    case 'sql-commit':
+    case 'row-lost':
+      return sqlInWords(step);
     case 'receive': {
       const again = step.times > 1 ? ` again (delivery ${step.times})` : '';
       return `${machine} receives offset ${step.offset} of ${step.partition}${again}`;
@@ -72,6 +76,18 @@ function withoutSite(step: ServiceStep): string {
     case 'no-output':
       return `${step.to} never gets ${step.record}`;
   }
+}
+
+function sqlInWords(step: Of<'sql' | 'sql-commit' | 'row-lost'>): string {
+  const { machine } = step;
+  if (step.did === 'row-lost') return `${machine} recovers without the row of ${step.record}`;
+  if (step.did === 'sql') {
+    const values = step.parameters.length === 0 ? '' : ` with ${JSON.stringify(step.parameters)}`;
+    return `${machine} runs ${step.text}${values}`;
+  }
+  const row = step.record === null ? '' : ` with ${step.record}`;
+  const response = step.isAcknowledged ? '' : ', but gets no response';
+  return `${machine} commits a SQL transaction${row} in ${step.database}${response}`;
 }
 
 function produceInWords(step: Of<'produce'>): string {

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { kafkaPoints } from '../../../src/kafka/points.ts';
 import { commonFields } from '../../../src/kafka-suite/faults/fields.ts';
-import { faultKinds } from '../../../src/kafka-suite/faults/registry.ts';
+import { faultKinds, serviceFaultKinds } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { targetKinds } from '../../../src/kafka-suite/faults/targets/registry.ts';
 import { operations } from '../../../src/live/control/operations.ts';
@@ -30,10 +30,10 @@ export function faultsPage(sources: Sources): string {
     'Every fault has a `kind` and these fields. The report says which machines it affected and what it did there.',
     fieldTable(common, ({ path }) => sources.commentAt(input, path)),
     '## Kinds',
-    `A simulation supports all ${faultKinds.length} kinds. The ${faultKinds.filter(({ name }) => isLive(name)).length} marked *live* also work on a [live cluster](live.md).`,
+    `A simulation supports all ${faultKinds.length + serviceFaultKinds.length} kinds. The ${faultKinds.filter(({ name }) => isLive(name)).length} marked *live* also work on a [live cluster](live.md).`,
     table(
       ['kind', 'description', 'fields', 'live'],
-      faultKinds.map(({ name, does, notDrawn, schema }) => [
+      [...faultKinds, ...serviceFaultKinds].map(({ name, does, notDrawn, schema }) => [
         code(name),
         notDrawn === undefined ? does : `${does}. Only in scripts: ${notDrawn}`,
         parametersOf(schema, [...Object.keys(commonFields), ...aliasFields]),

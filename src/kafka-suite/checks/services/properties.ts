@@ -125,6 +125,9 @@ const lostBecause: Readonly<Record<string, string>> = {
   skipped: 'began to read after the record, which it was never delivered',
   unprocessed: 'was delivered the record, and neither sent an output nor committed',
   unread: 'never fetched the record',
+  'row-without-output': 'committed the row, and never wrote its output',
+  'row-deleted': 'committed the row, and a later transaction removed it',
+  'row-lost': 'committed the row, but the database had not synced it and lost it',
   unobserved: 'produced no output for it',
 };
 
@@ -183,6 +186,15 @@ export const flowOutputHasInput = property({
   risk: 'a flow has an output',
   say: (c: OfFlow) =>
     `${c.service} wrote ${c.id} to ${c.to}${others(c.count)}, but ${unexpectedBecause[c.cause]}`,
+});
+
+export const sqlInvariant = property({
+  name: 'sql-invariant',
+  headline: 'A SQL invariant does not hold',
+  sentence: 'an invariant of a `postgres()` machine does not hold',
+  risk: 'the query of an invariant returns true or false',
+  say: (c: Blamed & { database: string; row: string }) =>
+    `"${c.cause}" does not hold in ${c.database}${c.row === '{}' ? '' : `: ${c.row}`}`,
 });
 
 /** The checks that one machine can relax with its own `mayBreak`. */

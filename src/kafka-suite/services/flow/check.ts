@@ -28,6 +28,7 @@ export interface FlowCase {
   readonly destination: readonly End[];
   readonly inputs: ById;
   readonly outputs: ById;
+  readonly removedRows: Items['removedRows'];
 }
 
 export class FlowCheck {
@@ -43,7 +44,7 @@ export class FlowCheck {
     this.#context = context;
     this.#flow = flow;
     this.#ends = endsOf(flow);
-    this.#items = new Items(context);
+    this.#items = new Items(context, this.#ends);
   }
 
   /** Requires outputs for the inputs that exist now. Returns how many those are. */
@@ -57,7 +58,7 @@ export class FlowCheck {
 
   /** Whether a required input still lacks an output. */
   isWaiting(logs: Targets): boolean {
-    if (this.#flow.delivery === 'at-most-once') return false;
+    if (this.#flow.delivery === 'at-most-once' || this.#items.queryProblem !== null) return false;
     const { to, deadLetter } = this.#ends;
     let isWaiting = false;
     this.#unlessBroken(() => {
@@ -73,6 +74,7 @@ export class FlowCheck {
    * `isBlocked`: another violation already explains why this service has no output for a record.
    */
   conclude(logs: Targets, isBlocked: (service: string, cause: string) => boolean): void {
+    this.#problem ??= this.#items.queryProblem;
     this.#unlessBroken(() => this.#conclude(logs, isBlocked));
     if (this.#problem !== null)
       this.#context.findings.inconclusive.push(`flow ${this.#ends.name}: ${this.#problem}`);
@@ -85,7 +87,8 @@ export class FlowCheck {
     const inputs = byId(all.filter((one) => this.#items.passes(this.#flow, one)));
     const dead = this.#at(ends.deadLetter, logs);
     const of = (destination: readonly End[], items: readonly Item[]): FlowCase => {
-      return { context: this.#context, logs, ends, destination, inputs, outputs: byId(items) };
+      const [context, { removedRows }] = [this.#context, this.#items];
+      return { context, logs, ends, destination, inputs, outputs: byId(items), removedRows };
     };
     for (const destination of ends.to) {
       const outputs = this.#at(destination, logs);

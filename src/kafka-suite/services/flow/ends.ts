@@ -2,10 +2,12 @@
 import type { Flow, FlowDestination, FlowEnd, IdOf, Respond } from './flow.ts';
 
 export interface End {
-  readonly kind: 'topic' | 'report' | 'http';
-  /** The topic, the kind of fact, or the URL. */
+  readonly kind: 'topic' | 'report' | 'http' | 'sql';
+  /** The topic, the kind of fact, the URL or the query. */
   readonly name: string;
   readonly id: IdOf;
+  readonly isInput?: boolean;
+  readonly database?: string | undefined;
   readonly method?: string | undefined;
   readonly respond?: Respond | undefined;
 }
@@ -21,8 +23,13 @@ export interface Ends {
 const listOf = <T>(given: T | readonly T[]): readonly T[] =>
   Array.isArray(given) ? given : [given as T];
 
-export const nameOfEnds = (ends: readonly End[]): string =>
-  ends.map(({ kind, name }) => (kind === 'report' ? `report "${name}"` : name)).join(' or ');
+function nameOf({ kind, name }: End): string {
+  if (kind !== 'sql') return kind === 'report' ? `report "${name}"` : name;
+  const line = name.replace(/\s+/g, ' ').trim();
+  return `"${line.length > 80 ? `${line.slice(0, 80)}…` : line}"`;
+}
+
+export const nameOfEnds = (ends: readonly End[]): string => ends.map(nameOf).join(' or ');
 
 export function endsOf(flow: Flow): Ends {
   const endOf = (given: FlowEnd): End => {
@@ -30,11 +37,12 @@ export function endsOf(flow: Flow): Ends {
     const id = given.id ?? flow.id;
     if ('topic' in given) return { kind: 'topic', name: given.topic, id };
     if ('report' in given) return { kind: 'report', name: given.report, id };
+    if ('sql' in given) return { kind: 'sql', name: given.sql, id, database: given.database };
     return { kind: 'http', name: given.http, id, method: given.method, respond: given.respond };
   };
   const alternatives = (given: FlowDestination): readonly FlowEnd[] =>
     typeof given !== 'string' && 'anyOf' in given ? given.anyOf : [given];
-  const from = listOf(flow.from).map(endOf);
+  const from = listOf(flow.from).map((given) => ({ ...endOf(given), isInput: true }));
   const to = listOf(flow.to).map((one) => alternatives(one).map(endOf));
   const name = flow.name ?? `${nameOfEnds(from)} -> ${to.map(nameOfEnds).join(' and ')}`;
   return { name, from, to, deadLetter: flow.deadLetter ? [endOf(flow.deadLetter)] : [] };

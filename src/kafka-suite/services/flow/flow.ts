@@ -3,7 +3,7 @@ import * as z from 'zod';
 
 /** An input or an output, as the callbacks of a flow get it. */
 export interface FlowRecord {
-  /** The topic, the kind of a reported fact, or the URL of an HTTP request. */
+  /** The topic, the kind of a reported fact, the SQL query, or the URL of an HTTP request. */
   readonly topic: string;
   /** 0 for a fact or an HTTP request. */
   readonly partition: number;
@@ -11,7 +11,7 @@ export interface FlowRecord {
   readonly offset: number;
   readonly key: string | null;
   /**
-   * UTF-8 text: the record's value, the facts as JSON, or the request's body. A tombstone has null
+   * UTF-8 text: the record's value, the facts or the row as JSON, or the request's body. A tombstone has null
    * here at run time, and in `valueBytes`. With `schemaRegistry()`, a key or value in the Confluent
    * wire format is decoded to JSON text.
    */
@@ -43,11 +43,15 @@ interface OwnId {
   readonly id?: IdOf;
 }
 
-/** A topic, the facts of one kind from `report()`, or the requests to a recording endpoint. */
+/**
+ * A topic, the facts of one kind from `report()`, the requests to a recording endpoint, or the rows
+ * of a query. `database` names the `postgres()` machine if there are several.
+ */
 export type FlowEnd =
   | string
   | (OwnId & { readonly topic: string })
   | (OwnId & { readonly report: string })
+  | (OwnId & { readonly sql: string; readonly database?: string })
   | (OwnId & { readonly http: string; readonly method?: string; readonly respond?: Respond });
 
 /** With `anyOf`, an output in one of the listed places is enough. */
@@ -87,14 +91,15 @@ const end = z.union(
     name,
     z.strictObject({ topic: name, id }),
     z.strictObject({ report: name, id }),
+    z.strictObject({ sql: z.string().min(1).max(10_000), database: name.optional(), id }),
     z.strictObject({ http: url, method: name.optional(), respond: aFunction().optional(), id }),
   ],
-  'expected a topic name, { topic }, { report } or { http }',
+  'expected a topic name, { topic }, { report }, { sql } or { http }',
 );
 const some = <T extends z.ZodType>(one: T) =>
   z.union(
     [one, z.array(one).min(1).max(20)],
-    'expected a topic name, { topic }, { report }, { http }, or a list of them',
+    'expected a topic name, { topic }, { report }, { sql }, { http }, or a list of them',
   );
 
 export const flowSchema = z.strictObject({

@@ -6,8 +6,10 @@ import { topicOf } from '../../model/incarnations.ts';
 import type { ServiceContext } from '../context.ts';
 import type { LoggedRecord } from '../observe/topic-logs.ts';
 import { labelOf } from '../story/story.ts';
-import { type End, isCallOf, nameOfEnds } from './ends.ts';
+import { type End, type Ends, isCallOf, nameOfEnds } from './ends.ts';
 import type { Flow, FlowRecord, IdOf } from './flow.ts';
+import { type MakeItem, Rows } from './rows.ts';
+import { WatchedQuery } from './watched-query.ts';
 
 /** One input or output. */
 export interface Item {
@@ -28,14 +30,37 @@ export class Items {
   readonly #context: ServiceContext;
   readonly #known = new Map<End, Map<object, Item>>();
   readonly #filtered = new Map<Item, boolean>();
+  readonly #tables = new Map<End, { readonly query: WatchedQuery; readonly rows: Rows }>();
 
-  constructor(context: ServiceContext) {
+  constructor(context: ServiceContext, { from, to, deadLetter }: Ends) {
     this.#context = context;
+    for (const end of [...from, ...to.flat(), ...deadLetter]) {
+      if (end.kind !== 'sql') continue;
+      const { name, database } = end;
+      const same = context.queries.find((one) => one.sql === name && one.database === database);
+      const query = same ?? new WatchedQuery(name, database);
+      if (same === undefined) context.queries.push(query);
+      this.#tables.set(end, { query, rows: new Rows() });
+    }
+  }
+
+  /** Why a query failed when it last ran; null if none did. */
+  get queryProblem(): string | null {
+    for (const [end, { query }] of this.#tables)
+      if (query.problem !== null) return `${nameOfEnds([end])} failed: ${query.problem}`;
+    return null;
+  }
+
+  /** Rows that `at` has seen and no longer returns. */
+  get removedRows(): Rows['removed'] {
+    return [...this.#tables.values()].flatMap(({ rows }) => rows.removed);
   }
 
   /** Committed items, in the order of each sequence. Throws CallbackError. */
   at(end: End, logs: Targets): Item[] {
     const { history, observer, reports } = this.#context;
+    const table = this.#tables.get(end);
+    if (table !== undefined) return table.rows.items(table.query.changes, rowItem(end));
     const known = this.#known.get(end) ?? new Map<object, Item>();
     this.#known.set(end, known);
     const itemOf = (source: object, make: () => Omit<Item, 'ids' | 'end'>): Item => {
@@ -88,6 +113,17 @@ export class Items {
 
 const keyOf = (key: unknown): string | null =>
   key === undefined || key === null ? null : String(key);
+
+const rowItem =
+  (end: End): MakeItem =>
+  (value, origin, offset) => {
+    const content = { key: keyOf(JSON.parse(value).key), value, headers: {} };
+    const bytes = { keyBytes: null, valueBytes: new TextEncoder().encode(value) };
+    const place = { topic: end.name, partition: 0, offset, machine: origin.machine };
+    const record = { ...content, ...bytes, ...place };
+    const sequence = nameOfEnds([end]);
+    return { ids: idsOf(end.id, record), record, origin, logged: null, sequence, end };
+  };
 
 function flowRecordOf(write: ProduceEvent, content: RecordContent, offset: number): FlowRecord {
   const { partition: name, machine } = write;

@@ -43,6 +43,8 @@ export class ServiceProcess {
   readonly groups = new Map<string, Membership>();
   /** The last fetch offset, by partition and then by connection. */
   readonly positions = new Map<string, Map<string, Position>>();
+  /** The machines that it has tried to connect to. */
+  readonly peers = new Set<string>();
   /** Addresses that refused a connection. */
   readonly refused = new Set<string>();
   sigtermUs: Micros | null = null;

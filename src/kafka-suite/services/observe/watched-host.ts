@@ -45,6 +45,7 @@ function watchedNetwork(network: Network, { watched, now, isBroker }: HostWatch)
     listen: (port, accept, ready) =>
       network.listen(port, (connection) => noting(accept(connection), null), ready),
     connect(address, handler) {
+      watched.peers.add(address.host);
       const name = `${address.host === watched.machine ? 'localhost' : address.host}:${address.port}`;
       return network.connect(address, isBroker(address.host) ? handler : noting(handler, name));
     },

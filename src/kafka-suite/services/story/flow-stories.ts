@@ -6,6 +6,7 @@ import { nameOfEnds } from '../flow/ends.ts';
 import { type Item, indexOfId } from '../flow/items.ts';
 import type { Inversion } from '../flow/match.ts';
 import { isSameProcess, RecordTrail } from './record-trail.ts';
+import { tellTransaction } from './sql-steps.ts';
 import { Story } from './story.ts';
 
 export interface Told {
@@ -16,6 +17,7 @@ export interface Told {
 
 export function tellItem(story: Story, { logged, origin, end }: Item, id: string): ServiceStep {
   if (logged !== null) return story.produce(logged.write, id, logged.offset, 'committed');
+  if (end.kind === 'sql') return tellTransaction(story, origin, id);
   return story.add(origin, { did: 'emit', record: id, to: nameOfEnds([end]) });
 }
 

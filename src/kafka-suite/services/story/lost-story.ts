@@ -11,6 +11,7 @@ import { nameOfEnds } from '../flow/ends.ts';
 import { type Item, indexOfId } from '../flow/items.ts';
 import { failedSends, serviceOf, type Told, tellItem, tellSend } from './flow-stories.ts';
 import { isSameProcess, isStored, RecordTrail } from './record-trail.ts';
+import { isSql, tellTransaction, tellWriteOf } from './sql-steps.ts';
 import { Story } from './story.ts';
 
 interface Place {
@@ -43,7 +44,9 @@ function lostStory(given: FlowCase, id: string): Told {
   const { context } = given;
   const input = given.inputs.get(id)![0]!;
   const story = new Story(context);
-  tellItem(story, input, id);
+  const first = tellItem(story, input, id);
+  const removed = removedRowStory(given, story, id);
+  if (removed !== undefined) return removed;
   const relayed = lastRelay(given, input, id);
   if (relayed !== undefined) tellSend(given, story, relayed.write, id);
   const place = relayed ?? input.logged;
@@ -61,9 +64,11 @@ function lostStory(given: FlowCase, id: string): Told {
   if (place === null) {
     const trail = new RecordTrail(context, service, '', -1);
     trail.tellInterruption(story, input.origin, input.origin.atUs + interruptedWithinUs);
-    story.blame(send, missing);
-    return told(fate === 'lost' ? 'output-lost' : 'unobserved');
+    const isRow = input.end.kind === 'sql';
+    story.blame(send, missing, isRow ? first : undefined);
+    return told(fate === 'lost' ? 'output-lost' : isRow ? 'row-without-output' : 'unobserved');
   }
+  tellWriteOf(context, story, service, id);
   const trail = new RecordTrail(context, service, place.write.partition, place.offset);
   const { deliveries, commit } = trail;
   const delivery = commit ? trail.deliveryBefore(commit) : deliveries.at(-1);
@@ -83,6 +88,30 @@ function lostStory(given: FlowCase, id: string): Told {
   }
   const steps = { received, committed, send, missing };
   return told(whyDropped(given, story, trail, delivery, steps));
+}
+
+/** The output was a row, and the database no longer has it. */
+function removedRowStory(given: FlowCase, story: Story, id: string): Told | undefined {
+  const { context, removedRows, destination } = given;
+  const found = removedRows.findLast(
+    ({ item }) => destination.includes(item.end) && item.ids.includes(id),
+  );
+  if (found === undefined) return undefined;
+  const { item, change } = found;
+  const service = serviceOf(given, item);
+  const committed = tellItem(story, item, id);
+  if (!change.isRecovery) {
+    story.blame(tellTransaction(story, change.origin, null));
+    return { story, service, cause: 'row-deleted' };
+  }
+  const machine = isSql(change.origin) ? change.origin.database : change.origin.machine;
+  const faults = context.disturbances(item.origin.atUs, change.origin.atUs + 1_000);
+  const fault = faults.findLast(({ machines }) => machines.includes(machine));
+  if (fault !== undefined) story.fault(fault, machine);
+  const atUs = Math.max(change.origin.atUs, fault?.toUs ?? 0);
+  story.add({ machine, atUs }, { did: 'row-lost', record: id });
+  story.blame(committed);
+  return { story, service, cause: 'row-lost' };
 }
 
 /** The steps that are already in the story. `send` is one that failed. */

@@ -3,7 +3,12 @@ import type { Micros } from '../../../base/ids.ts';
 import { microsToMs } from '../../../base/time.ts';
 import { readText } from '../../../node-runtime/loader/package-files.ts';
 import type { Proof } from '../../checks/contract.ts';
-import type { CommitEvent, ProduceEvent, SourceSite } from '../../history/observed.ts';
+import type {
+  CommitEvent,
+  ObservedEvent,
+  ProduceEvent,
+  SourceSite,
+} from '../../history/observed.ts';
 import type { ServiceStep, SourceExcerpt, StepFacts, WriteFate } from '../../history/steps.ts';
 import type { Disturbance, ServiceContext } from '../context.ts';
 import type { ServiceProcess } from '../observe/processes.ts';
@@ -46,6 +51,10 @@ export class Story {
     const isAcknowledged = outcome === 'acknowledged';
     const facts = { record, partition, offset, acks, fate, isAcknowledged, error };
     return this.add(write, { did: 'produce', ...facts });
+  }
+
+  get events(): readonly ObservedEvent[] {
+    return this.#context.history.observed.events;
   }
 
   commit(event: CommitEvent): ServiceStep {

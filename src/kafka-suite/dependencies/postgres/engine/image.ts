@@ -1,0 +1,135 @@
+/**
+ * The files that a database starts from. `initdb` takes seconds, so its result is cached on the real
+ * disk. The scenario's `init` runs once per process. Neither depends on the seed.
+ */
+import { inflate } from 'pako';
+import seedrandom from 'seedrandom';
+import { joinBytes } from '../../../../base/bytes.ts';
+import { readCached, writeCached } from '../../../../node-runtime/loader/disk-cache.ts';
+import { readBytes } from '../../../../node-runtime/loader/package-files.ts';
+import { peerDirectory, peerVersion } from '../../packages.ts';
+import type { InitScript } from '../options.ts';
+import { SqlError } from '../wire.ts';
+import { Engine, EngineDown } from './engine.ts';
+import {
+  dataFilesOf,
+  dataPath,
+  type FileSystem,
+  type Files,
+  pgliteFile,
+  pglitePackage,
+  putFiles,
+  type StartOptions,
+  startPglite,
+} from './pglite.ts';
+
+export const extensions: readonly string[] = [
+  ...['btree_gin', 'btree_gist', 'citext', 'cube', 'fuzzystrmatch', 'hstore', 'intarray'],
+  ...['ltree', 'pg_trgm', 'pgcrypto', 'tablefunc', 'unaccent', 'uuid-ossp'],
+];
+
+/** Raise it when the image would be built differently. */
+const imageVersion = 1;
+
+/** The template databases are two thirds of the files, and nobody can connect to them. */
+const unused = /^(base\/[14](\/|$)|postmaster\.pid)/;
+
+let extensionFiles: Files | undefined;
+let empty: Promise<Files> | undefined;
+const initialized = new Map<string, Promise<Files>>();
+
+/** Puts a copy of `data` and the extensions into a new instance. */
+export function install(fs: FileSystem, data: Files): void {
+  extensionFiles ??= new Map(
+    extensions.flatMap((name) => [...untar(inflate(readBytes(pgliteFile(`${name}.tar.gz`))))]),
+  );
+  putFiles(fs, '/pglite', extensionFiles);
+  const copies = [...data].map(([path, bytes]) => [path, bytes && new Uint8Array(bytes)] as const);
+  putFiles(fs, dataPath, new Map(copies));
+}
+
+/** Rejects with an SqlError that names the script which failed. */
+export function imageOf(scripts: readonly InitScript[]): Promise<Files> {
+  empty ??= emptyImage();
+  if (scripts.length === 0) return empty;
+  const key = JSON.stringify(scripts);
+  if (!initialized.has(key))
+    initialized.set(
+      key,
+      empty.then((files) => runScripts(files, scripts)),
+    );
+  return initialized.get(key)!;
+}
+
+async function emptyImage(): Promise<Files> {
+  const name = `postgres-${peerVersion(pglitePackage)}-${imageVersion}`;
+  const path = `${peerDirectory(pglitePackage)}/../../.cache/ordeal/${name}`;
+  const cached = readCached(path);
+  if (cached !== null) return unpack(cached);
+  const files = filesAfterShutdown(new Engine(await startPglite(beforeTrials('initdb'))));
+  writeCached(path, pack(files));
+  return files;
+}
+
+async function runScripts(files: Files, scripts: readonly InitScript[]): Promise<Files> {
+  const prepare = (fs: FileSystem): void => install(fs, files);
+  const engine = new Engine(await startPglite({ ...beforeTrials('init'), prepare }));
+  for (const { name, sql } of scripts) {
+    try {
+      engine.query(sql);
+    } catch (error) {
+      if (!(error instanceof SqlError || error instanceof EngineDown)) throw error;
+      throw new SqlError('42000', `${name}: ${error.message}`);
+    }
+    if (engine.c.IsTransactionBlock!() !== 0)
+      throw new SqlError('25001', `${name}: it leaves a transaction open: add COMMIT`);
+  }
+  return filesAfterShutdown(engine);
+}
+
+function beforeTrials(seed: string): StartOptions {
+  const random = seedrandom.xorwow(seed);
+  let nowUs = Date.UTC(2025, 11, 31) * 1000;
+  return {
+    nowMs: () => nowUs++ / 1000,
+    fillRandom: (bytes) => bytes.set(bytes.map(() => random.int32())),
+    log() {},
+  };
+}
+
+function filesAfterShutdown(engine: Engine): Files {
+  const [[current]] = engine.query('select pg_walfile_name(pg_current_wal_lsn())') as [[string]];
+  engine.shutDown();
+  const files = dataFilesOf(engine.module.FS);
+  // Segments after the next one are only kept for reuse.
+  const spare = [...files.keys()].filter((one) => /^pg_wal\/0/.test(one) && one.slice(7) > current);
+  return new Map([...files].filter(([path]) => !unused.test(path) && spare.indexOf(path) < 1));
+}
+
+function pack(files: Files): Uint8Array {
+  const index = JSON.stringify([...files].map(([path, bytes]) => [path, bytes?.length ?? null]));
+  const contents = [...files.values()].filter((bytes) => bytes !== null);
+  return joinBytes([new TextEncoder().encode(`${index}\0`), ...contents]);
+}
+
+function unpack(bytes: Uint8Array): Files {
+  let at = bytes.indexOf(0) + 1;
+  const index = new TextDecoder().decode(bytes.subarray(0, at - 1));
+  const files: Files = new Map();
+  for (const [path, length] of JSON.parse(index) as [string, number | null][]) {
+    files.set(path, length === null ? null : bytes.subarray(at, at + length));
+    at += length ?? 0;
+  }
+  return files;
+}
+
+/** The archives of PGlite's extensions hold only regular files with short names. */
+function* untar(archive: Uint8Array): Generator<[string, Uint8Array]> {
+  const text = (from: number, length: number): string =>
+    new TextDecoder().decode(archive.subarray(from, from + length)).replace(/\0.*/s, '');
+  for (let at = 0; archive[at]; ) {
+    const [name, size] = [text(at, 100), Number.parseInt(text(at + 124, 12), 8)];
+    if (!name.startsWith('include/')) yield [name, archive.subarray(at + 512, at + 512 + size)];
+    at += 512 + Math.ceil(size / 512) * 512;
+  }
+}

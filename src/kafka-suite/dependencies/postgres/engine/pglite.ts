@@ -1,0 +1,132 @@
+/** Starts PGlite on given files. These are the parts of its internals that Ordeal relies on. */
+import {
+  compileWasm,
+  loadEmscripten,
+  type Surroundings,
+} from '../../../../node-runtime/emscripten.ts';
+import { readBytes } from '../../../../node-runtime/loader/package-files.ts';
+import { peerDirectory } from '../../packages.ts';
+
+export const pglitePackage = '@electric-sql/pglite';
+export const dataPath = '/pglite/data';
+
+/** By relative path, parents first. Null is a directory. */
+export type Files = Map<string, Uint8Array | null>;
+
+type Operations = Record<string, (...values: never[]) => unknown>;
+
+/** A file or directory of Emscripten's in-memory file system. */
+export interface FsNode {
+  readonly name: string;
+  readonly parent: FsNode;
+  readonly mode: number;
+  contents: Uint8Array & Record<string, FsNode>;
+  usedBytes: number;
+  readonly node_ops: Operations;
+  readonly stream_ops: Operations;
+}
+
+export interface FileSystem {
+  mkdirTree(path: string, mode?: number): void;
+  create(path: string, mode: number): FsNode;
+  lookupPath(path: string): { node: FsNode };
+  getPath(node: FsNode): string;
+  isDir(mode: number): boolean;
+}
+
+export interface WasmModule {
+  readonly FS: FileSystem;
+  readonly HEAPU8: Uint8Array;
+  addFunction(callback: (...values: number[]) => unknown, signature: string): number;
+  UTF8ToString(address: number): string;
+  stringToUTF8OnStack(text: string): number;
+  stackSave(): number;
+  stackRestore(address: number): void;
+}
+
+export interface Started {
+  readonly module: WasmModule;
+  /** PostgreSQL's C functions and the addresses of its variables, by name. */
+  readonly exports: Record<string, unknown>;
+}
+
+export interface StartOptions extends Omit<Surroundings, 'onInstance'> {
+  /** Fills the file system. Without it, `initdb` runs. */
+  prepare?(fs: FileSystem): void;
+  log(line: string): void;
+}
+
+interface PGliteClass {
+  readonly defaultStartParams: string[];
+  readonly prototype: object;
+  create(options: object): Promise<{ Module: WasmModule }>;
+}
+
+/** `fdatasync` does nothing in this build. */
+const settings = ['wal_sync_method=fsync', 'shared_buffers=16MB', 'log_line_prefix='];
+
+export const pgliteFile = (name: string): string => `${peerDirectory(pglitePackage)}/dist/${name}`;
+
+let bundle: ArrayBuffer | undefined;
+
+/** Resolves within the current event. Rejects if PostgreSQL cannot start on the files. */
+export async function startPglite({ prepare, log, ...world }: StartOptions): Promise<Started> {
+  let exports: Started['exports'] | undefined;
+  const onInstance = (made: Started['exports']): void => {
+    exports ??= made;
+  };
+  const loaded = loadEmscripten(pgliteFile('index.cjs'), { ...world, onInstance });
+  const { PGlite } = loaded as { PGlite: PGliteClass };
+  // A query that only PGlite's own client needs.
+  Object.assign(PGlite.prototype, { async _initArrayTypes(): Promise<void> {} });
+  bundle ??= Uint8Array.from(readBytes(pgliteFile('pglite.data'))).buffer;
+  const { Module: module } = await PGlite.create({
+    pgliteWasmModule: compileWasm(pgliteFile('pglite.wasm')),
+    initdbWasmModule: compileWasm(pgliteFile('initdb.wasm')),
+    fsBundle: { arrayBuffer: async () => bundle },
+    initDbStartParams: ['--wal-segsize=1'],
+    startParams: [
+      // These turn off fsync and allow changes to system tables.
+      ...PGlite.defaultStartParams.filter((one) => one !== '-F' && one !== '-O'),
+      ...settings.flatMap((one) => ['-c', one]),
+    ],
+    onStderr: log,
+    ...(prepare === undefined ? {} : { fs: preparedBy(prepare) }),
+  });
+  return { module, exports: exports! };
+}
+
+function preparedBy(prepare: (fs: FileSystem) => void): object {
+  let owner: { Module: WasmModule };
+  return {
+    async init(pglite: typeof owner, emscriptenOpts: object): Promise<object> {
+      owner = pglite;
+      return { emscriptenOpts };
+    },
+    initialSyncFs: async (): Promise<void> => prepare(owner.Module.FS),
+  };
+}
+
+/** The file system owns the arrays afterwards, and changes those that PostgreSQL writes to. */
+export function putFiles(fs: FileSystem, root: string, files: Files): void {
+  fs.mkdirTree(root, 0o700);
+  for (const [path, contents] of files) {
+    if (contents === null) fs.mkdirTree(`${root}/${path}`, 0o700);
+    else
+      Object.assign(fs.create(`${root}/${path}`, 0o700), { contents, usedBytes: contents.length });
+  }
+}
+
+export function dataFilesOf(fs: FileSystem): Files {
+  const files: Files = new Map();
+  const visit = ({ contents }: FsNode, prefix: string): void => {
+    for (const name of Object.keys(contents).sort()) {
+      const node = contents[name]!;
+      const isDirectory = fs.isDir(node.mode);
+      files.set(prefix + name, isDirectory ? null : node.contents.slice(0, node.usedBytes));
+      if (isDirectory) visit(node, `${prefix}${name}/`);
+    }
+  };
+  visit(fs.lookupPath(dataPath).node, '');
+  return files;
+}

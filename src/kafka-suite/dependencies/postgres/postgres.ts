@@ -1,0 +1,29 @@
+/** `postgres()`: PostgreSQL as a machine of a scenario. */
+import type { Dependency, DependencyMachine } from '../dependency.ts';
+import { type PostgresOptions, settingsOf } from './options.ts';
+
+const port = 5432;
+
+/**
+ * A PostgreSQL server for the `machines` of a scenario. Services get its address in `DATABASE_URL`
+ * and the `PG…` variables. It needs the package @electric-sql/pglite. Throws InvalidInputError.
+ */
+export function postgres(options: PostgresOptions = {}): DependencyMachine {
+  const settings = settingsOf(options);
+  const dependency: Dependency = {
+    kind: 'postgres',
+    standIn:
+      'PostgreSQL ran as PGlite, which runs transactions one after another. Bugs that need ' +
+      'overlapping transactions cannot be found: lost updates within transactions, deadlocks, ' +
+      'serialization failures, competing SKIP LOCKED workers and ids that commit out of order.',
+    packages: ['@electric-sql/pglite'],
+    isDurable: true,
+    env: (host) => ({
+      DATABASE_URL: `postgres://postgres:postgres@${host}:${port}/postgres`,
+      ...{ PGHOST: host, PGPORT: String(port) },
+      ...{ PGUSER: 'postgres', PGPASSWORD: 'postgres', PGDATABASE: 'postgres' },
+    }),
+    create: async (trial) => (await import('./database.ts')).Database.create(trial, settings, port),
+  };
+  return { dependency };
+}

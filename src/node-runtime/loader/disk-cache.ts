@@ -1,0 +1,34 @@
+/**
+ * Keeps bytes that are expensive to compute on the real disk, between runs. A trial is the same
+ * with and without the cache, so every failure to read or write it is ignored.
+ */
+import fs from 'node:fs';
+import { dirname } from 'node:path';
+import { crc32c } from '../../base/crc32c.ts';
+
+const { mkdirSync, readFileSync, renameSync, writeFileSync } = fs;
+
+/** Null if the file is missing or damaged. */
+export function readCached(path: string): Uint8Array | null {
+  try {
+    const stored = readFileSync(path);
+    const bytes = stored.subarray(4);
+    return stored.readUInt32BE(0) === crc32c(bytes) >>> 0 ? bytes : null;
+  } catch {
+    return null;
+  }
+}
+
+export function writeCached(path: string, bytes: Uint8Array): void {
+  try {
+    const checksum = Buffer.alloc(4);
+    checksum.writeUInt32BE(crc32c(bytes) >>> 0);
+    mkdirSync(dirname(path), { recursive: true });
+    // Workers write the same entry at the same time.
+    const temporary = `${path}.${process.pid}`;
+    writeFileSync(temporary, Buffer.concat([checksum, bytes]));
+    renameSync(temporary, path);
+  } catch {
+    // A read-only installation computes the bytes in each run.
+  }
+}

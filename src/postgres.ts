@@ -1,0 +1,4 @@
+/** `ordeal/postgres`: a PostgreSQL server as a machine of a scenario. */
+export type { DependencyMachine } from './kafka-suite/dependencies/dependency.ts';
+export type { PostgresOptions, SqlInvariant } from './kafka-suite/dependencies/postgres/options.ts';
+export { postgres } from './kafka-suite/dependencies/postgres/postgres.ts';

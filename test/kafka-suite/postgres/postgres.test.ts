@@ -1,0 +1,201 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { flow, scenario, trial } from '../../../src/index.ts';
+import { postgres } from '../../../src/postgres.ts';
+import { base, id, script } from '../services/kit.ts';
+
+const here = (name) => new URL(name, import.meta.url);
+const init = `create extension "uuid-ossp"; create table t (id text, uuid uuid default uuid_generate_v4());
+  create table accounts (id int, balance int); insert into accounts values (1, 100), (2, 0)`;
+const given = (file, args = [], { db = {}, ...more } = {}) => ({
+  ...base,
+  load: [],
+  workload: { producers: 0, consumers: 0 },
+  phases: { ...base.phases, chaosMs: 12_000 },
+  machines: {
+    db: postgres({ init, ...db }),
+    app: { entry: here(file), args, restart: 'on-failure' },
+  },
+  ...more,
+});
+const factsOf = async (...all) =>
+  (await trial(given(...all), { seed: 1 })).history.processes.reports.map(({ facts }) => facts);
+
+async function write(statements, { seed = 1, ...more } = {}) {
+  const { result, history } = await trial(given('writer.mjs', statements, more), { seed });
+  const found = result.violations.map(({ property, about }) => `${property} ${about.cause}`);
+  return { ...result, found, history, steps: result.violations[0]?.evidence };
+}
+
+const insert = "insert into t values ('$n')";
+const rows = { sql: 'select id from t;' };
+const stored = (more) => ({
+  expect: [flow({ from: { report: 'stored' }, to: rows, id, ...more })],
+});
+const passes = { verdict: 'pass', found: [] };
+const inconclusive = (text) => ({ verdict: 'inconclusive', reason: expect.stringContaining(text) });
+
+it('keeps the state of connections apart, as PostgreSQL does', async () => {
+  const facts = await factsOf('sessions.mjs', [], { db: { init: [] } });
+  expect(facts.map(({ line }) => `${line}\n`).join('')).toBe(
+    readFileSync(here('sessions.txt'), 'utf8'),
+  );
+});
+
+it('serves the pools of pg, postgres.js, Drizzle, Kysely and TypeORM', async () => {
+  expect(await factsOf('clients.mjs')).toEqual([
+    { drizzle: 15, kysely: 15, 'postgres.js': 15, unprepared: 15, typeorm: 15 },
+  ]);
+});
+
+it('takes its randomness from the seed', async () => {
+  const uuidOf = async (seed) => {
+    const invariants = [{ name: 'shown', holds: 'select false, uuid, random() from t' }];
+    return (await write([insert], { seed, db: { invariants } })).violations[0].about.row;
+  };
+  const first = await uuidOf(1);
+  expect([first === (await uuidOf(1)), first === (await uuidOf(2))]).toEqual([true, false]);
+});
+
+describe('faults', () => {
+  const on = (...kinds) =>
+    script(
+      ...kinds.map((kind, at) => ({ kind, target: 'db', atMs: 500 + at * 1_200, durationMs: 300 })),
+    );
+
+  it('keeps committed rows through crashes, power loss and disk errors', async () => {
+    const faults = on('crash', 'power-loss', 'restart', 'failed-sync');
+    const result = await write([insert, 'checkpoint'], { ...stored(), ...faults });
+    expect(result).toMatchObject(passes);
+    expect(result.faults.map(({ tookEffect }) => tookEffect)).toEqual([true, true, true, true]);
+  });
+
+  it('loses them without synchronous_commit', async () => {
+    const statements = ['set synchronous_commit = off', insert];
+    const { found, steps } = await write(statements, { ...stored(), ...on('power-loss') });
+    expect(found).toEqual(['flow-at-least-once row-lost']);
+    expect(steps.map(({ did }) => did)).toEqual(['sql', 'sql-commit', 'emit', 'fault', 'row-lost']);
+  });
+
+  it('loses the response to a commit, so that a retry writes twice', async () => {
+    const more = { ...stored({ delivery: 'exactly-once' }), ...on('lost-commit-response') };
+    const { violations, steps } = await write(['begin', insert, 'commit'], more);
+    expect(violations).toMatchObject([{ property: 'flow-at-most-once', about: { count: 1 } }]);
+    expect(steps.filter(({ did }) => did === 'sql-commit')).toMatchObject([
+      { isAcknowledged: false, site: { line: 14 } },
+      { isAcknowledged: true },
+    ]);
+  });
+});
+
+describe('a wait that only the single backend causes', () => {
+  const db = { maxWaitMs: 500 };
+
+  it('makes the trial inconclusive', async () => {
+    const result = await write(['begin', 'pool:select 1', 'commit'], { db });
+    expect(result).toMatchObject(inconclusive('ORDEAL_SERIAL_TRANSACTIONS'));
+  });
+
+  it('ends the transaction of a frozen client, with a warning', async () => {
+    const input = given('writer.mjs', ['begin', insert, 'select pg_sleep(0.1)', 'commit'], {
+      db,
+      ...script(...[1_000, 3_070, 5_140].map((atMs) => ({ kind: 'pause', target: 'app1', atMs }))),
+    });
+    input.machines.app.count = 2;
+    const { result } = await trial(input, { seed: 1 });
+    expect(result).toMatchObject({
+      verdict: 'pass',
+      warnings: [{ rule: 'blocking-transaction-ended' }],
+    });
+  });
+});
+
+describe('flows', () => {
+  it('counts an updated row once, and misses a deleted one', async () => {
+    const statements = [
+      insert,
+      'update t set uuid = gen_random_uuid()',
+      "delete from t where id = '7'",
+    ];
+    const result = await write(
+      statements,
+      stored({ to: { sql: 'table t' }, delivery: 'exactly-once' }),
+    );
+    expect(result.violations).toMatchObject([
+      { about: { id: '7', count: 1, cause: 'row-deleted' } },
+    ]);
+  });
+
+  it('keeps an input that was deleted, and ignores one that was rolled back', async () => {
+    const statements = [insert, 'delete from t', "begin; insert into t values ('x'); rollback"];
+    const result = await write(statements, stored({ from: rows, to: { report: 'stored' } }));
+    expect(result).toMatchObject(passes);
+    expect(
+      result.history.observed
+        .of('sql')
+        .slice(0, 6)
+        .map(({ step, result }) => result ?? step),
+    ).toEqual(['INSERT 0 1', 'commit', 'DELETE 1', 'commit', 'ROLLBACK', 'rollback']);
+  });
+
+  it('is inconclusive if its query fails', async () => {
+    const result = await write([insert], stored({ to: { sql: 'select id from typo' } }));
+    expect(result).toMatchObject(inconclusive('relation "typo" does not exist'));
+  });
+});
+
+describe('invariants', () => {
+  const transfer = ['- 1 where id = 1', '+ 1 where id = 2'].map(
+    (change) => `update accounts set balance = balance ${change}`,
+  );
+  const holds = 'select sum(balance) = 100, sum(balance) from accounts';
+  const db = { invariants: ['end', 'each-commit'].map((when) => ({ name: when, holds, when })) };
+
+  it('sees the state between commits only if it is asked to', async () => {
+    expect(await write(['begin', ...transfer, 'commit'], { db })).toMatchObject(passes);
+    expect(await write(transfer, { db })).toMatchObject({
+      violations: [
+        { property: 'sql-invariant', about: { cause: 'each-commit', row: '{"sum":99}' } },
+      ],
+      steps: [{ text: transfer[0] }, { did: 'sql-commit', isCause: true }],
+    });
+  });
+
+  it.each([
+    ['select false from accounts where id = 3', 'nothing was checked'],
+    ['select balance from accounts', 'boolean'],
+  ])('is inconclusive for %s', async (holds, reason) => {
+    const result = await write([insert], { db: { invariants: [{ name: 'x', holds }] } });
+    expect(result).toMatchObject(inconclusive(reason));
+  });
+});
+
+describe('errors', () => {
+  it.each([
+    ['copy t from stdin', 'use INSERT'],
+    ['create temp table u (n int)', 'ON COMMIT DROP'],
+    ['declare c cursor with hold for select 1', 'WITH HOLD'],
+  ])('names what is not supported: %s', async (statement, remedy) => {
+    expect(await write([statement])).toMatchObject(inconclusive(remedy));
+  });
+
+  it('names the field of invalid input', async () => {
+    expect(() => postgres({ init: './schema.sql' })).toThrow('init: a string is SQL text');
+    expect(() => postgres({ init: here('none.sql') })).toThrow('none.sql is not a file');
+    expect(() => postgres({ invariants: [{ name: 'x' }] })).toThrow('invariants.0.holds');
+    const machines = { app: { entry: here('writer.mjs') } };
+    expect(() => scenario({ ...base, machines, ...stored() })).toThrow(
+      'add postgres() to machines',
+    );
+    await expect(write([], { db: { init: 'crate table' } })).rejects.toThrow(
+      'machines.db.init: syntax error',
+    );
+  });
+
+  it('warns of a database that no service uses', async () => {
+    const input = given('writer.mjs', [insert]);
+    input.machines.spare = postgres();
+    const { result } = await trial(input, { seed: 1 });
+    expect(result.warnings).toMatchObject([{ rule: 'unused-dependency', subject: 'spare' }]);
+  });
+});
