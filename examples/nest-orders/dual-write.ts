@@ -1,0 +1,3 @@
+import { orders } from './outbox.ts';
+
+export default orders('dual-write');
