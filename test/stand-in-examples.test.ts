@@ -1,5 +1,7 @@
-/** The Redis and Confluent examples pass, and fail with their planted bugs. */
+/** The examples with stand-ins pass, and fail with their planted bugs. */
 import { expect, it } from 'vitest';
+import shipments from '../examples/avro-shipments/shipments.ts';
+import skipErrors from '../examples/avro-shipments/skip-errors.ts';
 import invoices from '../examples/confluent-invoices/invoices.ts';
 import noAwait from '../examples/confluent-invoices/no-await.ts';
 import markFirst from '../examples/redis-receipts/mark-first.ts';
@@ -8,6 +10,7 @@ import { trial } from '../src/index.ts';
 
 it.each([
   ['redis-receipts', receipts, markFirst, '1', 'cache'],
+  ['avro-shipments', shipments, skipErrors, '1', 'registry'],
   ['confluent-invoices', invoices, noAwait, '2', 'librdkafka'],
 ])('%s', async (folder, correct, buggy, seed, standIn) => {
   // The name seeds the trial, so both get the same faults.

@@ -10,6 +10,7 @@ import { formatsPage } from './reference/formats.ts';
 import { nodeModulesPage } from './reference/node-modules.ts';
 import { propertiesPage } from './reference/properties.ts';
 import { scenarioPage } from './reference/scenario.ts';
+import { schemaRegistryPage } from './reference/schema-registry.ts';
 import { settingsPage } from './reference/settings.ts';
 import { standInsPage } from './reference/stand-ins.ts';
 import { Sources } from './reference/types.ts';
@@ -27,6 +28,7 @@ describe('a page that is generated from registries', () => {
     ['node-modules', nodeModulesPage],
     ['properties', propertiesPage],
     ['settings', settingsPage],
+    ['schema-registry', schemaRegistryPage],
     ['stand-ins', standInsPage],
   ])('is up to date: %s', async (name, generate) => {
     await expect(generate()).toMatchFileSnapshot(fileOf(name));

@@ -30,7 +30,11 @@ export function withServiceDefaults(input: ScenarioInput): ScenarioInput {
 }
 
 export function serviceProblems(scenario: Scenario): string[] {
-  const problems = [...loadProblems(scenario), ...flowProblems(scenario)];
+  const problems = [
+    ...loadProblems(scenario),
+    ...schemaProblems(scenario),
+    ...flowProblems(scenario),
+  ];
   if (scenario.swarm && scenario.load.length + scenario.expect.length > 0)
     problems.push('swarm: it replaces the topics that load and expect name: remove it');
   return problems;
@@ -77,6 +81,24 @@ function loadProblems(scenario: Scenario): string[] {
       `machines.${loadMachine}: the machine that writes the load has that name: rename it`,
     );
   return problems;
+}
+
+function schemaProblems({ load, machines }: Scenario): string[] {
+  const [first, ...others] = Object.keys(machines).filter(
+    (name) => machines[name]!.dependency?.kind === 'schemaRegistry',
+  );
+  // A record has a schema id, but does not say which registry assigned it.
+  if (first !== undefined)
+    return others.map(
+      (name) => `machines.${name}: ${first} is already the schema registry: remove one`,
+    );
+  return load.flatMap((one, index) =>
+    (['keySchema', 'valueSchema'] as const)
+      .filter((field) => one[field] !== undefined)
+      .map(
+        (field) => `load.${index}.${field}: it needs a registry: add schemaRegistry() to machines`,
+      ),
+  );
 }
 
 function flowProblems(scenario: Scenario): string[] {

@@ -52,6 +52,7 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
     topics: scenario.topics,
     bootstrap: cluster.bootstrap,
     state: services.load,
+    codec,
   };
   world
     .addMachine(loadMachine)

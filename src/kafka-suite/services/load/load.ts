@@ -8,8 +8,11 @@ import type { FileAddress } from '../own-machines.ts';
 type Bytes = string | Uint8Array | null;
 
 export interface LoadRecord {
-  readonly key?: Bytes | number | undefined;
-  /** Text and bytes are sent as they are, null as a tombstone, and anything else as JSON. */
+  readonly key?: Bytes | number | object | undefined;
+  /**
+   * Text and bytes are sent as they are, null as a tombstone, and anything else as JSON. With
+   * `valueSchema`, everything but bytes and null is encoded with that schema.
+   */
   readonly value: unknown;
   readonly headers?: Readonly<Record<string, Bytes>> | undefined;
   /** The default is Kafka's partitioner: murmur2 of the key. */
@@ -29,6 +32,15 @@ export interface LoadContext {
 /** `n` counts from 0. */
 export type MakeRecord = (n: number, context: LoadContext) => LoadRecord;
 
+const schemaChoice = z.strictObject({
+  /** A subject in the scenario's `schemaRegistry()`. */
+  subject: z.string().min(1),
+  /** The default is the latest version at the time of each record. */
+  version: z.int().min(1).optional(),
+  /** The full name of a Protobuf message. The default is the first in the file. */
+  message: z.string().min(1).optional(),
+});
+
 export const loadSchema = z.strictObject({
   /** One of the scenario's `topics`. */
   topic: z.string().min(1).max(249),
@@ -47,6 +59,10 @@ export const loadSchema = z.strictObject({
   keys: z
     .strictObject({ count: z.int().min(1).max(1_000_000), skew: skewSchema.default(0) })
     .optional(),
+  /** Encodes each value with a registered schema, in the Confluent wire format. */
+  valueSchema: schemaChoice.optional(),
+  /** Encodes each key with a registered schema, in the Confluent wire format. */
+  keySchema: schemaChoice.optional(),
   /** The most records to write. By default, `record` goes on to the end and `file` is sent once. */
   count: z.int().min(1).max(2_000_000).optional(),
 });
@@ -71,8 +87,11 @@ export const isLoadRecord = (given: unknown): given is LoadRecord =>
   (given as LoadRecord).value !== undefined &&
   Object.keys(given).every((name) => fields.includes(name));
 
+/** Encodes a key or value with its schema. Undefined if the load names none for that part. */
+export type WithSchema = (part: 'key' | 'value', given: unknown) => Uint8Array | undefined;
+
 /** Throws an Error that says what is wrong with the record. */
-export function encodeRecord(given: unknown): EncodedRecord {
+export function encodeRecord(given: unknown, withSchema?: WithSchema): EncodedRecord {
   if (!isLoadRecord(given)) {
     const what = given instanceof Promise ? 'a promise' : JSON.stringify(given)?.slice(0, 100);
     throw new Error(`expected { value } with an optional key, headers and partition, not ${what}`);
@@ -81,8 +100,8 @@ export function encodeRecord(given: unknown): EncodedRecord {
   if (partition !== undefined && !(Number.isInteger(partition) && partition >= 0))
     throw new Error(`partition must be a whole number from 0, not ${String(partition)}`);
   return {
-    key: bytesOf(key),
-    value: bytesOf(value),
+    key: withSchema?.('key', key) ?? bytesOf(key),
+    value: withSchema?.('value', value) ?? bytesOf(value),
     headers: Object.entries(headers).map(([name, one]) => ({ key: name, value: bytesOf(one) })),
     ...(partition === undefined ? {} : { partition }),
   };

@@ -5,8 +5,10 @@ import type { Host, Program } from '../../../host/host.ts';
 import type { Address } from '../../../host/network.ts';
 import { KafkaClient } from '../../../kafka/client/client.ts';
 import type { Producer } from '../../../kafka/client/produce/producer.ts';
-import { recordsOfFile } from './file.ts';
+import type { RecordCodec } from '../../dependencies/record-codec.ts';
+import { recordOfLine, recordsOfFile } from './file.ts';
 import { type EncodedRecord, encodeRecord, type Load, loadMachine } from './load.ts';
+import { schemasOf } from './schemas.ts';
 
 export class LoadState {
   /** Set by the runner: no further record is sent. */
@@ -24,6 +26,7 @@ export interface LoadRole {
   readonly topics: readonly { readonly name: string; readonly partitions: number }[];
   readonly bootstrap: readonly Address[];
   readonly state: LoadState;
+  readonly codec: RecordCodec | undefined;
   /** Whether producers pause, as they do under `phases.healsIdle`. */
   isPaused(): boolean;
 }
@@ -41,7 +44,8 @@ export function loadProgram(role: LoadRole): Program {
 
 function write(host: Host, producer: Producer, role: LoadRole, index: number): void {
   const { state } = role;
-  const { topic, perSecond, record, file, count, keys } = role.loads[index]!;
+  const { topic, perSecond, record, file, count, keys, valueSchema } = role.loads[index]!;
+  const withSchema = schemasOf(role.loads[index]!, role.codec);
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);
   const { partitions } = role.topics.find(({ name }) => name === topic)!;
@@ -51,9 +55,11 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const make = (n: number): EncodedRecord => {
     const key = ranks?.draw(host.random.stream(`keys/${index}`)) ?? null;
     const context = { random: () => contents.next(), nowMs: host.clock.wallMs(), key };
-    const made = lines?.[n] ?? encodeRecord(record!(n, context));
+    const given = lines ? recordOfLine(lines[n]!, valueSchema !== undefined) : record!(n, context);
+    const made = encodeRecord(given, withSchema);
     if (key === null || made.key !== null) return made;
-    return { ...made, key: new TextEncoder().encode(String(key)) };
+    const text = String(key);
+    return { ...made, key: withSchema('key', text) ?? new TextEncoder().encode(text) };
   };
   let next = 0;
   const send = (n: number): void => {

@@ -1,0 +1,46 @@
+import { SchemaRegistry } from '@kafkajs/confluent-schema-registry';
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
+
+// Without a timeout, the client waits forever for a response that was lost.
+const timeout = () => ({ request: (request) => request.enhance({ timeout: 1_000 }) });
+const registry = new SchemaRegistry({
+  host: process.env.SCHEMA_REGISTRY_URL,
+  middlewares: [timeout],
+});
+const subject = 'shipments-value';
+const fields = [
+  { name: 'id', type: 'string' },
+  { name: 'carrier', type: 'string' },
+];
+await registry.register({ type: 'record', name: 'shop.Shipment', fields }, { subject });
+
+async function shipmentOf(bytes) {
+  const { id } = await registry.decode(bytes);
+  return registry.encode(await registry.getLatestSchemaId(subject), { id, carrier: 'post' });
+}
+
+const brokers = process.env.KAFKA_BROKERS.split(',');
+const kafka = new Kafka({ brokers, requestTimeout: 10_000, logLevel: logLevel.NOTHING });
+const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+const consumer = kafka.consumer({
+  groupId: 'shipping',
+  sessionTimeout: 6_000,
+  rebalanceTimeout: 8_000,
+  heartbeatInterval: 1_000,
+  maxWaitTimeInMs: 1_000,
+});
+consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1));
+process.on('SIGTERM', () => consumer.disconnect().finally(() => process.exit(0)));
+
+await Promise.all([producer.connect(), consumer.connect()]);
+await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
+await consumer.run({
+  async eachMessage({ message }) {
+    const value = await shipmentOf(message.value).catch((error) => {
+      // The planted bug: an unreachable registry is handled like a malformed order.
+      if (!process.env.SKIP_ERRORS) throw error;
+      console.error(`Skipping an order: ${error.message}`);
+    });
+    if (value) await producer.send({ topic: 'shipments', messages: [{ value }] });
+  },
+});

@@ -1,0 +1,62 @@
+/** Loads the schema languages whose packages are installed, and parses each schema once a trial. */
+import { missingPackages } from '../../packages.ts';
+import { RegistryError, reasonOf, refused } from '../errors.ts';
+import type { SchemaType, Source } from '../state.ts';
+import { avroFormat } from './avro.ts';
+import type { Format, ParsedSchema } from './format.ts';
+import { jsonFormat } from './json.ts';
+import { protobufFormat } from './protobuf.ts';
+
+export const packagesOf: Readonly<Record<SchemaType, readonly string[]>> = {
+  AVRO: ['avsc'],
+  JSON: [],
+  PROTOBUF: ['protobufjs'],
+};
+
+/** `registered` has schema `id` at `id - 1`. Throws a RegistryError. */
+export type Parse = (source: Source, registered: readonly Source[]) => ParsedSchema;
+
+export async function loadParser(): Promise<Parse> {
+  const formats: Record<SchemaType, Format> = {
+    AVRO: await ifInstalled('AVRO', avroFormat),
+    JSON: jsonFormat,
+    PROTOBUF: await ifInstalled('PROTOBUF', protobufFormat),
+  };
+  const byContent = new Map<string, ParsedSchema>();
+  const bySource = new WeakMap<Source, ParsedSchema>();
+  const parse: Parse = (source, registered) => {
+    const known = bySource.get(source);
+    if (known !== undefined) return known;
+    const imports = new Map<string, string>();
+    const collect = ({ references }: Source): void => {
+      for (const { name, id } of references) {
+        if (imports.has(name)) continue;
+        collect(registered[id - 1]!);
+        imports.set(name, parse(registered[id - 1]!, registered).text);
+      }
+    };
+    collect(source);
+    const key = JSON.stringify([source.type, source.text, ...imports]);
+    try {
+      const parsed = byContent.get(key) ?? formats[source.type](source.text, imports);
+      byContent.set(key, parsed);
+      bySource.set(source, parsed);
+      return parsed;
+    } catch (error) {
+      if (error instanceof RegistryError) throw error;
+      throw new RegistryError(42201, `Invalid schema of type ${source.type}: ${reasonOf(error)}`);
+    }
+  };
+  return parse;
+}
+
+async function ifInstalled(type: SchemaType, load: () => Promise<Format>): Promise<Format> {
+  const packages = packagesOf[type];
+  if (missingPackages('schemaRegistry', packages) === null) return load();
+  return () => {
+    throw refused(
+      `${type} without its package`,
+      `run npm install --save-dev ${packages.join(' ')}`,
+    );
+  };
+}
