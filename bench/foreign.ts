@@ -27,7 +27,7 @@ export async function benchForeign(share = 1): Promise<BenchRow[]> {
 async function startTimes(file: string): Promise<[number, number]> {
   const world = new World({ seed: 'start' });
   const machine = world.addMachine('m');
-  const entry = join(import.meta.dirname, '../test/foreign/packages', file);
+  const entry = join(import.meta.dirname, '../test/node-runtime/packages', file);
   const times: number[] = [];
   for (let round = 0; round < 10; round++) {
     const began = performance.now();

@@ -7,13 +7,15 @@
  *   --quick      shows that all of it runs: very little of everything
  *   --seeds N    so many seeds of the reference scenario; 200 show that memory does not grow
  *   --only PARTS some, with commas between them: kernel, codec, rpc, log, storage, groups,
- *                transactions, checkers, reference, grouped, size, sweep, trace, page, foreign
+ *                transactions, checkers, reference, grouped, size, sweep, trace, page, foreign,
+ *                database
  */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { benchCheckers } from './checkers.ts';
 import { benchCodec, benchRpc } from './codec.ts';
+import { benchDatabase } from './database.ts';
 import { benchForeign } from './foreign.ts';
 import { benchGroups } from './groups.ts';
 import { benchKernel } from './kernel.ts';
@@ -93,6 +95,10 @@ const parts: Readonly<Record<string, Part>> = {
   page: {
     title: `Page: a failure of 200,000 events, written and opened in Chromium, if that is there`,
     run: ({ share }) => benchPage(share),
+  },
+  database: {
+    title: `Database: NestJS, TypeORM and PostgreSQL, with 60 virtual seconds of faults`,
+    run: ({ seeds }) => benchDatabase(Math.ceil(seeds / 6)),
   },
   foreign: {
     title: `Foreign code: Kafka clients from npm on a cluster of three, 30 records/s`,

@@ -4,6 +4,8 @@ import shipments from '../examples/avro-shipments/shipments.ts';
 import skipErrors from '../examples/avro-shipments/skip-errors.ts';
 import invoices from '../examples/confluent-invoices/invoices.ts';
 import noAwait from '../examples/confluent-invoices/no-await.ts';
+import dualWrite from '../examples/nest-orders/dual-write.ts';
+import outbox from '../examples/nest-orders/outbox.ts';
 import markFirst from '../examples/redis-receipts/mark-first.ts';
 import receipts from '../examples/redis-receipts/receipts.ts';
 import { trial } from '../src/index.ts';
@@ -19,4 +21,14 @@ it.each([
   const { result } = await trial(buggy, { seed });
   expect(result.violations.map(({ property }) => property)).toEqual(['flow-at-least-once']);
   expect(JSON.stringify(result.violations)).toContain(`${folder}/main.mjs`);
+});
+
+it('nest-orders', async () => {
+  const passing = await trial({ ...outbox, name: dualWrite.name }, { seed: 1 });
+  expect(passing.result.verdict).toBe('pass');
+  const [{ about, evidence }] = (await trial(dualWrite, { seed: 1 })).result.violations;
+  expect(about.cause).toBe('row-without-output');
+  expect(evidence.map(({ did }) => did)).toEqual(
+    expect.arrayContaining(['sql-commit', 'no-output']),
+  );
 });

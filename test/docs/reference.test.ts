@@ -8,6 +8,7 @@ import { denoAndBunPage } from './reference/deno-and-bun.ts';
 import { faultsPage, livePage } from './reference/faults.ts';
 import { formatsPage } from './reference/formats.ts';
 import { nodeModulesPage } from './reference/node-modules.ts';
+import { postgresPage } from './reference/postgres.ts';
 import { propertiesPage } from './reference/properties.ts';
 import { scenarioPage } from './reference/scenario.ts';
 import { schemaRegistryPage } from './reference/schema-registry.ts';
@@ -26,6 +27,7 @@ describe('a page that is generated from registries', () => {
     ['deno-and-bun', denoAndBunPage],
     ['formats', formatsPage],
     ['node-modules', nodeModulesPage],
+    ['postgres', postgresPage],
     ['properties', propertiesPage],
     ['settings', settingsPage],
     ['schema-registry', schemaRegistryPage],

@@ -11,7 +11,7 @@ import { nameOfEnds } from '../flow/ends.ts';
 import { type Item, indexOfId } from '../flow/items.ts';
 import { failedSends, serviceOf, type Told, tellItem, tellSend } from './flow-stories.ts';
 import { isSameProcess, isStored, RecordTrail } from './record-trail.ts';
-import { isSql, tellTransaction, tellWriteOf } from './sql-steps.ts';
+import { isSql, tellLostResponse, tellTransaction, tellWriteOf } from './sql-steps.ts';
 import { Story } from './story.ts';
 
 interface Place {
@@ -63,7 +63,8 @@ function lostStory(given: FlowCase, id: string): Told {
   const told = (cause: string): Told => ({ story, service, cause });
   if (place === null) {
     const trail = new RecordTrail(context, service, '', -1);
-    trail.tellInterruption(story, input.origin, input.origin.atUs + interruptedWithinUs);
+    if (!tellLostResponse(context, story, input.origin))
+      trail.tellInterruption(story, input.origin, input.origin.atUs + interruptedWithinUs);
     const isRow = input.end.kind === 'sql';
     story.blame(send, missing, isRow ? first : undefined);
     return told(fate === 'lost' ? 'output-lost' : isRow ? 'row-without-output' : 'unobserved');

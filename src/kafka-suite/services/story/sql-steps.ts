@@ -61,3 +61,17 @@ export function tellWriteOf(
     return;
   }
 }
+
+/** Adds the fault of the database that kept a commit from being acknowledged, if there is one. */
+export function tellLostResponse(
+  context: ServiceContext,
+  story: Story,
+  commit: EventOrigin,
+): boolean {
+  if (!isSql(commit) || commit.isAcknowledged) return false;
+  const { atUs, database } = commit;
+  const faults = context.disturbances(atUs, atUs + 10_000);
+  const fault = faults.findLast(({ machines }) => machines.includes(database));
+  if (fault !== undefined) story.fault(fault, database);
+  return fault !== undefined;
+}
