@@ -2,6 +2,7 @@
  * node:tls, passed through: a secure connection is a plain one of the simulated network, to a peer
  * that is what it says. Nothing is encrypted, no certificate is looked at.
  */
+import { callable } from './callable.ts';
 import type { ModuleContext } from './context.ts';
 import { type ConnectOptions, connectArguments } from './net/options.ts';
 import type { Server, ServerClass } from './net/server.ts';
@@ -54,24 +55,20 @@ export function makeTls({ module, realm }: ModuleContext): unknown {
       return socket;
     }
     socket.once('connect', () => secured(socket));
-    if (options.timeout !== undefined) socket.setTimeout(options.timeout);
+    if (options.timeout) socket.setTimeout(options.timeout);
     return socket.connect(options);
   };
-  class TlsServer extends net.Server {
-    constructor(options?: object | ((socket: Socket) => void), given?: (socket: Socket) => void) {
-      super(typeof options === 'function' ? {} : options);
-      const onSecure = (typeof options === 'function' ? options : given) as () => void;
-      if (onSecure !== undefined) this.on('secureConnection', onSecure);
-      this.on('connection', (socket: Secure) => {
-        Object.assign(socket, { authorized: false, encrypted: true });
-        this.emit('secureConnection', socket);
-      });
-    }
-
-    setSecureContext(): void {}
-    addContext(): void {}
-    setTicketKeys(): void {}
-  }
+  const initialize = (server: Server, options?: object, given?: () => void): void => {
+    Reflect.apply(net.Server, server, [typeof options === 'function' ? {} : options]);
+    const onSecure = (typeof options === 'function' ? options : given) as () => void;
+    if (onSecure !== undefined) server.on('secureConnection', onSecure);
+    server.on('connection', (socket: Secure) => {
+      Object.assign(socket, { authorized: false, encrypted: true });
+      server.emit('secureConnection', socket);
+    });
+  };
+  const unencrypted = { setSecureContext() {}, addContext() {}, setTicketKeys() {} };
+  const TlsServer = callable('Server', net.Server, initialize, unencrypted);
   const { DEFAULT_MIN_VERSION, DEFAULT_MAX_VERSION, DEFAULT_CIPHERS } = runtimeModule('tls') ?? {};
   return {
     TLSSocket,

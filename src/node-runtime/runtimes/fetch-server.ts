@@ -45,7 +45,14 @@ export function listenNow(server: import('node:net').Server, port: number, host:
 
 export function serveFetch(context: ModuleContext, options: FetchServerOptions): FetchServer {
   const { createServer } = context.module('http') as typeof Http;
-  const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 });
+  const server = createServer({
+    keepAliveTimeout: 0,
+    requestTimeout: 0,
+    headersTimeout: 0,
+    requireHostHeader: false,
+  });
+  const sockets = new Set<Exchange['socket']>();
+  server.on('connection', (one) => sockets.add(one.once('close', () => sockets.delete(one))));
   server.timeout = options.idleMs;
   const port = listenNow(server, options.port, options.hostname);
   const closed = new Promise<void>((resolve) => server.once('close', resolve));
@@ -53,12 +60,14 @@ export function serveFetch(context: ModuleContext, options: FetchServerOptions):
     ...{ server, port, closed, pending: 0 },
     stop(abruptly) {
       if (server.listening) server.close();
+      // Node waits for a connection that has sent no request yet.
+      for (const socket of sockets) if (socket.bytesRead === 0) socket.destroy();
       if (abruptly) server.closeAllConnections();
       return closed;
     },
   };
   server.on('request', (incoming, outgoing) => {
-    const aborter = new AbortController();
+    const aborter = new (context.globals.AbortController as typeof AbortController)();
     served.pending++;
     const completed = new Promise<void>((resolve) => {
       outgoing.once('close', () => {

@@ -23,9 +23,9 @@ export function globalEvents(context: () => ModuleContext): Record<string, () =>
     return !event.defaultPrevented;
   };
   const forward = (type: string, [source, property]: readonly [string, string?]): void => {
-    const { process, realm } = context();
+    const { process, realm, globals } = context();
     process.on(source, function onEvent(error: unknown, promise: unknown) {
-      const event = new Event(type, { cancelable: true });
+      const event = new (globals.Event as typeof Event)(type, { cancelable: true });
       if (property === undefined) return void dispatchEvent(event);
       const message = (error as Error | null)?.message;
       if (!dispatchEvent(Object.assign(event, { [property]: error, message, promise }))) return;

@@ -1,138 +1,190 @@
-/** http.Agent: the connections of a client, kept for the next request to the same place. */
+/**
+ * http.Agent: a pool of connections for each origin. It calls the methods that packages override:
+ * `createSocket`, `createConnection`, `keepSocketAlive` and `reuseSocket`.
+ */
 import type { EventEmitter } from 'node:events';
+import { invalidValue } from '../arguments.ts';
+import { callable } from '../callable.ts';
 import type { ModuleContext } from '../context.ts';
 import type { Socket } from '../net/socket.ts';
-import type { RequestOptions } from './client.ts';
+import { listenTo } from './events.ts';
+import type { ClientRequest } from './exchange.ts';
+import type { Connect, OnSocket, RequestOptions } from './request-options.ts';
 
-export interface AgentOptions {
-  readonly keepAlive?: boolean;
-  readonly maxSockets?: number;
-  readonly maxFreeSockets?: number;
-  readonly timeout?: number;
+interface Settings {
+  readonly keepAlive: boolean;
+  readonly keepAliveMsecs: number;
+  readonly maxSockets: number;
+  readonly maxFreeSockets: number;
+  readonly maxTotalSockets: number;
+  readonly scheduling: string;
 }
 
-/** Who waits for a socket. */
-export interface Asking {
-  readonly destroyed: boolean;
-  onSocket(socket: Socket, isReused: boolean): void;
-}
-
-export interface Agent extends EventEmitter {
+export interface Agent extends EventEmitter, Settings {
   readonly defaultPort: number;
   readonly protocol: string;
-  readonly keepAlive: boolean;
-  addRequest(request: Asking, options: RequestOptions): void;
-  /** The request is done with it. */
-  release(socket: Socket, options: RequestOptions, mayReuse: boolean): void;
-}
-
-export type AgentClass = new (options?: AgentOptions) => Agent;
-
-type Connect = (
-  options: RequestOptions,
-  ready?: (error: Error | null, socket: Socket) => void,
-) => Socket;
-interface Waiting {
-  readonly request: Asking;
   readonly options: RequestOptions;
+  /** By origin: sockets in use, free sockets, and requests that wait for one. */
+  readonly sockets: Record<string, Socket[]>;
+  readonly freeSockets: Record<string, Socket[]>;
+  readonly requests: Record<string, ClientRequest[]>;
+  totalSocketCount: number;
+  createConnection: Connect;
+  getName(options: RequestOptions): string;
+  addRequest(request: ClientRequest, options: RequestOptions): void;
+  createSocket(request: ClientRequest, options: RequestOptions, ready: OnSocket): void;
+  removeSocket(socket: Socket, options: RequestOptions): void;
+  keepSocketAlive(socket: Socket): boolean;
+  reuseSocket(socket: Socket, request: ClientRequest): void;
 }
 
-export function makeAgentClass(
-  { module }: ModuleContext,
-  connect: Connect,
-  protocol: string,
-  defaultPort: number,
-): AgentClass {
+export type AgentClass = new (options?: Partial<Settings> & RequestOptions) => Agent;
+type Pooled = Socket & { _httpMessage?: ClientRequest | null };
+
+export function makeAgentClass({ module }: ModuleContext): AgentClass {
   const Emitter = module('events') as typeof EventEmitter;
-  class HttpAgent extends Emitter {
-    readonly options: AgentOptions;
-    readonly protocol = protocol;
-    readonly defaultPort = defaultPort;
-    readonly keepAlive: boolean;
-    readonly maxSockets: number;
-    readonly maxFreeSockets: number;
-    maxTotalSockets = Infinity;
-    /** By place: sockets in use, free ones, and requests that wait for one. */
-    readonly sockets: Record<string, Socket[]> = {};
-    readonly freeSockets: Record<string, Socket[]> = {};
-    readonly requests: Record<string, Waiting[]> = {};
-
-    constructor(options: AgentOptions = {}) {
-      super();
-      this.options = options;
-      this.keepAlive = options.keepAlive === true;
-      this.maxSockets = options.maxSockets ?? Infinity;
-      this.maxFreeSockets = options.maxFreeSockets ?? 256;
+  const initialize = (agent: Agent, given?: Partial<Settings>): void => {
+    Reflect.apply(Emitter, agent, []);
+    const options = { noDelay: true, ...given, path: null };
+    const { scheduling = 'lifo', maxTotalSockets = Infinity, keepAlive = false } = options;
+    if (!/^[lf]ifo$/.test(scheduling)) {
+      throw invalidValue('scheduling', scheduling, "must be one of: 'fifo', 'lifo'");
     }
+    Object.assign(agent, {
+      ...{ options, protocol: 'http:', defaultPort: 80, scheduling, maxTotalSockets, keepAlive },
+      ...{ sockets: {}, freeSockets: {}, requests: {}, totalSocketCount: 0 },
+      keepAliveMsecs: options.keepAliveMsecs || 1000,
+      maxSockets: options.maxSockets || Class.defaultMaxSockets,
+      maxFreeSockets: options.maxFreeSockets || 256,
+    });
+    agent.on('free', (socket, of) => onFree(agent, socket, of));
+  };
+  const { createConnection } = module('net') as Agent;
+  const members = { ...methods, createConnection };
+  const Class = Object.assign(callable('Agent', Emitter, initialize, members), {
+    defaultMaxSockets: Infinity,
+  });
+  return Class;
+}
 
-    getName({ host, port, localAddress = '' }: RequestOptions): string {
-      return `${host}:${port}:${localAddress}`;
-    }
+/** `createConnection` may return the socket, call back with it, or do both. */
+export function connectWith(
+  owner: { readonly createConnection?: Connect },
+  options: RequestOptions,
+  ready: OnSocket,
+): void {
+  let isDone = false;
+  const once: OnSocket = (error, socket) => {
+    if (isDone) return;
+    isDone = true;
+    ready(error, socket);
+  };
+  const socket = owner.createConnection?.({ ...options, path: null }, once);
+  if (socket) once(null, socket);
+}
 
-    createConnection = connect;
+const methods: ThisType<Agent> = {
+  getName({ host, port, localAddress, family }: RequestOptions = {}) {
+    const version = family === 4 || family === 6 ? `:${family}` : '';
+    return `${host || 'localhost'}:${port || ''}:${localAddress || ''}${version}`;
+  },
 
-    addRequest(request: Asking, options: RequestOptions): void {
-      const name = this.getName(options);
-      const free = takeLiving(this.freeSockets, name);
-      if (free !== null) {
-        free.ref();
-        put(this.sockets, name, free);
-        request.onSocket(free, true);
-      } else if ((this.sockets[name]?.length ?? 0) < this.maxSockets) {
-        this.#open(name, request, options);
-      } else {
-        put(this.requests, name, { request, options });
-      }
-    }
+  addRequest(request: ClientRequest, given: RequestOptions) {
+    const options = { ...given, ...this.options };
+    const name = this.getName(options);
+    const living = this.freeSockets[name]?.filter((socket) => !socket.destroyed);
+    const free = living?.at(this.scheduling === 'fifo' ? 0 : -1);
+    if (free !== undefined) {
+      take(this.freeSockets, name, free);
+      put(this.sockets, name, free);
+      this.reuseSocket(free, request);
+      request.onSocket(free);
+    } else if (hasRoom(this, name)) open(this, request, options);
+    else put(this.requests, name, request);
+  },
 
-    release(socket: Socket, options: RequestOptions, mayReuse: boolean): void {
-      const name = this.getName(options);
-      take(this.sockets, name, socket);
-      const isGood = mayReuse && !socket.destroyed && socket.writable;
-      const next = this.requests[name]?.shift();
-      if (next !== undefined) {
-        if (isGood) {
-          put(this.sockets, name, socket);
-          next.request.onSocket(socket, true);
-        } else {
-          socket.destroySoon();
-          this.#open(name, next.request, next.options);
-        }
-        return;
-      }
-      const freeCount = this.freeSockets[name]?.length ?? 0;
-      if (!isGood || !this.keepAlive || freeCount >= this.maxFreeSockets) {
-        socket.destroySoon();
-        return;
-      }
-      socket.unref();
-      put(this.freeSockets, name, socket);
-      this.emit('free', socket, options);
-    }
-
-    destroy(): void {
-      for (const list of [...Object.values(this.sockets), ...Object.values(this.freeSockets)]) {
-        for (const socket of [...list]) socket.destroy();
-      }
-    }
-
-    #open(name: string, request: Asking, options: RequestOptions): void {
-      const { timeout } = this.options;
-      const create = options.createConnection ?? this.createConnection;
-      const socket = create(options);
+  createSocket(_request: ClientRequest, options: RequestOptions, ready: OnSocket) {
+    const name = this.getName(options);
+    connectWith(this, options, (error, socket) => {
+      if (error || !socket) return ready(error);
       put(this.sockets, name, socket);
-      if (timeout !== undefined) socket.setTimeout(timeout);
-      socket.on('close', () => {
-        take(this.freeSockets, name, socket);
-        if (!take(this.sockets, name, socket)) return;
-        const next = this.requests[name]?.shift();
-        if (next !== undefined) this.#open(name, next.request, next.options);
+      this.totalSocketCount++;
+      const remove = (): void => {
+        detach();
+        this.totalSocketCount--;
+        this.removeSocket(socket, options);
+      };
+      const detach = listenTo(socket, {
+        free: () => this.emit('free', socket, options),
+        timeout: () => this.freeSockets[name]?.includes(socket) && socket.destroy(),
+        close: remove,
+        agentRemove: remove,
       });
-      request.onSocket(socket, false);
+      ready(null, socket);
+    });
+  },
+
+  removeSocket(socket: Socket, options: RequestOptions) {
+    const own = this.getName(options);
+    take(this.sockets, own, socket);
+    take(this.freeSockets, own, socket);
+    for (const name of [own, ...Object.keys(this.requests)]) {
+      const next = this.requests[name]?.[0];
+      if (next === undefined || !hasRoom(this, name)) continue;
+      take(this.requests, name, next);
+      open(this, next, { ...next.requestOrigin.options, ...this.options });
     }
+  },
+
+  /** The socket expires one second before the timeout that the server announced. */
+  keepSocketAlive(socket: Pooled) {
+    const hint = /^timeout=(\d+)/.exec(`${socket._httpMessage?.res?.headers['keep-alive']}`);
+    const limitMs = hint === null ? Infinity : (Number(hint[1]) - 1) * 1000;
+    if (limitMs <= 0) return false;
+    socket.unref?.();
+    socket.setTimeout?.(Math.min(this.options.timeout || 0, limitMs));
+    return true;
+  },
+
+  reuseSocket(socket: Socket, request: ClientRequest) {
+    request.reusedSocket = true;
+    socket.off('error', ignoreError).ref?.();
+  },
+
+  destroy() {
+    const lists = [...Object.values(this.freeSockets), ...Object.values(this.sockets)];
+    for (const socket of lists.flat()) socket.destroy();
+  },
+};
+
+/** A free socket that fails also closes, which removes it. */
+function ignoreError(): void {}
+
+const hasRoom = (agent: Agent, name: string): boolean =>
+  (agent.sockets[name]?.length ?? 0) < agent.maxSockets &&
+  agent.totalSocketCount < agent.maxTotalSockets;
+
+function open(agent: Agent, request: ClientRequest, options: RequestOptions): void {
+  agent.createSocket(request, options, (error, socket) => request.onSocket(socket, error));
+}
+
+function onFree(agent: Agent, socket: Pooled, options: RequestOptions): void {
+  const name = agent.getName(options);
+  const next = agent.requests[name]?.[0];
+  if (socket.writable && next !== undefined) {
+    take(agent.requests, name, next);
+    next.onSocket(socket);
+    return;
   }
-  Object.defineProperty(HttpAgent, 'name', { value: 'Agent' });
-  return HttpAgent as unknown as AgentClass;
+  const blocksOthers =
+    agent.totalSocketCount >= agent.maxTotalSockets && Object.keys(agent.requests).length > 0;
+  const fits = !blocksOthers && (agent.freeSockets[name]?.length ?? 0) < agent.maxFreeSockets;
+  const isReusable = socket.writable && agent.keepAlive && socket._httpMessage?.shouldKeepAlive;
+  if (isReusable && fits && agent.keepSocketAlive(socket)) {
+    socket._httpMessage = null;
+    take(agent.sockets, name, socket);
+    put(agent.freeSockets, name, socket.once('error', ignoreError));
+  } else socket.destroy();
 }
 
 function put<T>(lists: Record<string, T[]>, name: string, value: T): void {
@@ -140,19 +192,8 @@ function put<T>(lists: Record<string, T[]>, name: string, value: T): void {
   lists[name].push(value);
 }
 
-function take<T>(lists: Record<string, T[]>, name: string, value: T): boolean {
+function take<T>(lists: Record<string, T[]>, name: string, value: T): void {
   const index = lists[name]?.indexOf(value) ?? -1;
-  if (index < 0) return false;
-  lists[name]?.splice(index, 1);
+  if (index >= 0) lists[name]?.splice(index, 1);
   if (lists[name]?.length === 0) delete lists[name];
-  return true;
-}
-
-function takeLiving(lists: Record<string, Socket[]>, name: string): Socket | null {
-  for (;;) {
-    const socket = lists[name]?.[0];
-    if (socket === undefined) return null;
-    take(lists, name, socket);
-    if (!socket.destroyed && socket.writable) return socket;
-  }
 }

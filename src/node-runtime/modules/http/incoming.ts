@@ -1,102 +1,108 @@
 /** http.IncomingMessage: a request as the server has it, or a response as the client has it. */
 import type { Readable } from 'node:stream';
+import { callable } from '../callable.ts';
 import type { ModuleContext } from '../context.ts';
 import type { Socket } from '../net/socket.ts';
 import type { Streams } from '../stream.ts';
+import { fieldsOf } from './headers.ts';
 import { headersOf, type MessageHead } from './parse.ts';
 
 export interface IncomingMessage extends Readable {
-  readonly socket: Socket;
+  socket: Socket | null;
   readonly headers: Record<string, string | string[]>;
+  readonly rawHeaders: readonly string[];
+  readonly rawTrailers: readonly string[];
   readonly method: string | null;
-  readonly url: string;
-  readonly statusCode: number | null;
   readonly httpVersion: string;
   complete: boolean;
   aborted: boolean;
-  /** Internal: whether the connection is still there for this message. */
-  holdsSocket: boolean;
-  /** Internal: what the parser found. */
-  finish(trailers: readonly string[]): void;
-  dump(): void;
+  _consuming: boolean;
+  _dumped: boolean;
+  /** Discards the rest of the body. */
+  _dump(): void;
 }
 
-export type IncomingClass = new (socket: Socket, head?: MessageHead) => IncomingMessage;
+export type IncomingClass = new (socket: Socket) => IncomingMessage;
 
 export function makeIncomingClass({ module, realm }: ModuleContext): IncomingClass {
   const { Readable } = module('stream') as Streams;
-  class IncomingMessage extends Readable {
-    readonly socket: Socket;
-    readonly connection: Socket;
-    readonly rawHeaders: readonly string[];
-    readonly headers: Record<string, string | string[]>;
-    readonly httpVersion: string;
-    readonly httpVersionMajor: number;
-    readonly httpVersionMinor: number;
-    readonly method: string | null;
-    readonly url: string;
-    readonly statusCode: number | null;
-    readonly statusMessage: string | null;
-    rawTrailers: readonly string[] = [];
-    trailers: Record<string, string | string[]> = {};
-    complete = false;
-    aborted = false;
-    holdsSocket = true;
-
-    constructor(socket: Socket, head?: MessageHead) {
-      super({ autoDestroy: true });
+  const initialize = (message: IncomingMessage, socket: Socket): void => {
+    Reflect.apply(Readable, message, [{ highWaterMark: socket?.readableHighWaterMark }]);
+    Object.assign(message, {
+      ...{ socket, client: socket, headers: {}, rawHeaders: [], trailers: {}, rawTrailers: [] },
+      ...{ method: null, url: '', statusCode: null, statusMessage: null, httpVersion: null },
+      ...{ complete: false, aborted: false, _consuming: false, _dumped: false },
+    });
+  };
+  const methods: ThisType<IncomingMessage> = {
+    get connection() {
+      return this.socket;
+    },
+    set connection(socket: Socket | null) {
       this.socket = socket;
-      this.connection = socket;
-      this.rawHeaders = head?.headers ?? [];
-      this.headers = headersOf(this.rawHeaders);
-      this.httpVersionMajor = head?.versionMajor ?? 1;
-      this.httpVersionMinor = head?.versionMinor ?? 1;
-      this.httpVersion = `${this.httpVersionMajor}.${this.httpVersionMinor}`;
-      this.method = head?.method || null;
-      this.url = head?.url ?? '';
-      this.statusCode = head?.statusCode ?? null;
-      this.statusMessage = head?.statusMessage ?? null;
-    }
+    },
+    get headersDistinct() {
+      return distinct(this.rawHeaders);
+    },
+    get trailersDistinct() {
+      return distinct(this.rawTrailers);
+    },
 
-    get headersDistinct(): Record<string, string[]> {
-      const entries = Object.entries(this.headers);
-      return Object.fromEntries(entries.map(([name, value]) => [name, [value].flat()]));
-    }
+    _read() {
+      if (this.readableFlowing !== null || this.readableDidRead) this._consuming = true;
+      if (this.socket?.readable) this.socket.resume();
+    },
 
-    override _read(): void {
-      this.socket.resume?.();
-    }
-
-    override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
-      if (!this.readableEnded || !this.complete) breakOff(this);
+    /** A message that is destroyed before it was read takes its connection with it. */
+    _destroy(error: Error | null, done: (error: Error | null) => void) {
+      if (!this.readableEnded || !this.complete) {
+        this.aborted = true;
+        this.emit('aborted');
+        this.socket?.destroy?.(error ?? undefined);
+      }
       realm.nextTick(() => done(this.listenerCount('error') === 0 ? null : error));
-    }
+    },
 
-    /** Whoever serves the connection tells of the timeout. */
-    setTimeout(delayMs: number, callback?: () => void): this {
-      if (callback !== undefined) this.on('timeout', callback);
-      this.socket.setTimeout(delayMs);
+    _dump() {
+      this._dumped = true;
+      this.removeAllListeners('data').resume();
+    },
+
+    setTimeout(delayMs: number, callback?: () => void) {
+      if (callback) this.on('timeout', callback);
+      this.socket?.setTimeout(delayMs);
       return this;
-    }
-
-    finish(trailers: readonly string[]): void {
-      this.complete = true;
-      this.rawTrailers = trailers;
-      this.trailers = headersOf(trailers);
-      this.push(null);
-    }
-
-    /** Nobody reads it: its body is thrown away. */
-    dump(): void {
-      this.resume();
-    }
-  }
-  return IncomingMessage as unknown as IncomingClass;
+    },
+  };
+  return callable('IncomingMessage', Readable, initialize, methods);
 }
 
-/** One that ends before it was read takes its connection with it. */
-function breakOff(message: IncomingMessage): void {
-  message.aborted = true;
-  message.emit('aborted');
-  if (message.holdsSocket) message.socket.destroy?.();
+function distinct(raw: readonly string[]): object {
+  const lists = Object.create(null);
+  for (const [name, value] of fieldsOf(raw)) {
+    lists[name.toLowerCase()] = [...(lists[name.toLowerCase()] ?? []), value];
+  }
+  return lists;
+}
+
+/** The properties that a message takes from its head. */
+export const headProperties = (head: MessageHead, joinsDuplicates?: boolean): object => ({
+  rawHeaders: head.headers,
+  headers: headersOf(head.headers, joinsDuplicates),
+  httpVersionMajor: head.versionMajor,
+  httpVersionMinor: head.versionMinor,
+  httpVersion: `${head.versionMajor}.${head.versionMinor}`,
+  upgrade: head.upgrade,
+  ...(head.method
+    ? { method: head.method, url: head.url }
+    : { statusCode: head.statusCode, statusMessage: head.statusMessage }),
+});
+
+export function pushBody(message: IncomingMessage | null, bytes: Uint8Array): void {
+  if (message && !message._dumped && !message.push(Buffer.from(bytes))) message.socket?.pause();
+}
+
+export function endBody(message: IncomingMessage, rawTrailers: readonly string[]): void {
+  Object.assign(message, { complete: true, rawTrailers, trailers: headersOf(rawTrailers) });
+  message.push(null);
 }

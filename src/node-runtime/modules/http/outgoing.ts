@@ -1,290 +1,268 @@
 /**
- * http.OutgoingMessage: what a request and a response have in common on their way out: headers,
- * then a body of known length or in chunks.
+ * http.OutgoingMessage: the body of a request or response on its way to a socket. As in Node it is
+ * not a Writable: `finish` means that the socket took every byte, and its owner emits `close`.
  */
-import type { Writable } from 'node:stream';
+import type { EventEmitter } from 'node:events';
+import type { Realm } from '../../process/realm.ts';
+import { invalidType } from '../arguments.ts';
+import { callable } from '../callable.ts';
 import { codedError, type ModuleContext } from '../context.ts';
 import type { Socket } from '../net/socket.ts';
-import type { Streams } from '../stream.ts';
+import { type HeaderState, headerMethods } from './headers.ts';
 
-type Done = (error?: Error | null) => void;
-type Value = string | number | readonly string[];
-export type HeaderInput = Readonly<Record<string, Value>> | readonly (string | readonly string[])[];
+export type Done = (error?: Error | null) => void;
 
-export interface OutgoingMessage extends Writable {
-  socket: Socket | null;
-  headersSent: boolean;
-  shouldKeepAlive: boolean;
-  readonly message: MessageState;
-  getHeader(name: string): Value | undefined;
-  setHeader(name: string, value: Value): this;
-  hasHeader(name: string): boolean;
-  removeHeader(name: string): void;
-  flushHeaders(): void;
-  /** Internal: from now on what is written goes to this socket. */
-  assign(socket: Socket): void;
+interface State extends HeaderState {
+  readonly realm: Realm;
+  readonly wallMs: () => number;
+  /** Output that waits for a socket. */
+  readonly queue: [Uint8Array, Done | undefined][];
+  queuedBytes: number;
+  /** The length of the body, if it is known, and the bytes written so far. */
+  length: number | null;
+  written: number;
+  /** The connection closes after this message. */
+  isLast: boolean;
+  keepAliveHint: string;
+  rejectsBody: boolean;
 }
 
-export interface MessageState {
-  /** By small name: the name as it was set, and the value. */
-  readonly headers: Map<string, [string, Value]>;
-  readonly trailers: [string, string][];
-  /** Whether the head is on its way; it is fixed earlier, when `headersSent` says so. */
-  isHeadSent: boolean;
-  isChunked: boolean;
-  /** Whether the body is left out: answers to HEAD, 204, 304. */
-  hasNoBody: boolean;
-  waiting: (() => void)[];
+const fields = {
+  socket: null as Socket | null,
+  _header: null as string | null,
+  errored: null as Error | null | undefined,
+  ...{ writable: true, finished: false, destroyed: false, closed: false, writableNeedDrain: false },
+  ...{ shouldKeepAlive: true, sendDate: false, chunkedEncoding: false, strictContentLength: false },
+  ...{ useChunkedEncodingByDefault: true, maxRequestsOnConnectionReached: false },
+  ...{ _hasBody: true, _headerSent: false, writableCorked: 0, writableObjectMode: false },
+  // node:stream recognizes the class by these.
+  ...{ _closed: false, _defaultKeepAlive: true, _removedConnection: false, _removedContLen: false },
+};
+
+type Members = typeof fields & typeof headerMethods;
+
+export interface OutgoingMessage extends EventEmitter, Members {
+  readonly outgoing: State;
+  readonly writableLength: number;
+  readonly writableFinished: boolean;
+  readonly writableHighWaterMark: number;
+  /** Fixes the head where the caller has not. Packages wrap `writeHead` to have the last word. */
+  _implicitHeader(): void;
+  _writeRaw(data: string | Uint8Array, encoding?: BufferEncoding, done?: Done): boolean;
+  _send(data: string | Uint8Array, encoding?: BufferEncoding, done?: Done): boolean;
+  flushHeaders(): void;
+  uncork(): void;
+  end(...values: unknown[]): this;
+  destroy(error?: Error): this;
 }
 
 export type OutgoingClass = new () => OutgoingMessage;
 
-/** What request and response add. */
-export interface Outgoing extends OutgoingMessage {
-  firstLine(): string;
-  /** Fixes the head where the caller has not. Packages wrap `writeHead` to have the last word. */
-  _implicitHeader(): void;
-  /** Sets what is not set by the caller, just before the head is sent. */
-  completeHeaders(): void;
+export function makeOutgoingClass({ module, realm, host }: ModuleContext): OutgoingClass {
+  const Stream = module('stream') as new () => object;
+  const initialize = (message: OutgoingMessage): void => {
+    Reflect.apply(Stream, message, []);
+    const outgoing: State = {
+      ...{ realm, wallMs: () => host.clock.wallMs(), headers: new Map(), removed: new Set() },
+      ...{ trailers: '', queue: [], queuedBytes: 0, length: null, written: 0, isLast: false },
+      ...{ keepAliveHint: '', rejectsBody: false },
+    };
+    Object.defineProperty(Object.assign(message, fields), 'outgoing', { value: outgoing });
+  };
+  return callable('OutgoingMessage', Stream, initialize, methods);
 }
 
-export function makeOutgoingClass(context: ModuleContext): OutgoingClass {
-  const { Writable } = context.module('stream') as Streams;
-  class OutgoingMessage extends Writable {
-    readonly context = context;
-    socket: Socket | null = null;
-    connection: Socket | null = null;
-    headersSent = false;
-    shouldKeepAlive = true;
-    sendDate = true;
-    finished = false;
-    readonly message: MessageState = {
-      headers: new Map(),
-      trailers: [],
-      isHeadSent: false,
-      isChunked: false,
-      hasNoBody: false,
-      waiting: [],
-    };
+const methods: ThisType<OutgoingMessage> = {
+  ...headerMethods,
+  get connection() {
+    return this.socket;
+  },
+  set connection(socket: Socket | null) {
+    this.socket = socket;
+  },
+  get headersSent() {
+    return Boolean(this._header);
+  },
+  get writableEnded() {
+    return this.finished;
+  },
+  get writableFinished() {
+    return this.finished && this.writableLength === 0;
+  },
+  get writableLength() {
+    return this.outgoing.queuedBytes + (this.socket?.writableLength ?? 0);
+  },
+  get writableHighWaterMark() {
+    return this.socket?.writableHighWaterMark ?? 16_384;
+  },
 
-    constructor() {
-      super({ decodeStrings: true, autoDestroy: false });
+  write(chunk: unknown, ...rest: unknown[]) {
+    const [bytes, done] = [bytesOf(chunk, rest[0]), callbackIn(rest)];
+    if (this.finished || this.destroyed) return refuseLate(this, done);
+    const { socket } = this;
+    if (socket !== null && !socket.writableCorked) {
+      socket.cork();
+      this.outgoing.realm.nextTick(() => socket.uncork());
     }
+    const hasRoom = sendBody(this, bytes, done, false);
+    if (!hasRoom) this.writableNeedDrain = true;
+    return hasRoom;
+  },
 
-    override write(...values: unknown[]): boolean {
-      if (!this.finished) return super.write(...(values as [unknown]));
-      refuseLate(this as unknown as Inside, values);
-      return false;
-    }
-
-    override end(...values: unknown[]): this {
-      const [chunk, encoding] = values;
-      const isData = typeof chunk === 'string' || chunk instanceof Uint8Array;
-      if (isData && this.finished) {
-        refuseLate(this as unknown as Inside, values);
-        return this;
-      }
-      const isNothing = chunk === undefined || chunk === null || typeof chunk === 'function';
-      if (!this.headersSent && !this.finished && (isData || isNothing)) {
-        const bytes = isData ? Buffer.byteLength(chunk, encoding as BufferEncoding) : 0;
-        setLength(this as unknown as Outgoing, bytes);
-      }
-      super.end(...(values as []));
-      this.finished = true;
+  end(...values: unknown[]) {
+    const [[chunk, encoding], done] = [values, callbackIn(values)];
+    const hasData = Boolean(chunk) && typeof chunk !== 'function';
+    if (this.finished) {
+      const text = 'Cannot call end after a stream was finished';
+      if (hasData) refuseLate(this, done);
+      else if (this.writableFinished) done?.(codedError('ERR_STREAM_ALREADY_FINISHED', text));
+      else if (done) this.once('finish', done);
       return this;
     }
-  }
-  Object.defineProperties(OutgoingMessage.prototype, Object.getOwnPropertyDescriptors(methods));
-  return OutgoingMessage as unknown as OutgoingClass;
-}
-
-/** What comes behind the end is an error, and the message is delivered all the same. */
-function refuseLate(outgoing: Inside, values: readonly unknown[]): void {
-  const error = codedError('ERR_STREAM_WRITE_AFTER_END', 'write after end');
-  const callback = values.find((value) => typeof value === 'function') as Done | undefined;
-  outgoing.context.realm.nextTick(() => {
-    callback?.(error);
-    if (!outgoing.destroyed) outgoing.emit('error', error);
-  });
-}
-
-/** Known only while nothing was written: the whole body comes with `end`. */
-function setLength(outgoing: Outgoing, bytes: number): void {
-  if (outgoing.writableLength > 0) return;
-  if (outgoing.hasHeader('content-length') || outgoing.hasHeader('transfer-encoding')) return;
-  const { method, statusCode } = outgoing as unknown as { method?: string; statusCode?: number };
-  if (statusCode === 204 || statusCode === 304) return;
-  const needsNone = bytes === 0 && /^(GET|HEAD|DELETE|OPTIONS|TRACE|CONNECT)$/.test(method ?? '');
-  if (!needsNone && !outgoing.message.hasNoBody) outgoing.setHeader('Content-Length', bytes);
-}
-
-type Inside = Outgoing & { readonly context: ModuleContext };
-
-/** Sets a header of our own, also when the head is fixed for the caller. */
-export function putHeader({ message }: OutgoingMessage, name: string, value: Value): void {
-  message.headers.set(name.toLowerCase(), [name, value]);
-}
-
-const methods = {
-  /** By Node's own name, since packages look whether there is one. */
-  get _header(): string | null {
-    const outgoing = this as unknown as Inside;
-    return outgoing.headersSent ? outgoing.firstLine() : null;
-  },
-
-  getHeader(this: Inside, name: string) {
-    return this.message.headers.get(name.toLowerCase())?.[1];
-  },
-
-  setHeader(this: Inside, name: string, value: Value) {
-    if (this.headersSent) throw alreadySent('set');
-    checkHeader(name, value);
-    this.message.headers.set(name.toLowerCase(), [name, value]);
+    const bytes = bytesOf(hasData ? chunk : '', encoding);
+    if (!this._header) this.outgoing.length = bytes.length;
+    this.socket?.cork();
+    sendBody(this, bytes, undefined, true);
+    if (done) this.once('finish', done);
+    const last = this.chunkedEncoding ? `0\r\n${this.outgoing.trailers}\r\n` : '';
+    this._send(last, 'latin1', () => this.emit('finish'));
+    this.finished = true;
+    this.writableCorked = 0;
+    for (let left = this.socket?.writableCorked ?? 0; left > 0; left--) this.socket?.uncork();
+    if (this.socket !== null) this.emit('prefinish');
     return this;
   },
 
-  appendHeader(this: Inside, name: string, value: Value) {
-    const before = this.getHeader(name);
-    const values = [...(before === undefined ? [] : [before]), value].flat().map(String);
-    return this.setHeader(name, values);
+  _send(data: string | Uint8Array, encoding?: BufferEncoding, done?: Done) {
+    if (this._headerSent || !this._header) return this._writeRaw(data, encoding, done);
+    this._headerSent = true;
+    const parts = [Buffer.from(this._header, 'latin1'), bytesOf(data, encoding)];
+    return this._writeRaw(Buffer.concat(parts), undefined, done);
   },
 
-  setHeaders(this: Inside, headers: Iterable<[string, Value]>) {
-    for (const [name, value] of headers) this.setHeader(name, value);
-    return this;
+  /** Output for a peer that is gone is dropped without a callback. */
+  _writeRaw(data: string | Uint8Array, encoding?: BufferEncoding, done?: Done) {
+    const bytes = bytesOf(data, encoding);
+    if (this.socket?.destroyed) return false;
+    if (this.socket?.writable) return this.socket.write(bytes, done);
+    this.outgoing.queue.push([bytes, done]);
+    this.outgoing.queuedBytes += bytes.length;
+    return this.writableLength < this.writableHighWaterMark;
   },
 
-  hasHeader(this: Inside, name: string) {
-    return this.message.headers.has(name.toLowerCase());
+  flushHeaders() {
+    if (!this._header) this._implicitHeader();
+    this._send('');
   },
 
-  removeHeader(this: Inside, name: string) {
-    if (this.headersSent) throw alreadySent('remove');
-    this.message.headers.delete(name.toLowerCase());
+  cork() {
+    this.writableCorked++;
+    this.socket?.cork();
   },
 
-  getHeaders(this: Inside) {
-    return Object.fromEntries([...this.message.headers].map(([name, [, value]]) => [name, value]));
+  uncork() {
+    if (this.writableCorked > 0) this.writableCorked--;
+    this.socket?.uncork();
   },
 
-  getHeaderNames(this: Inside) {
-    return [...this.message.headers.keys()];
-  },
-
-  getRawHeaderNames(this: Inside) {
-    return [...this.message.headers.values()].map(([name]) => name);
-  },
-
-  addTrailers(this: Inside, trailers: Record<string, string>) {
-    this.message.trailers.push(...Object.entries(trailers));
-  },
-
-  flushHeaders(this: Inside) {
-    sendHead(this, () => {});
-  },
-
-  setTimeout(this: Inside, delayMs: number, callback?: () => void) {
-    if (callback !== undefined) this.on('timeout', callback);
+  setTimeout(delayMs: number, callback?: () => void) {
+    if (callback) this.on('timeout', callback);
     withSocket(this, (socket) => socket.setTimeout(delayMs));
     return this;
   },
 
-  setNoDelay() {},
-  setSocketKeepAlive() {},
-
-  assign(this: Inside, socket: Socket) {
-    this.socket = socket;
-    (this as unknown as { connection: Socket }).connection = socket;
-    const { waiting } = this.message;
-    this.message.waiting = [];
-    for (const run of waiting) run();
-  },
-
-  _write(this: Inside, chunk: Uint8Array, _encoding: string, done: Done) {
-    sendHead(this, () => {});
-    if (this.message.hasNoBody || chunk.length === 0) done();
-    else send(this, framed(this, chunk), done);
-  },
-
-  _final(this: Inside, done: Done) {
-    sendHead(this, () => {});
-    const { isChunked, trailers } = this.message;
-    if (!isChunked) return done();
-    const lines = trailers.map(([name, value]) => `${name}: ${value}\r\n`).join('');
-    send(this, Buffer.from(`0\r\n${lines}\r\n`), done);
+  destroy(error?: Error) {
+    if (this.destroyed) return this;
+    this.destroyed = true;
+    this.errored = error;
+    withSocket(this, (socket) => socket.destroy(error));
+    return this;
   },
 };
 
-function framed({ message }: Inside, chunk: Uint8Array): Uint8Array {
-  if (!message.isChunked) return chunk;
-  const size = Buffer.from(`${chunk.length.toString(16)}\r\n`);
-  return Buffer.concat([size, chunk, Buffer.from('\r\n')]);
-}
+const callbackIn = (values: readonly unknown[]): Done | undefined =>
+  values.find((value) => typeof value === 'function') as Done | undefined;
 
-function sendHead(outgoing: Inside, done: Done): void {
-  const { message } = outgoing;
-  if (message.isHeadSent) return;
-  if (!outgoing.headersSent) outgoing._implicitHeader();
-  message.isHeadSent = true;
-  if (!outgoing.hasHeader('content-length') && !message.hasNoBody) {
-    const { method } = outgoing as unknown as { method?: string };
-    const isRequestWithout = /^(GET|HEAD|DELETE|OPTIONS|TRACE|CONNECT)$/.test(method ?? '');
-    const hasBody = !isRequestWithout || outgoing.writableLength > 0;
-    if (hasBody && !outgoing.hasHeader('transfer-encoding')) {
-      putHeader(outgoing, 'Transfer-Encoding', 'chunked');
-    }
+function bytesOf(chunk: unknown, encoding: unknown): Uint8Array {
+  if (chunk instanceof Uint8Array) return chunk;
+  if (chunk === null) {
+    throw codedError(
+      'ERR_STREAM_NULL_VALUES',
+      'May not write null values to stream',
+      {},
+      TypeError,
+    );
   }
-  const encoding = String(outgoing.getHeader('transfer-encoding') ?? '');
-  message.isChunked = /\bchunked\b/i.test(encoding) && !message.hasNoBody;
-  outgoing.completeHeaders();
-  const lines = [...message.headers.values()].flatMap(([name, value]) =>
-    [value].flat().map((one) => `${name}: ${one}\r\n`),
-  );
-  send(outgoing, Buffer.from(`${outgoing.firstLine()}\r\n${lines.join('')}\r\n`, 'latin1'), done);
+  if (typeof chunk !== 'string') {
+    throw invalidType('chunk', 'of type string or an instance of Buffer or Uint8Array', chunk);
+  }
+  return Buffer.from(chunk, (typeof encoding === 'string' ? encoding : 'utf8') as BufferEncoding);
 }
 
-/** What is written to a peer that is gone is dropped: `close` and `error` come from the socket. */
-function send(outgoing: Inside, bytes: Uint8Array, done: Done): void {
-  withSocket(outgoing, (socket) => {
-    if (socket.destroyed || !socket.writable) done();
-    else socket.write(bytes, () => done());
+function sendBody(
+  message: OutgoingMessage,
+  bytes: Uint8Array,
+  done: Done | undefined,
+  isEnd: boolean,
+): boolean {
+  const state = message.outgoing;
+  if (!message._header) message._implicitHeader();
+  if (!message._hasBody) {
+    if (state.rejectsBody && bytes.length > 0) {
+      const text = 'Adding content for this request method or response status is not allowed.';
+      throw codedError('ERR_HTTP_BODY_NOT_ALLOWED', text);
+    }
+    if (done) state.realm.nextTick(done);
+    return true;
+  }
+  const total = state.written + bytes.length;
+  const excess = total - (state.length ?? total);
+  if (message.strictContentLength && (isEnd ? excess !== 0 : excess > 0)) {
+    const text = `The body has ${total} bytes, but Content-Length is ${state.length}`;
+    throw codedError('ERR_HTTP_CONTENT_LENGTH_MISMATCH', text);
+  }
+  state.written = total;
+  if (!message.chunkedEncoding || bytes.length === 0) return message._send(bytes, undefined, done);
+  const parts = [Buffer.from(`${bytes.length.toString(16)}\r\n`), bytes, Buffer.from('\r\n')];
+  return message._send(Buffer.concat(parts), undefined, done);
+}
+
+function refuseLate(message: OutgoingMessage, done: Done | undefined): false {
+  const error = message.finished
+    ? codedError('ERR_STREAM_WRITE_AFTER_END', 'write after end')
+    : codedError('ERR_STREAM_DESTROYED', 'Cannot call write after a stream was destroyed');
+  message.outgoing.realm.nextTick(() => {
+    done?.(error);
+    if (!message.destroyed) message.emit('error', error);
   });
+  return false;
 }
 
-function withSocket(outgoing: Inside, run: (socket: Socket) => void): void {
-  const { socket, message } = outgoing;
-  if (socket !== null) run(socket);
-  else message.waiting.push(() => run(outgoing.socket as Socket));
+export function withSocket(message: OutgoingMessage, run: (socket: Socket) => void): void {
+  if (message.socket) run(message.socket);
+  else message.once('socket', run);
 }
 
-/** Headers as writeHead and request take them. */
-export function applyHeaders(outgoing: OutgoingMessage, headers: HeaderInput | undefined): void {
-  if (headers === undefined) return;
-  if (!Array.isArray(headers)) {
-    for (const [name, value] of Object.entries(headers as Record<string, Value>)) {
-      if (value !== undefined) outgoing.setHeader(name, value);
-    }
-    return;
-  }
-  const flat = headers.flat() as string[];
-  for (let index = 0; index < flat.length; index += 2) {
-    outgoing.setHeader(flat[index] as string, flat[index + 1] as string);
-  }
+/** Gives the message its socket, and sends what has waited for it. */
+export function attach(message: OutgoingMessage, socket: Socket): void {
+  const { finished, outgoing } = message;
+  message.socket = Object.assign(socket, { _httpMessage: message });
+  socket.cork();
+  outgoing.queuedBytes = 0;
+  for (const [bytes, done] of outgoing.queue.splice(0)) message._writeRaw(bytes, undefined, done);
+  message.emit('socket', socket);
+  socket.uncork();
+  if (finished) message.emit('prefinish');
+  else if (!socket.writableNeedDrain) emitDrain(message);
 }
 
-function checkHeader(name: string, value: unknown): void {
-  if (value === undefined) {
-    const message = `Invalid value "undefined" for header "${name}"`;
-    throw codedError('ERR_HTTP_INVALID_HEADER_VALUE', message, {}, TypeError);
-  }
-  if (!/^[!#$%&'*+\-.^_`|~\w]+$/.test(name)) {
-    const message = `Header name must be a valid HTTP token ["${name}"]`;
-    throw codedError('ERR_INVALID_HTTP_TOKEN', message, {}, TypeError);
-  }
-  if (![value].flat().some((one) => /[^\t\x20-\x7e\x80-\xff]/.test(String(one)))) return;
-  const message = `Invalid character in header content ["${name}"]`;
-  throw codedError('ERR_INVALID_CHAR', message, {}, TypeError);
+export function emitDrain(message: OutgoingMessage | undefined): void {
+  if (!message?.writableNeedDrain || message.finished) return;
+  message.writableNeedDrain = false;
+  message.emit('drain');
 }
 
-export const alreadySent = (what: string): Error =>
-  codedError('ERR_HTTP_HEADERS_SENT', `Cannot ${what} headers after they are sent to the client`);
+export function emitClose(message: OutgoingMessage): void {
+  if (message.closed) return;
+  Object.assign(message, { destroyed: true, closed: true, _closed: true }).emit('close');
+}

@@ -1,5 +1,8 @@
 /** Reads HTTP/1 messages out of a stream of bytes. */
+
 import { HTTPParser } from 'http-parser-js';
+import { codedError } from '../coded-error.ts';
+import { token } from './headers.ts';
 
 export interface MessageHead {
   readonly versionMajor: number;
@@ -15,29 +18,44 @@ export interface MessageHead {
 }
 
 export interface MessageEvents {
-  /** Says whether the message has no body, whatever its head says. */
-  onHead(head: MessageHead): boolean;
+  onBegin?(): void;
+  /** True: the message has no body, whatever its head says. `upgrade`: what follows is not HTTP. */
+  onHead(head: MessageHead): boolean | 'upgrade';
   onBody(bytes: Uint8Array): void;
   onEnd(trailers: readonly string[]): void;
+}
+
+/** By Node's names. */
+export interface ParserOptions {
+  readonly maxHeaderSize?: number | undefined;
+  readonly maxHeadersCount?: number | null | undefined;
+  readonly insecureHTTPParser?: boolean | undefined;
+  readonly joinDuplicateHeaders?: boolean | undefined;
 }
 
 type RawHead = Omit<MessageHead, 'method'> & { readonly method: number };
 type Hooks = Record<number, (...values: never[]) => unknown>;
 
 const sliceBytes = 16_384;
+export const maxHeaderSize = 16_384;
+
+// The default, ASCII, drops the highest bit of each byte.
+Object.assign(HTTPParser, { encoding: 'latin1' });
 
 export const methods: readonly string[] = [...HTTPParser.methods].sort();
 
 export class MessageParser {
   readonly #parser: { execute(bytes: Buffer): unknown; finish(): unknown };
 
-  constructor(kind: 'request' | 'response', events: MessageEvents) {
+  constructor(kind: 'request' | 'response', events: MessageEvents, options: ParserOptions = {}) {
     const parser = new HTTPParser(kind === 'request' ? HTTPParser.REQUEST : HTTPParser.RESPONSE);
     let trailers: readonly string[] = [];
     const hooks = parser as unknown as Hooks;
     hooks[HTTPParser.kOnHeadersComplete] = (raw: RawHead) => {
       const method = HTTPParser.methods[raw.method] ?? '';
-      return events.onHead({ ...raw, method });
+      const headers = raw.headers.slice(0, 2 * (options.maxHeadersCount ?? 1000) || undefined);
+      const skip = events.onHead({ ...raw, headers, method });
+      return skip === 'upgrade' ? 2 : skip;
     };
     hooks[HTTPParser.kOnBody] = (bytes: Uint8Array, offset: number, length: number) =>
       events.onBody(bytes.subarray(offset, offset + length));
@@ -49,6 +67,7 @@ export class MessageParser {
       trailers = [];
       events.onEnd(found);
     };
+    checkLines(parser as unknown as LineReader, events, options);
     this.#parser = parser;
   }
 
@@ -58,7 +77,13 @@ export class MessageParser {
     for (let at = 0; at < bytes.length; at += sliceBytes) {
       const slice = bytes.subarray(at, at + sliceBytes);
       const read = this.#parser.execute(slice) as number | Error;
-      if (read instanceof Error) return read;
+      if (read instanceof Error) {
+        const { code = 'HPE_STRICT', reason = 'Invalid message' } = read as {
+          code?: string;
+          reason?: string;
+        };
+        return Object.assign(parseError(code, reason), { rawPacket: bytes });
+      }
       if (read < slice.length) return at + read;
     }
     return bytes.length;
@@ -66,7 +91,65 @@ export class MessageParser {
 
   /** The stream has ended; gives what is wrong with that. */
   finish(): Error | undefined {
-    return this.#parser.finish() as Error | undefined;
+    return this.#parser.finish()
+      ? parseError('HPE_INVALID_EOF_STATE', 'Invalid EOF state')
+      : undefined;
+  }
+}
+
+const parseError = (code: string, reason: string): Error =>
+  codedError(code, `Parse Error: ${reason}`, { reason });
+
+interface LineReader {
+  readonly state: string;
+  /** The part of a line that has arrived. */
+  readonly line: string;
+  readonly info: { readonly headers: readonly string[] };
+  consumeLine(): string | undefined;
+}
+
+/** The package accepts messages that Node rejects, so each line is checked as it is read. */
+function checkLines(reader: LineReader, events: MessageEvents, options: ParserOptions): void {
+  const consumeLine = reader.consumeLine.bind(reader);
+  let headBytes = 0;
+  reader.consumeLine = () => {
+    const begins = reader.state.endsWith('_LINE') && reader.line === '';
+    const line = consumeLine();
+    const text = line ?? reader.line;
+    if (begins && text !== '') events.onBegin?.();
+    if (reader.state !== 'HEADER') headBytes = 0;
+    if (headBytes + text.length > (options.maxHeaderSize || maxHeaderSize)) {
+      throw parseError('HPE_HEADER_OVERFLOW', 'Header overflow');
+    }
+    headBytes += line?.length ?? 0;
+    const start = text.trim().split(' ', 1)[0] as string;
+    if (reader.state === 'REQUEST_LINE' && !methods.some((one) => one.startsWith(start))) {
+      throw parseError('HPE_INVALID_METHOD', 'Invalid method encountered');
+    }
+    if (reader.state === 'RESPONSE_LINE' && !'HTTP/'.startsWith(start.slice(0, 5))) {
+      throw parseError('HPE_INVALID_CONSTANT', 'Expected HTTP/');
+    }
+    if (line !== undefined && !options.insecureHTTPParser) checkLine(reader, line);
+    return line;
+  };
+}
+
+function checkLine({ state, info }: LineReader, line: string): void {
+  if (state === 'BODY_CHUNKHEAD' && !/^[\da-f]+(;|$)/i.test(line)) {
+    throw parseError('HPE_INVALID_CHUNK_SIZE', 'Invalid character in chunk size');
+  }
+  if (state !== 'HEADER') return;
+  if (line !== '') {
+    if (token.test(/^([^:]*):/.exec(line)?.[1] ?? '')) return;
+    throw parseError('HPE_INVALID_HEADER_TOKEN', 'Invalid header token');
+  }
+  const { 'content-length': length, 'transfer-encoding': encoding } = headersOf(info.headers, true);
+  if (length === undefined) return;
+  if (encoding !== undefined || length.includes(',')) {
+    throw parseError('HPE_UNEXPECTED_CONTENT_LENGTH', 'The body has more than one length');
+  }
+  if (!/^\d+$/.test(`${length}`)) {
+    throw parseError('HPE_INVALID_CONTENT_LENGTH', 'Invalid character in Content-Length');
   }
 }
 
@@ -77,6 +160,7 @@ const joined = new Set([
   'content-type',
   'etag',
   'expires',
+  'if-unmodified-since',
 ]);
 for (const name of ['from', 'host', 'if-modified-since', 'last-modified', 'location', 'referer']) {
   joined.add(name);
@@ -86,15 +170,18 @@ for (const name of ['max-forwards', 'proxy-authorization', 'retry-after', 'serve
 }
 
 /** Headers by their small names, as Node joins those that come more than once. */
-export function headersOf(raw: readonly string[]): Record<string, string | string[]> {
+export function headersOf(
+  raw: readonly string[],
+  joinsAll = false,
+): Record<string, string | string[]> {
   const headers: Record<string, string | string[]> = {};
   for (let index = 0; index < raw.length; index += 2) {
     const name = (raw[index] as string).toLowerCase();
     const value = raw[index + 1] as string;
     const before = headers[name];
     if (name === 'set-cookie') headers[name] = [...((before as string[] | undefined) ?? []), value];
-    else if (before === undefined) headers[name] = value;
-    else if (!joined.has(name))
+    else if (!Object.hasOwn(headers, name)) headers[name] = value;
+    else if (joinsAll || !joined.has(name))
       headers[name] = `${before as string}${name === 'cookie' ? '; ' : ', '}${value}`;
   }
   return headers;

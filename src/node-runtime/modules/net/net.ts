@@ -1,6 +1,8 @@
 /** node:net on the host's network. */
+
 import { versionOf } from '../addresses.ts';
 import type { ModuleContext } from '../context.ts';
+import { refusedCall } from '../refusals.ts';
 import { type ConnectOptions, connectArguments } from './options.ts';
 import { makeServerClass } from './server.ts';
 import { makeSocketClass } from './socket.ts';
@@ -11,13 +13,15 @@ export function makeNet(context: ModuleContext): unknown {
   const connect = (...values: unknown[]) => {
     const [options] = connectArguments(values);
     const socket = new Socket(options as ConnectOptions);
-    if (options.timeout !== undefined) socket.setTimeout(options.timeout);
+    if (options.timeout) socket.setTimeout(options.timeout);
     return socket.connect(...values);
   };
   return {
     Socket,
     Stream: Socket,
     Server,
+    BlockList: refusedCall('net', 'BlockList'),
+    SocketAddress: refusedCall('net', 'SocketAddress'),
     connect,
     createConnection: connect,
     createServer: (...values: unknown[]) =>

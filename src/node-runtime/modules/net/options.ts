@@ -46,6 +46,7 @@ export function listenArguments(values: readonly unknown[]): [ListenOptions, Cal
   const callback = typeof last === 'function' ? (last as Callback) : null;
   if (typeof first === 'object' && first !== null) {
     const options = first as ListenOptions & { path?: string };
+    if ('fd' in options) throw new RefusedError('server.listen on a descriptor', 'use a TCP port');
     if (options.path) throw unixSocket('server.listen');
     return [{ ...options, port: Number(options.port ?? 0) }, callback];
   }

@@ -1,7 +1,10 @@
 /** net.Server: accepts connections on a port of the simulated machine. */
+
 import type { EventEmitter } from 'node:events';
 import type { Connection, ConnectionHandler, Listener } from '../../../host/network.ts';
 import { addressOf } from '../addresses.ts';
+import { checkObject, checkSignal } from '../arguments.ts';
+import { callable } from '../callable.ts';
 import { codedError, type ModuleContext, systemError } from '../context.ts';
 import { checkPort, listenArguments } from './options.ts';
 import { handlerOf, type Socket, type SocketClass, type SocketOptions } from './socket.ts';
@@ -44,13 +47,11 @@ type Inside = Server & {
 
 export function makeServerClass(context: ModuleContext, Socket: SocketClass): ServerClass {
   const Emitter = context.module('events') as typeof EventEmitter;
-  class NetServer extends Emitter {
-    readonly context = context;
-    readonly Socket = Socket;
-    readonly options: ServerOptions;
-    listening = false;
-    maxConnections: number | undefined = undefined;
-    readonly door: Door = {
+  const initialize = (server: Server, first?: unknown, second?: unknown): void => {
+    Reflect.apply(Emitter, server, []);
+    const [options, listener] = typeof first === 'function' ? [{}, first] : [first ?? {}, second];
+    checkObject('options', options);
+    const door: Door = {
       listener: null,
       sockets: new Set(),
       isClosing: false,
@@ -58,17 +59,10 @@ export function makeServerClass(context: ModuleContext, Socket: SocketClass): Se
       isReferenced: true,
       host: '::',
     };
-
-    constructor(options?: ServerOptions | ((socket: Socket) => void), given?: unknown) {
-      super();
-      const onConnection = typeof options === 'function' ? options : given;
-      this.options = typeof options === 'object' && options !== null ? options : {};
-      if (typeof onConnection === 'function') this.on('connection', onConnection as () => void);
-    }
-  }
-  Object.defineProperty(NetServer, 'name', { value: 'Server' });
-  Object.defineProperties(NetServer.prototype, Object.getOwnPropertyDescriptors(methods));
-  return NetServer as unknown as ServerClass;
+    Object.assign(server, { Socket, options, door, listening: false });
+    if (typeof listener === 'function') server.on('connection', listener as () => void);
+  };
+  return callable('Server', Emitter, initialize, { ...methods, context });
 }
 
 /** The servers of each process, by the port that they last bound. */
@@ -86,8 +80,10 @@ const methods = {
     }
     if (callback !== null) this.once('listening', callback);
     this.door.isClosing = false;
-    this.door.host = options.host ?? '::';
-    options.signal?.addEventListener('abort', () => this.close());
+    this.door.host = options.host === 'localhost' ? '127.0.0.1' : options.host || '::';
+    checkSignal('options.signal', options.signal);
+    if (options.signal?.aborted) this.context.realm.nextTick(() => this.close());
+    else options.signal?.addEventListener('abort', () => this.close());
     hold(this);
     const { network } = this.context.host;
     const ports = portsOf(this.context);
@@ -106,15 +102,16 @@ const methods = {
     const { door } = this;
     if (door.listener === null) {
       const error = codedError('ERR_SERVER_NOT_RUNNING', 'Server is not running.');
-      this.once('close', () => callback?.(error));
-      this.context.realm.nextTick(() => this.emit('close'));
+      this.once('close', () => typeof callback === 'function' && callback(error));
+      if (!door.isClosing) this.context.realm.nextTick(() => this.emit('close'));
       return this;
     }
-    if (callback !== undefined) this.once('close', callback);
+    if (typeof callback === 'function') this.once('close', callback);
     door.listener.close();
     door.listener = null;
     door.isClosing = true;
     this.listening = false;
+    letGo(this);
     closeIfEmpty(this);
     return this;
   },
@@ -158,17 +155,16 @@ function ready(server: Inside, port: number, error: Error | null): void {
   server.listening = false;
   letGo(server);
   const about = `${server.door.host}:${port}`;
-  server.emit(
-    'error',
-    systemError('listen', 'EADDRINUSE', about, { address: server.door.host, port }),
-  );
+  const failure = systemError('listen', 'EADDRINUSE', '', { address: server.door.host, port });
+  failure.message += `: address already in use ${about}`;
+  server.emit('error', failure);
 }
 
 function accepted(server: Inside, connection: Connection): ConnectionHandler {
   const { context, door, options, maxConnections } = server;
   const { realm, host } = context;
   if (maxConnections !== undefined && door.sockets.size >= maxConnections) {
-    connection.reset();
+    connection.close();
     realm.enter(() => server.emit('drop', {}));
     return { onData() {}, onClose() {} };
   }
@@ -185,7 +181,10 @@ function accepted(server: Inside, connection: Connection): ConnectionHandler {
   });
   const handler = handlerOf(socket);
   realm.enter(() => {
-    if (options.pauseOnConnect === true) socket.pause();
+    if (options.pauseOnConnect === true) {
+      socket.pause();
+      connection.pauseReading();
+    }
     server.emit('connection', socket);
     if (!socket.destroyed && !socket.isPaused()) socket.read(0);
   });
@@ -196,7 +195,6 @@ function closeIfEmpty(server: Inside): void {
   const { door, context } = server;
   if (!door.isClosing || door.sockets.size > 0) return;
   door.isClosing = false;
-  letGo(server);
   context.realm.nextTick(() => server.emit('close'));
 }
 

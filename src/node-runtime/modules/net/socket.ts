@@ -2,11 +2,15 @@
  * net.Socket: a Duplex on a connection of the host. Data, end, errors and close come in the order
  * in which Node has them; a reader that stops reading stops the peer.
  */
+
 import type { Duplex } from 'node:stream';
 import { assert } from '../../../base/assert.ts';
 import type { CloseReason, Connection } from '../../../host/network.ts';
+import { RefusedError } from '../../loader/refused.ts';
 import type { Timeout } from '../../process/timers.ts';
 import { addressOf, machineOf, versionOf } from '../addresses.ts';
+import { checkType, outOfRange } from '../arguments.ts';
+import { callable } from '../callable.ts';
 import { codedError, type ModuleContext, systemError } from '../context.ts';
 import type { Streams } from '../stream.ts';
 import { type ConnectOptions, checkPort, connectArguments } from './options.ts';
@@ -32,6 +36,9 @@ interface Wire {
   /** The peer writes no more. */
   hasReadEnd: boolean;
   idle: Timeout | null;
+  sentBytes: number;
+  /** Runs the socket's events in its async context. */
+  enter: (task: () => void) => void;
 }
 
 export interface Socket extends Duplex {
@@ -56,38 +63,43 @@ export type SocketClass = new (options?: SocketOptions | number) => Socket;
 
 export function makeSocketClass(context: ModuleContext): SocketClass {
   const { Duplex } = context.module('stream') as Streams;
-  class NetSocket extends Duplex {
-    readonly context = context;
-
-    constructor(options: SocketOptions | number = {}) {
-      const given = typeof options === 'number' ? {} : options;
-      super({
-        allowHalfOpen: given.allowHalfOpen === true,
-        emitClose: false,
-        autoDestroy: true,
-        decodeStrings: true,
-        ...(given.highWaterMark === undefined ? {} : { highWaterMark: given.highWaterMark }),
-        ...(given.signal === undefined ? {} : { signal: given.signal }),
-      });
-      Object.assign(this, fields());
-    }
-  }
-  Object.defineProperty(NetSocket, 'name', { value: 'Socket' });
-  Object.defineProperties(NetSocket.prototype, Object.getOwnPropertyDescriptors(methods));
+  const initialize = (socket: Socket, options?: SocketOptions | number): void => {
+    const given: Record<string, unknown> = typeof options === 'number' ? {} : { ...options };
+    if (given.onread) throw new RefusedError('the socket option onread', "listen for 'data'");
+    const { highWaterMark, readableHighWaterMark, writableHighWaterMark, signal } = given;
+    const limits = { highWaterMark, readableHighWaterMark, writableHighWaterMark };
+    const allowHalfOpen = Boolean(given.allowHalfOpen);
+    Object.assign(socket, fields(context));
+    Reflect.apply(Duplex, socket, [{ ...limits, signal, allowHalfOpen, emitClose: false }]);
+  };
+  const NetSocket = callable('Socket', Duplex, initialize, methods);
+  Object.assign(NetSocket.prototype, {
+    context,
+    write(this: Inside, ...values: unknown[]): boolean {
+      const isCutOff = this.wire.hasReadEnd && this.writableEnded && !this.allowHalfOpen;
+      if (!isCutOff) return Reflect.apply(Duplex.prototype.write, this, values);
+      const error = codedError('EPIPE', 'This socket has been ended by the other party');
+      const done = values.at(-1);
+      if (typeof done === 'function') context.realm.nextTick(() => done(error));
+      this.destroy(error);
+      return false;
+    },
+  });
   const { probe } = context.realm;
   if (probe !== null) probeSockets(NetSocket.prototype, probe);
-  return NetSocket as unknown as SocketClass;
+  return NetSocket;
 }
 
 type Inside = Socket & {
   readonly context: ModuleContext;
   _undestroy(): void;
+  readonly writableBuffer?: readonly { readonly chunk: Uint8Array }[];
   readonly localAddress?: string;
   readonly localPort?: number;
   readonly localFamily?: string;
 };
 
-function fields(): object {
+function fields({ realm }: ModuleContext): object {
   const wire: Wire = {
     connection: null,
     peer: null,
@@ -97,11 +109,12 @@ function fields(): object {
     hasEnded: false,
     hasReadEnd: false,
     idle: null,
+    sentBytes: 0,
+    enter: realm.entrance(),
   };
   return {
     connecting: false,
     bytesRead: 0,
-    bytesWritten: 0,
     timeout: 0,
     server: null,
     wire,
@@ -117,9 +130,12 @@ const methods = {
     if (callback !== null) this.once('connect', callback);
     this.connecting = true;
     hold(this);
-    const host = options.host ?? 'localhost';
+    const host = options.host || 'localhost';
     if (options.lookup !== undefined && versionOf(host) === 0) lookUp(this, host, options);
-    else dial(this, host, options.port);
+    else {
+      dial(this, host, options.port);
+      if (versionOf(host) === 0) announceLookup(this, host);
+    }
     return this;
   },
 
@@ -134,11 +150,13 @@ const methods = {
   },
 
   _write(this: Inside, chunk: Uint8Array, _encoding: string, done: Done) {
+    this.wire.sentBytes += chunk.length;
     whenConnected(this, done, () => send(this, chunk, done));
   },
 
   _writev(this: Inside, chunks: readonly { chunk: Uint8Array }[], done: Done) {
     const whole = Buffer.concat(chunks.map(({ chunk }) => chunk));
+    this.wire.sentBytes += whole.length;
     whenConnected(this, done, () => send(this, whole, done));
   },
 
@@ -185,11 +203,18 @@ const methods = {
   },
 
   setTimeout(this: Inside, delayMs: number, callback?: () => void) {
+    if (this.destroyed) return this;
+    checkType('msecs', delayMs, 'number');
+    if (!(delayMs >= 0 && delayMs < Infinity))
+      throw outOfRange('msecs', 'a non-negative finite number', delayMs);
     this.timeout = delayMs;
     this.wire.idle?.close();
     this.wire.idle = null;
     if (delayMs > 0) {
-      const idle = this.context.timers.setTimeout(() => this.emit('timeout'), delayMs);
+      const idle = this.context.timers.setTimeout(
+        () => this.emit('timeout'),
+        Math.min(delayMs, 2 ** 31 - 1),
+      );
       this.wire.idle = idle.unref();
       if (callback !== undefined) this.once('timeout', callback);
     } else if (callback !== undefined) {
@@ -236,21 +261,29 @@ const methods = {
     return socket.writable ? 'writeOnly' : 'closed';
   },
 
+  get bytesWritten(): number | undefined {
+    const { wire, writableBuffer } = this as unknown as Inside;
+    return writableBuffer?.reduce((sum, { chunk }) => sum + chunk.length, wire.sentBytes);
+  },
+
   get bufferSize(): number {
     return (this as unknown as Inside).writableLength;
   },
 
   get remoteAddress(): string | undefined {
-    const { wire, context } = this as unknown as Inside;
-    return wire.peer === null ? undefined : addressTowards(wire.peer.machine, wire, context);
+    const { wire, context, connecting } = this as unknown as Inside;
+    return wire.peer === null || connecting
+      ? undefined
+      : addressTowards(wire.peer.machine, wire, context);
   },
 
   get remotePort(): number | undefined {
-    return (this as unknown as Inside).wire.peer?.port;
+    const { wire, connecting } = this as unknown as Inside;
+    return connecting ? undefined : wire.peer?.port;
   },
 
   get remoteFamily(): string | undefined {
-    return (this as unknown as Inside).wire.peer === null ? undefined : 'IPv4';
+    return this.remotePort === undefined ? undefined : 'IPv4';
   },
 
   get localAddress(): string | undefined {
@@ -279,6 +312,14 @@ function reopen(socket: Inside): void {
   Object.assign(socket.wire, { connection: null, peer: null, hasEnded: false, hasReadEnd: false });
 }
 
+/** A promise job, because a tick could add an event to the trial and so change its digest. */
+function announceLookup(socket: Inside, host: string): void {
+  void Promise.resolve().then(() => {
+    if (!socket.connecting || socket.listenerCount('lookup') === 0) return;
+    socket.context.realm.nextTick(() => socket.emit('lookup', null, addressOf(host, ''), 4, host));
+  });
+}
+
 /** `lookup` is the caller's own, as net.connect takes it. */
 function lookUp(socket: Inside, host: string, options: ConnectOptions): void {
   type Found = (
@@ -291,7 +332,7 @@ function lookUp(socket: Inside, host: string, options: ConnectOptions): void {
     if (socket.destroyed) return;
     const first = typeof address === 'string' ? address : address?.[0]?.address;
     socket.emit('lookup', error, first, family, host);
-    if (error !== null || first === undefined)
+    if (error || first === undefined)
       socket.destroy(error ?? systemError('getaddrinfo', 'ENOTFOUND', host));
     else dial(socket, first, options.port);
   });
@@ -323,7 +364,8 @@ function dial(socket: Inside, name: string, port: number): void {
 /** What the connection tells. */
 export function handlerOf(socket: Inside | Socket) {
   const inside = socket as Inside;
-  const enter = inside.context.realm.entrance();
+  inside.wire.enter = inside.context.realm.entrance();
+  const enter = (task: () => void): void => inside.wire.enter(task);
   return {
     onData: (bytes: Uint8Array) => enter(() => onData(inside, bytes)),
     onEnd: () => enter(() => onEnd(inside)),
@@ -332,6 +374,7 @@ export function handlerOf(socket: Inside | Socket) {
       enter(() => {
         const { waitingWrite } = inside.wire;
         inside.wire.waitingWrite = null;
+        if (inside.wire.hasReadEnd) letGo(inside);
         waitingWrite?.();
       }),
   };
@@ -349,6 +392,8 @@ function onData(socket: Inside, bytes: Uint8Array): void {
 function onEnd(socket: Inside): void {
   if (socket.wire.hasReadEnd || socket.destroyed) return;
   socket.wire.hasReadEnd = true;
+  // A socket with nothing to read or write does not keep the process alive.
+  if (socket.wire.waitingWrite === null) letGo(socket);
   socket.push(null);
   socket.read(0);
 }
@@ -411,10 +456,12 @@ function send(socket: Inside, chunk: Uint8Array, done: Done): void {
     done(systemError('write', 'EPIPE', ''));
     return;
   }
-  socket.bytesWritten += chunk.length;
   wire.idle?.refresh();
   if (wire.connection.write(Uint8Array.from(chunk))) done();
-  else wire.waitingWrite = done;
+  else {
+    wire.waitingWrite = done;
+    hold(socket);
+  }
 }
 
 function hold({ wire, context }: Inside): void {
