@@ -32,6 +32,15 @@ export interface Disk {
    * Rejects with ENOENT or ENOTDIR where there is no directory.
    */
   syncDirectory(path: string): Promise<void>;
+  /** The file or directory at a path, if there is one. Only the simulated disk has this. */
+  inode?(path: string): Inode | undefined;
+}
+
+export interface Inode {
+  /** The same object under every name of the file, and after a restart. */
+  readonly identity: object;
+  /** A sync that blocks the process, and throws a DiskError if it fails. */
+  syncNow(): void;
 }
 
 export interface DiskFile {

@@ -118,9 +118,26 @@ export class SimDisk {
       return;
     }
     const { owner, target, upTo, path } = request;
-    let error: DiskError | null = null;
     // A real process is not gone before its sync is over: none fails unheard under its successor.
     if (owner.ended && this.faults.failsNextSync) return;
+    event.payload = this.#settle(target, upTo, path);
+    if (owner.enter(event, answerKind)) answerSync(event);
+  }
+
+  /** Takes effect at once, since the process's next statement follows in the same event. */
+  syncNow(owner: SimProcess, target: TreeNode, path: string): void {
+    if (owner.ended) return;
+    if (this.#kernel.trace !== null)
+      this.#kernel.tell(this.machine, { is: 'disk', call: 'sync', path });
+    this.faults.charge(owner);
+    owner.block(this.#syncDurationUs());
+    const { sequence } = target instanceof Directory ? this.tree : target;
+    const error = this.#settle(target, sequence, path);
+    if (error !== null) throw error;
+  }
+
+  #settle(target: TreeNode, upTo: number, path: string): DiskError | null {
+    let error: DiskError | null = null;
     if (this.faults.refusesSync(path)) {
       mark('sync-failed');
       error = new DiskError('EIO', path, 'sync');
@@ -138,8 +155,15 @@ export class SimDisk {
     }
     this.#kernel.digest.foldString(path);
     this.#kernel.digest.fold(error === null ? 0 : 1);
-    event.payload = error;
-    if (owner.enter(event, answerKind)) answerSync(event);
+    return error;
+  }
+
+  #syncDurationUs(): Micros {
+    const { syncFactor } = this.faults;
+    const model =
+      syncFactor === 1 ? this.#syncLatency : scaledLatency(this.#syncLatency, syncFactor);
+    if (syncFactor !== 1) this.effects.syncsSlowed++;
+    return drawLatency(model, this.#stream);
   }
 
   onStalled(): void {
@@ -206,12 +230,8 @@ export class SimDisk {
   }
 
   #run(request: SyncRequest): void {
-    const { syncFactor } = this.faults;
-    const model =
-      syncFactor === 1 ? this.#syncLatency : scaledLatency(this.#syncLatency, syncFactor);
-    if (syncFactor !== 1) this.effects.syncsSlowed++;
     const begunUs = Math.max(this.#kernel.now, request.askedUs);
-    const endUs = begunUs + drawLatency(model, this.#stream);
+    const endUs = begunUs + this.#syncDurationUs();
     this.#running = this.#kernel.at(endUs, syncedKind, request.owner.id, request, null);
   }
 

@@ -1,6 +1,12 @@
 import { hashOfText } from '../base/digest.ts';
 import { mark } from '../base/mark.ts';
-import { type Disk, DiskError, type DiskErrorCode, type DiskFile } from '../host/disk.ts';
+import {
+  type Disk,
+  DiskError,
+  type DiskErrorCode,
+  type DiskFile,
+  type Inode,
+} from '../host/disk.ts';
 import type { SimDisk } from './disk.ts';
 import { FileContent } from './disk-file.ts';
 import { Directory } from './disk-journal.ts';
@@ -82,6 +88,12 @@ export class SimProcessDisk implements Disk {
     if (node instanceof Directory) return this.#disk.sync(this.#owner, node, path);
     const code = node === null ? 'ENOENT' : 'ENOTDIR';
     return Promise.reject(new DiskError(code, path, 'sync directory'));
+  }
+
+  inode(path: string): Inode | undefined {
+    const identity = this.#disk.tree.get(path);
+    if (identity === null) return undefined;
+    return { identity, syncNow: () => this.#disk.syncNow(this.#owner, identity, path) };
   }
 
   /** Throws where the directory has failed. */

@@ -498,7 +498,7 @@ describe('what cannot be simulated', () => {
     ['node:inspector.open', `require('inspector').open()`],
     ['node:vm.runInThisContext', `require('vm').runInThisContext('1')`],
     ['node:fs.watch', `require('fs').watch('/')`],
-    ['node:fs.fsyncSync', `require('fs').fsyncSync(1)`],
+    ['node:fs.statfsSync', `require('fs').statfsSync('/')`],
     ['node:crypto.generateKeyPairSync', `require('crypto').generateKeyPairSync('rsa')`],
     ['node:net.connect on a path', `require('net').connect('/tmp/socket')`],
     ['new MessageChannel()', `new MessageChannel()`],

@@ -271,7 +271,7 @@ describe('node:http', () => {
     `,
       `
       import http from 'node:http';
-      http.get('http://server:8080', (response) => console.log(response.headers['keep-alive']));
+      http.get('http://server:8080', (response) => console.log(response.resume().headers['keep-alive']));
       http.get('http://server:8080/slow').on('error', ({ code }) => console.log(code));
     `,
     );

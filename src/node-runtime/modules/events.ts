@@ -2,6 +2,9 @@
  * node:events: the package `events`, which follows Node's, with what Node has added since:
  * iteration, waiting with a signal, the monitor of errors.
  */
+
+import { getEventListeners } from 'node:events';
+import { onRejection, withCapturedRejections } from './capture-rejections.ts';
 import type { ModuleContext } from './context.ts';
 
 type Listener = (...values: unknown[]) => void;
@@ -25,8 +28,8 @@ interface EmitterClass {
 
 const errorMonitor = Symbol('events.errorMonitor');
 
-export function makeEvents({ own, globals }: ModuleContext): unknown {
-  const EventEmitter = own('events/') as EmitterClass;
+export function makeEvents({ own, globals, realm }: ModuleContext): unknown {
+  const EventEmitter = withCapturedRejections(own('events/') as never, realm) as EmitterClass;
   const { emit } = EventEmitter.prototype;
   EventEmitter.prototype.emit = function (this: Emitter, name, ...values) {
     if (name === 'error' && this.listenerCount(errorMonitor) > 0) {
@@ -41,12 +44,13 @@ export function makeEvents({ own, globals }: ModuleContext): unknown {
   return Object.assign(EventEmitter, {
     EventEmitter,
     errorMonitor,
-    captureRejectionSymbol: Symbol.for('nodejs.rejection'),
+    captureRejectionSymbol: onRejection,
     captureRejections: false,
     usingDomains: false,
     once: onceOf(abortError),
     on: iterationOf(abortError),
-    getEventListeners: (emitter: Emitter, name: string) => emitter.listeners?.(name) ?? [],
+    getEventListeners: (emitter: Emitter, name: string) =>
+      emitter.listeners?.(name) ?? getEventListeners(emitter as never, name),
     getMaxListeners: (emitter: { getMaxListeners?(): number }) =>
       emitter.getMaxListeners?.() ?? EventEmitter.defaultMaxListeners,
     setMaxListeners(count = EventEmitter.defaultMaxListeners, ...emitters: Emitter[]) {

@@ -2,62 +2,37 @@
  * node:stream: the package `readable-stream`, which is Node's own implementation, run inside the
  * process, so that its order is that of the simulated nextTick on every runtime.
  */
+
 import type * as NodeStream from 'node:stream';
 import type { MakeModule } from './context.ts';
 import { copyOf } from './runtime.ts';
+import { addWebAdapters } from './web-adapters.ts';
 
 export type Streams = typeof NodeStream;
 
 export const makeStream: MakeModule = ({ own, globals }) => {
   const streams = own('readable-stream/lib/stream.js') as Streams;
-  const { Readable } = streams;
-  const WebStream = globals.ReadableStream as typeof ReadableStream;
-  return Object.assign(streams, {
-    Readable: Object.assign(Readable, {
-      fromWeb: (stream: ReadableStream, options?: object) => fromWeb(Readable, stream, options),
-      toWeb: (stream: NodeStream.Readable) => toWeb(WebStream, stream),
-    }),
-  });
+  addWebAdapters(streams, globals.ReadableStream as typeof ReadableStream);
+  return Object.assign(streams, { duplexPair: (options?: object) => duplexPair(streams, options) });
 };
 
-/** `readable-stream` leaves out the ways from and to a ReadableStream, such as a body of fetch. */
-function fromWeb(
-  Readable: Streams['Readable'],
-  stream: ReadableStream,
-  options: object = {},
-): NodeStream.Readable {
-  const reader = stream.getReader();
-  const made: NodeStream.Readable = new Readable({
-    ...options,
-    read() {
-      reader.read().then(
-        ({ done, value }) => void made.push(done ? null : value),
-        (error: Error) => void made.destroy(error),
-      );
-    },
-    destroy(error, done) {
-      const end = (): void => done(error);
-      if (made.readableEnded) end();
-      else reader.cancel(error).then(end, end);
-    },
-  });
-  return made;
-}
-
-function toWeb(WebStream: typeof ReadableStream, stream: NodeStream.Readable): ReadableStream {
-  return new WebStream({
-    start(controller) {
-      stream.pause();
-      stream.on('data', (chunk: Uint8Array) => {
-        controller.enqueue(ArrayBuffer.isView(chunk) ? new Uint8Array(chunk) : chunk);
-        if ((controller.desiredSize ?? 0) <= 0) stream.pause();
-      });
-      stream.on('end', () => controller.close());
-      stream.on('error', (error) => controller.error(error));
-    },
-    pull: () => void stream.resume(),
-    cancel: (reason) => void stream.destroy(reason as Error),
-  });
+/** What is written to one side is read from the other. */
+function duplexPair({ Duplex }: Streams, options?: object): NodeStream.Duplex[] {
+  const waiting: (() => void)[][] = [[], []];
+  const sides: NodeStream.Duplex[] = [0, 1].map(
+    (at) =>
+      new Duplex({
+        ...options,
+        read: () => waiting[at]?.shift()?.(),
+        write(chunk, _encoding, done) {
+          if (chunk.length === 0) return done();
+          waiting[1 - at]?.push(done);
+          sides[1 - at]?.push(chunk);
+        },
+        final: (done) => void sides[1 - at]?.once('end', done).push(null),
+      }),
+  );
+  return sides;
 }
 
 /** node:stream/web, whose ReadableStream is the global one. */

@@ -19,12 +19,18 @@ const modules = [
     '`node:dns`, `node:dns/promises`',
     "Every name resolves into 10.0.0.0/8. A machine's name is its host name.",
   ],
-  ['`node:http`, `node:https`, `fetch`', 'HTTP/1.1.'],
+  [
+    '`node:http`, `node:https`, `fetch`',
+    "HTTP/1.0 and 1.1, with Node 20's timeouts, keep-alive and agents.",
+  ],
   [
     '`node:fs`, `node:fs/promises`',
-    'The simulated disk; unsynced data can be lost. No `fsyncSync`, timestamps, owners or modes.',
+    'The simulated disk; unsynced data can be lost. `fsyncSync`, `flush` and `O_SYNC` make data durable. Links, watching, `cp` and `statfs` are rejected.',
   ],
-  ['`node:process`, `node:os`, `node:tty`', 'One CPU and no terminal.'],
+  [
+    '`node:process`, `node:os`, `node:tty`',
+    'One CPU and no terminal. `--require` and `--import` in `NODE_OPTIONS` work.',
+  ],
   ['`node:console`', 'Output goes to the trace.'],
   [
     '`node:stream`, `node:stream/promises`, `node:stream/consumers`, `node:events`',
@@ -37,7 +43,7 @@ const modules = [
   ],
   [
     '`node:perf_hooks`, `node:module`, `node:v8`',
-    '`performance`, `monitorEventLoopDelay`, require hooks and `serialize`.',
+    '`performance`, `PerformanceObserver`, `monitorEventLoopDelay`, require hooks and `serialize`.',
   ],
   ['`a.localeCompare(b)`', 'One order on every runtime. Supports `numeric` and `sensitivity`.'],
   [
@@ -50,15 +56,22 @@ const modules = [
   ],
 ];
 
+const ignored = [
+  '`async_hooks.createHook`. Use `AsyncLocalStorage`.',
+  '`PerformanceObserver` for entries other than marks, measures and timed functions. `gc` has no entries and no warning.',
+  'Other options in `NODE_OPTIONS`. Memory limits and diagnostic flags get no warning.',
+  'A `TZ` that is neither an IANA zone nor a whole-hour offset such as `JST-9`. Local time is then UTC.',
+];
+
 const differences = [
-  '`console.log` does not call `process.stdout.write`.',
-  '`createHook` and `PerformanceObserver` never call back, and `NODE_OPTIONS` is ignored.',
-  '`Event.timeStamp` reads the real clock. A service that uses it may not replay.',
-  'A top-level `await` that never settles exits with 0, not 13.',
-  'A reused HTTP keep-alive socket keeps the async context of its first request.',
-  'A `TZ` that is not an IANA zone, such as `JST-9`, means UTC.',
-  'A promise that calls itself without end hangs the trial.',
-  'Brotli and zstd ignore parameters other than the quality or level.',
+  'An endless chain of promises (`function f() { Promise.resolve().then(f); }`) hangs the trial. An endless `while` loop in the service, or endless `nextTick` or `queueMicrotask` recursion, fails `never-spins`.',
+  'Brotli and zstd use only the quality or level. Other parameters do not change the output, which is still valid.',
+  "File modes and owners are stored but not enforced. A power loss does not roll them or the file times back. Reading does not update `atime`, and the project's files date from 1970.",
+  '`fsyncSync` makes data durable at the start of the time for which it blocks.',
+  '`socket.destroy(error)` resets the connection, except on a socket of `node:http`. Node closes it normally.',
+  'Sockets ignore `setNoDelay`, `setKeepAlive`, `localAddress` and `localPort`. HTTP ignores `uniqueHeaders`.',
+  'An unknown host gives `ECONNREFUSED`, not `ENOTFOUND`.',
+  '`console.table` prints like `console.log`. Many functions check their arguments less strictly than Node.',
   "A machine's `nodeVersion` changes only the version that the process reports.",
 ];
 
@@ -71,6 +84,12 @@ The modules and globals of [the simulated Node runtime](../node-runtime.md).
 | module or global | behaviour |
 |---|---|
 ${modules.map((row) => `| ${row.join(' | ')} |`).join('\n')}
+
+## Features without effect
+
+A process that uses one of these continues, and prints one \`[ORDEAL_IGNORED]\` line that names it to standard error.
+
+${ignored.map((line) => `- ${line}`).join('\n')}
 
 ## Known differences from Node
 

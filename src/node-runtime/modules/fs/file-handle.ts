@@ -1,6 +1,7 @@
 /** What fs/promises gives for an open file. */
+import type { EventEmitter } from 'node:events';
 import type { ModuleContext } from '../context.ts';
-import type { Files } from './files.ts';
+import { type Files, fileError } from './files.ts';
 import { comesInPieces, gathered } from './pieces.ts';
 
 type Call = (...values: unknown[]) => unknown;
@@ -10,33 +11,55 @@ export interface FileHandle {
 }
 
 export function fileHandleClass(
-  { realm }: ModuleContext,
+  { realm, module }: ModuleContext,
   files: Files,
   all: Record<string, Call>,
 ): new (
   descriptor: number,
 ) => FileHandle {
   const call = async (name: string, ...values: unknown[]): Promise<unknown> => {
-    await realm.passed();
-    return all[name]?.(...values);
+    // The call runs first: the descriptor may be closed and reused before the next event.
+    try {
+      if (values[0] === -1) throw fileError('EBADF', name);
+      return all[name]?.(...values);
+    } finally {
+      await realm.passed();
+    }
   };
-  return class {
-    readonly fd: number;
+  const fs = () => module('fs') as typeof import('node:fs');
+  return class extends (module('events') as typeof EventEmitter) {
+    fd: number;
 
     constructor(descriptor: number) {
+      super();
       this.fd = descriptor;
     }
 
     readFile = (options?: unknown) => call('readFile', this.fd, options);
     writeFile = (data: unknown, options?: unknown) => this.#put(data, options);
     appendFile = (data: unknown, options?: unknown) => this.#put(data, options);
-    stat = () => call('fstat', this.fd);
+    stat = (options?: object) => call('fstat', this.fd, options);
     truncate = (size?: number) => call('ftruncate', this.fd, size);
-    chmod = async () => {};
-    utimes = async () => {};
+    chmod = (mode: unknown) => call('fchmod', this.fd, mode);
+    chown = (...ids: unknown[]) => call('fchown', this.fd, ...ids);
+    utimes = (...times: unknown[]) => call('futimes', this.fd, ...times);
+    createReadStream = (options?: object) =>
+      fs().createReadStream('', { ...options, fd: this as never });
+    createWriteStream = (options?: object) =>
+      fs().createWriteStream('', { ...options, fd: this as never });
+    readLines = (options?: object) =>
+      (module('readline') as typeof import('node:readline')).createInterface({
+        input: this.createReadStream(options),
+      });
     sync = () => this.#sync();
     datasync = () => this.#sync();
-    close = () => call('close', this.fd);
+    close = async (): Promise<void> => {
+      const { fd } = this;
+      if (fd === -1) return;
+      this.fd = -1;
+      this.emit('close');
+      await call('close', fd);
+    };
 
     async read(target?: unknown, ...values: unknown[]): Promise<object> {
       const options = target as { buffer?: Uint8Array; offset?: number } | undefined;
@@ -63,6 +86,7 @@ export function fileHandleClass(
     }
 
     async #sync(): Promise<void> {
+      if (this.fd === -1) throw fileError('EBADF', 'fsync');
       const release = realm.beginOperation();
       try {
         await files.sync(this.fd);

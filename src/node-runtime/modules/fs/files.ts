@@ -1,14 +1,17 @@
 /**
  * What node:fs does, in its synchronous form, on the disk of the simulated machine. The files of
  * the project and of loaded packages show through it (project-files.ts).
- * Times, owners and modes are not kept.
  */
+
 import { dirname, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Disk, DiskError, type DiskFile } from '../../../host/disk.ts';
+import { type Disk, DiskError, type DiskFile, type Inode } from '../../../host/disk.ts';
 import { isFile, readBytes } from '../../loader/package-files.ts';
+import { checkInteger, invalidType, invalidValue } from '../arguments.ts';
 import { type ModuleContext, systemError } from '../context.ts';
+import { type Attributes, attributesOf } from './attributes.ts';
 import { devicesOf, standardDevices } from './devices.ts';
+import { type Flags, flagsOf, modeOf } from './flags.ts';
 import { ProjectFiles } from './project-files.ts';
 import { Dirent, Stats } from './stats.ts';
 
@@ -20,13 +23,15 @@ export type OpenFile =
       readonly is: 'file';
       readonly path: string;
       readonly file: DiskFile;
-      readonly writes: boolean;
-      readonly appends: boolean;
+      readonly flags: Flags;
+      readonly inode: Inode | undefined;
       position: number;
     }
   | { readonly is: 'directory'; readonly path: string }
   | { readonly is: 'device'; readonly write: (bytes: Uint8Array) => void }
   | { readonly is: 'code'; readonly bytes: Uint8Array; position: number };
+
+const umask = 0o22;
 
 const texts: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',
@@ -58,9 +63,12 @@ export class Files {
   readonly #cwd: () => string;
   readonly #open = new Map<number, OpenFile>();
   readonly #devices: ReadonlyMap<string, OpenFile>;
-  #nextDescriptor = 3;
+  readonly #nowMs: () => number;
+  readonly #Date: DateConstructor;
 
-  constructor({ host, loader, process, project, realm }: ModuleContext) {
+  constructor({ host, loader, process, project, realm, globals }: ModuleContext) {
+    this.#nowMs = () => host.clock.wallMs();
+    this.#Date = globals.Date as DateConstructor;
     this.#devices = devicesOf(realm);
     for (const [descriptor, path] of standardDevices.entries()) {
       this.#open.set(descriptor, this.#devices.get(path) as OpenFile);
@@ -71,11 +79,17 @@ export class Files {
   }
 
   absolute(path: PathLike): string {
-    const text = path instanceof URL ? fileURLToPath(path) : path.toString();
+    if (typeof path !== 'string' && !(path instanceof URL || path instanceof Uint8Array)) {
+      throw invalidType('path', 'of type string or an instance of Buffer or URL', path);
+    }
+    const text = path instanceof URL ? fileURLToPath(path) : Buffer.from(path).toString();
+    if (text.includes('\0')) throw invalidValue('path', text, 'must be without null bytes');
+    if (text === '') throw fileError('ENOENT', 'open');
     return this.#project.resolve(this.#cwd(), text);
   }
 
   exists(path: PathLike): boolean {
+    if (path === '') return false;
     const absolute = this.absolute(path);
     return (
       this.#devices.has(absolute) ||
@@ -88,29 +102,67 @@ export class Files {
 
   stat(path: PathLike, syscall = 'stat'): Stats {
     const absolute = this.absolute(path);
-    if (this.#devices.has(absolute)) return new Stats('device', 0);
+    const stats = (kind: 'file' | 'directory' | 'device', size: number): Stats =>
+      new Stats(kind, size, this.#attributes(this.#inode(absolute)), this.#Date);
+    if (this.#devices.has(absolute)) return stats('device', 0);
     if (
       this.#disk.exists(this.#project.onDisk(absolute)) ||
       absolute === '/' ||
       absolute === '/tmp'
     ) {
-      if (this.#isDirectory(absolute)) return new Stats('directory', 4096);
+      if (this.#isDirectory(absolute)) return stats('directory', 4096);
       return this.#attempt(syscall, absolute, () => {
         const file = this.#disk.open(this.#project.onDisk(absolute));
         const size = file.size();
         file.close();
-        return new Stats('file', size);
+        return stats('file', size);
       });
     }
-    if (!this.#project.has(absolute)) throw fileError('ENOENT', syscall, absolute);
-    return isFile(absolute)
-      ? new Stats('file', readBytes(absolute).length)
-      : new Stats('directory', 4096);
+    if (!this.#project.has(absolute))
+      throw fileError(
+        this.exists(dirname(absolute)) && !this.#isDirectory(dirname(absolute))
+          ? 'ENOTDIR'
+          : 'ENOENT',
+        syscall,
+        absolute,
+      );
+    return isFile(absolute) ? stats('file', readBytes(absolute).length) : stats('directory', 4096);
   }
 
-  open(path: PathLike, flags: string | number = 'r'): number {
-    const opened = this.#openFile(this.absolute(path), flagsOf(flags));
-    const descriptor = this.#nextDescriptor++;
+  fstat(descriptor: number): Stats {
+    const opened = this.opened(descriptor, 'fstat');
+    const kind = opened.is === 'code' ? 'file' : opened.is;
+    return new Stats(
+      kind,
+      this.size(descriptor),
+      this.#attributes(this.#inodeOf(opened)),
+      this.#Date,
+    );
+  }
+
+  change(target: PathLike | number, syscall: string, changes: Partial<Attributes>): void {
+    if (typeof target !== 'number') {
+      const absolute = this.absolute(target);
+      const isRegular = this.stat(absolute, syscall).isFile();
+      this.#attempt(syscall, absolute, () =>
+        isRegular ? this.#project.copyToDisk(absolute) : this.#project.prepareDirectory(absolute),
+      );
+    }
+    const inode =
+      typeof target === 'number'
+        ? this.#inodeOf(this.opened(target, syscall))
+        : this.#inode(this.absolute(target));
+    Object.assign(this.#attributes(inode), changes, { ctimeMs: this.#nowMs() });
+  }
+
+  open(path: PathLike, flags?: string | number | null, mode?: unknown): number {
+    const opened = this.#openFile(
+      this.absolute(path),
+      flagsOf(flags ?? 'r'),
+      modeOf(mode ?? 0o666),
+    );
+    let descriptor = 3;
+    while (this.#open.has(descriptor)) descriptor++;
     this.#open.set(descriptor, opened);
     return descriptor;
   }
@@ -122,7 +174,7 @@ export class Files {
   }
 
   opened(descriptor: number, syscall: string): OpenFile {
-    const opened = this.#open.get(descriptor);
+    const opened = this.#open.get(checkInteger('fd', descriptor, 0, 2 ** 31 - 1));
     if (opened === undefined) throw fileError('EBADF', syscall);
     return opened;
   }
@@ -132,6 +184,7 @@ export class Files {
     const opened = this.opened(descriptor, 'read');
     if (opened.is === 'directory') throw fileError('EISDIR', 'read');
     if (opened.is === 'device') return new Uint8Array();
+    if (opened.is === 'file' && !opened.flags.reads) throw fileError('EBADF', 'read');
     const at = position ?? opened.position;
     const bytes =
       opened.is === 'code'
@@ -147,18 +200,26 @@ export class Files {
       opened.write(bytes);
       return bytes.length;
     }
-    if (opened.is !== 'file' || !opened.writes) throw fileError('EBADF', 'write');
-    const { file, appends } = opened;
+    if (opened.is !== 'file' || !opened.flags.writes) throw fileError('EBADF', 'write');
+    const {
+      file,
+      flags: { appends, syncs },
+    } = opened;
     const at = appends ? file.size() : (position ?? opened.position);
     this.#attempt('write', '', () => file.write(at, bytes));
+    this.#touch(opened.inode);
+    if (syncs) this.syncNow(descriptor);
     if (position === null || appends) opened.position = at + bytes.length;
     return bytes.length;
   }
 
   truncate(descriptor: number, size = 0): void {
     const opened = this.opened(descriptor, 'ftruncate');
-    if (opened.is !== 'file') throw fileError('EINVAL', 'ftruncate');
-    this.#attempt('ftruncate', '', () => opened.file.truncate(size));
+    if (opened.is !== 'file' || !opened.flags.writes) throw fileError('EINVAL', 'ftruncate');
+    this.#attempt('ftruncate', '', () =>
+      opened.file.truncate(Math.max(0, checkInteger('len', size))),
+    );
+    this.#touch(opened.inode);
   }
 
   size(descriptor: number): number {
@@ -189,6 +250,18 @@ export class Files {
     });
   }
 
+  syncNow(descriptor: number): void {
+    const opened = this.opened(descriptor, 'fsync');
+    if (opened.is === 'code') return;
+    if (opened.is === 'device') throw fileError('EINVAL', 'fsync');
+    this.#attempt('fsync', '', () => {
+      if (opened.is === 'directory') this.#project.prepareDirectory(opened.path);
+      this.#inodeOf(opened)?.syncNow();
+      for (const parent of this.#project.parentsToSync(opened.path))
+        this.#disk.inode?.(parent)?.syncNow();
+    });
+  }
+
   list(path: PathLike): Dirent[] {
     const absolute = this.absolute(path);
     if (!this.exists(absolute)) throw fileError('ENOENT', 'scandir', absolute);
@@ -200,7 +273,7 @@ export class Files {
     });
   }
 
-  makeDirectory(path: PathLike, isRecursive: boolean): string | undefined {
+  makeDirectory(path: PathLike, isRecursive: boolean, mode = 0o777): string | undefined {
     const absolute = this.absolute(path);
     const parent = dirname(absolute);
     if (this.exists(absolute)) {
@@ -215,6 +288,8 @@ export class Files {
     this.#attempt('mkdir', absolute, () =>
       this.#disk.makeDirectory(this.#project.onDisk(absolute)),
     );
+    for (let made = absolute; made.length >= first.length; made = dirname(made))
+      this.#created(made, mode);
     return isRecursive ? first : undefined;
   }
 
@@ -225,6 +300,7 @@ export class Files {
       this.#project.prepareDirectory(dirname(target));
       this.#disk.rename(this.#project.onDisk(source), this.#project.onDisk(target));
       if (source !== target) this.#project.hide(source);
+      for (const one of [source, target]) this.#touch(this.#inode(dirname(one)));
     });
   }
 
@@ -249,7 +325,9 @@ export class Files {
       if (force) return;
       throw fileError('ENOENT', 'rm', absolute);
     }
-    if (this.#isDirectory(absolute) && !recursive) throw fileError('EISDIR', 'rm', absolute);
+    if (this.#isDirectory(absolute) && !recursive) {
+      throw Object.assign(fileError('EISDIR', 'rm', absolute), { code: 'ERR_FS_EISDIR' });
+    }
     this.#remove('rm', absolute);
   }
 
@@ -257,10 +335,11 @@ export class Files {
     this.#attempt(syscall, absolute, () => {
       this.#disk.remove(this.#project.onDisk(absolute));
       this.#project.hide(absolute);
+      this.#touch(this.#inode(dirname(absolute)));
     });
   }
 
-  #openFile(absolute: string, flags: Flags): OpenFile {
+  #openFile(absolute: string, flags: Flags, mode: number): OpenFile {
     const device = this.#devices.get(absolute);
     if (device !== undefined) return device;
     const path = this.#project.onDisk(absolute);
@@ -270,6 +349,7 @@ export class Files {
       if (flags.writes) throw fileError('EISDIR', 'open', absolute);
       return { is: 'directory', path: absolute };
     }
+    if (flags.needsDirectory && this.exists(absolute)) throw fileError('ENOTDIR', 'open', absolute);
     if (!isThere && this.#project.has(absolute)) {
       if (!flags.writes) return { is: 'code', bytes: readBytes(absolute), position: 0 };
       if (!this.#project.owns(absolute)) throw fileError('EACCES', 'open', absolute);
@@ -280,9 +360,33 @@ export class Files {
       if (!flags.truncates) this.#project.copyToDisk(absolute);
       const file = this.#disk.open(path, flags.creates);
       if (flags.truncates) file.truncate(0);
-      const { writes, appends } = flags;
-      return { is: 'file', path: absolute, file, writes, appends, position: 0 };
+      const inode = this.#inode(absolute);
+      if (!isThere) this.#created(absolute, mode);
+      if (flags.truncates) this.#touch(inode);
+      return { is: 'file', path: absolute, file, flags, inode, position: 0 };
     });
+  }
+
+  #inode(absolute: string): Inode | undefined {
+    return this.#disk.inode?.(this.#project.onDisk(absolute));
+  }
+
+  #inodeOf(opened: OpenFile): Inode | undefined {
+    if (opened.is === 'file') return opened.inode;
+    return opened.is === 'directory' ? this.#inode(opened.path) : undefined;
+  }
+
+  #attributes(inode: Inode | undefined): Attributes {
+    return attributesOf(this.#disk, inode, this.#nowMs());
+  }
+
+  #touch(inode: Inode | undefined): void {
+    Object.assign(this.#attributes(inode), { mtimeMs: this.#nowMs(), ctimeMs: this.#nowMs() });
+  }
+
+  #created(absolute: string, mode: number): void {
+    this.#attributes(this.#inode(absolute)).mode = mode & ~umask;
+    this.#touch(this.#inode(dirname(absolute)));
   }
 
   #isDirectory(absolute: string): boolean {
@@ -308,41 +412,4 @@ export class Files {
 
 function asFileError(error: unknown, syscall: string, path: string): unknown {
   return error instanceof DiskError ? fileError(error.code, syscall, path) : error;
-}
-
-interface Flags {
-  readonly writes: boolean;
-  readonly creates: boolean;
-  readonly truncates: boolean;
-  readonly appends: boolean;
-  readonly isExclusive: boolean;
-}
-
-const bits = {
-  writeOnly: 1,
-  readWrite: 2,
-  create: 64,
-  exclusive: 128,
-  truncate: 512,
-  append: 1024,
-};
-
-function flagsOf(flags: string | number): Flags {
-  if (typeof flags === 'number') {
-    return {
-      writes: (flags & (bits.writeOnly | bits.readWrite)) !== 0,
-      creates: (flags & bits.create) !== 0,
-      truncates: (flags & bits.truncate) !== 0,
-      appends: (flags & bits.append) !== 0,
-      isExclusive: (flags & bits.exclusive) !== 0,
-    };
-  }
-  const [first] = flags;
-  return {
-    writes: first !== 'r' || flags.includes('+'),
-    creates: first !== 'r',
-    truncates: first === 'w',
-    appends: first === 'a',
-    isExclusive: flags.includes('x'),
-  };
 }

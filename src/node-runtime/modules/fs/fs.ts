@@ -2,42 +2,45 @@
  * node:fs and node:fs/promises. A call takes effect when it is made, as in the page cache, and is
  * told in a later event, with each operation in its three forms.
  */
+
 import { promisify } from 'node:util';
+import { RefusedError } from '../../loader/refused.ts';
+import { defineLazily } from '../../process/globals.ts';
 import type { MakeModule, ModuleContext } from '../context.ts';
-import { refusedCall } from '../refusals.ts';
+import { Dir } from './directory.ts';
 import { type FileHandle, fileHandleClass } from './file-handle.ts';
 import { Files, type PathLike } from './files.ts';
+import { constants } from './flags.ts';
 import { operations } from './operations.ts';
 import { comesInPieces, gathered } from './pieces.ts';
 import { Dirent, Stats } from './stats.ts';
-import { fileStreams } from './streams.ts';
+import { fileStreamClass } from './streams.ts';
 
 type Call = (...values: unknown[]) => unknown;
 type Callback = (error: unknown, ...values: unknown[]) => void;
 
-const refused = [
-  'link',
-  'symlink',
-  'readlink',
-  'watch',
-  'watchFile',
-  'unwatchFile',
-  'opendir',
-  'cp',
-];
-const constants = {
-  ...{ F_OK: 0, R_OK: 4, W_OK: 2, X_OK: 1, COPYFILE_EXCL: 1, COPYFILE_FICLONE: 2 },
-  ...{
-    O_RDONLY: 0,
-    O_WRONLY: 1,
-    O_RDWR: 2,
-    O_CREAT: 64,
-    O_EXCL: 128,
-    O_TRUNC: 512,
-    O_APPEND: 1024,
-  },
-  ...{ S_IFMT: 61_440, S_IFREG: 32_768, S_IFDIR: 16_384, S_IFLNK: 40_960 },
+/** By function: what to do instead. */
+const refused: Readonly<Record<string, string>> = {
+  link: "copy or rename the file, or open a lock file with 'wx'",
+  symlink: 'copy or rename the file',
+  readlink: 'the disk has no links; use the path itself',
+  watch: 'poll with fs.stat',
+  watchFile: 'poll with fs.stat',
+  unwatchFile: 'poll with fs.stat',
+  cp: 'use fs.readdir and fs.copyFile',
+  statfs: 'handle ENOSPC when you write',
+  openAsBlob: 'make a Blob from fs.readFile',
 };
+
+function refusals(module: string, suffix = ''): object {
+  const calls = Object.entries(refused).map(([name, advice]) => [
+    name + suffix,
+    () => {
+      throw new RefusedError(`node:${module}.${name}${suffix}`, advice);
+    },
+  ]);
+  return Object.fromEntries(calls);
+}
 
 /** Both modules share open files, so both are made at once. */
 const made = new WeakMap<object, { fs: object; promises: object }>();
@@ -51,7 +54,11 @@ function both(context: ModuleContext): { fs: object; promises: object } {
   const files = new Files(context);
   const all = operations(files, context) as Record<string, Call>;
   const promises = promising(context, files, all);
-  const fs = { ...calling(context, files, all), ...fileStreams(context, all), promises };
+  const fs: Record<string, unknown> = { ...calling(context, files, all), promises };
+  for (const name of ['ReadStream', 'WriteStream'] as const) {
+    defineLazily(fs, name, () => fileStreamClass(context, name));
+    fs[`create${name}`] = (...values: unknown[]) => Reflect.construct(fs[name] as Call, values);
+  }
   made.set(context, { fs, promises });
   return { fs, promises };
 }
@@ -59,13 +66,14 @@ function both(context: ModuleContext): { fs: object; promises: object } {
 /** The forms that block and those that call back. */
 function calling(context: ModuleContext, files: Files, all: Record<string, Call>) {
   const { realm } = context;
-  const members: Record<string, unknown> = { constants, ...constants, Stats, Dirent };
+  const members: Record<string, unknown> = { constants, ...constants, Stats, Dirent, Dir };
   const told = (run: () => unknown, tell: (callback: Callback, value: unknown) => void) => {
     return (callback: Callback): void => {
       try {
         const value = run();
         realm.later(() => tell(callback, value));
       } catch (error) {
+        if (error instanceof TypeError || error instanceof RangeError) throw error;
         realm.later(() => callback(error));
       }
     };
@@ -73,11 +81,15 @@ function calling(context: ModuleContext, files: Files, all: Record<string, Call>
   for (const [name, run] of Object.entries(all)) {
     members[`${name}Sync`] = run;
     members[name] = (...values: unknown[]) => {
-      const callback = callbackIn(values);
+      const callback = name === 'close' && values[1] === undefined ? rethrow : callbackIn(values);
+      if (name === 'read' && values.length < 3 && !ArrayBuffer.isView(values[1])) {
+        values.splice(1, 0, (values[1] as { buffer?: unknown })?.buffer ?? Buffer.alloc(16_384));
+      }
       const buffer = values[1];
       const tell = /^(read|write)v?$/.test(name)
         ? (call: Callback, count: unknown) => call(null, count, buffer)
-        : (call: Callback, value: unknown) => call(null, value);
+        : (call: Callback, value: unknown) =>
+            value === undefined ? call(null) : call(null, value);
       told(() => run(...values), tell)(callback);
     };
   }
@@ -91,22 +103,25 @@ function calling(context: ModuleContext, files: Files, all: Record<string, Call>
         });
       files.sync(descriptor).then(() => end(null), end);
     };
-    members[`${name}Sync`] = refusedCall('fs', `${name}Sync`);
+    members[`${name}Sync`] = (descriptor: number) => files.syncNow(descriptor);
   }
-  members.existsSync = (path: PathLike) => files.exists(path);
+  const exists = (path: PathLike): boolean => {
+    try {
+      return files.exists(path);
+    } catch {
+      return false;
+    }
+  };
+  members.existsSync = exists;
   members.exists = (path: PathLike, callback: (isThere: boolean) => void) => {
-    const isThere = files.exists(path);
+    const isThere = exists(path);
     realm.later(() => callback(isThere));
   };
   promisesOfSeveral(members as Record<string, Call>);
   const realpath = members.realpath as Record<string, unknown>;
   realpath.native = realpath;
   (members.realpathSync as unknown as Record<string, unknown>).native = members.realpathSync;
-  for (const name of refused) {
-    members[name] = refusedCall('fs', name);
-    members[`${name}Sync`] = refusedCall('fs', `${name}Sync`);
-  }
-  return members;
+  return { ...members, ...refusals('fs'), ...refusals('fs', 'Sync') };
 }
 
 /** What util.promisify makes of functions that call back with several values or with no error. */
@@ -127,6 +142,10 @@ function promisesOfSeveral(members: Record<string, Call>): void {
         }),
     );
   }
+}
+
+function rethrow(error: unknown): void {
+  if (error) throw error;
 }
 
 function callbackIn(values: unknown[]): Callback {
@@ -161,12 +180,15 @@ function promising(context: ModuleContext, files: Files, all: Record<string, Cal
     members[name] = async (target: unknown, data: unknown, ...options: unknown[]) =>
       whole(target, comesInPieces(data) ? await gathered(data) : data, ...options);
   }
-  members.open = async (path: PathLike, flags?: string | number): Promise<FileHandle> => {
+  members.open = async (
+    path: PathLike,
+    flags?: string | number,
+    mode?: unknown,
+  ): Promise<FileHandle> => {
     await realm.passed();
-    return new FileHandleOf(files.open(path, flags));
+    return new FileHandleOf(files.open(path, flags, mode));
   };
-  for (const name of refused) members[name] = refusedCall('fs/promises', name);
-  return members;
+  return { ...members, ...refusals('fs/promises') };
 }
 
 /** A file handle stands for its file. */

@@ -1,153 +1,148 @@
-/**
- * Streams of a file. They open it in an event of their own, and read and write it piece by piece.
- */
-import type { Readable, Writable } from 'node:stream';
+/** fs.ReadStream and fs.WriteStream. They call the module's functions, which packages patch. */
+import type * as Fs from 'node:fs';
+import type { Duplex } from 'node:stream';
+import { checkInteger, checkObject } from '../arguments.ts';
+import { callable } from '../callable.ts';
 import type { ModuleContext } from '../context.ts';
 import type { Streams } from '../stream.ts';
-import type { PathLike } from './files.ts';
 
-type Call = (...values: unknown[]) => unknown;
 type Done = (error?: Error | null) => void;
 
-interface StreamOptions {
-  /** A file that is open already. */
-  readonly fd?: number | { readonly fd: number } | null;
+interface Options {
+  readonly fd?: number | Fs.promises.FileHandle | null;
+  readonly fs?: Partial<typeof Fs>;
   readonly flags?: string;
+  readonly mode?: number;
   readonly start?: number;
   readonly end?: number;
-  readonly encoding?: BufferEncoding;
+  readonly encoding?: string;
   readonly highWaterMark?: number;
+  readonly autoClose?: boolean;
+  readonly flush?: boolean;
 }
 
-const pieceBytes = 65_536;
-
-export function fileStreams(context: ModuleContext, all: Record<string, Call>): object {
-  return {
-    createReadStream: (path: PathLike, options?: string | StreamOptions) =>
-      readStream(context, new StreamedFile(context, all, path), given(options)),
-    createWriteStream: (path: PathLike, options?: string | StreamOptions) =>
-      writeStream(context, new StreamedFile(context, all, path), given(options)),
-  };
+interface FileStream extends Duplex {
+  readonly path: string;
+  readonly flags: string;
+  readonly mode: number;
+  readonly fileOptions: Options;
+  fd: number | null;
+  /** Undefined means the descriptor's own position. */
+  pos: number | undefined;
+  bytesRead: number;
+  bytesWritten: number;
+  fileSystem(): typeof Fs;
+  /** graceful-fs defines it. */
+  open?(): void;
 }
 
-const given = (options: string | StreamOptions = {}): StreamOptions =>
-  typeof options === 'string' ? { encoding: options as BufferEncoding } : options;
-
-/** The file of one stream; each step of it in a later event. */
-class StreamedFile {
-  readonly path: PathLike;
-  readonly #context: ModuleContext;
-  readonly #all: Record<string, Call>;
-  #descriptor: number | null = null;
-
-  constructor(context: ModuleContext, all: Record<string, Call>, path: PathLike) {
-    this.#context = context;
-    this.#all = all;
-    this.path = path;
-  }
-
-  open(stream: Readable | Writable, flags: string, fd: StreamOptions['fd'], done: Done): void {
-    this.#step(done, () => {
-      const known = typeof fd === 'object' ? fd?.fd : fd;
-      this.#descriptor = known ?? (this.#all.open?.(this.path, flags) as number);
-      done();
-      if (known === undefined) stream.emit('open', this.#descriptor);
-      stream.emit('ready');
-    });
-  }
-
-  read(size: number, position: number | null, done: Done, got: (bytes: Buffer) => void): void {
-    const piece = Buffer.alloc(Math.max(0, size));
-    this.#step(done, () => {
-      const count = this.#all.read?.(this.#descriptor, piece, 0, piece.length, position) as number;
-      got(piece.subarray(0, count));
-    });
-  }
-
-  write(bytes: Uint8Array, position: number | null, done: Done): void {
-    const copy = Uint8Array.from(bytes);
-    this.#step(done, () => {
-      this.#all.write?.(this.#descriptor, copy, 0, copy.length, position);
-      done();
-    });
-  }
-
-  close(): void {
-    if (this.#descriptor !== null) this.#all.close?.(this.#descriptor);
-    this.#descriptor = null;
-  }
-
-  #step(done: Done, run: () => void): void {
-    this.#context.realm.later(() => {
-      try {
-        run();
-      } catch (error) {
-        done(error as Error);
-      }
-    });
-  }
-}
-
-function readStream(
+/** The classes are made on first use, since they load node:stream. */
+export function fileStreamClass(
   { module }: ModuleContext,
-  file: StreamedFile,
-  options: StreamOptions,
-): Readable {
-  const { Readable } = module('stream') as Streams;
-  const { flags = 'r', fd, start = 0, end = Infinity, encoding, highWaterMark } = options;
-  /** An open file is read from where it stands. */
-  const isPlaced = (fd ?? null) === null || options.start !== undefined;
-  let position = start;
-  const stream = new Readable({
-    highWaterMark: highWaterMark ?? pieceBytes,
-    ...(encoding === undefined ? {} : { encoding }),
-    construct: (done) => file.open(stream, flags, fd, done),
-    read(size) {
-      const length = Math.min(size, end + 1 - position);
-      const failed: Done = (error) => void this.destroy(error ?? undefined);
-      file.read(length, isPlaced ? position : null, failed, (bytes) => {
-        position += bytes.length;
-        this.push(bytes.length === 0 ? null : bytes);
-      });
+  name: 'ReadStream' | 'WriteStream',
+): unknown {
+  const { Readable, Writable, finished } = module('stream') as Streams;
+  const reads = name === 'ReadStream';
+  const Base = reads ? Readable : Writable;
+  const initialize = (stream: FileStream, path: unknown, given?: string | Options): void => {
+    const options = typeof given === 'string' ? { encoding: given } : (given ?? {});
+    checkObject('options', options);
+    const { fd = null, flags = reads ? 'r' : 'w', mode = 0o666, start, end = Infinity } = options;
+    const { autoClose = true, highWaterMark = reads ? 65_536 : 16_384, encoding } = options;
+    if (end !== Infinity) checkInteger('end', end, 0);
+    if (start !== undefined) checkInteger('start', start, 0, end);
+    Object.assign(stream, fd === null ? { path, flags, mode } : {}, {
+      ...{ fileOptions: options, fd: typeof fd === 'number' ? fd : (fd?.fd ?? null) },
+      ...{ start, pos: start, autoClose, ...(reads ? { end, bytesRead: 0 } : { bytesWritten: 0 }) },
+    });
+    if (typeof fd === 'object')
+      (fd as unknown as Duplex | null)?.once?.('close', () => stream.destroy());
+    const coding = reads ? { encoding } : { defaultEncoding: encoding };
+    Reflect.apply(Base, stream, [{ ...options, ...coding, highWaterMark, autoDestroy: autoClose }]);
+  };
+  const methods: ThisType<FileStream> = {
+    ...opening,
+    ...(reads ? reading : writing),
+    get pending() {
+      return this.fd === null;
     },
-    destroy(error, done) {
-      file.close();
-      done(error);
+    fileSystem() {
+      return Object.assign(Object.create(module('fs') as object), this.fileOptions.fs);
     },
-  });
-  Object.defineProperty(stream, 'bytesRead', { get: () => position - start });
-  const close = closing(stream, () => stream.destroy());
-  return Object.assign(stream, { path: file.path, close });
+    close(done?: Done) {
+      if (done && this.closed) finished(this, () => done());
+      else if (done) this.once('close', done);
+      if (reads || this.writableFinished) this.destroy();
+      else this.end(() => this.destroy());
+    },
+  };
+  return callable(name, Base, initialize, methods);
 }
 
-/** `close` of a stream of a file: calls back when that is closed. */
-const closing = (stream: Readable | Writable, end: () => void) => (callback?: () => void) => {
-  if (callback !== undefined) {
-    if (stream.closed) callback();
-    else stream.once('close', callback);
-  }
-  end();
+const opening: ThisType<FileStream> = {
+  _construct(done: Done) {
+    if (this.fd !== null) return done();
+    if (this.open) {
+      const settle = (): void => {
+        this.off('open', settle).off('error', onError);
+        done();
+      };
+      const onError = (error: Error): void => {
+        settle();
+        if (this.listenerCount('error') === 0) throw error;
+      };
+      return this.on('open', settle).prependListener('error', onError).open?.();
+    }
+    this.fileSystem().open(this.path, this.flags, this.mode, (error, fd) => {
+      if (error) return done(error);
+      this.fd = fd;
+      done();
+      this.emit('open', fd);
+      this.emit('ready');
+    });
+  },
+
+  _destroy(error: Error | null, done: Done) {
+    const [{ fd }, { fd: handle, flush }] = [this, this.fileOptions];
+    if (fd === null) return done(error);
+    this.fd = null;
+    const close: Done = (syncError) => {
+      const closed: Done = (closeError) => done(error ?? syncError ?? closeError);
+      if (handle && typeof handle === 'object') handle.close().then(() => closed(), closed);
+      else this.fileSystem().close(fd, closed);
+    };
+    if (flush) this.fileSystem().fsync(fd, close);
+    else close();
+  },
 };
 
-function writeStream(
-  { module }: ModuleContext,
-  file: StreamedFile,
-  { flags = 'w', fd, start }: StreamOptions,
-): Writable {
-  const { Writable } = module('stream') as Streams;
-  let written = 0;
-  const stream = new Writable({
-    construct: (done) => file.open(stream, flags, fd, done),
-    write(chunk: Uint8Array, _encoding, done) {
-      file.write(chunk, start === undefined ? null : start + written, done);
-      written += chunk.length;
-    },
-    destroy(error, done) {
-      file.close();
-      done(error);
-    },
-  });
-  Object.defineProperty(stream, 'bytesWritten', { get: () => written });
-  const close = closing(stream, () => stream.end());
-  return Object.assign(stream, { path: file.path, close });
-}
+const reading: ThisType<FileStream> = {
+  _read(size: number) {
+    const left = (this.fileOptions.end ?? Infinity) + 1 - (this.pos ?? this.bytesRead);
+    const piece = Buffer.alloc(Math.max(0, Math.min(size, left)));
+    this.fileSystem().read(
+      this.fd as number,
+      piece,
+      0,
+      piece.length,
+      this.pos ?? null,
+      (error, count) => {
+        if (error) return void this.destroy(error);
+        if (this.pos !== undefined) this.pos += count;
+        this.bytesRead += count;
+        this.push(count === 0 ? null : Buffer.from(piece.subarray(0, count)));
+      },
+    );
+  },
+};
+
+const writing: ThisType<FileStream> = {
+  _write(chunk: Uint8Array, _encoding: string, done: Done) {
+    this.fileSystem().write(this.fd as number, chunk, 0, chunk.length, this.pos, (error, count) => {
+      if (error) return done(error);
+      if (this.pos !== undefined) this.pos += count;
+      this.bytesWritten += count;
+      done();
+    });
+  },
+};

@@ -66,7 +66,8 @@ export class Exchange {
   begin(): void {
     const [request, socket] = [this.#request, this.#socket];
     // A reused socket takes the async context of this request. A custom stream has no `wire`.
-    if (socket.wire) socket.wire.enter = this.#context.realm.entrance();
+    if (socket.wire)
+      Object.assign(socket.wire, { enter: this.#context.realm.entrance(), closesGently: true });
     this.#detach = listenTo(socket, {
       data: (bytes: Buffer) => this.#onData(bytes),
       drain: () => emitDrain(request),

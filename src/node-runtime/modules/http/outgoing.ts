@@ -2,10 +2,12 @@
  * http.OutgoingMessage: the body of a request or response on its way to a socket. As in Node it is
  * not a Writable: `finish` means that the socket took every byte, and its owner emits `close`.
  */
+
 import type { EventEmitter } from 'node:events';
 import type { Realm } from '../../process/realm.ts';
 import { invalidType } from '../arguments.ts';
 import { callable } from '../callable.ts';
+import { onRejection } from '../capture-rejections.ts';
 import { codedError, type ModuleContext } from '../context.ts';
 import type { Socket } from '../net/socket.ts';
 import { type HeaderState, headerMethods } from './headers.ts';
@@ -169,6 +171,10 @@ const methods: ThisType<OutgoingMessage> = {
     if (callback) this.on('timeout', callback);
     withSocket(this, (socket) => socket.setTimeout(delayMs));
     return this;
+  },
+
+  [onRejection](error: Error) {
+    this.destroy(error);
   },
 
   destroy(error?: Error) {

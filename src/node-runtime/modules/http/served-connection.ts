@@ -57,9 +57,11 @@ export class ServedConnection {
   #startMs: number | null;
   #requestCount = 0;
   #isKeptAlive = false;
+  #lastError: Error | null = null;
 
   constructor(context: ModuleContext, server: Owner, classes: MessageClasses, socket: Socket) {
     this.socket = Object.assign(socket, { server });
+    if (socket.wire) socket.wire.closesGently = true;
     this.#context = context;
     this.#server = server;
     this.#classes = classes;
@@ -129,8 +131,6 @@ export class ServedConnection {
     else this.socket.end();
   }
 
-  #lastError: Error | null = null;
-
   #onError(error: Error & { code?: string }): void {
     const { socket } = this;
     // Destroying the socket with the error emits it again.
@@ -141,8 +141,7 @@ export class ServedConnection {
     if (socket.writable && !this.#responses[0]?._headerSent) {
       socket.write(`HTTP/1.1 ${status} ${statusTexts[status]}\r\nConnection: close\r\n\r\n`);
     }
-    // With an error, the simulated socket would reset the connection and lose the response.
-    socket.destroy();
+    socket.destroy(error);
   }
 
   #onHead(head: MessageHead): boolean | 'upgrade' {
@@ -198,7 +197,8 @@ export class ServedConnection {
   #onFinish(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = this;
     this.#responses.shift();
-    if (!request._consuming && request.readableFlowing !== true) request._dump();
+    if (!request._consuming && !request.readableDidRead && !request.readableFlowing)
+      request._dump();
     response.detachSocket(socket);
     this.#context.realm.nextTick(() => emitClose(response));
     const [next] = this.#responses;

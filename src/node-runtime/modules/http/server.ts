@@ -1,9 +1,12 @@
 /** http.Server: its settings, and the periodic check for clients that send too slowly. */
+
 import { checkInteger, checkObject, outOfRange } from '../arguments.ts';
 import { callable } from '../callable.ts';
+import { onRejection } from '../capture-rejections.ts';
 import type { ModuleContext } from '../context.ts';
 import type { Server, ServerClass } from '../net/server.ts';
 import type { Socket } from '../net/socket.ts';
+import type { ServerResponse } from './response.ts';
 import { type MessageClasses, ServedConnection, type ServerSettings } from './served-connection.ts';
 
 type HttpServer = Server & ServerSettings & { readonly served: Set<ServedConnection> };
@@ -59,6 +62,15 @@ export function makeHttpServerClass(
       this.timeout = delayMs;
       if (callback) this.on('timeout', callback);
       return this;
+    },
+
+    [onRejection](error: Error, name: string, subject: unknown, response: ServerResponse) {
+      if (name !== 'request') Base.prototype[onRejection].call(this, error, name, subject);
+      else if (response._header) response.destroy();
+      else {
+        response.outgoing.headers.clear();
+        response.writeHead(500).end('Internal Server Error');
+      }
     },
 
     closeAllConnections() {

@@ -5,6 +5,7 @@ import type { Connection, ConnectionHandler, Listener } from '../../../host/netw
 import { addressOf } from '../addresses.ts';
 import { checkObject, checkSignal } from '../arguments.ts';
 import { callable } from '../callable.ts';
+import { onRejection } from '../capture-rejections.ts';
 import { codedError, type ModuleContext, systemError } from '../context.ts';
 import { checkPort, listenArguments } from './options.ts';
 import { handlerOf, type Socket, type SocketClass, type SocketOptions } from './socket.ts';
@@ -138,6 +139,11 @@ const methods = {
     letGo(this);
     this.door.isReferenced = false;
     return this;
+  },
+
+  [onRejection](this: Inside, error: Error, event: string, socket: Socket) {
+    if (event === 'connection') socket.destroy(error);
+    else this.emit('error', error);
   },
 
   [Symbol.asyncDispose](this: Inside) {

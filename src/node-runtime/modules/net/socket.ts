@@ -37,6 +37,8 @@ interface Wire {
   hasReadEnd: boolean;
   idle: Timeout | null;
   sentBytes: number;
+  /** `destroy(error)` sends FIN, as in Node. Other sockets reset, which stored seeds rely on. */
+  closesGently?: boolean;
   /** Runs the socket's events in its async context. */
   enter: (task: () => void) => void;
 }
@@ -182,7 +184,7 @@ const methods = {
     const { connection } = wire;
     wire.connection = null;
     if (!wire.hasEnded) {
-      if (error === null) connection?.close();
+      if (error === null || wire.closesGently) connection?.close();
       else connection?.reset();
     }
     letGo(this);

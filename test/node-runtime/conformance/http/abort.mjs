@@ -58,3 +58,8 @@ await show(
     return (await body(request)).length;
   },
 );
+await show(
+  'destroyed with an error',
+  (req) => req.destroy(new Error('no')),
+  async (to) => (await once(http.get(to), 'error'))[0].message,
+);
