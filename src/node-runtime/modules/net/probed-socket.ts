@@ -47,7 +47,7 @@ export function probeSockets(prototype: object, probe: ProcessProbe): void {
         function (...values) {
           const watched = sockets.get(this);
           const bytes = this.writable ? bytesOf(values) : null;
-          if (watched !== undefined && bytes !== null) {
+          if (watched !== undefined && bytes?.length) {
             watched.early.push({ bytes, site: currentSite() });
             flush(this, watched);
           }
