@@ -11,12 +11,15 @@ const project = {
 };
 
 /** Starts `src/main.mjs` of a new project. */
-function start(body: string, cwd?: string) {
+function start(body: string, cwd?: string, hasPackages = false) {
   const source = `import fs from 'node:fs';
     const read = (path) => fs.readFileSync(path, 'utf8');
     const list = (path) => fs.readdirSync(path).join();
     ${body}`;
   const root = writePackage({ ...project, 'src/main.mjs': source });
+  if (hasPackages) {
+    symlinkSync(join(import.meta.dirname, '../../node_modules'), join(root, 'node_modules'));
+  }
   const stage = new Stage();
   const entry = join(root, 'src/main.mjs');
   const machine = stage.startEntry('m', { entry, cwd: cwd && join(root, cwd) });
@@ -109,8 +112,7 @@ describe("a service's project files", () => {
   it.each([`await import('dotenv/config');`, 'process.loadEnvFile();'])(
     'fill the environment: %s',
     async (load) => {
-      const { root, stage } = start(`${load} console.log(process.env.TOPIC);`);
-      symlinkSync(join(import.meta.dirname, '../../node_modules'), join(root, 'node_modules'));
+      const { stage } = start(`${load} console.log(process.env.TOPIC);`, undefined, true);
       await stage.run(1);
       expect(stage.lines.m?.at(-1)).toBe('orders');
     },
