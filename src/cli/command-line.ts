@@ -443,16 +443,20 @@ function addFirstSteps(ordeal: Command, done: Done): void {
     )
     .argument('[folder]', 'project directory', '.')
     .addOption(
-      single('--entry <file>', 'your service: run it to find its topics, and write its scenario'),
+      single(
+        '--entry <file>',
+        'your service: run it to find its topics, and write its scenario, with Redis, PostgreSQL or a schema registry if it imports their clients',
+      ),
     )
     .option(
       '--env <NAME=value>',
       'an environment variable for that service (repeatable)',
       (pair: string, before: string[] = []) => [...before, pair],
     )
+    .addOption(single('--sql <path>', "a .sql file or folder that creates that service's tables"))
     .action(async (folder: string, flags: InitFlags) => {
       const { init, initService } = await import('./commands/init.ts');
-      const isOwn = flags.entry !== undefined || flags.env !== undefined;
+      const isOwn = (flags.entry ?? flags.env ?? flags.sql) !== undefined;
       say(isOwn ? await initService(folder, flags) : init(folder));
     });
 

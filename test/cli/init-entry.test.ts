@@ -60,9 +60,43 @@ it('writes a scenario and a workflow for a Bun service', async () => {
   expect(workflow).not.toContain('npm');
 });
 
+it('adds a schema registry', async () => {
+  const start = `import { SchemaRegistry } from '@kafkajs/confluent-schema-registry';
+    const { env } = process;
+    const registry = new SchemaRegistry({ host: env.SCHEMA_REGISTRY_URL });
+    await registry.register({ type: 'JSON', schema: '{}' }, { subject: 'bills-value' });`;
+  const { stdout } = await init({ 'package.json': '{}', 'main.mjs': service(start) });
+  expect(stdout).toContain('needs:  schemaRegistry()');
+});
+
+it('adds PostgreSQL, with the tables of --sql', async () => {
+  const start = `import pg from 'pg';
+    const { env } = process;
+    const pool = new pg.Pool({ connectionString: env.DATABASE_URL });`;
+  const main = service(start, "await pool.query('insert into bills values (1)');");
+  const files = {
+    'package.json': '{}',
+    'main.mjs': main,
+    'sql/1.sql': 'create table bills (n int)',
+  };
+  const { stdout } = await init(files, '--sql', 'sql');
+  expect(stdout).toContain('needs:  postgres() for pg');
+});
+
+it.each([
+  ['', /--sql: the service imports no PostgreSQL client/],
+  ["import 'pg';", /--sql: .*missing.sql is not a file/],
+])('rejects a useless --sql for %j', async (source, problem) => {
+  const project = writePackage({ 'package.json': '{}', 'main.mjs': source });
+  const { stderr } = await captured('init', project, '--entry', 'main.mjs', '--sql', 'missing.sql');
+  expect(stderr).toMatch(problem);
+});
+
 it.each<[string, object, string[]]>([
   ["const { createClient } = require('redis');", {}, ['cache-server']],
   ["import type { Redis } from 'ioredis';\n// import 'redis';", { ioredis: '5' }, []],
+  ["import 'drizzle-orm/node-postgres';", { pg: '8' }, ['db']],
+  ["import 'typeorm';", { mysql2: '3' }, []],
 ])('finds the needs of %j with the dependencies %j', (source, dependencies, machines) => {
   const files = { 'main.js': "import './a.js';", 'a.js': source };
   const project = writePackage({ ...files, 'package.json': JSON.stringify({ dependencies }) });

@@ -16,6 +16,7 @@ import { matchedOutputs, scenarioText } from '../init/scenario-text.ts';
 
 export interface InitFlags {
   readonly entry?: string;
+  readonly sql?: string;
   /** `NAME=value`. */
   readonly env?: readonly string[];
 }
@@ -38,15 +39,22 @@ export function init(project: string): string {
 /** Throws a UsageError, and writes nothing, if the service uses no topic. */
 export async function initService(project: string, flags: InitFlags): Promise<string> {
   const manifest = manifestOf(project);
-  if (flags.entry === undefined) throw new UsageError('--env: it needs --entry, the file to run');
-  const given = [resolve(flags.entry), resolve(project, flags.entry)];
-  const entry = given.find(existsSync) ?? given[0]!;
-  const service = { entry, name: nameOf(manifest), env: variablesOf(flags.env ?? []) };
-  const found = await topicsOf(service);
-  const { name, env } = service;
-  const path = relative(resolve(project, 'scenarios'), entry).split(/[\\/]/);
-  const url = path.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
-  const files = new Map([[`scenarios/${name}.ts`, scenarioText({ name, env, entry: url }, found)]]);
+  if (flags.entry === undefined) {
+    throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
+  }
+  const located = (path: string): string =>
+    [resolve(path), resolve(project, path)].find(existsSync) ?? resolve(path);
+  const urlOf = (path: string): string =>
+    relative(resolve(project, 'scenarios'), path)
+      .split(/[\\/]/)
+      .map((part) => part.replace(/[%#?]/g, encodeURIComponent))
+      .join('/');
+  const entry = located(flags.entry);
+  const sql = flags.sql === undefined ? undefined : located(flags.sql);
+  const [name, env] = [nameOf(manifest), variablesOf(flags.env ?? [])];
+  const found = await topicsOf({ name, env, entry, sql });
+  const written = { name, env, entry: urlOf(entry), sql: sql && urlOf(sql) };
+  const files = new Map([[`scenarios/${name}.ts`, scenarioText(written, found)]]);
   for (const [file, text] of templateFiles(project)) {
     if (file.startsWith('service/') || file.startsWith('scenarios/')) continue;
     const renamed = text
@@ -72,7 +80,10 @@ async function topicsOf(service: ServiceToRun): Promise<Discovered> {
     `--entry: the service used no topic${found.problem === null ? '' : `: ${printable(found.problem)}`}. ` +
       'It finds the brokers b1:9092, b2:9092 and b3:9092 in KAFKA_BROKERS' +
       found.needs.map((need) => `, and ${addressOf(need)}`).join('') +
-      '; set other variables with --env NAME=value',
+      '; set other variables with --env NAME=value' +
+      (found.needs.some(({ kind }) => kind === 'postgres')
+        ? ', and create its tables with --sql <path>'
+        : ''),
   );
 }
 

@@ -5,6 +5,8 @@ export interface Written {
   readonly name: string;
   /** From the folder of the scenario, with forward slashes. */
   readonly entry: string;
+  /** The SQL for `postgres()`, in the same form. */
+  readonly sql?: string | undefined;
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -23,11 +25,12 @@ const idOf = (field: string): string =>
 export const matchedOutputs = ({ outputs }: Discovered): Output[] =>
   outputs.filter(({ idField }) => idField !== null);
 
-export function scenarioText({ name, entry, env }: Written, found: Discovered): string {
+export function scenarioText({ name, entry, sql, env }: Written, found: Discovered): string {
   const { inputs, outputs, others, needs } = found;
   const topics = [...inputs, ...outputs.map(({ topic }) => topic), ...others];
   const variables = Object.entries(env).map(([key, value]) => `${quoted(key)}: ${quoted(value)}`);
   const hasFlow = matchedOutputs(found).length > 0;
+  const init = sql === undefined ? '' : `{ init: new URL(${quoted(sql)}, import.meta.url) }`;
   const lines = [
     `import { ${hasFlow ? 'flow, ' : ''}scenario } from 'ordeal';`,
     ...needs.map(({ kind, module }) => `import { ${kind} } from ${quoted(module)};`),
@@ -40,7 +43,7 @@ export function scenarioText({ name, entry, env }: Written, found: Discovered): 
     ...needs.flatMap(({ machine, kind, env, todo }) => [
       `    // The service finds it in ${Object.keys(env)[0]}.`,
       ...(todo === undefined ? [] : [`    // ${todo}`]),
-      `    ${keyOf(machine)}: ${kind}(),`,
+      `    ${keyOf(machine)}: ${kind}(${kind === 'postgres' ? init : ''}),`,
     ]),
     `    ${keyOf(name)}: {`,
     `      entry: new URL(${quoted(entry)}, import.meta.url),`,

@@ -18,6 +18,8 @@ import { timedTrial, type Watch } from './timed-trial.ts';
 export interface ServiceToRun {
   /** An absolute path. */
   readonly entry: string;
+  /** The absolute path of the SQL that creates its tables. */
+  readonly sql?: string | undefined;
   readonly name: string;
   readonly env: Readonly<Record<string, string>>;
 }
@@ -84,12 +86,16 @@ export async function discover(service: ServiceToRun, watch: Watch): Promise<Dis
   }
 }
 
-function neededBy({ entry, name }: ServiceToRun): [Need, DependencyMachine][] {
+function neededBy({ entry, name, sql }: ServiceToRun): [Need, DependencyMachine][] {
   try {
-    return needsOf(entryPath(entry), name);
+    const needed = needsOf(entryPath(entry), name, sql);
+    if (sql === undefined || needed.some(([{ kind }]) => kind === 'postgres')) return needed;
   } catch (error) {
-    throw new UsageError(`--entry: ${(error as Error).message}`);
+    throw new UsageError(
+      `${error instanceof InvalidInputError ? '--sql' : '--entry'}: ${(error as Error).message}`,
+    );
   }
+  throw new UsageError('--sql: the service imports no PostgreSQL client: remove the option');
 }
 
 const isOrdinary = (topic: string): boolean =>

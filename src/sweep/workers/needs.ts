@@ -1,6 +1,10 @@
 /** The machines beside Kafka that a service needs, judged by the packages that its files import. */
+
+import { pathToFileURL } from 'node:url';
 import type { DependencyMachine } from '../../kafka-suite/dependencies/dependency.ts';
+import { postgres } from '../../kafka-suite/dependencies/postgres/postgres.ts';
 import { redis } from '../../kafka-suite/dependencies/redis.ts';
+import { schemaRegistry } from '../../kafka-suite/dependencies/schema-registry/schema-registry.ts';
 import { mapped, packageOf } from '../../node-runtime/deno/resolve.ts';
 import { realPath } from '../../node-runtime/loader/package-files.ts';
 import { packageAround } from '../../node-runtime/loader/resolve.ts';
@@ -26,7 +30,7 @@ interface Known {
   /** Packages with several back ends. They count if package.json lists one of `clients`. */
   readonly adapters?: readonly string[];
   readonly todo?: string;
-  declare(): DependencyMachine;
+  declare(sql: string | undefined): DependencyMachine;
 }
 
 const known: readonly Known[] = [
@@ -36,10 +40,25 @@ const known: readonly Known[] = [
     clients: ['ioredis', 'redis', '@redis/client', 'bullmq', '@nestjs/bullmq'],
     declare: () => redis(),
   },
+  {
+    machine: 'registry',
+    module: 'ordeal/schema-registry',
+    clients: ['@kafkajs/confluent-schema-registry', '@confluentinc/schemaregistry'],
+    todo: 'Declare the schemas that the service expects in `schemas`, and encode the load with them.',
+    declare: () => schemaRegistry(),
+  },
+  {
+    machine: 'db',
+    module: 'ordeal/postgres',
+    clients: ['pg', 'postgres', 'pg-promise', '@prisma/adapter-pg'],
+    adapters: ['typeorm', '@nestjs/typeorm', 'drizzle-orm', 'knex', 'sequelize'],
+    todo: '`init` creates the tables that the service does not create itself.',
+    declare: (sql) => postgres(sql === undefined ? {} : { init: pathToFileURL(sql) }),
+  },
 ];
 
 /** No machine gets the service's `name`. */
-export function needsOf(entry: string, name: string): [Need, DependencyMachine][] {
+export function needsOf(entry: string, name: string, sql?: string): [Need, DependencyMachine][] {
   const imported = new Set(
     userFiles(realPath(entry)).flatMap((file) =>
       allImports(file).map((one) => packageOf(mapped(one, file))),
@@ -51,7 +70,7 @@ export function needsOf(entry: string, name: string): [Need, DependencyMachine][
     const client = [...clients, ...(isListed ? adapters : [])].find((one) => imported.has(one));
     if (client === undefined) return [];
     const machine = usual === name ? `${usual}-server` : usual;
-    const { dependency } = declare();
+    const { dependency } = declare(sql);
     const need = {
       machine,
       kind: dependency.kind,
