@@ -214,7 +214,7 @@ function onDescriptors(files: Files): Record<string, Operation> {
       return total;
     },
     writev: (descriptor: number, parts: readonly Uint8Array[], position: number | null = null) =>
-      files.write(descriptor, Buffer.concat(parts.map(viewOf)), positionOf(position)),
+      files.write(descriptor, Buffer.concat(parts), positionOf(position)),
   };
 }
 

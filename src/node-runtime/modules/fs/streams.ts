@@ -127,6 +127,7 @@ const reading: ThisType<FileStream> = {
       piece.length,
       this.pos ?? null,
       (error, count) => {
+        if (this.destroyed) return;
         if (error) return void this.destroy(error);
         if (this.pos !== undefined) this.pos += count;
         this.bytesRead += count;

@@ -20,3 +20,7 @@ const fd = fs.openSync('f', 'a');
 await once(fs.createWriteStream(null, { fd, autoClose: false }).end('c'), 'finish');
 await show('still open', () => fs.writeSync(fd, 'd'));
 for await (const line of (await fs.promises.open('f')).readLines()) console.log(line);
+await show('closed early', async () => {
+  const stream = fs.createReadStream('f');
+  for await (const _ of stream) stream.close();
+});
