@@ -19,7 +19,8 @@ export async function benchDatabase(seeds: number): Promise<BenchRow[]> {
   const image = await imageOf([]);
   for (let round = 0; round < seeds; round++) {
     const world = { nowMs: Date.now, fillRandom(): void {}, log(): void {} };
-    const start = () => startPglite({ ...world, prepare: (fs) => install(fs, image) });
+    const start = async () =>
+      (await startPglite({ ...world, prepare: (fs) => install(fs, image) })).dispose();
     starts.push((await costOf(start)).cpuS);
   }
   const unit = 's of CPU';

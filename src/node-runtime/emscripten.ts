@@ -4,15 +4,22 @@
  */
 import { readBytes, readText } from './loader/package-files.ts';
 
+export interface WasmMemory {
+  readonly buffer: ArrayBuffer;
+}
+
 export interface Surroundings {
   /** Milliseconds since the epoch, with a fraction. It must advance between calls. */
   nowMs(): number;
   fillRandom(bytes: Uint8Array): void;
+  /** Supplies each memory, given a function that allocates a new one. */
+  memory?(allocate: () => WasmMemory): WasmMemory;
   /** Receives the exports of each main module. */
   onInstance?(exports: Record<string, unknown>): void;
 }
 
 interface Wasm {
+  Memory: new (limits: object) => WasmMemory;
   Module: new (bytes: object) => object;
   Instance: new (module: object, imports: object) => { exports: Record<string, unknown> };
 }
@@ -29,7 +36,7 @@ export function compileWasm(path: string): object {
 
 /** Each call returns new exports that share no state with earlier ones. */
 export function loadEmscripten(path: string, surroundings: Surroundings): unknown {
-  const { nowMs, fillRandom, onInstance } = surroundings;
+  const { nowMs, fillRandom, onInstance, memory = (allocate) => allocate() } = surroundings;
   const module = { exports: {} };
   const random = (): number => {
     const word = new Uint32Array(1);
@@ -49,6 +56,11 @@ export function loadEmscripten(path: string, surroundings: Surroundings): unknow
     setTimeout: (): number => 0,
     clearTimeout: (): void => {},
     WebAssembly: Object.create(WebAssembly, {
+      Memory: {
+        value: new Proxy(WebAssembly.Memory, {
+          construct: (Real, [limits]) => memory(() => new Real(limits)),
+        }),
+      },
       // The real one resolves in a later turn of the real event loop.
       instantiate: {
         async value(code: object, imports: object): Promise<object> {

@@ -44,6 +44,8 @@ export interface RunningDependency {
   readonly program: Program;
   /** Whether it serves requests. Services and final checks wait for it. */
   isReady(): boolean;
+  /** Frees what it holds. Called when the trial has its result. */
+  dispose?(): void;
   /** Runs its final checks. Called when the services have stopped and it is ready. */
   finish?(done: () => void): void;
   /** Set by a dependency that knows the schemas of records. */

@@ -29,10 +29,9 @@ export async function runTrial(
 ): Promise<TrialOutcome> {
   const trial = new Trial(kafka, scenario, seed, options);
   const outcome = await execute(trial);
-  return {
-    ...outcome,
-    history: (trial.running as KafkaRunning).experiment.history,
-  } as TrialOutcome;
+  const { history, services } = (trial.running as KafkaRunning).experiment;
+  for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
+  return { ...outcome, history } as TrialOutcome;
 }
 
 /**

@@ -31,7 +31,8 @@ Available extensions: ${names(extensions)}.
 Either end of a flow can be \`{ sql: 'select id from payments' }\`. Each row is a record. Its \`value\`
 is the row as JSON, and its \`key\` is the column \`key\`. With several databases, add \`database\`.
 
-- An output row must still be there at the end. An input row counts after it was deleted, as from an outbox.
+- An output row must still be there at the end. An input row counts after it
+  was deleted, as from an outbox.
 - A row that is updated and keeps its id is one record.
 - Rows are in commit order. Add \`ORDER BY\` to order the rows of one commit.
 
@@ -72,5 +73,6 @@ Other differences:
 - There is no WAL writer, checkpointer or autovacuum. With \`synchronous_commit = off\`, a crash loses
   all commits since the last synchronous one.
 - \`pg_locks\` and \`pg_stat_activity\` do not show the connections. \`ALTER ROLE … SET\` applies only for \`postgres\`, after a restart.
-- A custom setting that one connection has set reads as empty on the others, instead of being unknown.
+- A custom setting that one connection has set reads as empty on the others,
+  instead of being unknown.
 `;

@@ -27,6 +27,7 @@ export class Database implements RunningDependency {
   readonly #image: Files;
   readonly #port: number;
   readonly #checks: DatabaseChecks;
+  #engine: Engine | null = null;
   #running: { host: Host; server: Server; backend: Backend } | null = null;
 
   static async create(
@@ -56,6 +57,7 @@ export class Database implements RunningDependency {
 
   readonly program: Program = (host) => {
     this.#running = null;
+    this.#engine?.dispose();
     const onFailure = (error: unknown): void => {
       if (!(error instanceof DiskError || error instanceof EngineDown)) throw error;
       host.log('error', `PANIC: ${error.message}`);
@@ -72,6 +74,10 @@ export class Database implements RunningDependency {
     return this.#running !== null;
   }
 
+  dispose(): void {
+    this.#engine?.dispose();
+  }
+
   finish(done: () => void): void {
     const { host, server, backend } = this.#running!;
     host.timers.after(0, () =>
@@ -86,6 +92,7 @@ export class Database implements RunningDependency {
   async #start(host: Host, onFailure: (error: unknown) => void): Promise<() => void> {
     const directory = new DataDirectory(host.disk);
     const engine = await startEngine(host, directory, await directory.open(this.#image));
+    this.#engine = engine;
     const backend = new Backend(engine, (problem) =>
       this.#trial.giveUp(`${this.#trial.name} does not support ${problem} (ORDEAL_UNSUPPORTED)`),
     );

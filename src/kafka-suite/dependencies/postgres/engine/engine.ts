@@ -19,11 +19,13 @@ export class Engine {
   readonly c: Readonly<Record<string, CFunction>>;
   /** Called when a transaction ends. `wrote`: it changed or locked a row. */
   onTransactionEnd: (isCommitted: boolean, wrote: boolean) => void = () => {};
+  readonly dispose: Started['dispose'];
   readonly #exports: Started['exports'];
   #input: Uint8Array = new Uint8Array(0);
   #output: Uint8Array[] = [];
 
-  constructor({ module, exports }: Started) {
+  constructor({ module, exports, dispose }: Started) {
+    this.dispose = dispose;
     this.module = module;
     this.#exports = exports;
     this.c = exports as Engine['c'];

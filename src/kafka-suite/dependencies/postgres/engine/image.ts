@@ -38,14 +38,13 @@ let extensionFiles: Files | undefined;
 let empty: Promise<Files> | undefined;
 const initialized = new Map<string, Promise<Files>>();
 
-/** Puts a copy of `data` and the extensions into a new instance. */
+/** Puts `data` and the extensions into a new instance. */
 export function install(fs: FileSystem, data: Files): void {
   extensionFiles ??= new Map(
     extensions.flatMap((name) => [...untar(inflate(readBytes(pgliteFile(`${name}.tar.gz`))))]),
   );
   putFiles(fs, '/pglite', extensionFiles);
-  const copies = [...data].map(([path, bytes]) => [path, bytes && new Uint8Array(bytes)] as const);
-  putFiles(fs, dataPath, new Map(copies));
+  putFiles(fs, dataPath, data);
 }
 
 /** Rejects with an SqlError that names the script which failed. */
@@ -101,6 +100,7 @@ function filesAfterShutdown(engine: Engine): Files {
   const [[current]] = engine.query('select pg_walfile_name(pg_current_wal_lsn())') as [[string]];
   engine.shutDown();
   const files = dataFilesOf(engine.module.FS);
+  engine.dispose();
   // Segments after the next one are only kept for reuse.
   const spare = [...files.keys()].filter((one) => /^pg_wal\/0/.test(one) && one.slice(7) > current);
   return new Map([...files].filter(([path]) => !unused.test(path) && spare.indexOf(path) < 1));

@@ -3,6 +3,7 @@ import {
   compileWasm,
   loadEmscripten,
   type Surroundings,
+  type WasmMemory,
 } from '../../../../node-runtime/emscripten.ts';
 import { readBytes } from '../../../../node-runtime/loader/package-files.ts';
 import { peerDirectory } from '../../packages.ts';
@@ -48,9 +49,11 @@ export interface Started {
   readonly module: WasmModule;
   /** PostgreSQL's C functions and the addresses of its variables, by name. */
   readonly exports: Record<string, unknown>;
+  /** Gives its memory to the next instance. This one must never run again. */
+  dispose(): void;
 }
 
-export interface StartOptions extends Omit<Surroundings, 'onInstance'> {
+export interface StartOptions extends Omit<Surroundings, 'onInstance' | 'memory'> {
   /** Fills the file system. Without it, `initdb` runs. */
   prepare?(fs: FileSystem): void;
   log(line: string): void;
@@ -68,6 +71,8 @@ const settings = ['wal_sync_method=fsync', 'shared_buffers=16MB', 'log_line_pref
 export const pgliteFile = (name: string): string => `${peerDirectory(pglitePackage)}/dist/${name}`;
 
 let bundle: ArrayBuffer | undefined;
+/** The engine's caches keep an old instance alive for several trials, so its memory is reused. */
+const spareMemories: WasmMemory[] = [];
 
 /** Resolves within the current event. Rejects if PostgreSQL cannot start on the files. */
 export async function startPglite({ prepare, log, ...world }: StartOptions): Promise<Started> {
@@ -75,11 +80,16 @@ export async function startPglite({ prepare, log, ...world }: StartOptions): Pro
   const onInstance = (made: Started['exports']): void => {
     exports ??= made;
   };
-  const loaded = loadEmscripten(pgliteFile('index.cjs'), { ...world, onInstance });
+  const owned: WasmMemory[] = [];
+  const memory = (allocate: () => WasmMemory): WasmMemory => {
+    owned.push((owned.length === 0 && spareMemories.pop()) || allocate());
+    return owned.at(-1)!;
+  };
+  const loaded = loadEmscripten(pgliteFile('index.cjs'), { ...world, onInstance, memory });
   const { PGlite } = loaded as { PGlite: PGliteClass };
   // A query that only PGlite's own client needs.
   Object.assign(PGlite.prototype, { async _initArrayTypes(): Promise<void> {} });
-  bundle ??= Uint8Array.from(readBytes(pgliteFile('pglite.data'))).buffer;
+  bundle ??= new Uint8Array(readBytes(pgliteFile('pglite.data'))).buffer;
   const { Module: module } = await PGlite.create({
     pgliteWasmModule: compileWasm(pgliteFile('pglite.wasm')),
     initdbWasmModule: compileWasm(pgliteFile('initdb.wasm')),
@@ -93,7 +103,16 @@ export async function startPglite({ prepare, log, ...world }: StartOptions): Pro
     onStderr: log,
     ...(prepare === undefined ? {} : { fs: preparedBy(prepare) }),
   });
-  return { module, exports: exports! };
+  const dispose = (): void => {
+    const [main] = owned.splice(0);
+    if (main === undefined) return;
+    const endAt = (exports!.emscripten_get_sbrk_ptr as () => number)();
+    const words = new Int32Array(main.buffer, 0, new Uint32Array(main.buffer)[endAt / 4]! / 4);
+    // A page that is only read takes no real memory.
+    for (let at = 0; at < words.length; at++) if (words[at] !== 0) words[at] = 0;
+    spareMemories.push(main);
+  };
+  return { module, exports: exports!, dispose };
 }
 
 function preparedBy(prepare: (fs: FileSystem) => void): object {
@@ -103,11 +122,14 @@ function preparedBy(prepare: (fs: FileSystem) => void): object {
       owner = pglite;
       return { emscriptenOpts };
     },
-    initialSyncFs: async (): Promise<void> => prepare(owner.Module.FS),
+    async initialSyncFs(): Promise<void> {
+      copyOnWrite(owner.Module.FS);
+      prepare(owner.Module.FS);
+    },
   };
 }
 
-/** The file system owns the arrays afterwards, and changes those that PostgreSQL writes to. */
+/** The arrays are shared until PostgreSQL writes to their files. */
 export function putFiles(fs: FileSystem, root: string, files: Files): void {
   fs.mkdirTree(root, 0o700);
   for (const [path, contents] of files) {
@@ -117,13 +139,25 @@ export function putFiles(fs: FileSystem, root: string, files: Files): void {
   }
 }
 
+function copyOnWrite(fs: FileSystem): void {
+  const operations = fs.lookupPath('/pglite/bin/postgres').node.stream_ops;
+  const write = operations.write as (...values: unknown[]) => number;
+  const copied = new Set<FsNode>();
+  operations.write = (stream: { node: FsNode }, ...others: unknown[]): number => {
+    const { node } = stream;
+    if (!copied.has(node)) node.contents = new Uint8Array(node.contents) as FsNode['contents'];
+    copied.add(node);
+    return write(stream, ...others);
+  };
+}
+
 export function dataFilesOf(fs: FileSystem): Files {
   const files: Files = new Map();
   const visit = ({ contents }: FsNode, prefix: string): void => {
     for (const name of Object.keys(contents).sort()) {
       const node = contents[name]!;
       const isDirectory = fs.isDir(node.mode);
-      files.set(prefix + name, isDirectory ? null : node.contents.slice(0, node.usedBytes));
+      files.set(prefix + name, isDirectory ? null : node.contents.subarray(0, node.usedBytes));
       if (isDirectory) visit(node, `${prefix}${name}/`);
     }
   };
