@@ -13,6 +13,7 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { engineFlags } from '../src/sweep/workers/engine-flags.ts';
 import { benchCheckers } from './checkers.ts';
 import { benchCodec, benchRpc } from './codec.ts';
 import { benchDatabase } from './database.ts';
@@ -145,7 +146,7 @@ function apart(part: string, quick: boolean, seeds: number): Promise<BenchRow[]>
   const args = [partFlag, part, '--seeds', String(seeds), ...(quick ? ['--quick'] : [])];
   return new Promise((resolve, reject) => {
     let rows: BenchRow[] | null = null;
-    const child = fork(fileURLToPath(import.meta.url), args);
+    const child = fork(fileURLToPath(import.meta.url), args, engineFlags());
     child.on('message', (message) => {
       rows = message as BenchRow[];
     });

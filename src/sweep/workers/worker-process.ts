@@ -6,6 +6,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { UsageError } from '../exit.ts';
 import { entryFile } from '../self.ts';
+import { engineFlags } from './engine-flags.ts';
 import { Idleness } from './idleness.ts';
 import { sendSignal } from './send-signal.ts';
 import type { Answer, Beat, Input, Output, TaskName } from './tasks.ts';
@@ -52,6 +53,7 @@ export class WorkerProcess {
     this.#patience = patience;
     // What a scenario's module says goes to standard error: results have the other for themselves.
     this.#child = fork(entryFile, [workerFlag, String(process.pid)], {
+      ...engineFlags(),
       stdio: ['ignore', 2, 2, 'ipc'],
     });
     this.#child.once('exit', (code, signal) => {
