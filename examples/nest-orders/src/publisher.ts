@@ -31,7 +31,9 @@ export class Publisher implements OnModuleInit, OnApplicationShutdown {
       try {
         const messages = await outbox.find({ order: { sequence: 'ASC' }, take: 100 });
         if (messages.length === 0) continue;
-        await this.producer.send({ topic: 'payments', messages });
+        // One at a time: kafkajs can drop a part of a batch when a partition changes its leader.
+        for (const one of messages)
+          await this.producer.send({ topic: 'payments', messages: [one] });
         await outbox.delete(messages.map(({ sequence }) => sequence));
       } catch (error) {
         log.warn(`the outbox was not published: ${error}`);

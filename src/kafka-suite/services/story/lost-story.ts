@@ -63,7 +63,9 @@ function lostStory(given: FlowCase, id: string): Told {
   const told = (cause: string): Told => ({ story, service, cause });
   if (place === null) {
     const trail = new RecordTrail(context, service, '', -1);
-    if (!tellLostResponse(context, story, input.origin))
+    if (sent !== undefined)
+      trail.tellInterruption(story, sent, Math.max(sent.atUs, sent.respondedUs));
+    else if (!tellLostResponse(context, story, input.origin))
       trail.tellInterruption(story, input.origin, input.origin.atUs + interruptedWithinUs);
     const isRow = input.end.kind === 'sql';
     story.blame(send, missing, isRow ? first : undefined);
