@@ -3,7 +3,9 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/names.ts';
 import { propertyNames } from '../../src/kafka-suite/checks/registry.ts';
+import * as excuses from '../../src/kafka-suite/checks/services/excuses.ts';
 import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
+import { warningRules } from '../../src/kafka-suite/services/warnings.ts';
 import { pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter((page) => !page.startsWith('docs/reference/'));
@@ -51,13 +53,19 @@ describe('the manual', () => {
   });
 
   it('names a real property, or none, for each guarantee', () => {
-    const rows = read('docs/guarantees.md').match(/^\| (?!API ).*/gm)!;
+    const rows = read('docs/reference/guarantees.md').match(/^\| (?!API ).*/gm)!;
     const labels = propertyNames.map(propertyLabel);
     for (const cell of rows.map((row) => row.split('|').at(-2)!.trim())) {
       const names = [...cell.replace(/\(.*/, '').matchAll(/`(.+?)`/g)].map(([, name]) => name);
       if (cell !== 'not checked') expect(names.length).toBeGreaterThan(0);
       expect(labels).toEqual(expect.arrayContaining(names));
     }
+  });
+
+  it('lists exactly the warning rules and the excuses of services', () => {
+    const cells = read('docs/reference/warnings.md').match(/^\| `[^|]+/gm)!;
+    const rules = [...warningRules, ...Object.values(excuses).map(({ name }) => name)];
+    expect(cells.flatMap((cell) => cell.match(/[\w-]+/g)!).sort()).toEqual(rules.sort());
   });
 
   it('uses no old name outside the reference', () => {

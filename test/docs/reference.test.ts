@@ -7,6 +7,7 @@ import { cliPage } from './reference/cli.ts';
 import { denoAndBunPage } from './reference/deno-and-bun.ts';
 import { faultsPage, livePage } from './reference/faults.ts';
 import { formatsPage } from './reference/formats.ts';
+import { guaranteesPage } from './reference/guarantees.ts';
 import { nodeModulesPage } from './reference/node-modules.ts';
 import { postgresPage } from './reference/postgres.ts';
 import { propertiesPage } from './reference/properties.ts';
@@ -15,6 +16,7 @@ import { schemaRegistryPage } from './reference/schema-registry.ts';
 import { settingsPage } from './reference/settings.ts';
 import { standInsPage } from './reference/stand-ins.ts';
 import { Sources } from './reference/types.ts';
+import { warningsPage } from './reference/warnings.ts';
 
 const fileOf = (name: string): string => `../../docs/reference/${name}.md`;
 const runsOnNode = !('Bun' in globalThis || 'Deno' in globalThis);
@@ -26,12 +28,14 @@ describe('a page that is generated from registries', () => {
     ['cli', cliPage],
     ['deno-and-bun', denoAndBunPage],
     ['formats', formatsPage],
+    ['guarantees', guaranteesPage],
     ['node-modules', nodeModulesPage],
     ['postgres', postgresPage],
     ['properties', propertiesPage],
     ['settings', settingsPage],
     ['schema-registry', schemaRegistryPage],
     ['stand-ins', standInsPage],
+    ['warnings', warningsPage],
   ])('is up to date: %s', async (name, generate) => {
     await expect(generate()).toMatchFileSnapshot(fileOf(name));
   });

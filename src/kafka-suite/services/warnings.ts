@@ -38,6 +38,8 @@ const kinds = {
 
 export type WarningRule = keyof typeof kinds;
 
+export const warningRules: readonly string[] = Object.keys(kinds);
+
 export class Warnings {
   readonly #cases = new Map<string, Warning>();
 
