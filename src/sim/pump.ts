@@ -5,6 +5,8 @@
  * in the unhandled rejections that simulated code causes while it pumps, and the exceptions of
  * listeners that the runtime calls on its own, such as those of an EventTarget.
  */
+import { useStandardFinally } from './standard-finally.ts';
+
 export interface Pumped {
   /** Does one step. False when there is nothing more to do: the pump then stops. */
   step(): boolean;
@@ -38,6 +40,7 @@ let outsidersOfThrown: Listener[] = [];
 
 /** Steps until `step` says false; then waits one more turn, in which late rejections are told. */
 export function pump(pumped: Pumped): Promise<void> {
+  useStandardFinally();
   takeRejections();
   return new Promise((resolve) => {
     let left = 0;
