@@ -1,4 +1,5 @@
 import 'reflect-metadata';
+import { Socket } from 'node:net';
 import { Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { type MicroserviceOptions, Transport } from '@nestjs/microservices';
@@ -8,14 +9,22 @@ import { Account, OutboxEntry, Payment } from './entities';
 import { PaymentsController } from './payments.controller';
 import { Publisher } from './publisher';
 
+/**
+ * Without a timeout, a query waits forever for a database that has lost power. pg's `query_timeout`
+ * is no substitute: it can drop a ROLLBACK, and the next request then commits half a transaction.
+ */
+function socketWithTimeout(): Socket {
+  const socket = new Socket();
+  return socket.setTimeout(5_000, () => socket.destroy());
+}
+
 @Module({
   imports: [
     TypeOrmModule.forRoot({
       type: 'postgres',
       url: process.env.DATABASE_URL,
       entities: [Account, Payment, OutboxEntry],
-      // Without them, a query waits forever for a database that has lost power.
-      extra: { connectionTimeoutMillis: 5_000, query_timeout: 5_000 },
+      extra: { connectionTimeoutMillis: 5_000, stream: socketWithTimeout },
     }),
   ],
   controllers: [PaymentsController],

@@ -50,7 +50,7 @@ inconclusive. \`history.observed.of('sql')\` has every statement, commit and rol
 The service mix crashes, restarts, pauses and isolates the database, cuts its power and drops its
 responses. \`lost-commit-response\` commits a transaction and resets the connection. After a crash or
 a power loss, PostgreSQL recovers from its WAL. A disk error ends the process. A machine without
-power sends no reset, so a client without a query timeout can wait forever.
+power sends no reset, so a client without a socket timeout can wait forever.
 
 ## One transaction at a time
 
