@@ -1,0 +1,3 @@
+import { charged, worker } from '../workers.ts';
+
+export default worker('bank-retry', 'http', charged);

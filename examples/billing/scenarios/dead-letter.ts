@@ -1,0 +1,3 @@
+import { chargedOrUnpaid, worker } from '../workers.ts';
+
+export default worker('dead-letter', 'http', chargedOrUnpaid);

@@ -1,0 +1,3 @@
+import { booked, published, worker } from '../workers.ts';
+
+export default worker('outbox', 'sql', booked, published);

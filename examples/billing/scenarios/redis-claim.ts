@@ -1,0 +1,3 @@
+import { published, worker } from '../workers.ts';
+
+export default worker('redis-claim', 'redis', published);

@@ -1,0 +1,3 @@
+import { publishedOnce, worker } from '../workers.ts';
+
+export default worker('shutdown-flush', 'transactions', publishedOnce);

@@ -1,0 +1,3 @@
+import { booked, worker } from '../workers.ts';
+
+export default worker('split-inbox', 'sql', booked);

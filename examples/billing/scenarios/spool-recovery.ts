@@ -1,0 +1,3 @@
+import { published, worker } from '../workers.ts';
+
+export default worker('spool-recovery', 'files', published);

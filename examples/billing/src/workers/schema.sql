@@ -1,0 +1,3 @@
+create table inbox (id text primary key);
+create table payments (n serial primary key, id text not null);
+create table outbox (id text primary key, account text not null);
