@@ -91,6 +91,8 @@ export interface Running {
   validateManual(plan: BasePlan): void;
   /** If present, it is asked after each event, and true ends the trial. */
   readonly isHopeless?: (() => boolean) | undefined;
+  /** If present and true, chaos does not go on beyond `chaosMs` for the durations of the faults. */
+  readonly areFaultsOver?: (() => boolean) | undefined;
 }
 
 export interface Summary {

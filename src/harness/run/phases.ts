@@ -6,7 +6,7 @@ import { converges } from '../check/properties.ts';
 import { pointSettings } from '../scenario/plan.ts';
 import type { PhaseName } from '../trace/record.ts';
 import { playOn, strikeAsPlanned } from './hand.ts';
-import type { Trial } from './trial.ts';
+import { healthStepUs, type Trial } from './trial.ts';
 
 /** Throws Inconclusive, or EndsEarly. */
 export async function runPhases(trial: Trial): Promise<void> {
@@ -51,6 +51,10 @@ async function chaos(trial: Trial): Promise<void> {
   if (options.hand) await playOn(trial, options.hand);
   const { plan, scenario, times } = trial;
   const ends = plan.faults.map((fault) => fault.atMs + fault.durationMs);
-  const chaosMs = Math.max(plan.phases?.chaosMs ?? scenario.phases.chaosMs, ...ends);
-  await trial.runUntil(times.chaosUs + msToMicros(chaosMs));
+  const chaosMs = plan.phases?.chaosMs ?? scenario.phases.chaosMs;
+  const endUs = times.chaosUs + msToMicros(Math.max(chaosMs, ...ends));
+  const { areFaultsOver } = trial.running;
+  await trial.runUntil(areFaultsOver === undefined ? endUs : times.chaosUs + msToMicros(chaosMs));
+  while (world.now < endUs && areFaultsOver?.() === false)
+    await trial.runUntil(Math.min(endUs, world.now + healthStepUs));
 }

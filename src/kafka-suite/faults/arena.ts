@@ -3,6 +3,7 @@
 import type { BaseFaultContext } from '../../harness/faults/context.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { SettingsOverrides } from '../config/settings.ts';
+import type { FaultPoints } from '../explore/fault-points.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import type { Roster } from '../model/roster.ts';
 import type { Wholeness } from '../model/wholeness.ts';
@@ -19,6 +20,7 @@ export interface FaultContext extends BaseFaultContext {
   readonly credentials: Pick<Credentials, 'of'>;
   /** Active faults that drop the responses to SQL commits on or from a machine. */
   readonly commitLosses: Set<{ readonly machine: string; left: number }>;
+  readonly faultPoints: FaultPoints;
   /** The next process on a node's machine has these settings in place of the scenario's. */
   readonly reconfigure: (machine: Machine, settings: SettingsOverrides) => void;
   /** @deprecated Use `topology`. */

@@ -11,6 +11,7 @@ import { storedName } from './aliases.ts';
 import { commonFields } from './fields.ts';
 import type { AnyFaultKind } from './kind.ts';
 import { onKafka } from './kind.ts';
+import { atPoint } from './kinds/at-point.ts';
 import { bitRot } from './kinds/bit-rot.ts';
 import { expiredSessions, revokedCredentials } from './kinds/credentials.ts';
 import { failedDirectory } from './kinds/failed-directory.ts';
@@ -69,7 +70,7 @@ const kinds = [
 ] as const;
 
 /** Kinds for the user's services. Scenarios draw from `faultKindNames`, so these are not in it. */
-const forServices = [lostCommitResponse] as const;
+const forServices = [atPoint, lostCommitResponse] as const;
 
 const withAliases = [...kinds, ...forServices, onKafka(general.cutLink), lostAnswer] as const;
 

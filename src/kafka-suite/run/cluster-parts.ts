@@ -11,6 +11,7 @@ import { guaranteesOf } from '../config/guarantees-of.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { nodeSettings } from '../config/settings.ts';
+import { FaultPoints } from '../explore/fault-points.ts';
 import { findsDamage } from '../faults/damage.ts';
 import { History } from '../history/history.ts';
 import { ClusterModel } from '../model/cluster-model.ts';
@@ -80,6 +81,7 @@ export function clusterParts(
       ...{ ...controls, view, health, topology: roster, roster, wholeness: health },
       requests: nodes.requests,
       commitLosses: new Set(),
+      faultPoints: new FaultPoints(world, trial.times),
       credentials: nodes.credentials,
       reconfigure: (machine, settings) => nodes.reconfigure(machine, settings),
       onDiskReplaced: (machine) => events.emit('disk replaced', cluster.nodeOf(machine)),

@@ -28,6 +28,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly coverage?: Coverage | null;
   /** Instruments the services' code, so that violations name its lines. The digest is the same. */
   readonly callSites?: boolean;
+  /** Lists the fault points that the services reach. The digest is the same. */
+  readonly findsPoints?: boolean;
   /** Source paths in results are relative to this folder, if they are below it. */
   readonly sourceRoot?: string;
 }
@@ -65,4 +67,5 @@ export interface Experiment extends Setting {
   /** Null for a scenario without `machines`, `load` or `expect`. */
   readonly services: Services | null;
   readonly findsCallSites: boolean;
+  readonly findsPoints: boolean;
 }

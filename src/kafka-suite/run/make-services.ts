@@ -62,7 +62,7 @@ function disturbancesOf(experiment: Setting): Disturbance[] {
     .faultReports()
     .flatMap(({ id, kind, at, struck, tookEffect }): Disturbance[] => {
       const machines = struck.map(({ machine }) => machine).filter((name) => relevant.has(name));
-      if (!tookEffect || machines.length === 0) return [];
+      if (!tookEffect || kind === 'at-point' || machines.length === 0) return [];
       const fromUs = msToMicros(at);
       const toUs = Math.min(fromUs + msToMicros(plan.faults[id]!.durationMs), healingUs);
       return [{ kind, machines, fromUs, toUs }];
@@ -71,6 +71,7 @@ function disturbancesOf(experiment: Setting): Disturbance[] {
     const toUs = completedUs < 0 ? world.now : completedUs;
     if (change !== null) all.push({ kind, machines: [by], fromUs: invokedUs, toUs });
   }
+  all.push(...experiment.arena.faultPoints.disturbances);
   if (plan.limp !== undefined && healingUs <= world.now) {
     const toUs = Math.min(calmUs, world.now);
     all.push({ kind: 'limp', machines: plan.limp, fromUs: healingUs, toUs });

@@ -22,6 +22,7 @@ import type { Services } from '../services/services.ts';
 import type { Orders } from './clients.ts';
 import { dependencyEnv } from './dependencies.ts';
 import type { Experiment } from './experiment.ts';
+import { withFaultPoints } from './fault-points.ts';
 
 /** Throws InvalidInputError where a machine has an entry or an import that cannot load. */
 export function checkEntries({ machines }: Pick<Scenario, 'machines'>): void {
@@ -135,7 +136,11 @@ class Instance {
       };
       const now = () => world.now;
       const running = program(
-        watchedHost(host, { watched, now, isBroker: this.#isBroker, onExit }),
+        withFaultPoints(
+          watchedHost(host, { watched, now, isBroker: this.#isBroker, onExit }),
+          experiment,
+          watched,
+        ),
       );
       const stop = (): void => {
         if (watched.sigtermUs === null) this.#terminates(watched);
@@ -233,6 +238,7 @@ class Instance {
         return orders.producersFinished;
       },
       operation: (kind, about = {}): OpenOperation => {
+        if (this.#current.wasKilled) return { ok() {}, fail() {}, info() {} };
         const from = { kind, by, about: plain(about), change: null, invokedUs: world.now };
         const operation = operations.invoke(from);
         this.#current.workedUs = world.now;
@@ -250,6 +256,7 @@ class Instance {
         };
       },
       report: (kind, given = {}) => {
+        if (this.#current.wasKilled) return;
         const { incarnation, code } = this.#current;
         const fact = { kind, atUs: world.now, facts: plain(given) };
         this.#current.workedUs = world.now;

@@ -36,6 +36,7 @@ import { closeMembers, startClients } from './clients.ts';
 import { clusterParts } from './cluster-parts.ts';
 import { checksOf } from './create-checks.ts';
 import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
+import { chaosEndOf, hasPointFaults } from './fault-points.ts';
 import { ForeignClients } from './foreign-clients.ts';
 import { observerOf, servicesOf } from './make-services.ts';
 import { awaitedApis, overhear, subscribeObservers } from './overhear.ts';
@@ -54,6 +55,7 @@ export class KafkaRunning implements Running {
   readonly faults: FaultRules;
   readonly promises: Promises;
   readonly isHopeless: Running['isHopeless'];
+  readonly areFaultsOver: Running['areFaultsOver'];
   readonly #options: KafkaOptions;
   readonly #calm: Calm;
   #reportBacklogs = (): void => {};
@@ -72,6 +74,7 @@ export class KafkaRunning implements Running {
     this.checks = checksOf(experiment, this.#calm);
     this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
     this.promises = promisesOf(experiment.guarantees, experiment.model);
+    this.areFaultsOver = chaosEndOf(experiment);
     this.isHopeless = services === null ? undefined : () => services.isHopeless;
   }
 
@@ -195,7 +198,13 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     runWhile: (condition, limit) => trial.runWhile(condition, limit),
     awaitHealth: (since) => trial.awaitHealth(since),
   };
+  const findsPoints = options.findsPoints === true || hasPointFaults(trial.plan);
   const observer = observerOf(setting);
   const services = servicesOf(setting, observer, options.sourceRoot ?? null);
-  return Object.assign(setting, { observer, services, findsCallSites: options.callSites === true });
+  return Object.assign(setting, {
+    observer,
+    services,
+    findsPoints,
+    findsCallSites: findsPoints || options.callSites === true,
+  });
 }

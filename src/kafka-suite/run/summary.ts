@@ -22,6 +22,7 @@ export function summarize(experiment: Experiment): Summary {
     whyUnchecked:
       services?.context.findings.inconclusive[0] ??
       whyNothingWasDone(history) ??
+      experiment.arena.faultPoints.whyUnchecked ??
       unmetRequirement(experiment),
     extra: {
       partitionLoad: partitionLoadOf(experiment),

@@ -5,9 +5,11 @@ import { Trial } from '../../harness/run/trial.ts';
 import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
+import type { Survey } from '../explore/experiments.ts';
 import type { History } from '../history/history.ts';
 import { kafka } from '../system.ts';
 import type { KafkaOptions } from './experiment.ts';
+import { surveyOf } from './fault-points.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
 
@@ -16,6 +18,8 @@ export interface TrialOutcome extends BaseOutcome {
   readonly result: TrialResult;
   readonly plan: Plan;
   readonly history: History;
+  /** The fault points that were reached, in a trial of an exploration. */
+  readonly survey?: Survey;
 }
 
 /**
@@ -28,10 +32,15 @@ export async function runTrial(
   options: KafkaOptions = {},
 ): Promise<TrialOutcome> {
   const trial = new Trial(kafka, scenario, seed, options);
-  const outcome = await execute(trial);
-  const { history, services } = (trial.running as KafkaRunning).experiment;
+  const { experiment } = trial.running as KafkaRunning;
+  const { history, services, findsCallSites, findsPoints } = experiment;
+  const outcome = await execute(trial).finally(() => findsCallSites && stopTrackingSites());
   for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
-  return { ...outcome, history } as TrialOutcome;
+  return {
+    ...outcome,
+    history,
+    ...(findsPoints && { survey: surveyOf(experiment) }),
+  } as TrialOutcome;
 }
 
 /**
@@ -47,9 +56,9 @@ export async function runLocated(
   const { result } = outcome;
   const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
   const isOfService = result.violations.some(({ evidence }) => evidence[0]?.is === 'service');
-  if (!hasCode || !isOfService) return outcome;
+  if (!hasCode || !isOfService || outcome.survey !== undefined) return outcome;
   const again = { ...options, trace: null, coverage: null, recordDigests: false, callSites: true };
-  const { violations } = (await runTrial(scenario, seed, again).finally(stopTrackingSites)).result;
+  const { violations } = (await runTrial(scenario, seed, again)).result;
   // A callback that keeps state, or a service that sends its stacks, can make it another run.
   const factsOf = (all: typeof violations): string =>
     JSON.stringify(all.map(({ property, at, about }) => [property, at, about.cause]));

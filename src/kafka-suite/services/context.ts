@@ -7,19 +7,14 @@ import type { RunningDependency } from '../dependencies/dependency.ts';
 import type { History } from '../history/history.ts';
 import type { EventOrigin } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
+import type { Disturbance } from './disturbance.ts';
 import type { WatchedQuery } from './flow/watched-query.ts';
 import type { Observer } from './observe/observer.ts';
 import type { OwnMachines } from './own-machines.ts';
 import type { Story } from './story/story.ts';
 import { Warnings } from './warnings.ts';
 
-/** A fault that took effect on a broker or a service. */
-export interface Disturbance {
-  readonly kind: string;
-  readonly machines: readonly string[];
-  readonly fromUs: Micros;
-  readonly toUs: Micros;
-}
+export type { Disturbance };
 
 /** A call of `report()` from `ordeal/process`. */
 export interface ReportedFact extends EventOrigin {

@@ -13,8 +13,8 @@ const mostFaults = 6;
 
 export const plainerFaultsOf: ChangesOf<Plan> = ({ faults }) => {
   if (faults.length > mostFaults) return [];
-  return faults.flatMap((_, index) =>
-    [asCrash, byRole].map((say) => (plan: Plan) => {
+  return faults.flatMap(({ kind }, index) =>
+    (kind === 'at-point' ? [] : [asCrash, byRole]).map((say) => (plan: Plan) => {
       const others = say(plan.faults[index]!, plan);
       return others.map((fault) => ({ ...plan, faults: plan.faults.with(index, fault) }));
     }),

@@ -1,6 +1,7 @@
 import type { BaseFault } from '../../../harness/faults/fields.ts';
 import type { BasePlan } from '../../../harness/scenario/plan.ts';
 import type { Plan } from '../../config/plan.ts';
+import type { PointFault } from '../../explore/point.ts';
 import { storedName } from '../../faults/aliases.ts';
 
 /**
@@ -17,7 +18,9 @@ export function storyOf({ faults, activities = [], points = [], limp = [] }: Bas
   return parts.length === 0 ? 'no fault' : [...new Set(parts)].sort().join(' + ');
 }
 
-function faultInStory({ kind, target }: BaseFault): string {
+function faultInStory(fault: BaseFault): string {
+  const { kind, target, action, point } = fault as BaseFault & PointFault;
+  if (kind === 'at-point') return `${action} at ${point.operation}`;
   const role = storedName(target)
     .replace(/ of \S+$/, '')
     .replace(/^rack .*/, 'a rack')

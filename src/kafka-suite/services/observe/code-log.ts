@@ -60,13 +60,17 @@ export class CodeLog {
   readonly #longWaits: Wait[] = [];
   readonly #framers = new Map<number, RequestFramer>();
   readonly #requestSites = new Map<string, SourceSite>();
-  readonly #lastWrites = new Map<number, SourceSite | null>();
+  /** By port, each run of bytes that one line wrote, with the offset of its end. */
+  readonly #writes = new Map<number, { end: number; readonly site: SourceSite | null }[]>();
   lastCall: { readonly atUs: Micros; readonly site: SourceSite } | null = null;
   signalHandlers: readonly SourceSite[] = [];
   handles: ProbedProcess | null = null;
 
   wrote(localPort: number, bytes: Uint8Array, site: SourceSite | null, isKafka: boolean): void {
-    this.#lastWrites.set(localPort, site);
+    const runs = this.#writes.get(localPort) ?? [];
+    this.#writes.set(localPort, runs);
+    if (runs.at(-1)?.site !== site) runs.push({ end: runs.at(-1)?.end ?? 0, site });
+    runs.at(-1)!.end += bytes.length;
     if (!isKafka) return;
     const framer = this.#framers.get(localPort) ?? new RequestFramer();
     this.#framers.set(localPort, framer);
@@ -78,7 +82,14 @@ export class CodeLog {
   }
 
   siteOfLastWrite(localPort: number): SourceSite | null {
-    return this.#lastWrites.get(localPort) ?? null;
+    return this.#writes.get(localPort)?.at(-1)?.site ?? null;
+  }
+
+  /** The offsets of one port must not decrease between calls. */
+  siteOfByte(localPort: number, offset: number): SourceSite | null {
+    const runs = this.#writes.get(localPort) ?? [];
+    while (runs.length > 1 && runs[0]!.end <= offset) runs.shift();
+    return runs[0]?.site ?? null;
   }
 
   awaits(site: SourceSite, now: () => Micros): () => void {

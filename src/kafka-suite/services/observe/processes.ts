@@ -69,6 +69,13 @@ export class ServiceProcess {
     return this.groups.size > 0 || this.positions.size > 0;
   }
 
+  /**
+   * After a kill at a fault point, its code runs to the end of the event, and must have no effect.
+   */
+  get wasKilled(): boolean {
+    return this.end?.code === null;
+  }
+
   get isJoining(): boolean {
     return [...this.groups.values()].some(({ isJoining }) => isJoining);
   }

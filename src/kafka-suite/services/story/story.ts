@@ -62,9 +62,9 @@ export class Story {
     return this.add(event, { did: 'commit', group, partition, offset });
   }
 
-  fault({ kind, machines, fromUs, toUs }: Disturbance, machine = machines[0]!): ServiceStep {
+  fault({ kind, machines, fromUs, toUs, site }: Disturbance, machine = machines[0]!): ServiceStep {
     const durationMs = Math.round(microsToMs(toUs - fromUs));
-    return this.add({ machine, atUs: fromUs }, { did: 'fault', kind, durationMs });
+    return this.add({ machine, atUs: fromUs, site }, { did: 'fault', kind, durationMs });
   }
 
   /** How a process ended, if it has. */
@@ -74,8 +74,11 @@ export class Story {
     const { atUs, code } = end;
     if (code === null) {
       const faults = this.#context.disturbances(atUs - 1_000, atUs + 1_000);
-      const fault = faults.findLast(({ machines }) => machines.includes(machine))?.kind ?? null;
-      return this.add({ machine, atUs }, { did: 'killed', fault });
+      const fault = faults.findLast(({ machines }) => machines.includes(machine));
+      return this.add(
+        { machine, atUs, site: fault?.site },
+        { did: 'killed', fault: fault?.kind ?? null },
+      );
     }
     if (sigtermUs !== null) this.add({ machine, atUs: sigtermUs }, { did: 'sigterm' });
     const error = crash === null ? null : ended.error;

@@ -1,0 +1,180 @@
+/** A connection of a service, on which single requests and responses can be held or replaced. */
+import type { Host } from '../../host/host.ts';
+import type { Address, Connection, ConnectionHandler } from '../../host/network.ts';
+import type { Failure, Protocol, RequestFrame } from './protocols/protocol.ts';
+
+/** One request that has not been sent yet. */
+export interface Exchange {
+  readonly request: RequestFrame;
+  readonly port: number;
+  /** Where it starts among all bytes that were written. */
+  readonly offset: number;
+  /** Calls `act` when the response has arrived, before the process gets it. */
+  beforeResponse(act: () => void): void;
+  fail(failure: Failure): void;
+  reset(): void;
+  /** Each holds all later traffic in its direction, until the returned function is called. */
+  holdRequests(): () => void;
+  holdResponses(): () => void;
+}
+
+export interface TapOptions {
+  readonly protocol: Protocol;
+  /** If true, the bytes pass exactly as without a tap, and an exchange cannot be changed. */
+  readonly onlyListens: boolean;
+  onRequest(exchange: Exchange): void;
+}
+
+/** A request without a response, such as one with `acks=0`, has arrived by then. */
+const arrivalUs = 5_000;
+
+/** Runs steps in order, and keeps them while it is held. */
+class Lane {
+  #holds = 0;
+  readonly #kept: (() => void)[] = [];
+
+  run(step: () => void): void {
+    if (this.#holds > 0) this.#kept.push(step);
+    else step();
+  }
+
+  hold({ timers }: Host): () => void {
+    this.#holds++;
+    return () =>
+      void timers.after(0, () => {
+        this.#holds--;
+        while (this.#holds === 0 && this.#kept.length > 0) this.#kept.shift()!();
+      });
+  }
+}
+
+export class TappedConnection implements Connection {
+  readonly #host: Host;
+  readonly #inner: Connection;
+  readonly #handler: ConnectionHandler;
+  readonly #options: TapOptions;
+  readonly #out = new Lane();
+  readonly #in = new Lane();
+  /** By the id of a response: what happens to it. It may return other bytes. */
+  readonly #awaited = new Map<number | null, () => unknown>();
+  #unsent = Buffer.alloc(0);
+  #unread = Buffer.alloc(0);
+  #offset = 0;
+  #state: 'open' | 'muted' | 'reset' | 'closed' = 'open';
+
+  constructor(host: Host, address: Address, handler: ConnectionHandler, options: TapOptions) {
+    this.#host = host;
+    this.#handler = handler;
+    this.#options = options;
+    const tapped: ConnectionHandler = {
+      onOpen: () => handler.onOpen?.(),
+      onDrain: () => handler.onDrain?.(),
+      ...(handler.onEnd && { onEnd: () => this.#deliver(() => handler.onEnd!()) }),
+      onData: (bytes) => this.#receive(bytes),
+      onClose: (reason) => {
+        const wasReset = this.#state === 'reset';
+        this.#state = 'closed';
+        handler.onClose(wasReset ? 'reset' : reason);
+      },
+    };
+    this.#inner = host.network.connect(address, options.onlyListens ? handler : tapped);
+  }
+
+  get peer(): string {
+    return this.#inner.peer;
+  }
+
+  get port(): number {
+    return this.#inner.port!;
+  }
+
+  write(bytes: Uint8Array): boolean {
+    const { protocol, onlyListens } = this.#options;
+    let hasRoom = true;
+    this.#unsent = Buffer.concat([this.#unsent, bytes]);
+    while (this.#unsent.length > 0 && this.#state === 'open') {
+      const request = protocol.request(this.#unsent);
+      if (request === null) break;
+      const frame = this.#offer(request) ?? this.#unsent.subarray(0, request.length);
+      this.#unsent = this.#unsent.subarray(request.length);
+      this.#offset += request.length;
+      if (onlyListens || this.#state !== 'open') continue;
+      this.#out.run(() => {
+        hasRoom = this.#inner.write(new Uint8Array(frame));
+      });
+    }
+    return onlyListens ? this.#inner.write(bytes) : hasRoom;
+  }
+
+  pauseReading(): void {
+    this.#inner.pauseReading();
+  }
+
+  resumeReading(): void {
+    this.#inner.resumeReading();
+  }
+
+  endWriting(): void {
+    this.#out.run(() => this.#inner.endWriting());
+  }
+
+  close(): void {
+    if (this.#state !== 'reset') this.#state = 'closed';
+    this.#out.run(() => this.#inner.close());
+  }
+
+  reset(): void {
+    this.#inner.reset();
+  }
+
+  /** Returns the bytes to send in place of the request, if it fails. */
+  #offer(request: RequestFrame): Uint8Array | null {
+    if (request.effect === undefined && !request.isHeartbeat) return null;
+    const { timers } = this.#host;
+    let replacement: Uint8Array | null = null;
+    this.#options.onRequest({
+      ...{ request, port: this.port, offset: this.#offset },
+      beforeResponse: (act) =>
+        void (request.id === null
+          ? timers.after(arrivalUs, act)
+          : this.#awaited.set(request.id, act)),
+      fail: ({ request: harmless, response }) => {
+        replacement = harmless;
+        if (harmless !== null && response !== null) this.#awaited.set(request.id, () => response);
+        if (harmless !== null) return;
+        this.#state = 'muted';
+        timers.after(arrivalUs, () => this.#deliver(() => this.#handler.onData(response!)));
+      },
+      reset: () => {
+        this.#state = 'reset';
+        this.#inner.reset();
+      },
+      holdRequests: () => this.#out.hold(this.#host),
+      holdResponses: () => this.#in.hold(this.#host),
+    });
+    return replacement;
+  }
+
+  #receive(bytes: Uint8Array): void {
+    const frames: Uint8Array[] = [];
+    this.#unread = Buffer.concat([this.#unread, bytes]);
+    while (this.#unread.length > 0) {
+      const response = this.#options.protocol.response(this.#unread);
+      if (response === null) break;
+      const replaced = this.#awaited.get(response.id)?.();
+      this.#awaited.delete(response.id);
+      frames.push(
+        replaced instanceof Uint8Array ? replaced : this.#unread.subarray(0, response.length),
+      );
+      this.#unread = this.#unread.subarray(response.length);
+    }
+    if (frames.length > 0)
+      this.#deliver(() => this.#handler.onData(new Uint8Array(Buffer.concat(frames))));
+  }
+
+  #deliver(step: () => void): void {
+    this.#in.run(() => {
+      if (this.#state === 'open' || this.#state === 'muted') step();
+    });
+  }
+}
