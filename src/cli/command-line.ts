@@ -14,6 +14,7 @@ import type { BugsFlags } from './commands/bugs.ts';
 import type { ControlFlags } from './commands/control.ts';
 import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';
+import type { ExploreFlags } from './commands/explore.ts';
 import type { HuntFlags } from './commands/hunt.ts';
 import type { InitFlags } from './commands/init.ts';
 import type { MergeFlags } from './commands/merge.ts';
@@ -279,6 +280,7 @@ function addTrace(ordeal: Command, done: Done): void {
 }
 
 function addSearches(ordeal: Command, done: Done): void {
+  addExplore(ordeal, done);
   ordeal
     .command('hunt')
     .description('search for failures by mutating plans that reached new coverage')
@@ -498,4 +500,30 @@ export async function commandLine(words: readonly string[]): Promise<number> {
     process.stderr.write(`ordeal: internal error: ${(error as Error).stack ?? String(error)}\n`);
     return exitCode.internal;
   }
+}
+
+function addExplore(ordeal: Command, done: Done): void {
+  ordeal
+    .command('explore')
+    .description("inject a fault at every effect of a scenario's services, then pairs of faults")
+    .argument('<scenario>', 'scenario file')
+    .addOption(
+      single('--budget <amount>', 'stop after a time (default: 10m) or a number of trials (500t)'),
+    )
+    .addOption(single('--seed <seed>', 'seed of all trials (default: 1)'))
+    .addOption(
+      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+    )
+    .addOption(single('--bail <count>', 'stop after <count> failures'))
+    .addOption(single('--shard <i/n>', 'run shard i of n (i starts at 1)'))
+    .option('--merge <file...>', 'combine the explore.json files of all shards, and run nothing')
+    .addOption(
+      single('--queue <address>', 'distribute trials to `ordeal worker` processes through Redis'),
+    )
+    .option('--no-shrink', 'do not minimize the plans of new failures')
+    .addOption(outputDir())
+    .action(async (name: string, flags: ExploreFlags) => {
+      const { explore } = await import('./commands/explore.ts');
+      done(await explore(name, flags));
+    });
 }

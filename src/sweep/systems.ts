@@ -14,6 +14,7 @@ import type { System } from '../harness/system.ts';
 import type { Plan } from '../kafka-suite/config/plan.ts';
 import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts';
 import { scenario as kafkaScenario } from '../kafka-suite/config/validate.ts';
+import type { Survey } from '../kafka-suite/explore/experiments.ts';
 import type { History } from '../kafka-suite/history/history.ts';
 import type { KafkaOptions } from '../kafka-suite/run/experiment.ts';
 import type { TrialResult } from '../kafka-suite/run/result.ts';
@@ -57,6 +58,7 @@ export const anyScenario = (input: AnyScenarioInput): AnyScenario =>
 export interface AnyOutcome extends BaseOutcome {
   readonly result: TrialResult;
   readonly history?: History;
+  readonly survey?: Survey;
 }
 
 export type AnyOptions = TrialOptions & Omit<KafkaOptions, 'coverage'>;

@@ -110,10 +110,10 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
 }
 
 /** A line for each distinct failure, shrunk unless the store knows it. */
-async function distinct(
-  { found }: Quarry,
+export async function distinct(
+  { found }: { readonly found: readonly Alike[] },
   settling: Pick<Settling, 'workers' | 'scenarios' | 'interrupted' | 'tookMs'>,
-  { outputDir = 'reports', shrink }: HuntFlags,
+  { outputDir = 'reports', shrink }: Pick<HuntFlags, 'outputDir' | 'shrink'>,
 ): Promise<string> {
   if (found.length === 0 || settling.interrupted.aborted) return '';
   const onTrouble = (problem: string): void => void process.stderr.write(`ordeal: ${problem}\n`);

@@ -60,7 +60,8 @@ export async function handOut(
       if (own.length === 0) return;
       const results = await run(own);
       if (isOver) return;
-      for (const [index, result] of results.entries()) onResult(broughtHome(own[index]!, result));
+      for (const [index, result] of results.entries())
+        onResult(broughtHome(own[index]!, result), own[index]!);
     }
   };
   const alone = setTimeout(async () => {

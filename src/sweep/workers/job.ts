@@ -5,6 +5,8 @@ import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Reached } from '../../harness/search/coverage/coverage.ts';
 import { traceVersion } from '../../harness/trace/record.ts';
 import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
+import type { Survey } from '../../kafka-suite/explore/experiments.ts';
+import type { FaultInput } from '../../kafka-suite/faults/registry.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { failureOf, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
@@ -12,6 +14,7 @@ import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
 import { Dissent } from '../bugs/dissent.ts';
 import { UsageError } from '../exit.ts';
+import { explorationPlan } from '../explore/plan.ts';
 import { runFolder, saveDigests, saveRun } from '../results/output.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import type { TraceFile } from '../results/trace-file.ts';
@@ -37,6 +40,8 @@ export interface Job {
   /** Whether it is counted what the trial reaches. */
   readonly counts: boolean;
   readonly keeps: Keeps;
+  /** For a trial of an exploration: the faults that replace the scenario's. */
+  readonly explores?: readonly FaultInput[];
 }
 
 export interface ReplayJob {
@@ -83,6 +88,8 @@ export interface JobResult {
    */
   readonly counts?: Checked | null;
   readonly record: RunRecord;
+  /** Only for a trial of an exploration. */
+  readonly survey?: Survey;
   /** What came of the second run of `--verify`, made in another process. */
   readonly difference: Difference | null;
   /** What it reached; null where that was not counted, or the trial did not come to its end. */
@@ -109,7 +116,16 @@ export async function runJob(
   return checked(file, async () => {
     const coverage = job.counts ? systemOf(scenario).createCoverage() : null;
     const options = { recordDigests: job.digestsFile !== null, watch, coverage };
-    const { record, outcome } = await timedTrial(scenario, job.seed, options, true);
+    const explores = job.explores && {
+      plan: explorationPlan(scenario, job.seed, job.explores),
+      findsPoints: true,
+    };
+    const { record, outcome } = await timedTrial(
+      scenario,
+      job.seed,
+      { ...options, ...explores },
+      true,
+    );
     const folder = runFolder(job.outputDirectory, scenario.name, job.seed);
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
     const brokeSomething = record.verdict !== 'pass' || record.violations.length > 0;
@@ -120,7 +136,15 @@ export async function runJob(
     const isKept = isWanted && unsaved === null;
     const failure = failureIn(record, outcome.plan, scenario);
     const rest = { difference: null, internal: null, thrown: stackOf(outcome) };
-    return { record, reached, failure, isKept, unsaved, ...rest };
+    return {
+      record,
+      reached,
+      failure,
+      isKept,
+      unsaved,
+      ...rest,
+      ...(explores && { survey: outcome.survey! }),
+    };
   });
 }
 

@@ -18,7 +18,7 @@ export interface Sweep {
   readonly repeaters: Workers | null;
   /** Ends the sweep at once, without the jobs under way. */
   readonly interrupted: AbortSignal;
-  onResult(result: JobResult): void;
+  onResult(result: JobResult, job: Job): void;
   /** Asked before each job: true ends the sweep with the jobs already under way. */
   stopped(): boolean;
 }
@@ -34,7 +34,7 @@ export async function runSweep(sweep: Sweep): Promise<void> {
       if (done === true) return;
       try {
         const result = await runOne(sweep, index, job);
-        if (!sweep.interrupted.aborted) sweep.onResult(result);
+        if (!sweep.interrupted.aborted) sweep.onResult(result, job);
       } catch (error) {
         if (!(error instanceof UsageError)) throw error;
         refused = error;

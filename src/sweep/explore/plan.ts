@@ -1,0 +1,29 @@
+/** Makes the plan of one trial of an exploration, in a worker. */
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
+import { type FaultInput, faultSchema } from '../../kafka-suite/faults/registry.ts';
+import { drawPlan } from '../../kafka-suite/generate/draw.ts';
+import { ownMachinesOf } from '../../kafka-suite/services/own-machines.ts';
+import { SimRandom } from '../../sim/random.ts';
+import { type AnyScenario, isKafka } from '../systems.ts';
+
+/** `faults` replace the scenario's own. Throws InvalidInputError. */
+export function explorationPlan(
+  scenario: AnyScenario,
+  seed: string,
+  faults: readonly FaultInput[],
+): Plan {
+  if (!isKafka(scenario) || ownMachinesOf(scenario).size === 0)
+    throw new InvalidInputError('machines: explore needs a service: add one, or use ordeal hunt');
+  if (scenario.breaks !== undefined)
+    throw new InvalidInputError('breaks: explore replaces the faults that cause it: remove it');
+  const random = new SimRandom(`${scenario.name}/${seed}`, 'plan/');
+  const { points: _, limp: __, ...plan } = drawPlan(scenario, seed, random);
+  // The fault-free trial has the whole length, so that it reaches rare points too.
+  const isWhole = faults.length === 0 || plan.activities !== undefined;
+  return {
+    ...plan,
+    phases: { ...scenario.phases, chaosMs: isWhole ? scenario.phases.chaosMs : 0 },
+    faults: faults.map((one) => faultSchema.parse(one)),
+  };
+}
