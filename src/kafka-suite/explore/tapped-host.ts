@@ -3,24 +3,14 @@ import type { Disk, DiskFile } from '../../host/disk.ts';
 import type { Host } from '../../host/host.ts';
 import type { Effect } from './point.ts';
 import type { ProcessPoints } from './process-points.ts';
-import { httpProtocol } from './protocols/http.ts';
-import { kafkaProtocol } from './protocols/kafka.ts';
-import { postgresProtocol } from './protocols/postgres.ts';
 import type { Protocol } from './protocols/protocol.ts';
-import { redisProtocol } from './protocols/redis.ts';
 import { TappedConnection } from './tapped-connection.ts';
 
-const protocols: Readonly<Record<string, (host: string) => Protocol>> = {
-  kafka: kafkaProtocol,
-  postgres: postgresProtocol,
-  redis: redisProtocol,
-};
-
-/** `host` must be a plain object. `kindOf` returns `kafka`, or the kind of a dependency. */
+/** `host` must be a plain object. */
 export function tappedHost(
   host: Host,
   points: ProcessPoints,
-  kindOf: (machine: string) => string,
+  protocolOf: (machine: string) => Protocol,
   onlyListens: boolean,
 ): Host {
   return {
@@ -30,7 +20,7 @@ export function tappedHost(
       listen: (...values) => host.network.listen(...values),
       connect: (address, handler) =>
         new TappedConnection(host, address, handler, {
-          protocol: (protocols[kindOf(address.host)] ?? httpProtocol)(address.host),
+          protocol: protocolOf(address.host),
           onlyListens,
           onRequest: (exchange) => points.onRequest(exchange, address.host),
         }),

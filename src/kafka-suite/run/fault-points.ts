@@ -5,6 +5,11 @@ import { entryPath } from '../../node-runtime/loader/resolve.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Survey } from '../explore/experiments.ts';
 import { ProcessPoints, sessionMsOf } from '../explore/process-points.ts';
+import { httpProtocol } from '../explore/protocols/http.ts';
+import { kafkaProtocol } from '../explore/protocols/kafka.ts';
+import { postgresProtocol } from '../explore/protocols/postgres.ts';
+import type { Protocol } from '../explore/protocols/protocol.ts';
+import { redisProtocol } from '../explore/protocols/redis.ts';
 import { tappedHost } from '../explore/tapped-host.ts';
 import type { ServiceProcess } from '../services/observe/processes.ts';
 import type { Experiment } from './experiment.ts';
@@ -14,7 +19,7 @@ export const hasPointFaults = ({ faults }: Plan): boolean =>
 
 export function withFaultPoints(host: Host, experiment: Experiment, watched: ServiceProcess): Host {
   if (!experiment.findsPoints) return host;
-  const { arena, world, scenario, services, plan } = experiment;
+  const { arena, world, scenario, services, plan, observer } = experiment;
   const { brokers, own } = experiment.cluster.roster;
   const { entry } = scenario.machines[watched.service]!;
   const points = new ProcessPoints({
@@ -27,9 +32,13 @@ export function withFaultPoints(host: Host, experiment: Experiment, watched: Ser
     instances: () => own.get(watched.service)!.map((name) => world.machine(name)),
     isFinalStop: () => services!.finalStop !== null,
   });
-  const kindOf = (name: string): string =>
-    brokers.includes(name) ? 'kafka' : (scenario.machines[name]?.dependency?.kind ?? 'http');
-  return tappedHost(host, points, kindOf, !hasPointFaults(plan));
+  const protocolOf = (name: string): Protocol => {
+    if (brokers.includes(name)) return kafkaProtocol((topic) => observer.recorder.topicOf(topic));
+    const kind = scenario.machines[name]?.dependency?.kind;
+    if (kind === 'postgres') return postgresProtocol();
+    return kind === 'redis' ? redisProtocol() : httpProtocol(name);
+  };
+  return tappedHost(host, points, protocolOf, !hasPointFaults(plan));
 }
 
 /** A plan of only `at-point` faults does not wait for the rest of their durations. */

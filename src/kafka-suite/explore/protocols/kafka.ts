@@ -31,12 +31,15 @@ function frameOf(bytes: Buffer): Buffer | null {
   return bytes.length < length ? null : bytes.subarray(0, length);
 }
 
-export const kafkaProtocol = (): Protocol => ({
+/** Newer requests name a topic by its id. */
+type NameOf = (topic: ProduceRequest['topicData'][number]) => string;
+
+export const kafkaProtocol = (nameOf: NameOf): Protocol => ({
   request(bytes) {
     const frame = frameOf(bytes);
     if (frame === null) return null;
     try {
-      return requestOf(frame);
+      return requestOf(frame, nameOf);
     } catch (error) {
       if (error instanceof MalformedError) return { length: frame.length, id: null };
       throw error;
@@ -48,7 +51,7 @@ export const kafkaProtocol = (): Protocol => ({
   },
 });
 
-function requestOf(frame: Buffer): RequestFrame {
+function requestOf(frame: Buffer, nameOf: NameOf): RequestFrame {
   const { length } = frame;
   const api = length < 12 ? undefined : apiByKey.get(frame.readInt16BE(4));
   const handling = api && handlings[api.name];
@@ -62,7 +65,7 @@ function requestOf(frame: Buffer): RequestFrame {
     topicData = [],
     committed,
   } = body as Partial<ProduceRequest & { committed: boolean }>;
-  const details = committed === false ? ['abort'] : topicData.map(({ name }) => name).sort();
+  const details = committed === false ? ['abort'] : topicData.map(nameOf).sort();
   const operation = [api.name, ...details].join(' ').trim().slice(0, 300);
   return {
     length,
