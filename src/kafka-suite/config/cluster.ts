@@ -91,6 +91,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,
+      ...(scenario.load?.length ? { loadTopics: scenario.load.map(({ topic }) => topic) } : {}),
       databases: new Set(databasesOf(scenario)),
       dependencies: new Set(dependenciesOf(scenario).keys()),
       transactional: transactionalOf(workload, members),

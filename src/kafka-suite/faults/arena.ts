@@ -8,6 +8,7 @@ import type { ClusterView } from '../model/cluster-view.ts';
 import type { Roster } from '../model/roster.ts';
 import type { Wholeness } from '../model/wholeness.ts';
 import type { Credentials } from '../security/credentials.ts';
+import type { ContentFaults } from './content/active.ts';
 import type { RequestsUnderFault } from './requests.ts';
 
 export interface FaultContext extends BaseFaultContext {
@@ -16,6 +17,8 @@ export interface FaultContext extends BaseFaultContext {
   readonly health: Wholeness;
   readonly view: ClusterView;
   readonly requests: RequestsUnderFault;
+  /** Active faults on the load's records, and on the requests of services. */
+  readonly content: ContentFaults;
   /** The SASL credentials of each service's machine. */
   readonly credentials: Pick<Credentials, 'of'>;
   /** Active faults that drop the responses to SQL commits on or from a machine. */

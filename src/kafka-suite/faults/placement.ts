@@ -4,8 +4,14 @@ import type { BaseFault } from '../../harness/faults/fields.ts';
 import type { Placement } from '../../harness/faults/placement.ts';
 import { place, unsupportedOn } from '../../harness/faults/placement.ts';
 import type { Roster } from '../model/roster.ts';
+import { loadMachine } from '../services/load/load.ts';
 import type { AnyFaultKind } from './kind.ts';
 import { candidatesOf } from './targets/registry.ts';
+
+export const isLoad = (target: string, { loadTopics }: Roster): boolean =>
+  target === loadMachine && loadTopics !== undefined;
+
+const notOnLoad = 'the load takes only bad-record: target a broker or a service';
 
 /** Why the fault applies to none of the machines that its target can mean; null otherwise. */
 export function unsupportedTarget(
@@ -13,6 +19,7 @@ export function unsupportedTarget(
   fault: BaseFault,
   roster: Roster,
 ): string | null {
+  if (isLoad(fault.target, roster) && kind.name !== 'bad-record') return notOnLoad;
   const machines = candidatesOf(fault.target, roster);
   const reasons = machines.map((machine) => unsupportedOn(kind, fault, machine, roster));
   return reasons.includes(null) ? null : (reasons[0] ?? null);
@@ -20,6 +27,7 @@ export function unsupportedTarget(
 
 /** The same for a fault that a seed has yet to generate: the kind's default parameters count. */
 export function unsupportedPair(kind: AnyFaultKind, target: string, roster: Roster): string | null {
+  if (isLoad(target, roster) && kind.name !== 'bad-record') return notOnLoad;
   if (kind.unsupported === undefined) return null;
   const { data } = kind.schema.safeParse({ kind: kind.name, target, durationMs: 0 });
   return data === undefined ? null : unsupportedTarget(kind, data as BaseFault, roster);
@@ -51,6 +59,8 @@ export function placeOnKafka(
   machines: readonly string[],
   roster: Roster,
 ): Placement {
+  if (isLoad(machines[0]!, roster) && kind.name !== 'bad-record')
+    return { counted: [], injected: [], affected: [], reason: notOnLoad };
   const usual = place(kind, fault, machines, roster);
   const isRepeat = fault.target === 'last struck' && roster.own.size === 0;
   if (!isRepeat || kind.onClients === true || roster.nodes.includes(machines[0]!)) return usual;

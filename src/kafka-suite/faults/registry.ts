@@ -12,9 +12,12 @@ import { commonFields } from './fields.ts';
 import type { AnyFaultKind } from './kind.ts';
 import { onKafka } from './kind.ts';
 import { atPoint } from './kinds/at-point.ts';
+import { badRecord } from './kinds/bad-record.ts';
 import { bitRot } from './kinds/bit-rot.ts';
 import { expiredSessions, revokedCredentials } from './kinds/credentials.ts';
 import { failedDirectory } from './kinds/failed-directory.ts';
+import { httpError, httpTimeout } from './kinds/http.ts';
+import { kafkaError } from './kinds/kafka-error.ts';
 import { lateRequest } from './kinds/late-request.ts';
 import { lostCommitResponse } from './kinds/lost-commit-response.ts';
 import { lostAnswer, lostResponse } from './kinds/lost-response.ts';
@@ -70,7 +73,14 @@ const kinds = [
 ] as const;
 
 /** Kinds for the user's services. Scenarios draw from `faultKindNames`, so these are not in it. */
-const forServices = [atPoint, lostCommitResponse] as const;
+const forServices = [
+  atPoint,
+  lostCommitResponse,
+  badRecord,
+  kafkaError,
+  httpError,
+  httpTimeout,
+] as const;
 
 const withAliases = [...kinds, ...forServices, onKafka(general.cutLink), lostAnswer] as const;
 

@@ -9,7 +9,7 @@ import { currentName, storedName } from './aliases.ts';
 import type { FaultContext } from './arena.ts';
 import { Budget } from './budget.ts';
 import type { AnyFaultKind } from './kind.ts';
-import { placeOnKafka } from './placement.ts';
+import { isLoad, placeOnKafka } from './placement.ts';
 import type { Fault } from './registry.ts';
 import { completeFault, kindOf } from './registry.ts';
 import { type Arrival, involves, machineOfPeer } from './requests.ts';
@@ -49,7 +49,7 @@ export function kafkaFaultRules(
         (kind.selects?.(arrival.request) ?? true);
       return context.requests.wait({ selects, inject });
     },
-    formOf: (target) => formOf(target, roster),
+    formOf: (target) => (isLoad(target, roster) ? target : formOf(target, roster)),
     canTrigger: (kind) =>
       isObservation(kind) || [...awaited].some((api) => kind === `response ${api}`),
     watch(trigger) {

@@ -18,5 +18,7 @@ export interface Roster extends Topology {
   readonly dependencies?: ReadonlySet<string>;
   /** The dependencies that run SQL. */
   readonly databases?: ReadonlySet<string>;
+  /** The topics that the `load` writes to. Missing without a load. */
+  readonly loadTopics?: readonly string[];
   machineOf(node: NodeId): string;
 }

@@ -12,6 +12,7 @@ import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { FaultPoints } from '../explore/fault-points.ts';
+import { ContentFaults } from '../faults/content/active.ts';
 import { findsDamage } from '../faults/damage.ts';
 import { History } from '../history/history.ts';
 import { ClusterModel } from '../model/cluster-model.ts';
@@ -79,6 +80,7 @@ export function clusterParts(
     model: new ClusterModel(events, incarnations, storage, facts, topicDefaults),
     arena: {
       ...{ ...controls, view, health, topology: roster, roster, wholeness: health },
+      content: new ContentFaults(),
       requests: nodes.requests,
       commitLosses: new Set(),
       faultPoints: new FaultPoints(world, trial.times),

@@ -42,6 +42,7 @@ export function servicesOf(
     findings: new Findings(report, machines, mayBreak),
     reports: [],
     queries: [],
+    spoiled: [],
     dependencies: new Map(),
     now: () => world.now,
     disturbances: (fromUs: Micros, toUs: Micros) =>

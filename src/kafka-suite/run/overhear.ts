@@ -9,7 +9,20 @@ import type { Seen } from '../model/seen.ts';
 import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
 
 /** Emits the requests and responses that somebody has subscribed to. Call it after all have. */
-export function overhear({ cluster, events, tap, world }: Setting): void {
+export function overhear({ arena, cluster, events, observer, tap, world }: Experiment): void {
+  const ofServices: [kind: string, show: (message: RpcMessage) => void][] = [];
+  observer.listen((when, api, show) =>
+    ofServices.push([`${when === 'request' ? 'receive' : 'response'} ${api}`, show]),
+  );
+  /** An injected error is part of a service's history, but no decision of the broker. */
+  const emit = (kind: RpcKind, message: RpcMessage): void => {
+    const injected = arena.content.errors.get(message.request as object);
+    if (injected === undefined) events.emit(kind, message);
+    else
+      for (const [of, show] of ofServices)
+        if (of === kind) show({ ...message, ...injected.failed });
+    if (injected?.handled) events.emit(kind, { ...message, ...injected.handled });
+  };
   const nodes = new Map(cluster.nodes.map(({ machine, config }) => [machine, config.nodeId]));
   const steps = {
     request: tap.sent,
@@ -37,7 +50,7 @@ export function overhear({ cluster, events, tap, world }: Setting): void {
           correlationId,
           version,
         };
-        events.emit(kind, message as RpcMessage);
+        emit(kind, message as RpcMessage);
       });
     }
   }

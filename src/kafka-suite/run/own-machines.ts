@@ -2,6 +2,7 @@
  * Runs the `machines` of a scenario as an orchestrator would: it restarts a process that exits, and
  * kills one that ignores SIGTERM. At the end it stops the services in the order of the scenario.
  */
+
 import { sometimes } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
@@ -11,6 +12,7 @@ import type { Machine } from '../../sim/machine.ts';
 import { onForeignExit } from '../checks/services/exits.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { missingPackages } from '../dependencies/packages.ts';
+import { withHttpFaults } from '../faults/content/http-host.ts';
 import type { ProcessEvent } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
 import { probeOf } from '../services/observe/code-log.ts';
@@ -126,7 +128,8 @@ class Instance {
   #watched(program: Program): Program {
     const { experiment, service, machine } = this.#parts;
     const { world, observer } = experiment;
-    return (host) => {
+    return (bare) => {
+      const host = withHttpFaults(bare, experiment.arena.content.http, this.#isBroker);
       const watched = new ServiceProcess(service, machine.name, machine.incarnation, world.now);
       this.#current = watched;
       observer.processes.add(watched);

@@ -2,11 +2,14 @@
  * What the phases of a trial add for the user's services: the load starts once they listen, and at
  * the end they get time to catch up before they are stopped and checked.
  */
+
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { nodeSettings } from '../config/settings.ts';
 import { CatchUp } from '../services/catch-up.ts';
 import { endpointProgram, endpointsOf } from '../services/flow/endpoint.ts';
 import { loadMachine } from '../services/load/load.ts';
 import { loadProgram } from '../services/load/program.ts';
+import type { Spoiling } from '../services/load/spoil.ts';
 import type { ObservedTransaction } from '../services/observe/transactions.ts';
 import type { Services } from '../services/services.ts';
 import { abortProgram } from '../workload/abort-transactions.ts';
@@ -53,11 +56,28 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
     bootstrap: cluster.bootstrap,
     state: services.load,
     codec,
+    spoiling: spoilingOf(experiment, services),
   };
   world
     .addMachine(loadMachine)
     .start(loadProgram({ ...role, isPaused: () => orders.producersIdle }));
   await experiment.runUntil(world.now + loadBeforeChaosUs);
+}
+
+function spoilingOf({ arena, scenario, world }: Experiment, { context }: Services): Spoiling {
+  const { maxMessageBytes, segmentBytes } = nodeSettings(scenario.cluster.settings).topicDefaults;
+  const largestRequest = 1_048_576;
+  return {
+    active: arena.content.records,
+    spoiled: context.spoiled,
+    now: () => world.now,
+    largestBatch(topic) {
+      const { configs } = scenario.topics.find(({ name }) => name === topic)!;
+      const segment = configs['internal.segment.bytes'] ?? configs['segment.bytes'] ?? segmentBytes;
+      const batch = configs['max.message.bytes'] ?? maxMessageBytes;
+      return Math.min(largestRequest, Number(segment), Number(batch));
+    },
+  };
 }
 
 function startEndpoints({ scenario, world }: Experiment, { context }: Services): void {

@@ -1,4 +1,5 @@
 /** What the checks of services are given, and how they report. */
+
 import type { Micros, Offset } from '../../base/ids.ts';
 import type { About } from '../../harness/check/property.ts';
 import type { Report } from '../checks/contract.ts';
@@ -9,6 +10,7 @@ import type { EventOrigin } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
 import type { Disturbance } from './disturbance.ts';
 import type { WatchedQuery } from './flow/watched-query.ts';
+import type { SpoiledRecord } from './load/spoil.ts';
 import type { Observer } from './observe/observer.ts';
 import type { OwnMachines } from './own-machines.ts';
 import type { Story } from './story/story.ts';
@@ -33,6 +35,8 @@ export interface ServiceContext {
   readonly whyMayBeLost: (partition: string) => string | null;
   readonly findings: Findings;
   readonly reports: ReportedFact[];
+  /** What `bad-record` has done to the load so far. */
+  readonly spoiled: SpoiledRecord[];
   /** The SQL queries of the flows. */
   readonly queries: WatchedQuery[];
   /** Source paths in stories are relative to it, if they are below it. */

@@ -41,6 +41,20 @@ export function faultsPage(sources: Sources): string {
       ]),
     ),
     'Seeds generate `bit-rot`, `misdirected-write` and `unreadable-sector` only if `cluster.settings.logScrubIntervalMs` is at most 5000, and `failed-directory` only with several log directories.',
+    '## Faults of content',
+    'The default service mix does not use `bad-record`, `kafka-error`, `http-error` or `http-timeout`. Script them, or name them in `faults.random.kinds`. Seeds choose only transient Kafka errors. The HTTP kinds act on HTTP/1.',
+    glossary('content', [
+      ['duplicate', 'The record is written twice. The flow treats it like any repeated id.'],
+      ['unparsable', 'The value is three 0xFF bytes, after its schema id if it has one.'],
+      ['null-value', 'The record is a tombstone.'],
+      ['null-key', 'The record has no key, so it can go to another partition.'],
+      ['unknown-schema', 'The value is in the Confluent wire format, with schema id 2147483647.'],
+      [
+        'too-large',
+        'The record is just below the limit of its topic, at most 1 MiB, so a larger output or dead letter is rejected. A JSON object gets a field `padding`, and any other value gets trailing spaces.',
+      ],
+    ]),
+    'Except for a duplicate, a flow requires no output for a bad record, and counts it as `spoiled-input`. `id` may throw for the record, for unchanged copies and for later dead letters. All other inputs must get through, and a bad record excuses no exit.',
     '## Targets',
     'A role is resolved to machines when the fault is injected.',
     glossary(

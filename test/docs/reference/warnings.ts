@@ -18,6 +18,7 @@ These anomalies of [a service](../guides/simulate-your-service.md) fail no trial
 | \`finished-reader\` | A consumer read a topic to its end, stopped within 30 s, and its process went on. |
 | \`group-replaced\` | A group stayed behind, and a later process of its machine reads its topics in a new group. |
 | \`offset-set-by-tool\` | A service committed an offset of a partition that it never fetched. |
+| \`spoiled-input\` | A [bad record](faults.md#faults-of-content) needs no output. |
 | \`input-after-cutoff\` | A producer wrote inputs while the services were stopping. |
 | \`unexplained-exit\`, \`error-at-shutdown\` | One or two exits without a fault, or an exception after SIGTERM. |
 | \`uncommitted-offsets\` | A group has left records uncommitted for 30 s. |

@@ -33,6 +33,12 @@ export const inputAfterCutoff: Excuse = {
   scope: "A flow's inputs that were written after the last round of catching up began.",
 };
 
+export const spoiledInput: Excuse = {
+  name: 'spoiled-input',
+  reason: 'A service may skip, forward or dead-letter a record that `bad-record` has spoiled.',
+  scope: 'The outputs of that record and of its unchanged copies. It excuses no exit or duplicate.',
+};
+
 export const groupReplaced: Excuse = {
   name: 'group-replaced',
   reason: 'A service that uses a new group id in each process abandons its earlier groups.',

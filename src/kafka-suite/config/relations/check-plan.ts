@@ -3,9 +3,10 @@
 import { listMachines } from '../../../harness/faults/topology.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import { currentName } from '../../faults/aliases.ts';
-import { unsupportedPair, unsupportedTarget } from '../../faults/placement.ts';
+import { isLoad, unsupportedPair, unsupportedTarget } from '../../faults/placement.ts';
 import { type Fault, kindOf } from '../../faults/registry.ts';
 import { targetProblem } from '../../faults/targets/registry.ts';
+import { contentTargets, isOfContent } from '../../generate/faults/content.ts';
 import { pointProblems } from '../../generate/points.ts';
 import { castOf } from '../cluster.ts';
 import type { Plan } from '../plan.ts';
@@ -21,7 +22,10 @@ export function checkScenario(scenario: Scenario): void {
   if (scenario.swarm) return;
   for (const [index, fault] of script.entries())
     checkApplies(scenario, fault, `faults.script.${index}`);
-  if (random?.targets === undefined) return;
+  if (random?.targets === undefined) {
+    for (const kind of random?.kinds.filter(isOfContent) ?? []) contentTargets(scenario, kind);
+    return;
+  }
   checkTargets(scenario, random.targets, (index) => `faults.random.targets.${index}`);
   checkPairs(scenario, random.kinds, random.targets);
 }
@@ -35,6 +39,12 @@ export function checkApplies(scenario: Scenario, fault: Fault, field: string): v
       ? 'brokers have only one log directory: set cluster.logDirectories to 2 or more'
       : null);
   if (reason !== null) throw notApplicable(field, fault.kind, fault.target, reason);
+  if (fault.kind !== 'kafka-error' || fault.partition === undefined) return;
+  const { partitions } = castOf(scenario);
+  if (!partitions.includes(fault.partition))
+    throw new InvalidInputError(
+      `${field}.partition: "${fault.partition}" is not in topics: use a name such as ${partitions[0]}`,
+    );
 }
 
 const notApplicable = (field: string, kind: string, target: string, reason: string): Error =>
@@ -107,7 +117,7 @@ function checkTargets(
 ): void {
   const cast = castOf(scenario);
   for (const [index, target] of targets.entries()) {
-    const problem = targetProblem(target, cast);
+    const problem = isLoad(target, cast.roster) ? null : targetProblem(target, cast);
     if (problem !== null) throw new InvalidInputError(`${fieldOf(index)}: ${problem}`);
   }
 }

@@ -1,9 +1,12 @@
 /** All faults that a seed generates for `faults.random`. */
+
 import type { RandomSource } from '../../../host/random.ts';
 import type { Guarantees } from '../../config/guarantees.ts';
 import type { Scenario } from '../../config/scenario.ts';
 import { partitionError } from '../../faults/kinds/partition-error.ts';
 import { type Fault, kindOf } from '../../faults/registry.ts';
+import { loadMachine } from '../../services/load/load.ts';
+import { drawContentFaults, isOfContent } from './content.ts';
 import { withLongOutage } from './long-outage.ts';
 import { drawPartitionErrors } from './partition-errors.ts';
 import { Draw } from './patterns.ts';
@@ -15,6 +18,13 @@ export function drawFaults(
   random: RandomSource,
 ): readonly Fault[] {
   const config = scenario.faults.random!;
+  if (config.kinds.some(isOfContent)) {
+    const kinds = config.kinds.filter((name) => !isOfContent(name));
+    const targets = config.targets?.filter((target) => target !== loadMachine);
+    const faults = { ...scenario.faults, random: { ...config, kinds, targets } };
+    const others = drawFaults({ ...scenario, faults }, guarantees, random);
+    return [...others, ...drawContentFaults(scenario, random.stream('content'))];
+  }
   const kinds = config.kinds.filter((name) => name !== partitionError.name);
   const others = { ...scenario, faults: { ...scenario.faults, random: { ...config, kinds } } };
   const faults = kinds.length === 0 ? [] : drawPatterns(others, guarantees, random);

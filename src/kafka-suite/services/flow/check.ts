@@ -4,7 +4,7 @@
  * says beyond its id.
  */
 import { atRisk } from '../../../base/mark.ts';
-import { inputAfterCutoff } from '../../checks/services/excuses.ts';
+import { inputAfterCutoff, spoiledInput } from '../../checks/services/excuses.ts';
 import type { Targets } from '../../checks/services/progress.ts';
 import {
   flowAtLeastOnce,
@@ -18,7 +18,15 @@ import { typicalLoss } from '../story/lost-story.ts';
 import { type End, type Ends, endsOf, nameOfEnds } from './ends.ts';
 import type { Flow } from './flow.ts';
 import { CallbackError, type Item, Items, indexOfId } from './items.ts';
-import { type ById, byId, missingIds, orderingOf, repeatedIds } from './match.ts';
+import {
+  type ById,
+  byId,
+  intact,
+  missingIds,
+  orderingOf,
+  repeatedIds,
+  withoutSpoiled,
+} from './match.ts';
 
 /** What a flow's stories need to know. */
 export interface FlowCase {
@@ -51,7 +59,7 @@ export class FlowCheck {
   requireInputs(logs: Targets): number {
     this.#unlessBroken(() => {
       const inputs = this.#at(this.#ends.from, logs);
-      this.#required = inputs.filter((one) => this.#items.passes(this.#flow, one));
+      this.#required = inputs.filter((one) => !one.spoiled && this.#items.passes(this.#flow, one));
     });
     return this.#required.length;
   }
@@ -86,6 +94,11 @@ export class FlowCheck {
     const all = this.#at(ends.from, logs);
     const inputs = byId(all.filter((one) => this.#items.passes(this.#flow, one)));
     const dead = this.#at(ends.deadLetter, logs);
+    const spoiled = all.filter((one) => one.spoiled);
+    for (const { spoiled: content, sequence, record } of spoiled) {
+      const message = `offset ${record.offset} of ${sequence} is a bad record (${content}), and needs no output`;
+      warnings.add(spoiledInput, ends.name, message, 1, content);
+    }
     const of = (destination: readonly End[], items: readonly Item[]): FlowCase => {
       const [context, { removedRows }] = [this.#context, this.#items];
       return { context, logs, ends, destination, inputs, outputs: byId(items), removedRows };
@@ -102,11 +115,17 @@ export class FlowCheck {
         this.#problem ??= `${nameOfEnds(destination)} received no output, so nothing was checked`;
     }
     if (dead.length > 0) {
-      this.#checkUnexpected(of(ends.deadLetter, dead), byId(all), true);
-      const message = `${dead[0]!.ids.join(', ')} went to ${nameOfEnds(ends.deadLetter)}`;
+      const known = byId(all);
+      const letters = withoutSpoiled(dead, known, spoiled);
+      this.#checkUnexpected(of(ends.deadLetter, letters), known, true);
+      const message = `${dead[0]!.ids.join(', ') || 'a record without an id'} went to ${nameOfEnds(ends.deadLetter)}`;
       warnings.add('dead-lettered', ends.name, message, dead.length);
     }
-    if (inputs.size > 0) return;
+    if (intact(inputs).length > 0) return;
+    if (spoiled.length > 0) {
+      this.#problem = 'every input was a bad record, so nothing was checked';
+      return;
+    }
     const why = all.length === 0 ? 'had no input' : 'had no input that passes `filter` and `id`';
     this.#problem = `${nameOfEnds(ends.from)} ${why}, so nothing was checked`;
   }
@@ -117,7 +136,8 @@ export class FlowCheck {
     const { inputs, outputs } = given;
     const to = nameOfEnds(given.destination);
     const missing = missingIds(this.#flow, byId(this.#required), outputs, dead);
-    const late = missingIds(this.#flow, inputs, outputs, dead).length - missing.length;
+    const late =
+      missingIds(this.#flow, byId(intact(inputs)), outputs, dead).length - missing.length;
     if (late > 0) {
       const message = `inputs written while the services were stopping did not reach ${to}`;
       findings.warnings.add(inputAfterCutoff, name, message, late);
@@ -161,7 +181,8 @@ export class FlowCheck {
     const { findings } = this.#context;
     const { name } = this.#ends;
     const to = nameOfEnds(given.destination);
-    const { inversions, compared, scattered } = orderingOf(this.#flow, given.inputs, given.outputs);
+    const ordered = new Map([...given.inputs].filter(([, all]) => !all.some((one) => one.spoiled)));
+    const { inversions, compared, scattered } = orderingOf(this.#flow, ordered, given.outputs);
     const { order = 'none' } = this.#flow;
     if (compared > 0) atRisk(flowOrder);
     else if (order !== 'none' && given.outputs.size > 1)

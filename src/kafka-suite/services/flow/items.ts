@@ -4,11 +4,13 @@ import type { Targets } from '../../checks/services/progress.ts';
 import type { EventOrigin, ProduceEvent, RecordContent } from '../../history/observed.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import type { ServiceContext } from '../context.ts';
+import type { BadContent } from '../load/spoil.ts';
 import type { LoggedRecord } from '../observe/topic-logs.ts';
 import { labelOf } from '../story/story.ts';
 import { type End, type Ends, isCallOf, nameOfEnds } from './ends.ts';
 import type { Flow, FlowRecord, IdOf } from './flow.ts';
 import { type MakeItem, Rows } from './rows.ts';
+import { SpoiledRecords } from './spoiled.ts';
 import { WatchedQuery } from './watched-query.ts';
 
 /** One input or output. */
@@ -21,6 +23,8 @@ export interface Item {
   /** Items of one sequence have an order: a partition, or the facts or requests of one end. */
   readonly sequence: string;
   readonly end: End;
+  /** Set for a record that `bad-record` has spoiled, and for a copy of it. */
+  readonly spoiled?: BadContent;
 }
 
 /** A callback of a flow threw, or returned no id. The message names the record. */
@@ -31,8 +35,14 @@ export class Items {
   readonly #known = new Map<End, Map<object, Item>>();
   readonly #filtered = new Map<Item, boolean>();
   readonly #tables = new Map<End, { readonly query: WatchedQuery; readonly rows: Rows }>();
+  readonly #spoiled: SpoiledRecords;
+  readonly #deadLetter: readonly End[];
+  /** When the first spoiled input was written. Inputs are read before dead letters. */
+  #spoiledUs = Number.POSITIVE_INFINITY;
 
   constructor(context: ServiceContext, { from, to, deadLetter }: Ends) {
+    this.#spoiled = new SpoiledRecords(context);
+    this.#deadLetter = deadLetter;
     this.#context = context;
     for (const end of [...from, ...to.flat(), ...deadLetter]) {
       if (end.kind !== 'sql') continue;
@@ -60,14 +70,17 @@ export class Items {
   at(end: End, logs: Targets): Item[] {
     const { history, observer, reports } = this.#context;
     const table = this.#tables.get(end);
-    if (table !== undefined) return table.rows.items(table.query.changes, rowItem(end));
+    if (table !== undefined)
+      return table.rows.items(
+        table.query.changes,
+        rowItem(end, (made) => this.#identified(made)),
+      );
     const known = this.#known.get(end) ?? new Map<object, Item>();
     this.#known.set(end, known);
     const itemOf = (source: object, make: () => Omit<Item, 'ids' | 'end'>): Item => {
       let item = known.get(source);
       if (item === undefined) {
-        const made = make();
-        item = { ...made, end, ids: idsOf(end.id, made.record) };
+        item = this.#identified({ ...make(), end });
         known.set(source, item);
       }
       return item;
@@ -104,10 +117,28 @@ export class Items {
 
   /** Throws CallbackError. */
   passes({ filter }: Flow, input: Item): boolean {
-    if (filter === undefined) return true;
+    if (filter === undefined || input.spoiled) return true;
     const passes = this.#filtered.get(input) ?? Boolean(called('filter', filter, input.record));
     this.#filtered.set(input, passes);
     return passes;
+  }
+
+  /** A spoiled input also has its original ids: a service may recover them from key or headers. */
+  #identified(made: Omit<Item, 'ids'>): Item {
+    const { end, record, origin } = made;
+    const found = this.#spoiled.find(record, origin.atUs);
+    if (found === undefined) {
+      // A good input whose dead letter is unreadable is still reported as missing.
+      const mayBeUnreadable = this.#deadLetter.includes(end) && origin.atUs >= this.#spoiledUs;
+      return { ...made, ids: (mayBeUnreadable ? idsIfReadable : idsOf)(end.id, record) };
+    }
+    const ids = idsIfReadable(end.id, record);
+    if (end.isInput) {
+      this.#spoiledUs = Math.min(this.#spoiledUs, origin.atUs);
+      const original = { ...record, ...this.#spoiled.contentOf(found.original) } as FlowRecord;
+      ids.push(...idsIfReadable(end.id, original));
+    }
+    return { ...made, ids: [...new Set(ids)], spoiled: found.content };
   }
 }
 
@@ -115,14 +146,14 @@ const keyOf = (key: unknown): string | null =>
   key === undefined || key === null ? null : String(key);
 
 const rowItem =
-  (end: End): MakeItem =>
+  (end: End, identified: (made: Omit<Item, 'ids'>) => Item): MakeItem =>
   (value, origin, offset) => {
     const content = { key: keyOf(JSON.parse(value).key), value, headers: {} };
     const bytes = { keyBytes: null, valueBytes: new TextEncoder().encode(value) };
     const place = { topic: end.name, partition: 0, offset, machine: origin.machine };
     const record = { ...content, ...bytes, ...place };
     const sequence = nameOfEnds([end]);
-    return { ids: idsOf(end.id, record), record, origin, logged: null, sequence, end };
+    return identified({ record, origin, logged: null, sequence, end });
   };
 
 function flowRecordOf(write: ProduceEvent, content: RecordContent, offset: number): FlowRecord {
@@ -142,6 +173,14 @@ export function indexOfId(write: ProduceEvent, idOf: IdOf, id: string): number {
       return false;
     }
   });
+}
+
+function idsIfReadable(idOf: IdOf, record: FlowRecord): string[] {
+  try {
+    return idsOf(idOf, record);
+  } catch {
+    return [];
+  }
 }
 
 function idsOf(idOf: IdOf, record: FlowRecord): string[] {

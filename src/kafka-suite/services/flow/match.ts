@@ -19,6 +19,24 @@ export function byId(items: readonly Item[]): ById {
   return grouped;
 }
 
+/** The inputs that no fault has spoiled. */
+export const intact = (inputs: ById): Item[] =>
+  [...new Set([...inputs.values()].flat())].filter(({ spoiled }) => !spoiled);
+
+/** Each spoiled input explains one id that a service has made up for later dead letters. */
+export function withoutSpoiled(
+  dead: readonly Item[],
+  known: ById,
+  spoiled: readonly Item[],
+): Item[] {
+  const explained = new Set<string>();
+  for (const [id, [first]] of byId(dead)) {
+    const earlier = spoiled.filter(({ origin }) => origin.atUs <= first!.origin.atUs);
+    if (!known.has(id) && explained.size < earlier.length) explained.add(id);
+  }
+  return dead.filter(({ ids }) => !ids.every((id) => explained.has(id)));
+}
+
 export const outputsDue = ({ repeatedIds }: Rules, inputs: readonly Item[]): number =>
   repeatedIds === 'separate' ? inputs.length : 1;
 

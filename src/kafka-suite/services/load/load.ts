@@ -69,7 +69,7 @@ export const loadSchema = z.strictObject({
 
 export type Load = z.output<typeof loadSchema>;
 
-/** The machine that writes the load. Faults do not target it. */
+/** The machine that writes the load. Only `bad-record` targets it. */
 export const loadMachine = 'load';
 
 export interface EncodedRecord {

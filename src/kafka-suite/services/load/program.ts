@@ -1,4 +1,5 @@
 /** The program that writes the load, with an idempotent producer and `acks=all`. */
+
 import { microsPerSecond } from '../../../base/time.ts';
 import { Zipf } from '../../../base/zipf.ts';
 import type { Host, Program } from '../../../host/host.ts';
@@ -9,6 +10,7 @@ import type { RecordCodec } from '../../dependencies/record-codec.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
 import { type EncodedRecord, encodeRecord, type Load, loadMachine } from './load.ts';
 import { schemasOf } from './schemas.ts';
+import { type Spoiling, spoil } from './spoil.ts';
 
 export class LoadState {
   /** Set by the runner: no further record is sent. */
@@ -27,6 +29,7 @@ export interface LoadRole {
   readonly bootstrap: readonly Address[];
   readonly state: LoadState;
   readonly codec: RecordCodec | undefined;
+  readonly spoiling: Spoiling;
   /** Whether producers pause, as they do under `phases.healsIdle`. */
   isPaused(): boolean;
 }
@@ -70,11 +73,15 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       const made = make(n);
       if ((made.partition ?? 0) >= partitions)
         throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
-      state.pending++;
-      producer.send({ topic, ...made }, (error) => {
-        state.pending--;
-        if (error !== null) fail(error.message);
-      });
+      const spoiled = spoil(role.spoiling, role.loads[index]!, made);
+      for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
+        state.pending++;
+        producer.send({ topic, ...one }, (error, receipt) => {
+          state.pending--;
+          if (error !== null) fail(error.message);
+          else if (spoiled !== null) spoiled.offset = receipt!.offset;
+        });
+      }
     } catch (error) {
       fail(error);
     }

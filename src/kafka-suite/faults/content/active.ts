@@ -1,0 +1,21 @@
+/** What the faults of content share with the load, the services' hosts and the checks. */
+import type { BadRecords } from '../../services/load/spoil.ts';
+import type { HttpFault } from './http-host.ts';
+
+export interface Exchange {
+  readonly request: unknown;
+  readonly answer: unknown;
+}
+
+/** The part of a request that `kafka-error` failed, and the rest, which the broker handled. */
+export interface InjectedError {
+  readonly failed: Exchange;
+  handled?: Exchange;
+}
+
+export class ContentFaults {
+  readonly records = new Set<BadRecords>();
+  readonly http = new Set<HttpFault>();
+  /** By request body. The checks of the broker must not take these errors for its decisions. */
+  readonly errors = new WeakMap<object, InjectedError>();
+}
