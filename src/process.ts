@@ -2,7 +2,12 @@
  * Lets a process add operations and facts to a trial's history. Outside a trial these functions do
  * nothing, so they can stay in production code.
  */
-import type { OpenOperation, ProcessTrial, Told } from './kafka-suite/services/process-trial.ts';
+import type {
+  Assertions,
+  OpenOperation,
+  ProcessTrial,
+  Told,
+} from './kafka-suite/services/process-trial.ts';
 
 export type { OpenOperation, ProcessTrial, Told };
 
@@ -22,3 +27,9 @@ export const report: ProcessTrial['report'] = () => {};
 
 /** Records that a situation was reached, for `--coverage`. */
 export const sometimes: ProcessTrial['sometimes'] = () => {};
+
+/** Fails the trial at this line if `condition` is falsy. It never throws. */
+export const always: Assertions['always'] = () => {};
+
+/** Fails the trial at this line. It never throws. */
+export const unreachable: Assertions['unreachable'] = () => {};

@@ -90,7 +90,10 @@ function addTrials(ordeal: Command, done: Done): void {
     )
     .addOption(single('--bail <count>', 'stop after <count> failures'))
     .option('--verify', 'check determinism: run each seed again in another process and compare')
-    .option('--coverage', 'print which properties, faults and code paths the run exercised')
+    .option(
+      '--coverage',
+      'print which properties, faults and code paths the run exercised, and write latest/lcov.info for your services',
+    )
     .addOption(
       single('--keep <which>', 'which trials keep their files: all, failed (default) or none'),
     )
@@ -295,7 +298,14 @@ function addSearches(ordeal: Command, done: Done): void {
     .addOption(
       single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
     )
-    .option('--coverage', 'print which properties, faults and code paths the search exercised')
+    .option(
+      '--coverage',
+      'print which properties, faults and code paths the search exercised, and write latest/lcov.info for your services',
+    )
+    .option(
+      '--until-stable',
+      'stop early when the last half of the trials, and at least 32, reached no new coverage (of your own code, if it has branches)',
+    )
     .option('--no-shrink', 'do not minimize the plans of new failures')
     .addOption(
       single(

@@ -27,11 +27,15 @@ function sortInTables(sum: SortSum, ownTable?: string): string {
   const parts: string[] = [];
   if (shows === 'all' && reached.length > 0) parts.push(rows);
   else parts.push(`${title}: ${reached.length} of ${known}`);
-  if (never.length > 0) parts.push(`${neverWords(sort)}:`, ...never);
+  if (never.length > 0 && !isOnlyInLcov(sum)) parts.push(`${neverWords(sort)}:`, ...never);
   if (excused.length > 0)
     parts.push('excused:', ...excused.map(({ name, why }) => `  ${name}: ${why}`));
   return parts.join('\n');
 }
+
+/** These have too many members to list. */
+export const isOnlyInLcov = ({ sort }: SortSum): boolean =>
+  sort === 'statement' || sort === 'branch';
 
 /** Replaces property ids by their display names. */
 export function withLabels(sum: SortSum): SortSum {

@@ -105,7 +105,7 @@ function mergedCoverage(sums: readonly CoverageSum[]): CoverageSum | null {
   return {
     trials: sums.reduce((sum, { trials }) => sum + trials, 0),
     sorts: first.sorts.map(({ sort }) =>
-      mergedSort(sums.map(({ sorts }) => sorts.find((one) => one.sort === sort)!)),
+      mergedSort(sums.flatMap(({ sorts }) => sorts.filter((one) => one.sort === sort))),
     ),
   };
 }

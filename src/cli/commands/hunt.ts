@@ -3,12 +3,14 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
+import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
 import type { Hunt } from '../../harness/search/hunt/hunt.ts';
 import { mostHuntSeed } from '../../harness/search/hunt/hunt.ts';
 import { tallyFor } from '../../kafka-suite/search/coverage/sorts.ts';
 import { CheckedSum } from '../../report/checked.ts';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
+import { lcovFile } from '../../report/lcov.ts';
 import { describeFailure, failureTable } from '../../report/terminal.ts';
 import { about } from '../../sweep/about.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
@@ -22,6 +24,7 @@ import {
   runSearch,
   usualSearch,
 } from '../../sweep/hunt/search.ts';
+import { Stability } from '../../sweep/hunt/stability.ts';
 import { interruption } from '../../sweep/interruption.ts';
 import { progressLine } from '../../sweep/progress.ts';
 import { filesOf, planName, runFolder } from '../../sweep/results/output.ts';
@@ -39,6 +42,7 @@ export interface HuntFlags {
   readonly seed?: string;
   readonly workers?: string;
   readonly coverage?: boolean;
+  readonly untilStable?: boolean;
   readonly corpus?: string;
   readonly shrink?: boolean;
   readonly outputDir?: string;
@@ -81,7 +85,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
           quarry.take(found, search);
           progress.add(found.record, quarry.failures);
         }
-        return false;
+        return flags.untilStable === true && quarry.stability.isStable;
       },
       onTrouble: ({ scenario, seed: of }, { message }) => {
         quarry.hadTrouble = true;
@@ -90,11 +94,12 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     });
     progress.clear();
     process.stdout.write(quarry.sum(trials, budget));
+    if (flags.untilStable === true) process.stdout.write(stabilityLine(quarry.stability));
     const tookMs = performance.now() - begun;
     const settling = { workers, scenarios: byName, interrupted: interrupt.signal, tookMs };
     process.stdout.write(await distinct(quarry, settling, flags));
     if (flags.corpus !== undefined) keepCorpus(flags.corpus, quarry);
-    if (tally !== null) process.stdout.write(`\n${coverageTables(tally.sum(), checked.total)}`);
+    if (tally !== null) reportCoverage(tally.sum(), checked, quarry, flags);
   } catch (error) {
     if (!interrupt.signal.aborted) throw error;
   } finally {
@@ -107,6 +112,26 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   const unchecked = quarry.unchecked();
   process.stdout.write(unchecked);
   return unchecked === '' ? exitCode.ok : exitCode.inconclusive;
+}
+
+const stabilityLine = ({ isStable, quietTrials }: Stability): string =>
+  isStable
+    ? `coverage is stable: the last ${quietTrials} trials reached nothing new\n`
+    : 'the search ended before coverage was stable: raise --budget\n';
+
+function reportCoverage(
+  sum: CoverageSum,
+  checked: CheckedSum,
+  quarry: Quarry,
+  { outputDir = 'reports' }: HuntFlags,
+): void {
+  process.stdout.write(`\n${coverageTables(sum, checked.total)}`);
+  const files = lcovFile(sum);
+  if (Object.keys(files).length === 0) return;
+  const problem = writeAside(join(outputDir, 'latest'), files);
+  if (problem === null) return;
+  quarry.hadTrouble = true;
+  process.stderr.write(`ordeal: could not save the coverage: ${problem}\n`);
 }
 
 /** A line for each distinct failure, shrunk unless the store knows it. */
@@ -163,6 +188,7 @@ const cutShort =
 class Quarry {
   known: ReadonlyMap<string, string> = new Map();
   hadTrouble = false;
+  readonly stability = new Stability();
   #hunt: Hunt | null = null;
   readonly #outputDir: string | undefined;
   readonly #failures = new Failures();
@@ -199,6 +225,7 @@ class Quarry {
       this.#threw.set(scenario, `? ${scenario} seed ${found.record.seed}: ${reason}\n`);
     if (verdict === 'pass') this.#passed.add(scenario);
     else if (!this.#reasons.has(scenario)) this.#reasons.set(scenario, reason);
+    this.stability.add(found.features);
     this.#hunt = hunt;
     this.#reached = reached;
     if (number >= this.#nextTold) {

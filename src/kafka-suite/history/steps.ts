@@ -52,6 +52,7 @@ export type StepFacts =
   | { readonly did: 'throw'; readonly error: string; readonly times: number }
   /** `ms` is null if the `await` never ended. */
   | { readonly did: 'await'; readonly ms: number | null }
+  | { readonly did: 'assert'; readonly call: string }
   | { readonly did: 'keep-alive'; readonly handle: string }
   | { readonly did: 'print'; readonly lines: readonly string[] }
   | { readonly did: 'no-output'; readonly record: string; readonly to: string };

@@ -1,9 +1,11 @@
 /** The parts of one Kafka trial, as its phases and audits see them. */
+
 import type { Channel } from '../../harness/check/channel.ts';
 import type { TrialOptions } from '../../harness/run/options.ts';
 import type { TrialContext } from '../../harness/system.ts';
 import type { ClientRules } from '../../kafka/client/rules.ts';
 import type { RpcTap } from '../../kafka/rpc/tap.ts';
+import type { CodeCounts } from '../../node-runtime/source/counters.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
 import type { Report } from '../checks/contract.ts';
 import type { ClusterPlan } from '../config/cluster.ts';
@@ -67,5 +69,7 @@ export interface Experiment extends Setting {
   /** Null for a scenario without `machines`, `load` or `expect`. */
   readonly services: Services | null;
   readonly findsCallSites: boolean;
+  /** Set if the trial measures coverage. */
+  readonly codeCounts: CodeCounts | undefined;
   readonly findsPoints: boolean;
 }

@@ -9,6 +9,7 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Program } from '../../host/host.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import type { Machine } from '../../sim/machine.ts';
+import { assertionsOf } from '../checks/services/assertions.ts';
 import { onForeignExit } from '../checks/services/exits.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { missingPackages } from '../dependencies/packages.ts';
@@ -222,6 +223,7 @@ class Instance {
         'confluent-kafka-javascript': (context) =>
           confluentBinding(context, (name, message) => findings.standIn(name, message)),
       },
+      counts: experiment.codeCounts,
       onKeyDerived: (salt, key) => experiment.nodes.credentials.keyDerived(salt, key),
       onCrash: (crash) => void Object.assign(this.#current, { crash }),
       onExitCall: (_, exitSite) => void Object.assign(this.#current, { exitSite }),
@@ -268,6 +270,7 @@ class Instance {
         services.context.reports.push({ machine: by, incarnation, ...fact, ...site });
       },
       sometimes,
+      ...assertionsOf(services.context, () => this.#current),
     };
   }
 }

@@ -205,6 +205,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     observer,
     services,
     findsPoints,
+    codeCounts: options.coverage?.countCode(options.sourceRoot),
     findsCallSites: findsPoints || options.callSites === true,
   });
 }

@@ -7,6 +7,7 @@ import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { CatchUp } from '../services/catch-up.ts';
 import { endpointProgram, endpointsOf } from '../services/flow/endpoint.ts';
+import { SpoiledRecords } from '../services/flow/spoiled.ts';
 import { loadMachine } from '../services/load/load.ts';
 import { loadProgram } from '../services/load/program.ts';
 import type { Spoiling } from '../services/load/spoil.ts';
@@ -84,6 +85,7 @@ function startEndpoints({ scenario, world }: Experiment, { context }: Services):
   for (const [name, ends] of endpointsOf(scenario.expect)) {
     const program = endpointProgram({
       ends,
+      isBadValue: (body) => new SpoiledRecords(context).isBadValue(body),
       onProblem: (problem) => void context.findings.inconclusive.push(problem),
       onCall(call, status, peer) {
         const origin = context.observer.originOfPeer(peer);

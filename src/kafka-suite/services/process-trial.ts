@@ -17,7 +17,15 @@ export interface OpenOperation {
   info(why: unknown): void;
 }
 
-export interface ProcessTrial {
+export interface Assertions {
+  /** Fails the trial if `condition` is falsy, and shows `facts`. It never throws. */
+  always(name: string, condition: unknown, facts?: Told): void;
+  /** Fails the trial. It never throws. */
+  unreachable(name: string, facts?: Told): void;
+}
+
+/** A trial always provides the assertions. They are optional for test doubles. */
+export interface ProcessTrial extends Partial<Assertions> {
   /** The brokers' addresses, such as `b1:9092`. */
   readonly brokers: readonly string[];
   /** True once the process should start no new work. SIGTERM follows later. */

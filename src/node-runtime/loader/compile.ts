@@ -3,8 +3,10 @@
  * calls the function anew with its own globals, and so gets its own instance of the module.
  * global-scope.ts describes how the code finds those globals.
  */
+
 import MagicString from 'magic-string';
 import { instrumented } from '../probe/instrument.ts';
+import { withCounters } from '../source/counters.ts';
 import { isUserFile } from '../source/sites.ts';
 import { readSource, Source } from '../source/source.ts';
 import { registerScript } from '../source/stacks.ts';
@@ -35,7 +37,10 @@ export interface CompiledJson {
   readonly format: 'json';
 }
 
-export type Compiled = CompiledScript | CompiledModule | CompiledJson;
+export type Compiled = (CompiledScript | CompiledModule | CompiledJson) & {
+  /** The keys of its coverage counters. */
+  readonly counters?: readonly string[];
+};
 
 export type ScriptFunction = (...parameters: unknown[]) => void;
 export type ModuleFunction = (
@@ -55,8 +60,9 @@ const evaluate = eval;
 const cache = new Map<string, Compiled>();
 
 /** `isProbed`: a user file is instrumented for a probe. Packages never are. */
-export function compile(path: string, isProbed = false): Compiled {
-  const variant = isProbed && isUserFile(path) ? 'probed' : '';
+export function compile(path: string, isProbed = false, isCounted = false): Compiled {
+  const wanted: Variant = `${isProbed ? 'probed' : ''}${isCounted ? 'counted' : ''}`;
+  const variant = isUserFile(path) ? wanted : '';
   let compiled = cache.get(variant + path);
   if (compiled === undefined) {
     compiled = compileFile(path, variant);
@@ -69,16 +75,20 @@ export function compile(path: string, isProbed = false): Compiled {
 export const compileText = (path: string, text: string): CompiledScript =>
   compileScript(new Source(path, text, false, null), 'supplied');
 
-type Variant = 'probed' | 'supplied' | '';
+type Variant = `${'probed' | ''}${'counted' | ''}` | 'supplied';
 
 function compileFile(path: string, variant: Variant): Compiled {
   const { source, format: declared } = readSource(path);
   if (declared === 'json') return { format: declared };
   const format = declared === 'unsaid' ? formatByTrial(source.code) : declared;
   try {
-    const prepare = variant === 'probed' ? instrumented : withoutTailCalls;
-    const ready = isUserFile(path) ? prepare(source, format) : source;
-    return format === 'module' ? compileModule(ready, variant) : compileScript(ready, variant);
+    const counted = variant.endsWith('counted')
+      ? withCounters(source, format)
+      : { source, keys: [] };
+    const prepare = variant.startsWith('probed') ? instrumented : withoutTailCalls;
+    const ready = isUserFile(path) ? prepare(counted.source, format) : source;
+    const compiled = (format === 'module' ? compileModule : compileScript)(ready, variant);
+    return { ...compiled, counters: counted.keys };
   } catch (error) {
     throw error instanceof SyntaxError ? located(error, source, format) : error;
   }

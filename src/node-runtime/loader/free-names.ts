@@ -2,7 +2,7 @@
 import { type FreeNames, fastGlobals } from './global-scope.ts';
 import { implicitGlobals } from './module-syntax.ts';
 
-const helpers = ['__probe', '__spins', '__loops', '__localized', '__localizedIfAny'];
+const helpers = ['__probe', '__counts', '__spins', '__loops', '__localized', '__localizedIfAny'];
 const mention = new RegExp(
   `(?<![\\w$])(${[...fastGlobals, ...helpers].join('|')})(?![\\w$])(\\s*(?:\\|\\||\\?\\?)?=(?![=>]))?`,
   'g',

@@ -4,10 +4,12 @@
  * modules are linked as a whole, then run in the order of their imports. Modules of the runtime
  * come from `builtin`, which gives the simulated ones.
  */
+
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { codedError } from '../modules/coded-error.ts';
 import { keepSitesIn } from '../probe/libraries.ts';
+import type { CodeCounts } from '../source/counters.ts';
 import { explainAddonFailure } from './addon-failure.ts';
 import { CommonJs, type Require, type ScriptModule } from './commonjs.ts';
 import {
@@ -39,6 +41,8 @@ export interface LoaderOptions {
   readonly given: (specifier: string, from: string) => unknown;
   /** Whether user files are instrumented for a probe. */
   readonly isProbed?: boolean;
+  /** If set, user files count their statements and branches in it. */
+  readonly counts?: CodeCounts | undefined;
   /** For packages that implement built-in modules: they ignore replaced timers and the like. */
   readonly isInternal?: boolean;
   /** Replaces Node's resolution, for the specifiers of Deno or Bun. */
@@ -102,7 +106,10 @@ export class ModuleLoader {
 
   #compile(path: string): Compiled {
     if (path.endsWith('.node')) throw addonRefusal(path);
-    return compile(path, this.#options.isProbed === true);
+    const { isProbed, counts } = this.#options;
+    const compiled = compile(path, isProbed, counts !== undefined);
+    for (const key of compiled.counters ?? []) counts![key] ??= 0;
+    return compiled;
   }
 
   #runScript(module: ScriptModule, filename: string, text: string | null): void {

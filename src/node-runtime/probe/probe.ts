@@ -65,6 +65,8 @@ export interface Crash {
 export interface CodeObservers {
   /** Instruments user code. Without it, nothing is instrumented. */
   readonly probe?: CodeProbe;
+  /** Receives the coverage counts of user code. Needs no probe. */
+  readonly counts?: Record<string, number> | undefined;
   /** Called just before the process exits because of an error. Needs no probe. */
   readonly onCrash?: (crash: Crash) => void;
   /** Called with the salt and the result of each PBKDF2 derivation. Needs no probe. */

@@ -93,7 +93,12 @@ export function assemble(assembly: Assembly): Assembled {
   };
   const shared = { scope: new GlobalScope(globals), cwd: () => process.cwd(), builtin, given };
   const ofRuntime = { resolve: resolvers[assembly.runtime.name], meta: added.meta };
-  const loader = new ModuleLoader({ ...shared, ...ofRuntime, isProbed: realm.probe !== null });
+  const loader = new ModuleLoader({
+    ...shared,
+    ...ofRuntime,
+    counts: realm.counts,
+    isProbed: realm.probe !== null,
+  });
   // Ordeal's own packages are not among the modules that foreign code sees.
   const inner = new ModuleLoader({ ...shared, isInternal: true });
   // Named as JavaScript: from a `.ts` file, resolving would load the compiler and a tsconfig.

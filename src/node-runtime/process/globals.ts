@@ -37,6 +37,7 @@ export function makeGlobals(parts: GlobalParts): Globals {
     queueMicrotask: microtasks(realm),
     structuredClone: cloneWithDates(parts.date),
     __localized: localized,
+    __counts: realm.counts,
     __probe: realm.probe?.global,
     __localizedIfAny: localizedIfAny,
     __loops: () => realm.loops(),

@@ -46,6 +46,7 @@ const noEvents: RealmEvents = { has: () => false, emit: () => {}, exitCode: () =
 export class Realm {
   readonly host: Host;
   readonly probe: ProcessProbe | null;
+  readonly counts: CodeObservers['counts'];
   readonly onKeyDerived: CodeObservers['onKeyDerived'];
   events: RealmEvents = noEvents;
   /** Keeps what belongs together, such as AsyncLocalStorage, over the way of a callback. */
@@ -83,6 +84,7 @@ export class Realm {
     this.host = host;
     this.#onOutput = onOutput;
     this.#observers = observers;
+    this.counts = observers.counts;
     this.onKeyDerived = observers.onKeyDerived;
     this.probe = observers.probe === undefined ? null : new ProcessProbe(observers.probe);
     if (this.probe !== null) this.bind = bindSite;

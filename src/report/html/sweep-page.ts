@@ -7,7 +7,7 @@ import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { lossNote } from '../anomalies.ts';
 import { checkedOf } from '../checked.ts';
-import { withLabels } from '../coverage.ts';
+import { isOnlyInLcov, withLabels } from '../coverage.ts';
 import { counted, duration, grouped } from '../format.ts';
 import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';
 import { loadSums } from '../partition-load.ts';
@@ -222,6 +222,7 @@ function heat(count: number): Markup {
 
 function marks({ sorts, trials }: CoverageSum): Markup {
   const parts = sorts
+    .filter((sum) => !isOnlyInLcov(sum))
     .map(withLabels)
     .filter(({ reached, missing }) => reached.length + missing.length > 0)
     .map(({ title, reached, missing }) => {

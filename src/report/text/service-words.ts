@@ -64,6 +64,8 @@ function withoutSite(step: ServiceStep): string {
         : `${machine} is killed by an injected ${step.fault}`;
     case 'fault':
       return `injected fault: ${currentName(step.kind)} of ${machine} for ${seconds(step.durationMs)}`;
+    case 'assert':
+      return `${machine} fails ${step.call}`;
     case 'throw':
       return `${machine} throws ${step.error}${step.times > 1 ? `, ${step.times} times in all` : ''}`;
     case 'await':

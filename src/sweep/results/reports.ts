@@ -2,6 +2,7 @@
  * The reporters of one sweep, and where what they say goes: standard output, a file of the folder
  * of results, or one that the user named. With `json` on it nothing else reaches standard output.
  */
+
 import { appendFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
@@ -13,6 +14,7 @@ import type { PageAssets } from '../../report/html/document.ts';
 import { htmlReporter, type PageOf } from '../../report/html/sweep-page.ts';
 import { jsonReporter } from '../../report/json.ts';
 import { junitReporter } from '../../report/junit.ts';
+import { lcovFile } from '../../report/lcov.ts';
 import { mutedIn } from '../../report/outcome.ts';
 import type { Replayed, Reporter, Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
 import { summaryReporter } from '../../report/summary.ts';
@@ -181,7 +183,11 @@ export class Reports {
   }
 
   #write(end: SweepEnd, others: Files): string | null {
-    const files: Record<string, string> = { ...others, 'results.json': this.#results.end(end) };
+    const files: Record<string, string> = {
+      ...others,
+      ...lcovFile(end.coverage),
+      'results.json': this.#results.end(end),
+    };
     const problems: (string | null)[] = [];
     for (const { file, path, text, reporter } of this.#entries) {
       if (path === null && file !== null) files[file] = text + reporter.end(end);

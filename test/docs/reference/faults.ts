@@ -54,7 +54,7 @@ export function faultsPage(sources: Sources): string {
         'The record is just below the limit of its topic, at most 1 MiB, so a larger output or dead letter is rejected. A JSON object gets a field `padding`, and any other value gets trailing spaces.',
       ],
     ]),
-    'Except for a duplicate, a flow requires no output for a bad record, and counts it as `spoiled-input`. `id` may throw for the record, for unchanged copies and for later dead letters. All other inputs must get through, and a bad record excuses no exit.',
+    'Except for a duplicate, a flow requires no output for a bad record, and counts it as `spoiled-input`. `id` may throw for the record, for unchanged copies and for later dead letters. If `respond` throws for such a copy, the status is 400. All other inputs must get through, and a bad record excuses no exit.',
     '## Targets',
     'A role is resolved to machines when the fault is injected.',
     glossary(

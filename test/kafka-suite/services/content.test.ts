@@ -57,6 +57,34 @@ describe('bad-record', () => {
     });
   });
 
+  it.each([
+    [(value) => value, 'pass'],
+    [(value) => value.replace('"o30"', 'o30'), 'fail'],
+  ])('lets respond throw only for the bad record (%#)', async (bodyOf, verdict) => {
+    const service = billing(({ value }, { host }) => {
+      const body = bodyOf(value);
+      const request = `POST / HTTP/1.1\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
+      const connection = host.network.connect(
+        { host: 'bank', port: 80 },
+        {
+          onOpen: () => connection.write(Buffer.from(request)),
+          onData: () => connection.close(),
+          onClose() {},
+        },
+      );
+    });
+    const to = { http: 'http://bank/', respond: ({ body }) => ({ body: JSON.parse(body) }) };
+    const outcome = await run(service, {
+      ...bad('unparsable', { atMs: 4_000 }),
+      expect: paid({ to }),
+    });
+    const statuses = outcome.history.observed.of('http').map(({ status }) => status);
+    expect(statuses.filter((one) => one !== 200)).toEqual(
+      verdict === 'pass' ? [400, 400] : [500, 400, 400],
+    );
+    expect(outcome.verdict).toBe(verdict);
+  });
+
   it('excuses neither a crash loop nor a duplicate', async () => {
     const looping = await run(
       billing((one) => void id(one)),

@@ -27,6 +27,9 @@ const weights: Readonly<Record<string, number>> = {
   order: 2,
   parting: 8,
   decision: 16,
+  // The user's code has far fewer features than the cluster, and is what the user tests.
+  branch: 64,
+  recovery: 128,
 };
 
 const guides = Object.keys(weights);
@@ -65,7 +68,9 @@ export class BaseCoverage {
   get features(): Features {
     return new Map(
       guides.flatMap((sort) =>
-        [...(this.#counts.get(sort) ?? [])].map(([name, n]) => [`${sort} ${name}`, n] as const),
+        [...(this.#counts.get(sort) ?? [])]
+          .filter(([, n]) => n > 0 || sort === 'sometimes')
+          .map(([name, n]) => [`${sort} ${name}`, n] as const),
       ),
     );
   }

@@ -198,6 +198,14 @@ export const sqlInvariant = property({
 });
 
 /** The checks that one machine can relax with its own `mayBreak`. */
+export const serviceAssertions = property({
+  name: 'service-assertions',
+  sentence: 'the condition of an `always` was false, or an `unreachable` was reached',
+  risk: 'a service calls `always` or `unreachable`',
+  say: (c: Blamed & { machine: string; facts: string }) =>
+    `${c.cause} failed on ${c.machine}${c.facts === '' ? '' : `: ${c.facts}`}`,
+});
+
 export const machineProperties = [
   serviceRuns,
   serviceMakesProgress,
@@ -206,6 +214,7 @@ export const machineProperties = [
   serviceEndsTransactions,
   serviceWritesSurvive,
   serviceCommitsDelivered,
+  serviceAssertions,
 ] as const;
 
 export const flowProperties = [

@@ -3,6 +3,7 @@
 import { BaseCoverage } from '../../../harness/search/coverage/coverage.ts';
 import type { Observation } from '../../../kafka/observation.ts';
 import type { RpcEvent } from '../../../kafka/rpc/tap.ts';
+import type { CodeCounts } from '../../../node-runtime/source/counters.ts';
 import type { Sometimes } from '../../config/sometimes.ts';
 import type { FaultContext } from '../../faults/arena.ts';
 import type { Moment } from '../../faults/sights.ts';
@@ -19,13 +20,27 @@ export class Coverage extends BaseCoverage {
   /** The newest observation of each partition, and of each node for what is of no partition. */
   readonly #latest = new Map<string, { readonly kind: string; readonly node: number }>();
   #hopes: { readonly name: string; readonly watch: Watch }[] = [];
+  readonly #code: CodeCounts = Object.create(null);
+  #root = '';
 
   override begin(): () => void {
     const end = super.begin();
     return () => {
       end();
       for (const { name, times } of this.#decisions.taken) this.add('decision', name, times);
+      for (const [key, times] of Object.entries(this.#code))
+        this.add(
+          sortOfCounter(key),
+          key.startsWith(this.#root) ? key.slice(this.#root.length) : key,
+          times,
+        );
     };
+  }
+
+  /** The counters for the services' code. Files below `sourceRoot` get relative names. */
+  countCode(sourceRoot: string | undefined): CodeCounts {
+    this.#root = sourceRoot === undefined ? '' : `${sourceRoot}/`;
+    return this.#code;
   }
 
   /** Registers the scenario's `sometimes`, so that those that are never reached are known. */
@@ -76,6 +91,11 @@ export class Coverage extends BaseCoverage {
     }
     this.#latest.set(line, { kind: told, node });
   }
+}
+
+function sortOfCounter(key: string): string {
+  if (key.endsWith(' statement')) return 'statement';
+  return /\d$/.test(key) ? 'branch' : 'recovery';
 }
 
 /** So frequent that their order says nothing. */

@@ -116,6 +116,13 @@ const order = {
   shows: 'nothing',
 } as const satisfies Sort;
 
+/** Of the files that the services have loaded; see `counters.ts`. */
+const ofCode = [
+  { name: 'statement', title: 'statements of your code', members: null, shows: 'missing' },
+  { name: 'branch', title: 'branches of your code', members: null, shows: 'missing' },
+  { name: 'recovery', title: 'catch blocks and retry paths', members: null, shows: 'missing' },
+] as const satisfies readonly Sort[];
+
 export const sorts = [
   risk,
   sometimes,
@@ -131,6 +138,7 @@ export const sorts = [
   parting,
   decision,
   order,
+  ...ofCode,
 ] as const;
 
 export type SortName = (typeof sorts)[number]['name'];

@@ -24,6 +24,8 @@ export function endpointsOf(flows: readonly Flow[]): Map<string, End[]> {
 export interface EndpointRole {
   readonly ends: readonly End[];
   onCall(call: HttpCall, status: number, peer: string): void;
+  /** Whether the body is the value of a bad record, for which `respond` may throw. */
+  isBadValue(body: string): boolean;
   /** A `respond` callback threw. */
   onProblem(problem: string): void;
 }
@@ -80,6 +82,7 @@ function responseTo(call: HttpCall, role: EndpointRole): { status: number; body:
     const { status = 200, body = {} } = end?.respond?.(call) ?? {};
     return { status, body: typeof body === 'string' ? body : JSON.stringify(body) };
   } catch (error) {
+    if (role.isBadValue(call.body)) return { status: 400, body: '{}' };
     role.onProblem(`respond threw ${String(error)} for ${call.method} ${call.url}`);
     return { status: 500, body: '{}' };
   }

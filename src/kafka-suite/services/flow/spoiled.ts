@@ -1,7 +1,9 @@
 /** Recognizes the records that `bad-record` has spoiled, and the copies that services made. */
+
 import type { RecordContent } from '../../history/observed.ts';
 import type { ServiceContext } from '../context.ts';
-import { type EncodedRecord, loadMachine } from '../load/load.ts';
+import type { EncodedRecord } from '../load/encoded-record.ts';
+import { loadMachine } from '../load/load.ts';
 import type { SpoiledRecord } from '../load/spoil.ts';
 import type { FlowRecord } from './flow.ts';
 
@@ -28,6 +30,14 @@ export class SpoiledRecords {
         key === record.key && topic === record.topic && (offset < 0 || offset === record.offset)
       );
     });
+  }
+
+  /** Whether an HTTP body is a value that a fault has changed. */
+  isBadValue(body: string): boolean {
+    return this.#context.spoiled.some(
+      ({ sent, original }) =>
+        sent.value !== original.value && (this.contentOf(sent).value ?? '') === body,
+    );
   }
 
   contentOf(record: EncodedRecord): Content {

@@ -1,9 +1,9 @@
 /** The `load` of a scenario: the user's own records, written at a steady rate. */
 import * as z from 'zod';
-import type { RecordHeader } from '../../../kafka/client/produce/producer-types.ts';
 import { skewSchema } from '../../config/workload.ts';
 import { aFunction } from '../flow/flow.ts';
 import type { FileAddress } from '../own-machines.ts';
+import type { EncodedRecord } from './encoded-record.ts';
 
 type Bytes = string | Uint8Array | null;
 
@@ -71,13 +71,6 @@ export type Load = z.output<typeof loadSchema>;
 
 /** The machine that writes the load. Only `bad-record` targets it. */
 export const loadMachine = 'load';
-
-export interface EncodedRecord {
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  readonly headers: readonly RecordHeader[];
-  readonly partition?: number;
-}
 
 const fields = ['key', 'value', 'headers', 'partition'];
 

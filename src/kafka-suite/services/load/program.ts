@@ -7,8 +7,9 @@ import type { Address } from '../../../host/network.ts';
 import { KafkaClient } from '../../../kafka/client/client.ts';
 import type { Producer } from '../../../kafka/client/produce/producer.ts';
 import type { RecordCodec } from '../../dependencies/record-codec.ts';
+import type { EncodedRecord } from './encoded-record.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
-import { type EncodedRecord, encodeRecord, type Load, loadMachine } from './load.ts';
+import { encodeRecord, type Load, loadMachine } from './load.ts';
 import { schemasOf } from './schemas.ts';
 import { type Spoiling, spoil } from './spoil.ts';
 
@@ -73,7 +74,7 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       const made = make(n);
       if ((made.partition ?? 0) >= partitions)
         throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
-      const spoiled = spoil(role.spoiling, role.loads[index]!, made);
+      const spoiled = spoil(role.spoiling, topic, made);
       for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
         state.pending++;
         producer.send({ topic, ...one }, (error, receipt) => {

@@ -1,6 +1,6 @@
 /** How `bad-record` changes a record of the load. */
 import type { Micros, Offset } from '../../../base/ids.ts';
-import type { EncodedRecord, Load } from './load.ts';
+import type { EncodedRecord } from './encoded-record.ts';
 
 export const badContents = [
   'duplicate',
@@ -40,10 +40,9 @@ export interface Spoiling {
 /** Applies the oldest active fault that changes this record. Null if there is none. */
 export function spoil(
   spoiling: Spoiling,
-  load: Load,
+  topic: string,
   original: EncodedRecord,
 ): SpoiledRecord | null {
-  const { topic } = load;
   for (const fault of spoiling.active) {
     if (fault.left === 0 || (fault.topic ?? topic) !== topic) continue;
     const { content } = fault;
