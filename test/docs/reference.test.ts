@@ -5,6 +5,7 @@ import { apiPage } from './reference/api.ts';
 import { bugsPage } from './reference/bugs.ts';
 import { cliPage } from './reference/cli.ts';
 import { denoAndBunPage } from './reference/deno-and-bun.ts';
+import { explorePage } from './reference/explore.ts';
 import { faultsPage, livePage } from './reference/faults.ts';
 import { formatsPage } from './reference/formats.ts';
 import { guaranteesPage } from './reference/guarantees.ts';
@@ -27,6 +28,7 @@ describe('a page that is generated from registries', () => {
     ['bugs', bugsPage],
     ['cli', cliPage],
     ['deno-and-bun', denoAndBunPage],
+    ['explore', explorePage],
     ['formats', formatsPage],
     ['guarantees', guaranteesPage],
     ['node-modules', nodeModulesPage],

@@ -150,7 +150,7 @@ export class Exploration {
           yield this.#experiments.single(again, singleVisit);
         for (const [rank, { first, seconds }] of survived.slice(0, sum + 1).entries()) {
           const second = seconds[sum - rank];
-          if (second !== undefined && this.#outcomes.get(keyOfCell(second)) !== 'broke')
+          if (second !== undefined && !this.#outcomes.get(keyOfCell(second))?.startsWith('broke'))
             yield this.#experiments.pair(first, second, visit);
         }
       }

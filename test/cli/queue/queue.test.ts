@@ -3,6 +3,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sendSignal } from '../../../src/sweep/workers/send-signal.ts';
+import { writeCounter } from '../explored-service.ts';
 import { ScenarioFolder, type Started } from '../scenario-folder.ts';
 
 const isThere = spawnSync('redis-server', ['--version']).status === 0;
@@ -42,6 +43,15 @@ describe.skipIf(!isThere && process.env.CI === undefined)('a sweep over a queue'
   afterAll(() => {
     folder.remove();
     redis?.kill();
+  });
+
+  it('runs an exploration', async () => {
+    const worker = await startWorker();
+    const words = [writeCounter(folder, 'torn', false), '--budget', '7t', '--no-shrink', '-j', '1'];
+    const { code, stdout } = await folder.ordeal('explore', ...words, '--queue', queue);
+    sendSignal(worker.process, 'SIGTERM');
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/write +✓ +✗ +✗/)]);
+    expect((await worker.ended).stdout).toContain('2 failed');
   });
 
   it('ends as one here does, though one of two workers is killed in the middle', async () => {

@@ -42,6 +42,7 @@ export const formatsPage = (): string =>
       ],
       ['<scenario>/<seed>/why/', 'The `report.html` and `explanation.json` of `explain`.'],
       ['<scenario>/<seed>/play/', 'The plan and result of a `play` session.'],
+      ['<scenario>/explore/', 'The [results of `explore`](explore.md#results).'],
       ['<scenario>/hunt-<trial>/', 'The plan and result of a failure that `hunt` found.'],
       ['latest/results.json', 'The results document of the last sweep.'],
       ['latest/last-failed.json', 'The trials that `--last-failed` runs.'],

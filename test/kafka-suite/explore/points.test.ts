@@ -67,7 +67,8 @@ describe('a fault at a produce', () => {
   const produce = { effect: 'produce', operation: 'Produce payments' };
   const under = (action, more = {}) =>
     run(billing(), { expect: paid(), ...script(at(produce, action)), ...more });
-  const count = ({ history }, kind) => history.observed.of(kind).length;
+  const generations = ({ history }) =>
+    history.observed.of('assignment').map(({ generation }) => generation);
 
   it.each([
     ['crash-before', 2, []],
@@ -98,8 +99,9 @@ describe('a fault at a produce', () => {
 
   it('pause outlasts the session, and rebalance does not', async () => {
     const [paused, rebalanced] = [await under('pause'), await under('rebalance')];
-    expect(count(paused, 'evicted')).toBeGreaterThan(0);
-    expect([count(rebalanced, 'evicted'), count(rebalanced, 'assignment')]).toEqual([0, 2]);
+    // The group is empty in generation 2.
+    expect(generations(paused)).toEqual([1, 3]);
+    expect(generations(rebalanced)).toEqual([1, 2]);
   });
 
   it('excuses no exit while it only waits', async () => {
