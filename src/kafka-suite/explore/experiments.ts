@@ -112,12 +112,13 @@ export class Experiments {
     const hit = Math.min(visit, Math.ceil(at.hits / 4));
     const dueMs = Math.ceil(at.firstMs + ((hit - 1) * (at.lastMs - at.firstMs)) / at.hits);
     if (action === 'server-fault') {
+      // It starts just before the first request: any earlier, it could stall the service's input.
       // Clients still reach an isolated leader until another is elected, after 9 s.
       return at.point.effect === 'produce'
         ? {
             kind: 'isolate',
             target: at.server,
-            atMs: Math.max(0, dueMs - 1_000),
+            atMs: Math.max(0, at.firstMs - 3),
             durationMs: 12_000,
           }
         : { kind: 'power-loss', target: at.server, atMs: dueMs + 50, durationMs: 1_000 };
