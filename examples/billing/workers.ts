@@ -32,7 +32,8 @@ export function worker(name: string, subject: Subject, ...outputs: Output[]): Sc
     load: [
       {
         topic: 'orders',
-        perSecond: 5,
+        // kafkajs backs off for 300 ms when one transaction follows another at once.
+        perSecond: subject === 'transactions' ? 2 : 5,
         record: (n) => ({ key: `a${n % 8}`, value: { id: `o${n}`, account: `a${n % 8}` } }),
       },
     ],
