@@ -113,12 +113,17 @@ const byName = new Map<string, AnyFaultKind>(withAliases.map((kind) => [kind.nam
 /** Current and former names. */
 export const acceptedKindNames: readonly string[] = [...byName.keys()];
 
+/** Released scenarios could define kinds with these names, so a scenario's own kind replaces them. */
+export const replaceableKindNames: readonly string[] = forServices
+  .map(({ name }) => name)
+  .filter((name) => name !== atPoint.name);
+
 /** `own`: the kinds that a scenario brings. */
 export function kindOf(
   { kind }: { readonly kind: string },
   own: readonly AnyFaultKind[] = [],
 ): AnyFaultKind {
-  return byName.get(kind) ?? own.find(({ name }) => name === kind)!;
+  return own.find(({ name }) => name === kind) ?? byName.get(kind)!;
 }
 
 /** Of a kind that is not among ours: what every fault has, and whatever else its kind may want. */
@@ -126,7 +131,7 @@ const ownSchema = z.looseObject({ kind: z.string().min(1).max(100), ...commonFie
 
 const isOwn = (given: unknown): boolean => {
   const { kind } = (given ?? {}) as { kind?: unknown };
-  return typeof kind === 'string' && !byName.has(kind);
+  return typeof kind === 'string' && (!byName.has(kind) || replaceableKindNames.includes(kind));
 };
 
 /**
@@ -143,7 +148,7 @@ export const faultSchema = z.unknown().transform((given, context): Fault => {
 /** What is wrong with a fault whose kind is not ours. */
 export function ownFaultProblems(fault: Fault, own: readonly AnyFaultKind[]): string[] {
   if (!isOwn(fault)) return [];
-  const kind = own.find(({ name }) => name === fault.kind);
+  const kind: AnyFaultKind | undefined = kindOf(fault, own);
   if (kind !== undefined) {
     const issues = kind.schema.safeParse(fault).error?.issues ?? [];
     return issues.map(issueInWords);

@@ -23,7 +23,8 @@ export function checkScenario(scenario: Scenario): void {
   for (const [index, fault] of script.entries())
     checkApplies(scenario, fault, `faults.script.${index}`);
   if (random?.targets === undefined) {
-    for (const kind of random?.kinds.filter(isOfContent) ?? []) contentTargets(scenario, kind);
+    for (const kind of random?.kinds.filter(isOfContent(scenario)) ?? [])
+      contentTargets(scenario, kind);
     return;
   }
   checkTargets(scenario, random.targets, (index) => `faults.random.targets.${index}`);
@@ -34,12 +35,17 @@ export function checkScenario(scenario: Scenario): void {
 export function checkApplies(scenario: Scenario, fault: Fault, field: string): void {
   const kind = kindOf(fault, scenario.faults.kinds);
   const reason =
-    unsupportedTarget(kind, fault, castOf(scenario).roster) ??
+    unsupportedTarget(
+      kind,
+      (kind.schema.safeParse(fault).data ?? fault) as Fault,
+      castOf(scenario).roster,
+    ) ??
     (kind.onSpareDirectories === true && scenario.cluster.logDirectories < 2
       ? 'brokers have only one log directory: set cluster.logDirectories to 2 or more'
       : null);
   if (reason !== null) throw notApplicable(field, fault.kind, fault.target, reason);
   if (fault.kind !== 'kafka-error' || fault.partition === undefined) return;
+  if (!isOfContent(scenario)(fault.kind)) return;
   const { partitions } = castOf(scenario);
   if (!partitions.includes(fault.partition))
     throw new InvalidInputError(

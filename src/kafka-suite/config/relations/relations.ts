@@ -8,7 +8,12 @@ import { topicConfigsProblem } from '../../../kafka/metadata/topic-configs.ts';
 import type { Activity } from '../../activities/registry.ts';
 import { propertyLabel } from '../../checks/names.ts';
 import { propertyNames } from '../../checks/registry.ts';
-import { acceptedKindNames, type Fault, ownFaultProblems } from '../../faults/registry.ts';
+import {
+  acceptedKindNames,
+  type Fault,
+  ownFaultProblems,
+  replaceableKindNames,
+} from '../../faults/registry.ts';
 import { securityProblems } from '../../security/schema.ts';
 import { machineProblems } from '../../services/own-machines.ts';
 import { groupsOf } from '../group.ts';
@@ -288,7 +293,8 @@ function ownKindProblems({ faults }: Scenario, planned: readonly Fault[]): strin
   const { kinds, random } = faults;
   const known = [...acceptedKindNames, ...kinds.map(({ name }) => name)] as readonly string[];
   const twice = kinds.flatMap(({ name }, index) =>
-    known.indexOf(name) === acceptedKindNames.length + index
+    known.indexOf(name, replaceableKindNames.includes(name) ? acceptedKindNames.length : 0) ===
+    acceptedKindNames.length + index
       ? []
       : [`faults.kinds.${index}: "${name}" is already defined: choose another name`],
   );

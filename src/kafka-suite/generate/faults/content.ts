@@ -9,8 +9,11 @@ import { type Fault, faultSchema, kindOf } from '../../faults/registry.ts';
 import { loadMachine } from '../../services/load/load.ts';
 import { ownMachinesOf } from '../../services/own-machines.ts';
 
-export const isOfContent = (kind: string): boolean =>
-  ['bad-record', 'kafka-error', 'http-error', 'http-timeout'].includes(kind);
+export const isOfContent =
+  ({ faults }: Scenario) =>
+  (kind: string): boolean =>
+    !faults.kinds.some(({ name }) => name === kind) &&
+    ['bad-record', 'kafka-error', 'http-error', 'http-timeout'].includes(kind);
 
 /** Throws InvalidInputError if the scenario has no target for this kind. */
 export function contentTargets(scenario: Scenario, kind: string): string[] {
@@ -33,7 +36,7 @@ export function drawContentFaults(scenario: Scenario, random: RandomStream): Fau
   } = scenario.faults.random!;
   const { chaosMs } = scenario.phases;
   const choices = all
-    .filter(isOfContent)
+    .filter(isOfContent(scenario))
     .map((kind) => ({ kind, targets: contentTargets(scenario, kind) }));
   const meanMs = Math.ceil((everyMs * all.length) / choices.length);
   const step = (): number => Math.ceil(meanMs / 2) + random.int(meanMs);

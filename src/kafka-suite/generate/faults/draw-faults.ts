@@ -18,8 +18,8 @@ export function drawFaults(
   random: RandomSource,
 ): readonly Fault[] {
   const config = scenario.faults.random!;
-  if (config.kinds.some(isOfContent)) {
-    const kinds = config.kinds.filter((name) => !isOfContent(name));
+  if (config.kinds.some(isOfContent(scenario))) {
+    const kinds = config.kinds.filter((name) => !isOfContent(scenario)(name));
     const targets = config.targets?.filter((target) => target !== loadMachine);
     const faults = { ...scenario.faults, random: { ...config, kinds, targets } };
     const others = drawFaults({ ...scenario, faults }, guarantees, random);
