@@ -8,7 +8,7 @@ const storage = new AsyncLocalStorage<SourceSite | null>();
 export const currentSite = (): SourceSite | null => storage.getStore() ?? null;
 
 export function setCurrentSite(site: SourceSite | null): void {
-  storage.enterWith(site);
+  if (site !== currentSite()) storage.enterWith(site);
 }
 
 /** Unlike `AsyncLocalStorage.run`, this leaves the program's own storages as `task` set them. */
