@@ -35,7 +35,7 @@ export interface Experiment {
   /** `chain`: one action at several points in turn, to find a failure early. */
   readonly kind: 'fault-free' | 'chain' | 'single' | 'pair';
   readonly cells: readonly Cell[];
-  /** One for each cell. */
+  /** One for each cell, but several for `server-fault`. */
   readonly faults: readonly FaultInput[];
 }
 
@@ -65,7 +65,9 @@ export class Experiments {
 
   /** `visit` is reduced for a point that is rarely reached. */
   single(cell: Cell, visit: number): Experiment {
-    return { kind: 'single', cells: [cell], faults: [this.#fault(cell, visit)] };
+    const faults =
+      cell.column === 'server-fault' ? serverFaults(cell.at, visit) : [this.#fault(cell, visit)];
+    return { kind: 'single', cells: [cell], faults };
   }
 
   /** `second.at` is as the trial of `first` reached it. */
@@ -108,21 +110,8 @@ export class Experiments {
   }
 
   #fault(cell: Cell, visit: number): FaultInput {
-    const { at, column: action } = cell;
-    const hit = Math.min(visit, Math.ceil(at.hits / 4));
-    const dueMs = Math.ceil(at.firstMs + ((hit - 1) * (at.lastMs - at.firstMs)) / at.hits);
-    if (action === 'server-fault') {
-      // It starts just before the first request: any earlier, it could stall the service's input.
-      // Clients still reach an isolated leader until another is elected, after 9 s.
-      return at.point.effect === 'produce'
-        ? {
-            kind: 'isolate',
-            target: at.server,
-            atMs: Math.max(0, at.firstMs - 3),
-            durationMs: 12_000,
-          }
-        : { kind: 'power-loss', target: at.server, atMs: dueMs + 50, durationMs: 1_000 };
-    }
+    const [at, action] = [cell.at, cell.column as Action];
+    const { hit, dueMs } = visitOf(at, visit);
     const durationMs = Math.ceil(dueMs + slackMs + actions[action].forMs(this.#sessionOf(cell)));
     return {
       kind: 'at-point',
@@ -137,3 +126,26 @@ export class Experiments {
 
 export const isRead = ({ point }: ReachedPoint): boolean =>
   /^(SELECT|[HM]?GET(ALL)?|H?EXISTS|SISMEMBER|SMEMBERS|LRANGE|HEAD)\b/.test(point.operation);
+
+function visitOf(
+  { hits, firstMs, lastMs }: ReachedPoint,
+  wanted: number,
+): { hit: number; dueMs: number } {
+  const hit = Math.min(wanted, Math.ceil(hits / 4));
+  return { hit, dueMs: Math.ceil(firstMs + ((hit - 1) * (lastMs - firstMs)) / hits) };
+}
+
+/**
+ * Clients still reach an isolated leader until another is elected, after 9 s. Several brokers get
+ * their turn, because the loss of one can stall the service's input before it sends anything.
+ */
+function serverFaults(at: ReachedPoint, visit: number): FaultInput[] {
+  const { dueMs } = visitOf(at, visit);
+  return at.servers
+    .slice(0, 3)
+    .map((target, nth) =>
+      at.point.effect === 'produce'
+        ? { kind: 'isolate', target, atMs: dueMs + nth * 25_000, durationMs: 12_000 }
+        : { kind: 'power-loss', target, atMs: dueMs + 50, durationMs: 1_000 },
+    );
+}

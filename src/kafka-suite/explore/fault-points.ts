@@ -6,7 +6,9 @@ import type { World } from '../../sim/world.ts';
 import type { Disturbance } from '../services/disturbance.ts';
 import { keyOfPoint, type PointFault, type ReachedPoint } from './point.ts';
 
-export type Visit = Omit<ReachedPoint, 'hits' | 'firstMs' | 'lastMs'>;
+export type Visit = Pick<ReachedPoint, 'service' | 'point' | 'source'> & {
+  readonly server: string;
+};
 
 /** One `at-point` fault, from its `atMs` on. */
 export class ArmedFault {
@@ -100,11 +102,12 @@ export class FaultPoints {
     world.schedule(Math.ceil(msToMicros(forMs)), 'end of fault at point', () => armed.end());
   }
 
-  #count(key: string, visit: Visit, counts: boolean): void {
+  #count(key: string, { server, ...visit }: Visit, counts: boolean): void {
     if (!this.#reached.has(key) && this.#reached.size < mostPoints)
-      this.#reached.set(key, { ...visit, hits: 0, firstMs: 0, lastMs: 0 });
+      this.#reached.set(key, { ...visit, servers: [], hits: 0, firstMs: 0, lastMs: 0 });
     const [reached, { chaosUs }] = [this.#reached.get(key), this.#times];
     if (reached === undefined || chaosUs < 0 || !counts) return;
+    if (!reached.servers.includes(server)) reached.servers.push(server);
     reached.lastMs = Math.ceil(microsToMs(this.#world.now - chaosUs));
     if (reached.hits++ === 0) reached.firstMs = reached.lastMs;
   }

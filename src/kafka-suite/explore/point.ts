@@ -43,8 +43,8 @@ export interface ReachedPoint {
   readonly point: Point;
   /** The file as reports name it, and the line; null if the line is unknown. */
   readonly source: { readonly path: string; readonly line: number } | null;
-  /** The machine that its first request went to. */
-  readonly server: string;
+  /** The machines that its requests went to. */
+  readonly servers: string[];
   /** Counted from the start of chaos, or from the trial's last fault at a point. */
   hits: number;
   /** When the first and the last of those hits were, since chaos began. */

@@ -11,7 +11,7 @@ export const explorePage = (): string =>
       ...Object.entries(actions).map(([name, { description }]) => [name, description]),
       [
         'server-fault',
-        'An ordinary fault. At a produce, the broker is isolated until another leader is elected. At a SQL write, the database loses power.',
+        'An ordinary fault. At a produce, up to three brokers are isolated in turn, each until another leader is elected. At a SQL write, the database loses power.',
       ],
     ]),
     'Files get only the two crashes and `fatal-error`. In an [`at-point` fault](faults.md), `hit` selects the visit and `forMs` sets how long the action lasts. With `follows`, visits count only after the previous `at-point` fault has acted. A fault that still waits excuses nothing.',

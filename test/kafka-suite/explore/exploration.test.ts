@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Exploration } from '../../../src/kafka-suite/explore/exploration.ts';
 
 const reached = (operation, hits) => ({
-  ...{ service: 'app', source: null, server: 'app', hits, firstMs: 0, lastMs: 1_000 },
+  ...{ service: 'app', source: null, servers: ['app'], hits, firstMs: 0, lastMs: 1_000 },
   point: { effect: 'file-write', operation, file: '', code: '', occurrence: 1 },
 });
 
