@@ -5,6 +5,7 @@ import { factsOf } from '../probe/error-facts.ts';
 import type { CodeObservers, LiveHandle } from '../probe/probe.ts';
 import { ProcessProbe } from '../probe/process-probe.ts';
 import { siteOfCaller, siteOfError } from '../source/stacks.ts';
+import { PromiseAdditions } from './promise-additions.ts';
 import { spinning } from './spinning.ts';
 
 /**
@@ -53,6 +54,7 @@ export class Realm {
   bind: <T extends Task>(task: T) => T = (task) => task;
   readonly #onOutput: (stream: Output, text: string) => void;
   readonly #observers: CodeObservers;
+  readonly #additions = new PromiseAdditions();
   #ticks: Task[] = [];
   #isInside = false;
   #ticksAreDue = false;
@@ -115,6 +117,7 @@ export class Realm {
 
   #resume(task: Task): void {
     if (this.#hasEnded) return;
+    this.#additions.install();
     this.resetContext();
     this.#isInside = true;
     if (this.probe === null) this.#run(task);
