@@ -11,6 +11,7 @@ export const filesIn = (...folders: readonly string[]): string[] =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1))
+      .filter((file) => !file.includes('/node_modules/'))
       .sort(),
   );
 
