@@ -115,7 +115,7 @@ class Aggregations<K, V, R> {
       : windows instanceof TimeWindows
         ? aggregateTimeWindows(spec, windows)
         : aggregateSessions(spec, windows);
-    const node = flow.graph.add({ parents: [flow.node], store, operator, isTable: true });
+    const node = flow.graph.add({ parents: [flow.node], store, operator });
     const keys = windows ? { inner: flow.keys } : flow.keys;
     return new KTable({ ...flow, node, keys, value }, stream);
   }

@@ -2,7 +2,7 @@ import type { Join, JoinType } from '../operators/join.ts';
 import type { Operator } from '../operators/operator.ts';
 import { type Flow, repartition, withSerdes } from './flow.ts';
 import { keyCodec } from './keys.ts';
-import { codecOf, type Serde } from './serdes.ts';
+import { codecOf, type Serde, Serdes } from './serdes.ts';
 import { checkFunctions, checkOptions, TopologyError } from './validate.ts';
 
 /** The name of a join's store, and the serdes for its store and repartition topics. */
@@ -31,6 +31,12 @@ export function addJoin(
   if (inputs.every((flow) => !flow.isRekeyed) && !inputs[0].keys.inner !== !inputs[1].keys.inner) {
     throw new TopologyError(
       `Only one input of ${joinMethod(type)}() has windowed keys. Use selectKey() to make the keys match.`,
+    );
+  }
+  const builtIn = [Serdes.string, Serdes.long, Serdes.double, Serdes.json()];
+  if (builtIn.filter((serde) => inputs.some((flow) => flow.keys.serde === serde)).length > 1) {
+    throw new TopologyError(
+      `The inputs of ${joinMethod(type)}() have different key serdes, so equal keys are in different partitions. Call repartition({ key }) on one of them.`,
     );
   }
   const store = graph.name('join', options.name);

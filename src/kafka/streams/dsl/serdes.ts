@@ -10,6 +10,18 @@ export interface Serde<T> {
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+/** For short ASCII text, a loop is much faster than TextEncoder. */
+function encode(text: string): Uint8Array {
+  if (text.length > 64) return utf8(text);
+  const result = new Uint8Array(text.length);
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code > 127) return utf8(text);
+    result[at] = code;
+  }
+  return result;
+}
+
 function mismatch(serde: string, expected: string, value: unknown): never {
   const actual = typeof value === 'number' ? value : `a value of type ${typeof value}`;
   throw new TypeError(`Serdes.${serde} needs ${expected}, but got ${actual}. Pass another serde.`);
@@ -25,12 +37,12 @@ const safe = (value: number): number =>
 
 const string: Serde<string> = {
   serialize: (value) =>
-    typeof value === 'string' ? utf8(value) : mismatch('string', 'a string', value),
+    typeof value === 'string' ? encode(value) : mismatch('string', 'a string', value),
   deserialize: (bytes) => decoder.decode(bytes),
 };
 
 const json: Serde<unknown> = {
-  serialize: (value) => utf8(toJson(value)),
+  serialize: (value) => encode(toJson(value)),
   deserialize: (bytes) => JSON.parse(decoder.decode(bytes)),
 };
 

@@ -118,7 +118,8 @@ export class KStream<K, V> {
   /** Sends the records through an internal topic that is partitioned by key. */
   repartition(options: Grouped<K, V> = {}): KStream<K, V> {
     checkOptions('repartition', options, ['name', 'key', 'value']);
-    return new KStream(repartition(withSerdes(this.#flow, options), 'stream', options.name));
+    const flow = withoutNullKeys(withSerdes(this.#flow, options));
+    return new KStream(repartition(flow, 'stream', options.name));
   }
 
   toTable(options?: Grouped<K, V>): KTable<K, V> {
@@ -190,8 +191,8 @@ export class KStream<K, V> {
       return new KStream(addJoin(type, [this.#flow, other.#flow], joiner, create, options));
     }
     if (other instanceof KTable && type !== 'outer' && !(third instanceof JoinWindows)) {
-      const inputs = [this.#flow, joinable(other[flowOf])] as const;
-      return new KStream(addJoin(type, inputs, joiner, joinStreamTable, third));
+      const table = step(joinable(other[flowOf]), (emit) => emit, true);
+      return new KStream(addJoin(type, [this.#flow, table], joiner, joinStreamTable, third));
     }
     const orTable = type === 'outer' ? '' : ' or (table, joiner)';
     throw new TopologyError(

@@ -120,6 +120,7 @@ export function aggregateSessions(
       if (state !== null) sessions.add(id, end, stamp(start, values.encode(state)));
       const closed = sessions.expire(closeTime);
       if (!emitsOnClose) return emit({ key, start, end }, resultOf(fold, state), end, headers);
+      closed.sort((a, b) => a[0].time - b[0].time || timeOf(a[1]) - timeOf(b[1]));
       for (const [entry, text] of closed) {
         const window = { key: keys.decode(entry.key), start: timeOf(text), end: entry.time };
         emit(window, resultOf(fold, values.decode(textOf(text))), entry.time, headers);

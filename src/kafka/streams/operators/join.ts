@@ -77,7 +77,8 @@ export function joinStreams(
   join: Join,
   { differenceMs, graceMs }: { differenceMs: number; graceMs: number },
 ): Operator {
-  const retentionMs = 2 * differenceMs + graceMs;
+  // As in Java, the bound is exclusive, but a record within the grace period always joins.
+  const retentionMs = Math.max(2 * differenceMs - 1, 0) + graceMs;
   return (context, emit) => {
     const store = context.store(join.store);
     const streamTime = new StreamTime(store);

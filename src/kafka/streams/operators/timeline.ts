@@ -31,6 +31,12 @@ export interface Entry {
   readonly sequence: number;
 }
 
+/** The entries of one key in time order. Those before `head` have expired and are cut in bulk. */
+interface List {
+  readonly entries: Entry[];
+  head: number;
+}
+
 const inOrder = (a: Entry, b: Entry): number =>
   a.time - b.time || (a.key === b.key ? a.sequence - b.sequence : a.key < b.key ? -1 : 1);
 
@@ -38,7 +44,7 @@ const inOrder = (a: Entry, b: Entry): number =>
 export class Timeline {
   readonly #store: Store;
   readonly #prefix: string;
-  readonly #byKey = new Map<string, Entry[]>();
+  readonly #byKey = new Map<string, List>();
   readonly #byTime = new TimeHeap<Entry>();
   /** Entries that were removed early and are still in the heap. */
   readonly #removed = new Set<Entry>();
@@ -58,7 +64,7 @@ export class Timeline {
   /** The entries of a key in time order. Both bounds are inclusive. */
   between(key: string, from: number, to: number): Entry[] {
     const list = this.#byKey.get(key);
-    return list ? list.slice(firstAfter(list, from - 1), firstAfter(list, to)) : [];
+    return list ? list.entries.slice(firstAfter(list, from - 1), firstAfter(list, to)) : [];
   }
 
   read(entry: Entry): string {
@@ -67,7 +73,8 @@ export class Timeline {
 
   add(key: string, time: number, text: string): void {
     const list = this.#byKey.get(key);
-    const previous = list?.[firstAfter(list, time) - 1];
+    const at = list ? firstAfter(list, time) : 0;
+    const previous = list && at > list.head ? list.entries[at - 1] : undefined;
     const sequence = previous?.time === time ? previous.sequence + 1 : 0;
     const id = `${this.#prefix} ${time} ${sequence} ${key}`;
     this.#store.set(id, text);
@@ -75,10 +82,7 @@ export class Timeline {
   }
 
   remove(entry: Entry): void {
-    const list = this.#byKey.get(entry.key)!;
-    list.splice(list.indexOf(entry, firstAfter(list, entry.time - 1)), 1);
-    if (list.length === 0) this.#byKey.delete(entry.key);
-    this.#store.delete(entry.id);
+    this.#delete(entry);
     this.#removed.add(entry);
     if (this.#removed.size * 2 > this.#byTime.size) {
       this.#byTime.filter((each) => !this.#removed.has(each));
@@ -95,29 +99,39 @@ export class Timeline {
       if (!this.#removed.delete(entry)) due.push(entry);
     }
     return due.sort(inOrder).map((entry) => {
-      const list = this.#byKey.get(entry.key);
-      if (list?.[0] === entry) list.splice(0, firstAfter(list, before - 1));
-      if (list?.length === 0) this.#byKey.delete(entry.key);
       const text = this.read(entry);
-      this.#store.delete(entry.id);
+      this.#delete(entry);
       return [entry, text];
     });
   }
 
+  #delete(entry: Entry): void {
+    const list = this.#byKey.get(entry.key)!;
+    const { entries } = list;
+    if (entries[list.head] === entry) list.head++;
+    else entries.splice(entries.indexOf(entry, firstAfter(list, entry.time - 1)), 1);
+    if (list.head * 2 > entries.length) {
+      entries.splice(0, list.head);
+      list.head = 0;
+    }
+    if (entries.length === 0) this.#byKey.delete(entry.key);
+    this.#store.delete(entry.id);
+  }
+
   #index(entry: Entry): void {
     const list = this.#byKey.get(entry.key);
-    if (list) list.splice(firstAfter(list, entry.time), 0, entry);
-    else this.#byKey.set(entry.key, [entry]);
+    if (list) list.entries.splice(firstAfter(list, entry.time), 0, entry);
+    else this.#byKey.set(entry.key, { entries: [entry], head: 0 });
     this.#byTime.push(entry.time, 0, entry);
   }
 }
 
-function firstAfter(list: readonly Entry[], time: number): number {
-  let low = 0;
-  let high = list.length;
+function firstAfter({ entries, head }: List, time: number): number {
+  let low = head;
+  let high = entries.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (list[middle]!.time > time) high = middle;
+    if (entries[middle]!.time > time) high = middle;
     else low = middle + 1;
   }
   return low;
