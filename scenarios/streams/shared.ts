@@ -23,7 +23,7 @@ export const faults: Field<'faults'> = {
   random: {
     everyMs: 4_000,
     kinds: ['crash', 'pause', 'restart', 'power-loss'],
-    targets: ['app1', 'app2', 'a app', 'b1', 'b2', 'b3'],
+    targets: ['app1', 'app2', 'b1', 'b2', 'b3'],
     durationMs: [500, 9_000],
   },
 };

@@ -118,7 +118,8 @@ export class ResultCheck {
   #inputs(logs: Targets, deliveries: Deliveries): Input[] {
     const declared = this.#declared;
     const sources = sourcesOf(declared);
-    return inWriteOrder(this.#at(this.#from, logs)).flatMap(({ item, writtenUs }) => {
+    const items = this.#at(this.#from, logs);
+    return inWriteOrder(items).flatMap(({ item, writtenUs }) => {
       const { record, sequence: lane, spoiled } = item;
       const side = this.#from.indexOf(item.end);
       const ifIntact = this.#required.has(item) ? null : inputAfterCutoff;
@@ -136,8 +137,12 @@ export class ResultCheck {
         };
         // A bad record that the callbacks cannot read takes no part.
         if (spoiled && declared.kind === 'aggregate') resultOf(declared.compute, [input]);
-        if (spoiled && declared.kind === 'join' && record.value !== null)
-          declared.value(record, record);
+        if (spoiled && declared.kind === 'join' && record.value !== null) {
+          const other =
+            items.find((one) => one.end !== item.end && !one.spoiled && one.record.value !== null)
+              ?.record ?? null;
+          declared.value(side === 0 ? record : other, side === 0 ? other : record);
+        }
         return [input];
       } catch (error) {
         if (spoiled) return [];

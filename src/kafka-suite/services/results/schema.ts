@@ -3,6 +3,10 @@ import * as z from 'zod';
 import { aFunction, flowSchema } from '../flow/flow.ts';
 import { type Aggregate, type Expectation, type Join, sourcesOf } from './declare.ts';
 
+/** A union that fails with one message, not with one for each shape. */
+const oneOf = (shapes: readonly z.ZodType[], message: string): z.ZodType =>
+  z.custom((given) => shapes.some((shape) => shape.safeParse(given).success), message);
+
 const name = z.string().min(1).max(249);
 const callback = aFunction();
 const [ms, graceMs] = [z.int().min(1), z.int().min(0)];
@@ -18,7 +22,7 @@ const aggregateSchema = z.strictObject({
   ...common,
   ...input,
   from: z.union([name, z.array(name).min(1).max(20)], 'expected a topic name or a list of them'),
-  compute: z.union(
+  compute: oneOf(
     [
       z.literal('count'),
       z.strictObject({ sum: callback }),
@@ -27,18 +31,16 @@ const aggregateSchema = z.strictObject({
     ],
     "expected 'count', or { sum }, { average } or { initial, add } with functions",
   ),
-  window: z
-    .union(
-      [
-        z.strictObject({ sizeMs: ms, advanceMs: ms.optional(), graceMs }),
-        z.strictObject({ gapMs: ms, graceMs }),
-      ],
-      'expected { sizeMs, graceMs } with an optional advanceMs, or { gapMs, graceMs }',
-    )
-    .optional(),
+  window: oneOf(
+    [
+      z.strictObject({ sizeMs: ms, advanceMs: ms.optional(), graceMs }),
+      z.strictObject({ gapMs: ms, graceMs }),
+    ],
+    'expected { sizeMs, graceMs } with an optional advanceMs, or { gapMs, graceMs }',
+  ).optional(),
   emit: z.enum(['on-update', 'on-close']).optional(),
 });
-const side = z.union(
+const side = oneOf(
   [z.strictObject({ stream: name, ...input }), z.strictObject({ table: name })],
   'expected { table }, or { stream } with an optional key, time and filter',
 );

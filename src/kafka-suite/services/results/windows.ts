@@ -66,6 +66,8 @@ function sessionsOf(
   const dropped: Input[] = [];
   const isOrdered = inputs.every(({ lane }) => lane === inputs[0]!.lane);
   const closing = (end: number): number => end + gapMs + graceMs + 1;
+  const isCovered = (time: number): boolean =>
+    outputs.some(({ start, end }) => start! <= time && time <= end!);
   const isOutput = (one: Window): boolean =>
     outputs.some(({ start, end }) => start === one.start && end === one.end);
   for (const input of inputs) {
@@ -80,7 +82,11 @@ function sessionsOf(
     const end = Math.max(time, ...near.map((one) => one.end!));
     if (isOrdered && least >= closing(end)) continue;
     const excuse = input.excuse ?? (most >= closing(isOrdered ? end : time) ? possiblyLate : null);
-    if (excuse && !outputs.some((one) => one.start! <= time && time <= one.end!)) {
+    const mayKeepOpen =
+      near.length > 0 &&
+      !near.some((one) => isCovered(one.end!)) &&
+      clock.atEnd(input).least < closing(end);
+    if (excuse && !isCovered(time) && !mayKeepOpen) {
       dropped.push(input);
       continue;
     }
