@@ -52,8 +52,12 @@ Stream time is the highest event time that a task has processed, and it must sur
 
 ### Limits
 
-- Each window and each pair is judged on its own. The check does not verify that one order explains them all.
-- In a join of two streams, a late record may be joined or dropped. A record next to a closed session may extend it or start a new one.
-- Under at-least-once, a sum or average is checked only against its lowest and highest possible value if a repartition topic was redelivered, or if there are too many combinations. The keys of that topic must be the group keys as text or JSON.
+- Each window and each pair is judged on its own. The check does not verify that one order
+  explains them all.
+- In a join of two streams, a late record may be joined or dropped. A record next to a closed
+  session may extend it or start a new one.
+- Under at-least-once, a sum or average is checked only against its lowest and highest possible
+  value if a repartition topic was redelivered, or if there are too many combinations. The keys of
+  that topic must be the group keys as text or JSON.
 - Any other search with too many orders makes the trial inconclusive.
 `;
