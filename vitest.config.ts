@@ -23,7 +23,7 @@ const long = testFiles(
 /** `npm run test:slowest`: two fifths of all the time. Only `.ci/run --long` has room for them. */
 const slowest = testFiles(
   'node-runtime/spinning',
-  '{third-party,kafkats-group-by}',
+  'third-party',
   'cli/{init-entry,explore,kills,replay,search,shrink,signals,sweep/left-running}',
   '{deno-and-bun,stand-in-examples}',
   '{docs/commands,golden/digests,node-runtime/clients/bugs,order-service,regressions/regressions}',

@@ -21,20 +21,19 @@ import { checkUnended } from '../checks/services/transactions.ts';
 import { checkWrites } from '../checks/services/writes.ts';
 import type { ServiceContext } from './context.ts';
 import { FlowCheck } from './flow/check.ts';
+import type { Flow } from './flow/flow.ts';
 import { type Load, loadMachine } from './load/load.ts';
 import { LoadState } from './load/program.ts';
 import type { ServiceProcess } from './observe/processes.ts';
 import type { PartitionLog } from './observe/topic-logs.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
-import { ResultCheck } from './results/check.ts';
-import { type Expectation, isFlow } from './results/declare.ts';
 import type { Warning } from './warnings.ts';
 
 export interface Declared {
   /** The instances of each service. */
   readonly instances: ReadonlyMap<string, readonly string[]>;
   readonly load: readonly Load[];
-  readonly flows: readonly Expectation[];
+  readonly flows: readonly Flow[];
 }
 
 /** A reader whose next record is older than this is lagging. */
@@ -48,7 +47,7 @@ export class Services {
   /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
   finalStop: 'checked' | 'unchecked' | null = null;
   readonly context: ServiceContext;
-  readonly flows: readonly (FlowCheck | ResultCheck)[];
+  readonly flows: readonly FlowCheck[];
   readonly load = new LoadState();
   /** Machines that exited with 0 and are not started again. */
   readonly completed = new Set<string>();
@@ -65,9 +64,7 @@ export class Services {
     this.context = context;
     this.#declared = declared;
     this.#runs = new RunsCheck(context);
-    this.flows = declared.flows.map((one) =>
-      isFlow(one) ? new FlowCheck(context, one) : new ResultCheck(context, one),
-    );
+    this.flows = declared.flows.map((flow) => new FlowCheck(context, flow));
   }
 
   get readers(): Reader[] {

@@ -214,14 +214,6 @@ export class GroupConsumer {
     return this.#reader.position(topic, partition);
   }
 
-  /**
-   * Whether committed records are left to poll, by the last fetch response. True before the first.
-   */
-  isBehind(topic: string, partition: number): boolean {
-    const { lastStable } = this.#reader.bounds(topic, partition);
-    return lastStable < 0 || (this.position(topic, partition) ?? -1) < lastStable;
-  }
-
   seek(topic: string, partition: number, target: SeekTarget, epoch: LeaderEpoch = -1): void {
     this.#startingPoints.remove([{ topic, partition }]);
     this.#reader.seek(topic, partition, target, epoch);
