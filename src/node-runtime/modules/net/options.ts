@@ -45,8 +45,9 @@ export function listenArguments(values: readonly unknown[]): [ListenOptions, Cal
   const last = values.findLast((value) => value !== undefined);
   const callback = typeof last === 'function' ? (last as Callback) : null;
   if (typeof first === 'object' && first !== null) {
-    const options = first as ListenOptions & { path?: string };
-    if ('fd' in options) throw new RefusedError('server.listen on a descriptor', 'use a TCP port');
+    const options = first as ListenOptions & { path?: string; fd?: number };
+    if (typeof options.fd === 'number')
+      throw new RefusedError('server.listen on a descriptor', 'use a TCP port');
     if (options.path) throw unixSocket('server.listen');
     return [{ ...options, port: Number(options.port ?? 0) }, callback];
   }

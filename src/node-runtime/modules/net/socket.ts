@@ -6,13 +6,13 @@
 import type { Duplex } from 'node:stream';
 import { assert } from '../../../base/assert.ts';
 import type { CloseReason, Connection } from '../../../host/network.ts';
-import { RefusedError } from '../../loader/refused.ts';
 import type { Timeout } from '../../process/timers.ts';
 import { addressOf, machineOf, versionOf } from '../addresses.ts';
 import { checkType, outOfRange } from '../arguments.ts';
 import { callable } from '../callable.ts';
 import { codedError, type ModuleContext, systemError } from '../context.ts';
 import type { Streams } from '../stream.ts';
+import { applyOnRead } from './onread.ts';
 import { type ConnectOptions, checkPort, connectArguments } from './options.ts';
 import { probeSockets } from './probed-socket.ts';
 
@@ -67,12 +67,12 @@ export function makeSocketClass(context: ModuleContext): SocketClass {
   const { Duplex } = context.module('stream') as Streams;
   const initialize = (socket: Socket, options?: SocketOptions | number): void => {
     const given: Record<string, unknown> = typeof options === 'number' ? {} : { ...options };
-    if (given.onread) throw new RefusedError('the socket option onread', "listen for 'data'");
     const { highWaterMark, readableHighWaterMark, writableHighWaterMark, signal } = given;
     const limits = { highWaterMark, readableHighWaterMark, writableHighWaterMark };
     const allowHalfOpen = Boolean(given.allowHalfOpen);
     Object.assign(socket, fields(context));
     Reflect.apply(Duplex, socket, [{ ...limits, signal, allowHalfOpen, emitClose: false }]);
+    if (given.onread) applyOnRead(socket, given.onread);
   };
   const NetSocket = callable('Socket', Duplex, initialize, methods);
   Object.assign(NetSocket.prototype, {
