@@ -64,7 +64,8 @@ describe('faults', () => {
     );
 
   it('keeps committed rows through crashes, power loss and disk errors', async () => {
-    const faults = on('crash', 'power-loss', 'restart', 'failed-sync');
+    // The sync must fail while the writer is connected, not while it waits for a timeout.
+    const faults = on('failed-sync', 'crash', 'restart', 'power-loss');
     const result = await write([insert, 'checkpoint'], { ...stored(), ...faults });
     expect(result).toMatchObject(passes);
     expect(result.faults.map(({ tookEffect }) => tookEffect)).toEqual([true, true, true, true]);
