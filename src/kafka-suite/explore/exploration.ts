@@ -160,9 +160,9 @@ export class Exploration {
 
 /** For the last fault of the experiment. */
 export function outcomeOf({ experiment, result, survey }: Tried): Outcome {
-  if (survey === undefined) return 'inconclusive';
+  if (survey === undefined || result.verdict === 'inconclusive') return 'inconclusive';
   const last = result.faults.find(({ id }) => id === experiment.faults.length - 1);
   if (last?.tookEffect !== true) return 'not reached';
   if (result.verdict === 'fail') return experiment.kind === 'pair' ? 'broke in a pair' : 'broke';
-  return result.verdict === 'pass' ? 'held' : 'inconclusive';
+  return 'held';
 }

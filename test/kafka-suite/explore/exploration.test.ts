@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Exploration } from '../../../src/kafka-suite/explore/exploration.ts';
+import { Exploration, outcomeOf } from '../../../src/kafka-suite/explore/exploration.ts';
 
 const reached = (operation, hits) => ({
   ...{ service: 'app', source: null, servers: ['app'], hits, firstMs: 0, lastMs: 1_000 },
@@ -46,4 +46,13 @@ it('pairs all faults that held, and none that broke', () => {
   const pairs = new Set(names.filter((name) => /,.*work$/.test(name)));
   expect(pairs.size).toBe(4);
   expect([...pairs].join()).not.toContain('fatal-error');
+});
+
+it.each([
+  ['pass', 'not reached'],
+  ['inconclusive', 'inconclusive'],
+])('counts the verdict %s before the second fault as %s', (verdict, outcome) => {
+  const faults = [true, false].map((tookEffect, id) => ({ id, tookEffect }));
+  const experiment = { kind: 'pair', faults };
+  expect(outcomeOf({ experiment, result: { verdict, faults }, survey: {} })).toBe(outcome);
 });
