@@ -204,9 +204,12 @@ class RealConnection implements Connection {
 
   reset(): void {
     this.#reason ??= 'closed';
-    // A TLS socket cannot send a reset.
-    if (this.#socket.connecting || 'encrypted' in this.#socket) this.#socket.destroy();
-    else this.#socket.resetAndDestroy();
+    const socket = this.#socket;
+    // A TLS socket cannot send a reset. A reset during a shutdown keeps Node from ever exiting.
+    const isShuttingDown =
+      socket.writableEnded && socket.writableLength === 0 && !socket.writableFinished;
+    if (socket.connecting || 'encrypted' in socket || isShuttingDown) socket.destroy();
+    else socket.resetAndDestroy();
   }
 
   cutOff(): void {
