@@ -15,7 +15,7 @@ const long = testFiles(
   'cli/{serve-settings,transactions,usage,museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
   'browser/{custom-system,play,trace-viewer}',
   'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',
-  'live/{cluster,security,serve-stored,service}',
+  'live/{cluster,security,serve-stored,service,streams}',
   'node-runtime/{debugger,clients/clients,clients/judged}',
   '{docs/samples,nest-billing,releases/stored-results,tools/fuzz,vitest/vitest}',
 );
@@ -23,7 +23,7 @@ const long = testFiles(
 /** `npm run test:slowest`: two fifths of all the time. Only `.ci/run --long` has room for them. */
 const slowest = testFiles(
   'node-runtime/spinning',
-  'third-party',
+  '{third-party,kafkats-group-by,stream-bugs}',
   'cli/{init-entry,explore,kills,replay,search,shrink,signals,sweep/left-running}',
   '{deno-and-bun,stand-in-examples}',
   '{docs/commands,golden/digests,node-runtime/clients/bugs,order-service,regressions/regressions}',

@@ -43,7 +43,7 @@ async function build() {
   remove('dist');
   const typescript = dirname(require.resolve('typescript/package.json'));
   run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json');
-  for (const folder of ['scenarios/corpus', 'scenarios/clients'])
+  for (const folder of ['scenarios/corpus', 'scenarios/clients', 'scenarios/streams'])
     cpSync(join(root, folder), join(root, 'dist', folder), { recursive: true });
   run('dist/src/sweep/results/pages/build.js');
   await require('esbuild').build({

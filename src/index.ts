@@ -36,6 +36,13 @@ export {
 export type { LoadContext, LoadRecord } from './kafka-suite/services/load/load.ts';
 export type { OwnProgram } from './kafka-suite/services/own-machines.ts';
 export type { OpenOperation, ProcessTrial } from './kafka-suite/services/process-trial.ts';
+export {
+  type Aggregate,
+  aggregate,
+  type Expectation,
+  type Join,
+  join,
+} from './kafka-suite/services/results/declare.ts';
 export type { Warning } from './kafka-suite/services/warnings.ts';
 export {
   type Explained,

@@ -39,7 +39,7 @@ export interface NodeProgramOptions extends CodeObservers {
   /** Receives the process's standard output and error. */
   readonly onOutput?: (stream: Output, text: string, host: Host) => void;
   /** Extra modules by specifier. Each function is called once per process. */
-  readonly provide?: Readonly<Record<string, (host: Host) => unknown>>;
+  readonly provide?: Readonly<Record<string, (host: Host, realm: Realm) => unknown>>;
   /** Native addons that are supplied in JavaScript, by name. */
   readonly addons?: Addons;
 }

@@ -16,6 +16,7 @@ import { scenarioPage } from './reference/scenario.ts';
 import { schemaRegistryPage } from './reference/schema-registry.ts';
 import { settingsPage } from './reference/settings.ts';
 import { standInsPage } from './reference/stand-ins.ts';
+import { streamsPage } from './reference/streams.ts';
 import { Sources } from './reference/types.ts';
 import { warningsPage } from './reference/warnings.ts';
 
@@ -37,6 +38,7 @@ describe('a page that is generated from registries', () => {
     ['settings', settingsPage],
     ['schema-registry', schemaRegistryPage],
     ['stand-ins', standInsPage],
+    ['streams', streamsPage],
     ['warnings', warningsPage],
   ])('is up to date: %s', async (name, generate) => {
     await expect(generate()).toMatchFileSnapshot(fileOf(name));

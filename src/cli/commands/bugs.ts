@@ -47,7 +47,7 @@ export async function bugs(ids: readonly string[], flags: BugsFlags): Promise<nu
   const { signal: interrupted } = interrupt;
   interrupted.addEventListener('abort', () => workers.kill());
   try {
-    const tour = await Tour.begin(workers, findings, place, interrupted);
+    const tour = new Tour(workers, findings, place, interrupted);
     await tour.searchFor(chosen);
     if (flags.shrink !== false) {
       await tour.shrink(chosen);

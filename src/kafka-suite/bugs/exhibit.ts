@@ -40,6 +40,8 @@ export interface Exhibit {
   /** What its users were promised and did not get. */
   readonly promise: string;
   readonly rules: WrongRules;
+  /** The built-in scenarios that run its code, if `swarm` does not. */
+  readonly scenarios?: readonly string[];
   /**
    * Defence in depth: the exhibit whose rule, while it is right, makes up for this wrong one.
    * Another exhibit has both wrong.

@@ -9,6 +9,7 @@ import * as members from './members.ts';
 import * as quorum from './quorum.ts';
 import * as replication from './replication.ts';
 import * as shutdowns from './shutdowns.ts';
+import * as streams from './streams.ts';
 import * as transactions from './transactions.ts';
 
 export const exhibits: readonly Exhibit[] = [
@@ -118,6 +119,9 @@ export const exhibits: readonly Exhibit[] = [
   transactions.kip360,
   transactions.kafka9666,
   transactions.kafka18019,
+  streams.kafka7192,
+  streams.kafka16017,
+  streams.kafka20685,
 ];
 
 export function exhibitOf(id: string): Exhibit | undefined {

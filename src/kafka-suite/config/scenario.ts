@@ -22,9 +22,9 @@ import type { PropertyName } from '../checks/registry.ts';
 import type { AnyFaultKind } from '../faults/kind.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
 import { securitySchema } from '../security/schema.ts';
-import { flowSchema } from '../services/flow/flow.ts';
 import { loadSchema } from '../services/load/load.ts';
 import { machinesSchema } from '../services/own-machines.ts';
+import { expectationSchema } from '../services/results/schema.ts';
 import { randomOrNone, withSmallSegments } from './aliases.ts';
 import { settingsInputSchema } from './dotted-settings.ts';
 import { promiseSchema } from './promises.ts';
@@ -143,8 +143,8 @@ export const scenarioSchema = z.strictObject({
   security: securitySchema.optional(),
   /** Your own records, written at a steady rate. It turns the built-in workload off by default. */
   load: z.array(loadSchema).max(20).default([]),
-  /** What the services must do with their inputs: a list of `flow({ … })`. */
-  expect: z.array(flowSchema).max(20).default([]),
+  /** What the services must do with their inputs: `flow()`, `aggregate()` and `join()` entries. */
+  expect: z.array(expectationSchema).max(20).default([]),
   /** The durations of a trial's phases. */
   phases: phasesSchema.prefault({}),
   /** Scripted and generated faults. */

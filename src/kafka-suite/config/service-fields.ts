@@ -5,6 +5,8 @@ import { allEndsOf, type End, endsOf } from '../services/flow/ends.ts';
 import { recordsOfFile } from '../services/load/file.ts';
 import { loadMachine } from '../services/load/load.ts';
 import { databasesOf, instancesOf, ownMachinesOf } from '../services/own-machines.ts';
+import { isFlow, sourcesOf } from '../services/results/declare.ts';
+import { resultProblems } from '../services/results/schema.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
 
 /** Their contents are kept in memory. */
@@ -105,6 +107,16 @@ function flowProblems(scenario: Scenario): string[] {
   const machines = [...ownMachinesOf(scenario).values()].flat();
   const problems = scenario.expect.flatMap((flow, index) => {
     const field = `expect.${index}`;
+    const unserved =
+      machines.length === 0 ? [`${field}: no service can write its outputs: add machines`] : [];
+    if (!isFlow(flow)) {
+      const named = [...sourcesOf(flow).map(({ topic }) => topic), flow.to];
+      return [
+        ...named.flatMap((topic) => topicProblem(scenario, field, topic)),
+        ...[...resultProblems(flow)].map((problem) => `${field}.${problem}`),
+        ...unserved,
+      ];
+    }
     const topics = allEndsOf(flow).filter(({ kind }) => kind === 'topic');
     const own = topics.flatMap(({ name }) => topicProblem(scenario, field, name));
     const { from, to, deadLetter } = endsOf(flow);
@@ -119,8 +131,7 @@ function flowProblems(scenario: Scenario): string[] {
         `${field}: "${both.name}" is both input and output, so every input would match itself`,
       );
     own.push(...allEndsOf(flow).flatMap((end) => databaseProblem(scenario, field, end)));
-    if (machines.length === 0) own.push(`${field}: no service can write its outputs: add machines`);
-    return own;
+    return [...own, ...unserved];
   });
   for (const host of endpointsOf(scenario.expect).keys()) {
     const isTaken =

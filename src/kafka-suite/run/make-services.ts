@@ -39,6 +39,7 @@ export function servicesOf(
     ...{ machines, history, observer, sourceRoot },
     whyMayBeLost: (partition: string) =>
       whyCommittedMayBeLost(partition, world.now, experiment.guarantees, model),
+    isCompacted: (topic: string) => experiment.guarantees.topics.get(topic)?.isCompacted,
     findings: new Findings(report, machines, mayBreak),
     reports: [],
     queries: [],

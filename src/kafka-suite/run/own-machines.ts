@@ -34,7 +34,7 @@ export function checkEntries({ machines }: Pick<Scenario, 'machines'>): void {
     if (missing) throw new InvalidInputError(`machines.${name}: ${missing}`);
     if (entry === undefined) continue;
     try {
-      checkImports(entry, { provided: ['ordeal/process'], runtime });
+      checkImports(entry, { provided: ['ordeal/process', 'ordeal/streams'], runtime });
     } catch (error) {
       throw new InvalidInputError(`machines.${name}.entry: ${(error as Error).message}`);
     }
@@ -200,6 +200,7 @@ class Instance {
     // Loaded where it is needed: it brings a whole runtime with it.
     const { nodeProgram } = await import('../../node-runtime/node-program.ts');
     const { confluentBinding } = await import('../confluent/binding.ts');
+    const { streamsModule } = await import('./streams-module.ts');
     const { findings } = this.#parts.services.context;
     const brokers = Object.fromEntries(
       brokerVariables.map((one) => [one, trial.brokers.join(',')]),
@@ -218,7 +219,10 @@ class Instance {
         experiment.history.processes.said(machine.name, text);
         this.#current.printed(text, now());
       },
-      provide: { 'ordeal/process': () => trial },
+      provide: {
+        'ordeal/process': () => trial,
+        'ordeal/streams': (_, realm) => streamsModule(realm, experiment.clientRules),
+      },
       addons: {
         'confluent-kafka-javascript': (context) =>
           confluentBinding(context, (name, message) => findings.standIn(name, message)),

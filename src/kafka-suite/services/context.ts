@@ -33,6 +33,8 @@ export interface ServiceContext {
   readonly observer: Observer;
   /** The setting under which the partition may have lost committed records by now, or null. */
   readonly whyMayBeLost: (partition: string) => string | null;
+  /** Undefined for a topic that the scenario does not declare. */
+  readonly isCompacted: (topic: string) => boolean | undefined;
   readonly findings: Findings;
   readonly reports: ReportedFact[];
   /** What `bad-record` has done to the load so far. */

@@ -6,6 +6,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
+import { noteRestores, withoutChangelogs } from '../checks/services/changelogs.ts';
 import { checkCommits } from '../checks/services/commits.ts';
 import { checkLag } from '../checks/services/lag.ts';
 import { behindOf, noteReplacedGroups, type Targets } from '../checks/services/progress.ts';
@@ -21,19 +22,20 @@ import { checkUnended } from '../checks/services/transactions.ts';
 import { checkWrites } from '../checks/services/writes.ts';
 import type { ServiceContext } from './context.ts';
 import { FlowCheck } from './flow/check.ts';
-import type { Flow } from './flow/flow.ts';
 import { type Load, loadMachine } from './load/load.ts';
 import { LoadState } from './load/program.ts';
 import type { ServiceProcess } from './observe/processes.ts';
 import type { PartitionLog } from './observe/topic-logs.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
+import { ResultCheck } from './results/check.ts';
+import { type Expectation, isFlow } from './results/declare.ts';
 import type { Warning } from './warnings.ts';
 
 export interface Declared {
   /** The instances of each service. */
   readonly instances: ReadonlyMap<string, readonly string[]>;
   readonly load: readonly Load[];
-  readonly flows: readonly Flow[];
+  readonly flows: readonly Expectation[];
 }
 
 /** A reader whose next record is older than this is lagging. */
@@ -47,7 +49,7 @@ export class Services {
   /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
   finalStop: 'checked' | 'unchecked' | null = null;
   readonly context: ServiceContext;
-  readonly flows: readonly FlowCheck[];
+  readonly flows: readonly (FlowCheck | ResultCheck)[];
   readonly load = new LoadState();
   /** Machines that exited with 0 and are not started again. */
   readonly completed = new Set<string>();
@@ -64,11 +66,15 @@ export class Services {
     this.context = context;
     this.#declared = declared;
     this.#runs = new RunsCheck(context);
-    this.flows = declared.flows.map((flow) => new FlowCheck(context, flow));
+    this.flows = declared.flows.map((one) =>
+      isFlow(one) ? new FlowCheck(context, one) : new ResultCheck(context, one),
+    );
   }
 
   get readers(): Reader[] {
-    return readersOf(this.context, this.completed).filter(({ isReplaced }) => !isReplaced);
+    return readersOf(this.context, this.completed)
+      .filter(({ isReplaced }) => !isReplaced)
+      .map((reader) => withoutChangelogs(this.context, reader));
   }
 
   /**
@@ -174,7 +180,9 @@ export class Services {
       (['unread', 'unprocessed'].includes(cause) && this.stuck.has(service)) ||
       (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
     checkCommits(context);
-    noteReplacedGroups(context, readersOf(context, this.completed), logs);
+    const readers = readersOf(context, this.completed);
+    noteReplacedGroups(context, readers, logs);
+    noteRestores(context, readers);
     for (const flow of this.flows) flow.conclude(logs, isBlocked);
     const services = new Map(
       [...instances].flatMap(([name, all]) => all.map((one) => [one, name])),

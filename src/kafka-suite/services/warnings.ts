@@ -23,6 +23,7 @@ const kinds = {
   'relaxed-for-machine': 'allowed',
   'lost-at-most-once': 'allowed',
   'duplicate-at-least-once': 'allowed',
+  'recounted-at-least-once': 'allowed',
   'dead-lettered': 'allowed',
   'unexplained-exit': 'warning',
   'error-at-shutdown': 'warning',

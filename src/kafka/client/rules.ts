@@ -7,13 +7,14 @@
 import type { LeaderEpoch } from '../../base/ids.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { RpcFailure } from '../rpc/contract.ts';
+import { type StateRules, stateRules } from '../streams/driver/rules.ts';
 import { type GroupRules, groupRules } from './group/group-rules.ts';
 import { type TransactionRules, transactionRules } from './transact/transaction-rules.ts';
 
 /** −1 stands for acks=all, as on the wire. */
 export type AcksOnWire = -1 | 0 | 1;
 
-export interface ClientRules extends GroupRules, TransactionRules {
+export interface ClientRules extends GroupRules, TransactionRules, StateRules {
   /** What an error code in a produce answer says about this one attempt. */
   attemptOutcome(code: number, acks: AcksOnWire): 'not-written' | 'unknown';
   /** What it says about an attempt that no answer came. */
@@ -49,6 +50,7 @@ export const sequenceSpace = 2_147_483_648;
 export const clientRules: ClientRules = {
   ...groupRules,
   ...transactionRules,
+  ...stateRules,
 
   /**
    * With acks=all the answer may come after the append, when the leader has changed, lost its disk

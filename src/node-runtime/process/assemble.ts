@@ -34,7 +34,7 @@ export interface Assembly {
   readonly nodeVersion: string | undefined;
   readonly runtime: Runtime;
   /** Modules of the trial's own, by specifier. */
-  readonly provide: Readonly<Record<string, (host: Host) => unknown>>;
+  readonly provide: Readonly<Record<string, (host: Host, realm: Realm) => unknown>>;
 }
 
 interface Assembled {
@@ -88,7 +88,7 @@ export function assemble(assembly: Assembly): Assembled {
     if (from.includes(streamPackage)) return forStreams[specifier]?.(context);
     const make = provide[specifier] ?? added.modules?.[specifier];
     if (make === undefined) return undefined;
-    if (!provided.has(specifier)) provided.set(specifier, make(host));
+    if (!provided.has(specifier)) provided.set(specifier, make(host, realm));
     return provided.get(specifier);
   };
   const shared = { scope: new GlobalScope(globals), cwd: () => process.cwd(), builtin, given };

@@ -42,8 +42,9 @@ const isForBun = (specifier: string): boolean => /^bun(:|$)/.test(specifier);
 
 function isForDeno(specifier: string, from: string): boolean {
   if (/^(npm|jsr|https?):/.test(specifier)) return true;
-  // The trial provides this module, whatever an import map says.
-  if (specifier === 'ordeal/process' || mapped(specifier, from) === specifier) return false;
+  // The trial provides these modules, whatever an import map says.
+  if (/^ordeal\/(process|streams)$/.test(specifier) || mapped(specifier, from) === specifier)
+    return false;
   try {
     resolve(specifier, from, 'import');
     return false;

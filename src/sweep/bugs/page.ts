@@ -49,6 +49,8 @@ export function museumPage(shown: readonly Shown[], facts: PageFacts): string {
 Each entry is a bug that Kafka, one of its clients or another broker once had. Ordeal injects it by
 replacing one decision rule in its own cluster. \`ordeal bugs\` lists the bugs, and
 \`ordeal bugs --hunt\` searches for them blind: no scenario, seed or trigger is written for a bug.
+The exception is KAFKA-16017, which needs the restart during a restore that the \`stream-*\`
+scenarios inject. The bugs of Kafka Streams are searched in those scenarios.
 
 These results come from \`ordeal bugs --hunt --trials ${trials} --seed ${seed} --page ${facts.folder}.md\`.
 *Random* is the number of the first failing trial with plain seeds, and the time until then.

@@ -36,34 +36,33 @@ export interface Place {
   readonly trials: number;
 }
 
+type SearchSettings = Omit<BlindSearch, 'scenarios' | 'corpus'>;
+
 export class Tour {
-  readonly #search: BlindSearch;
+  readonly #search: SearchSettings;
   readonly #findings: Findings;
   readonly #place: Place;
 
-  private constructor(search: BlindSearch, findings: Findings, place: Place) {
-    this.#search = search;
+  constructor(workers: Workers, findings: Findings, place: Place, interrupted: AbortSignal) {
+    this.#search = { workers, seed: findings.seed, trials: place.trials, interrupted };
     this.#findings = findings;
     this.#place = place;
   }
 
-  static async begin(
-    workers: Workers,
-    findings: Findings,
-    place: Place,
-    interrupted: AbortSignal,
-  ): Promise<Tour> {
-    const scenarios: DescribedScenario[] = [];
-    for (const name of usualSearch) scenarios.push(await describe(workers, name));
-    const corpus = readCorpus(stockCorpus, usualSearch);
-    const { seed } = findings;
-    const { trials } = place;
-    const search = { workers, scenarios, corpus, seed, trials, interrupted };
-    return new Tour(search, findings, place);
+  async searchFor(chosen: readonly Exhibit[]): Promise<void> {
+    const scenariosOf = ({ scenarios = usualSearch }: Exhibit): readonly string[] => scenarios;
+    for (const names of new Set(chosen.map(scenariosOf)))
+      await this.#searchIn(
+        names,
+        chosen.filter((one) => scenariosOf(one) === names),
+      );
   }
 
-  async searchFor(chosen: readonly Exhibit[]): Promise<void> {
+  async #searchIn(names: readonly string[], chosen: readonly Exhibit[]): Promise<void> {
     const { searched } = this.#findings;
+    const scenarios: DescribedScenario[] = [];
+    for (const name of names) scenarios.push(await describe(this.#search.workers, name));
+    const search = { ...this.#search, scenarios, corpus: readCorpus(stockCorpus, names) };
     const ids: string[] = [];
     for (const { id, unseen } of chosen) {
       if (unseen === undefined) ids.push(id);
@@ -72,7 +71,7 @@ export class Tour {
     for (const id of ids) searched[id] ??= { drawn: unsearched, hunted: unsearched };
     for (const way of ['drawn', 'hunted'] as const) {
       const known = new Map(ids.map((id) => [id, searched[id]![way]]));
-      await searchFor(known, way === 'hunted', this.#search, this.#finder(way));
+      await searchFor(known, way === 'hunted', search, this.#finder(way));
       this.#search.interrupted.throwIfAborted();
       for (const id of ids) {
         const fate = searched[id]![way];
@@ -126,7 +125,7 @@ export class Tour {
     const { searched: fates, shrunk } = this.#findings;
     const fate = Object.values(fates[id] ?? {}).find(({ trial }) => trial !== null);
     if (fate === undefined || id in shrunk) return;
-    const scenario = this.#search.scenarios.find(({ name }) => name === fate.scenario)!;
+    const scenario = await this.#search.workers.ask(worker, 'describe', fate.scenario!);
     const file = join(this.#place.folder, `${id}.json`);
     const plan = fate.varied ? parsePlan(readFileSync(file, 'utf8'), file) : null;
     const broken = { id, scenario, seed: fate.seed!, plan, bug: id };

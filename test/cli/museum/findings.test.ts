@@ -42,7 +42,7 @@ describe('what was found in the museum', () => {
     expect(isKnown(fate, 41)).toBe(false);
     expect(isKnown({ ...fate, trial: 7 }, 41)).toBe(true);
     const place = { folder: folder.file('museum'), page: null, mutation: null, trials: 40 };
-    const tour = await Tour.begin(workers, known, place, new AbortController().signal);
+    const tour = new Tour(workers, known, place, new AbortController().signal);
     const asked = vi.spyOn(workers, 'ask');
     await tour.searchFor([exhibitOf('KIP-101')!]);
     await tour.shrink([exhibitOf('KIP-101')!]);

@@ -11,15 +11,18 @@ These anomalies of [a service](../guides/simulate-your-service.md) fail no trial
 |---|---|
 | \`lost-by-setting\` | A write was lost, and \`acks=0\`, \`acks=1\` or unclean leader election allows that. |
 | \`duplicate-at-least-once\`, \`lost-at-most-once\`, \`dead-lettered\` | The flow allows it. |
+| \`recounted-at-least-once\` | An at-least-once aggregate includes redelivered records more than once. |
 | \`relaxed-for-machine\` | The machine's \`mayBreak\` allows it. |
 | \`exit-during-fault\` | The process started at most 15 s, and exited at most 90 s, after a fault on a broker or service ended. |
 | \`killed-during-fault\` | A process ignored SIGTERM within 60 s of another fault. The final SIGTERM has no excuse. |
 | \`transaction-interrupted\` | A fault ended the process, or was in effect while the transaction timed out. |
+| \`state-restored\` | A process read its own compacted changelog for the partitions assigned to it, and need not follow it. |
 | \`finished-reader\` | A consumer read a topic to its end, stopped within 30 s, and its process went on. |
 | \`group-replaced\` | A group stayed behind, and a later process of its machine reads its topics in a new group. |
 | \`offset-set-by-tool\` | A service committed an offset of a partition that it never fetched. |
 | \`spoiled-input\` | A [bad record](faults.md#faults-of-content) needs no output. |
 | \`input-after-cutoff\` | A producer wrote inputs while the services were stopping. |
+| \`possibly-late\`, \`window-possibly-open\`, \`table-update-race\`, \`partitions-interleaved\` | The result of an aggregate or a join depends on the order of processing, and some order gives it. |
 | \`unexplained-exit\`, \`error-at-shutdown\` | One or two exits without a fault, or an exception after SIGTERM. |
 | \`uncommitted-offsets\` | A group has left records uncommitted for 30 s. |
 | \`setting-without-effect\` | A topic, a group or a broker was given a [setting](settings.md) that Ordeal accepts and ignores. |

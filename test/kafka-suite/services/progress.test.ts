@@ -128,6 +128,44 @@ describe('service-makes-progress', () => {
     });
   });
 
+  describe('the excuse state-restored', () => {
+    /** Reads `state` for a second, at its first and at its 350th order. */
+    const restoring = ({ policy = 'compact', partitions = [0, 1], load = [] }) =>
+      run(
+        billing(async ({ n, ...record }, { client, send, sleep }) => {
+          await send('state', record);
+          if (n !== 1 && n !== 350) return;
+          const consumer = client.consumer({ autoOffsetReset: 'earliest', onRecords() {} });
+          consumer.assign(partitions.map((partition) => ({ topic: 'state', partition })));
+          await sleep(1_000);
+          consumer.abort();
+        }),
+        {
+          topics: [
+            ...topics('orders', 'payments'),
+            { name: 'state', partitions: 3, configs: { 'cleanup.policy': policy } },
+          ],
+          load: ['orders', ...load].map((topic) => ({ topic, perSecond: 10, record: order })),
+          phases: { warmUpMs: 0, chaosMs: 40_000, calmMs: 0 },
+        },
+      );
+
+    it('covers a process that reads its own changelog', async () => {
+      expect(await restoring({})).toMatchObject({ ...passes, warned: ['state-restored'] });
+    });
+
+    it.each([
+      ['a topic that is not compacted', { policy: 'delete' }],
+      ['a topic with another writer', { load: ['state'] }],
+      ['a cache of partitions that were not assigned', { partitions: [0, 1, 2] }],
+    ])('does not cover %s', async (_, options) => {
+      expect(await restoring(options)).toMatchObject({
+        verdict: 'fail',
+        about: { reader: 'billing' },
+      });
+    });
+  });
+
   it('leaves the missing outputs to the flow if it is relaxed', async () => {
     const machine = { mayBreak: ['service-makes-progress'] };
     const { found } = await run(

@@ -27,6 +27,13 @@ export const finishedReader: Excuse = {
     'A consumer of a single process that stopped within 30 s of catching up, and left its group.',
 };
 
+export const stateRestored: Excuse = {
+  name: 'state-restored',
+  reason: 'A processor reads its changelog when it is assigned a partition, and then stops.',
+  scope:
+    'A compacted topic that only this service writes, and of which the process fetched only partition numbers that its group had assigned to it.',
+};
+
 export const inputAfterCutoff: Excuse = {
   name: 'input-after-cutoff',
   reason: 'The input was written while the services were stopping.',
@@ -51,4 +58,29 @@ export const offsetSetByTool: Excuse = {
   reason:
     'A service that never fetches a partition is an admin tool there, and may set any offset.',
   scope: 'Commits of that service for partitions that none of its processes fetched.',
+};
+
+export const possiblyLate: Excuse = {
+  name: 'possibly-late',
+  reason: 'Another record may have closed the window before this one was processed.',
+  scope: 'An input of a window, if a record that closes it can reach the same task first.',
+};
+
+export const windowPossiblyOpen: Excuse = {
+  name: 'window-possibly-open',
+  reason: 'Stream time may not have closed the window in the task that has its key.',
+  scope: 'A missing final result, if no record that closes the window is known to reach that task.',
+};
+
+export const tableUpdateRace: Excuse = {
+  name: 'table-update-race',
+  reason: 'A stream record and an update of the table can be processed in either order.',
+  scope:
+    'Versions from the last one consumed before the record was written to the last one written before it was consumed.',
+};
+
+export const partitionsInterleaved: Excuse = {
+  name: 'partitions-interleaved',
+  reason: 'A custom fold can depend on the order in which partitions are read.',
+  scope: 'A value that the fold gives for some order that keeps the order of each partition.',
 };

@@ -188,6 +188,39 @@ export const flowOutputHasInput = property({
     `${c.service} wrote ${c.id} to ${c.to}${others(c.count)}, but ${unexpectedBecause[c.cause]}`,
 });
 
+export type WrongResult = Blamed & {
+  to: string;
+  key: string;
+  /** Empty without windows. */
+  window: string;
+  expected: string;
+  actual: string;
+  /** A sentence about the inputs that explain the difference; empty if there are none. */
+  records: string;
+  count: number;
+};
+
+const wrongResult = (c: WrongResult): string =>
+  `${c.to} has ${c.actual} for key ${c.key}${c.window && ` in window ${c.window}`}, expected ` +
+  `${c.expected}${c.count > 1 ? ` (${c.count} wrong results in all)` : ''}` +
+  (c.records && `. ${c.records}`);
+
+export const aggregateResult = property({
+  name: 'aggregate-result',
+  headline: 'An aggregate does not match its inputs',
+  sentence: 'the result for a key and window is not what its committed inputs give',
+  risk: 'an `aggregate` has a result to compare',
+  say: wrongResult,
+});
+
+export const joinResult = property({
+  name: 'join-result',
+  headline: 'A join does not match its inputs',
+  sentence: 'a result of a join is missing, repeated, or not what its committed inputs give',
+  risk: 'a `join` has a result to compare',
+  say: wrongResult,
+});
+
 export const sqlInvariant = property({
   name: 'sql-invariant',
   headline: 'A SQL invariant does not hold',

@@ -7,13 +7,14 @@ import {
   type MessageHead,
   MessageParser,
 } from '../../../node-runtime/modules/http/parse.ts';
+import { type Expectation, isFlow } from '../results/declare.ts';
 import { allEndsOf, type End, isCallOf } from './ends.ts';
-import type { Flow, HttpCall } from './flow.ts';
+import type { HttpCall } from './flow.ts';
 
 /** The HTTP ends of the flows, by host name. Each host is a machine. */
-export function endpointsOf(flows: readonly Flow[]): Map<string, End[]> {
+export function endpointsOf(expected: readonly Expectation[]): Map<string, End[]> {
   const hosts = new Map<string, End[]>();
-  for (const end of flows.flatMap(allEndsOf)) {
+  for (const end of expected.filter(isFlow).flatMap(allEndsOf)) {
     if (end.kind !== 'http') continue;
     const { hostname } = new URL(end.name);
     hosts.set(hostname, [...(hosts.get(hostname) ?? []), end]);

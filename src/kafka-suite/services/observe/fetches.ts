@@ -3,6 +3,7 @@ import type { Offset } from '../../../base/ids.ts';
 import type { FetchRequest, FetchResponse } from '../../../kafka/protocol/apis/01-fetch.ts';
 import { baseOffset, isControl, lastOffset, recordCount } from '../../../kafka/records/batch.ts';
 import { forEachBatch } from '../../../kafka/records/reader.ts';
+import { topicOf } from '../../model/incarnations.ts';
 import type { Position } from './processes.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 
@@ -13,6 +14,7 @@ export function observeFetches(recorder: Recorder, hasServices: boolean): Reques
     for (const { topic: name, topicId, partitions } of body.topics) {
       for (const { partition: index, fetchOffset: offset } of partitions) {
         const partition = recorder.partitionOf({ name, topicId }, index);
+        if (!service.assignedNumbers.has(index)) service.fetchedUnassigned.add(topicOf(partition));
         const byConnection = service.positions.get(partition) ?? new Map<string, Position>();
         service.positions.set(partition, byConnection.set(peer, { offset, atUs: origin.atUs }));
       }

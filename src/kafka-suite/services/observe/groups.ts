@@ -115,7 +115,11 @@ function isAssigned(
   const membership = membershipOf(request);
   if (membership === undefined) return;
   membership.assigned = partitions;
-  for (const partition of partitions) subscribes(membership, topicOf(partition));
+  for (const partition of partitions) {
+    const topic = topicOf(partition);
+    subscribes(membership, topic);
+    request.service?.assignedNumbers.add(Number.parseInt(partition.slice(topic.length + 1), 10));
+  }
 }
 
 function subscribes({ topics, everTopics }: Membership, topic: string): void {

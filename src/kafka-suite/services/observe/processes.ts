@@ -43,6 +43,10 @@ export class ServiceProcess {
   readonly groups = new Map<string, Membership>();
   /** The last fetch offset, by partition and then by connection. */
   readonly positions = new Map<string, Map<string, Position>>();
+  /** The numbers of the partitions that any group has ever assigned to it. */
+  readonly assignedNumbers = new Set<number>();
+  /** Topics of which it fetched a partition whose number it had never been assigned. */
+  readonly fetchedUnassigned = new Set<string>();
   /** The machines that it has tried to connect to. */
   readonly peers = new Set<string>();
   /** Addresses that refused a connection. */

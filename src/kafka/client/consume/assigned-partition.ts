@@ -55,6 +55,8 @@ export class AssignedPartition {
   delivering: Buffered | null = null;
   highWatermark: Offset = -1;
   lastStableOffset: Offset = -1;
+  /** A fetch session has left it out of a response, which then gives no bounds. */
+  hadNoNews = false;
   logStartOffset: Offset = -1;
   /** The application wants nothing of it for now: nothing is fetched or handed over. */
   paused = false;

@@ -182,6 +182,12 @@ export class Consumer {
     return { start: logStartOffset, lastStable: lastStableOffset };
   }
 
+  /** Whether committed records are left to poll, by the last fetch. True before the first. */
+  isBehind(topic: string, partition: number): boolean {
+    const { lastStableOffset, hadNoNews, position } = this.#assigned(topic, partition);
+    return lastStableOffset < 0 ? !hadNoNews : position < lastStableOffset;
+  }
+
   /** Returns up to `maxRecords` fetched records without waiting. Do not use with `onRecords`. */
   poll(maxRecords = 500): ConsumedRecord[] {
     const polled: ConsumedRecord[] = [];
@@ -383,8 +389,10 @@ export class Consumer {
       // Who was told of an error of one before may have sought in this one.
       if (!isValid(target)) continue;
       const answer = answerFor(target, response);
-      if (answer === undefined && goesOn) target.partition.succeeded();
-      else this.#handler.accept(target.partition, answer, response.nodeEndpoints);
+      if (answer === undefined && goesOn) {
+        target.partition.hadNoNews = true;
+        target.partition.succeeded();
+      } else this.#handler.accept(target.partition, answer, response.nodeEndpoints);
     }
     if (this.#options.onRecords !== undefined) this.#push(valid);
     else this.#pump();

@@ -214,6 +214,13 @@ export class GroupConsumer {
     return this.#reader.position(topic, partition);
   }
 
+  /**
+   * Whether committed records are left to poll, by the last fetch response. True before the first.
+   */
+  isBehind(topic: string, partition: number): boolean {
+    return this.#reader.isBehind(topic, partition);
+  }
+
   seek(topic: string, partition: number, target: SeekTarget, epoch: LeaderEpoch = -1): void {
     this.#startingPoints.remove([{ topic, partition }]);
     this.#reader.seek(topic, partition, target, epoch);

@@ -1,0 +1,168 @@
+/** Verifies one `aggregate()` or `join()` against the committed records of a trial. */
+import { atRisk } from '../../../base/mark.ts';
+import { inputAfterCutoff, spoiledInput } from '../../checks/services/excuses.ts';
+import type { Targets } from '../../checks/services/progress.ts';
+import { aggregateResult, joinResult } from '../../checks/services/properties.ts';
+import type { ServiceContext } from '../context.ts';
+import type { End } from '../flow/ends.ts';
+import { CallbackError, type Item, Items } from '../flow/items.ts';
+import { resultStory } from '../story/result-story.ts';
+import { compareAggregate } from './aggregates.ts';
+import { type Aggregate, type Join, sourcesOf } from './declare.ts';
+import { Deliveries } from './deliveries.ts';
+import { compareJoin } from './joins.ts';
+import type { Comparison, Input } from './model.ts';
+import { readInput, readOutput } from './read.ts';
+import { resultOf } from './values.ts';
+
+const endOf = (name: string): End => ({ kind: 'topic', name, id: () => null });
+
+export class ResultCheck {
+  readonly #context: ServiceContext;
+  readonly #declared: Aggregate | Join;
+  readonly #name: string;
+  readonly #from: readonly End[];
+  readonly #to: End;
+  readonly #items: Items;
+  #required = new Set<Item>();
+  /** The last answer of `isWaiting`, which holds until another record is committed. */
+  #waiting = { records: -1, answer: false };
+
+  constructor(context: ServiceContext, declared: Aggregate | Join) {
+    const topics = sourcesOf(declared).map(({ topic }) => topic);
+    this.#context = context;
+    this.#declared = declared;
+    this.#name = declared.name ?? `${topics.join(' and ')} -> ${declared.to}`;
+    this.#from = topics.map(endOf);
+    this.#to = endOf(declared.to);
+    this.#items = new Items(context, {
+      name: this.#name,
+      from: this.#from,
+      to: [[this.#to]],
+      deadLetter: [],
+    });
+  }
+
+  /** Requires the results to include the inputs that exist now. Returns how many those are. */
+  requireInputs(logs: Targets): number {
+    this.#required = new Set(this.#at(this.#from, logs));
+    this.#waiting.records = -1;
+    return this.#required.size;
+  }
+
+  isWaiting(logs: Targets): boolean {
+    const records = this.#at([...this.#from, this.#to], logs).length;
+    if (records !== this.#waiting.records) {
+      const found = this.#compare(logs);
+      const answer =
+        typeof found !== 'string' && found.mismatches.length + found.undecided.length > 0;
+      this.#waiting = { records, answer };
+    }
+    return this.#waiting.answer;
+  }
+
+  /** `isBlocked`: another violation already explains why this service has not finished. */
+  conclude(logs: Targets, isBlocked: (service: string, cause: string) => boolean): void {
+    const { findings } = this.#context;
+    const { kind, to } = this.#declared;
+    const giveUp = (why: string): void =>
+      void findings.inconclusive.push(`${kind} ${this.#name}: ${why}`);
+    const found = this.#compare(logs);
+    if (typeof found === 'string') {
+      giveUp(found);
+      return;
+    }
+    const { checked, mismatches, accepted, undecided } = found;
+    const property = kind === 'join' ? joinResult : aggregateResult;
+    for (const { why, message } of accepted)
+      findings.warnings.add(why, this.#name, message.slice(0, 400));
+    if (undecided.length > 0)
+      giveUp(
+        `${undecided[0]!.slice(0, 400)}; there are too many orders to try: use more keys or fewer records`,
+      );
+    if (checked + mismatches.length > 0) atRisk(property);
+    else giveUp('the inputs require no result, so nothing was checked');
+    if (mismatches.length === 0) return;
+    const { story, about } = resultStory(
+      this.#context,
+      mismatches[0]!,
+      this.#at(this.#from, logs),
+      this.#at([this.#to], logs),
+    );
+    if (!isBlocked(about.service, 'unread'))
+      findings.violation(property, { ...about, to, count: mismatches.length }, story);
+  }
+
+  /** Returns the problem if a callback fails. */
+  #compare(logs: Targets): Comparison | string {
+    const declared = this.#declared;
+    const deliveries = new Deliveries(this.#context);
+    const topics = [...this.#from, this.#to].map(({ name }) => name);
+    try {
+      const observed = {
+        inputs: this.#inputs(logs, deliveries),
+        outputs: inWriteOrder(this.#at([this.#to], logs)).flatMap(
+          ({ item }) => readOutput(declared, item.record) ?? [],
+        ),
+        relayed: deliveries.relayed(this.#context, logs, topics),
+      };
+      return declared.kind === 'join'
+        ? compareJoin(declared, observed)
+        : compareAggregate(declared, observed);
+    } catch (error) {
+      if (error instanceof CallbackError) return error.message;
+      throw error;
+    }
+  }
+
+  #inputs(logs: Targets, deliveries: Deliveries): Input[] {
+    const declared = this.#declared;
+    const sources = sourcesOf(declared);
+    const items = this.#at(this.#from, logs);
+    return inWriteOrder(items).flatMap(({ item, writtenUs }) => {
+      const { record, sequence: lane, spoiled } = item;
+      const side = this.#from.indexOf(item.end);
+      const ifIntact = this.#required.has(item) ? null : inputAfterCutoff;
+      try {
+        const read = readInput(sources[side]!, record);
+        if (read === null) return [];
+        const input = {
+          ...read,
+          ...deliveries.of(lane, record.offset),
+          record,
+          side,
+          lane,
+          writtenUs,
+          excuse: spoiled ? spoiledInput : ifIntact,
+        };
+        // A bad record that the callbacks cannot read takes no part.
+        if (spoiled && declared.kind === 'aggregate') resultOf(declared.compute, [input]);
+        if (spoiled && declared.kind === 'join' && record.value !== null) {
+          const other =
+            items.find((one) => one.end !== item.end && !one.spoiled && one.record.value !== null)
+              ?.record ?? null;
+          declared.value(side === 0 ? record : other, side === 0 ? other : record);
+        }
+        return [input];
+      } catch (error) {
+        if (spoiled) return [];
+        throw error;
+      }
+    });
+  }
+
+  #at(ends: readonly End[], logs: Targets): Item[] {
+    return ends.flatMap((end) => this.#items.at(end, logs));
+  }
+}
+
+/** Merges the partitions by time, and keeps the order of each. */
+function inWriteOrder(items: readonly Item[]): { item: Item; writtenUs: number }[] {
+  let writtenUs = 0;
+  const timed = items.map((item, at) => {
+    const continues = items[at - 1]?.sequence === item.sequence && items[at - 1]!.end === item.end;
+    writtenUs = Math.max(continues ? writtenUs : 0, item.origin.atUs);
+    return { item, writtenUs };
+  });
+  return timed.sort((a, b) => a.writtenUs - b.writtenUs);
+}
