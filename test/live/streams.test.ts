@@ -109,6 +109,13 @@ it('does not wait for an idle input that is assigned again in one fetch session'
   consumer.close();
 });
 
+it('waits for topics that its broker does not know yet', async () => {
+  const running = application('late').run();
+  await new Promise((resolve) => setTimeout(resolve, 200));
+  await input('late', '1');
+  expect(await Promise.race([running, valuesOf('late-out', 1)])).toEqual(['1']);
+});
+
 describe('a record that cannot be decoded', () => {
   it('stops the application, and is counted once it is skipped', async () => {
     await input('bad', '1', '{', '2');

@@ -80,7 +80,7 @@ export class Session {
   async run(): Promise<void> {
     const { topology, settings, host } = this.#instance;
     try {
-      const topics = await this.#until(prepareTopics(this.#client.admin(), topology, settings));
+      const topics = await this.#until(prepareTopics(this.#client.admin(), this.#instance));
       await this.#until(this.#output.start());
       const sources = topology.subtopologies.flatMap((one) => one.sources);
       this.#consumer.subscribe(sources.map(({ topic }) => topicOf(settings, topic)));

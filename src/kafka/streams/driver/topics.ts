@@ -1,9 +1,11 @@
 /** Checks the topics of a topology, and creates its repartition topics and changelogs. */
+import { msToMicros } from '../../../base/time.ts';
 import type { Admin, NewTopic, TopicDescription } from '../../client/admin/admin.ts';
 import { ClientError } from '../../client/errors.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { TopicName, Topology } from '../contract.ts';
 import { type Settings, StreamsError } from './config.ts';
+import type { Instance } from './instance.ts';
 
 export type Topics = ReadonlyMap<string, TopicDescription>;
 
@@ -16,19 +18,29 @@ export const changelogOf = ({ applicationId }: Settings, store: string): string 
 /** Rejects with a StreamsError, or with a ClientError after which it can be called again. */
 export async function prepareTopics(
   admin: Admin,
-  topology: Topology,
-  settings: Settings,
+  { topology, settings, host }: Instance,
 ): Promise<Topics> {
-  const list = async (): Promise<Topics> =>
-    new Map((await admin.listTopics()).map((one) => [one.name, one]));
-  let topics = await list();
+  // A broker may not have learned of a new topic yet.
+  const list = async (expected: readonly { name: string }[], tries = 12): Promise<Topics> => {
+    const found = new Map((await admin.listTopics()).map((one) => [one.name, one]));
+    if (tries === 0 || expected.every(({ name }) => found.has(name))) return found;
+    await new Promise<void>((resolve) => host.timers.after(msToMicros(250), resolve));
+    return list(expected, tries - 1);
+  };
+  const { onDecodeError } = settings;
+  let topics = await list([
+    ...topology.subtopologies
+      .flatMap(({ sources, sinks }) => [...sources.map(({ topic }) => topic), ...sinks])
+      .filter(({ isInternal }) => !isInternal),
+    ...(typeof onDecodeError === 'object' ? [{ name: onDecodeError.deadLetter }] : []),
+  ]);
   const wanted = internalTopics(topology, settings, topics);
   const missing = wanted.filter(({ name }) => !topics.has(name));
   if (missing.length > 0) {
     await admin.createTopics(missing).catch((error: ClientError) => {
       if (error.code !== errorCode.topicAlreadyExists) throw error;
     });
-    topics = await list();
+    topics = new Map([...topics, ...(await list(wanted))]);
   }
   for (const { name, partitions } of wanted) {
     const found = topics.get(name)?.partitions.length;
