@@ -121,7 +121,7 @@ export class Realm {
     this.resetContext();
     this.#isInside = true;
     if (this.probe === null) this.#run(task);
-    else this.probe.event(() => this.#run(task));
+    else this.probe.event(this.#run.bind(this, task));
     this.#runTicks();
     this.#isInside = false;
     this.#endIfIdle();
@@ -319,6 +319,7 @@ export class Realm {
   }
 
   #runTicks(): void {
+    if (this.#ticks.length === 0) return;
     for (let next = 0; next < this.#ticks.length; next++) {
       if (!this.spins()) this.#run(this.#ticks[next] as Task);
     }
