@@ -20,9 +20,22 @@ export function handlerOf<Events>(
   return typeof subscriber === 'function' ? subscriber(kind) : subscriber[kind];
 }
 
+interface Subscription<Events> {
+  readonly subscriber: Subscriber<Events>;
+  readonly absorbs: ((error: unknown) => boolean) | undefined;
+}
+
+/** The handlers of one kind, and at the same indexes their subscriptions. */
+interface Route<Events> {
+  readonly handlers: Handler[];
+  readonly subscriptions: Subscription<Events>[];
+}
+
+const ignore: Handler = () => {};
+
 export class Channel<Events> {
-  readonly #subscribers: Subscriber<Events>[] = [];
-  readonly #handlers = new Map<string, readonly Handler[]>();
+  readonly #subscriptions = new Set<Subscription<Events>>();
+  readonly #routes = new Map<string, Route<Events>>();
   #hasFailed = false;
 
   /** Whether a subscriber has thrown. The process that emitted the event is not to blame. */
@@ -30,31 +43,50 @@ export class Channel<Events> {
     return this.#hasFailed;
   }
 
-  subscribe(subscriber: Subscriber<Events>): void {
-    this.#subscribers.push(subscriber);
-    this.#handlers.clear();
+  /** If a handler throws and `absorbs` returns true, the subscription ends and the others go on. */
+  subscribe(subscriber: Subscriber<Events>, absorbs?: (error: unknown) => boolean): void {
+    this.#subscriptions.add({ subscriber, absorbs });
+    this.#routes.clear();
   }
 
   hasSubscribers(kind: keyof Events & string): boolean {
-    return this.#handlersOf(kind).length > 0;
+    return (this.#routes.get(kind) ?? this.#addRoute(kind)).handlers.length > 0;
   }
 
   emit<Kind extends keyof Events & string>(kind: Kind, event: Events[Kind]): void {
-    try {
-      for (const handle of this.#handlersOf(kind)) handle(event as never);
-    } catch (error) {
-      this.#hasFailed = true;
-      throw error;
+    const route = this.#routes.get(kind) ?? this.#addRoute(kind);
+    const { handlers } = route;
+    for (let at = 0; at < handlers.length; at++) {
+      const handle = handlers[at]!;
+      try {
+        handle(event as never);
+      } catch (error) {
+        this.#threw(route.subscriptions[at]!, error);
+      }
     }
   }
 
-  #handlersOf(kind: keyof Events & string): readonly Handler[] {
-    return this.#handlers.get(kind) ?? this.#findHandlers(kind);
+  #threw(subscription: Subscription<Events>, error: unknown): void {
+    if (subscription.absorbs?.(error) !== true) {
+      this.#hasFailed = true;
+      throw error;
+    }
+    this.#subscriptions.delete(subscription);
+    // In place, because an outer `emit` may be on one of these routes.
+    for (const { handlers, subscriptions } of this.#routes.values())
+      if (subscriptions.includes(subscription))
+        handlers[subscriptions.indexOf(subscription)] = ignore;
   }
 
-  #findHandlers(kind: keyof Events & string): readonly Handler[] {
-    const handlers = this.#subscribers.flatMap((one) => handlerOf(one, kind) ?? []);
-    this.#handlers.set(kind, handlers);
-    return handlers;
+  #addRoute(kind: keyof Events & string): Route<Events> {
+    const route: Route<Events> = { handlers: [], subscriptions: [] };
+    for (const subscription of this.#subscriptions) {
+      const handle = handlerOf(subscription.subscriber, kind);
+      if (!handle) continue;
+      route.handlers.push(handle);
+      route.subscriptions.push(subscription);
+    }
+    this.#routes.set(kind, route);
+    return route;
   }
 }

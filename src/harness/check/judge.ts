@@ -6,7 +6,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
 import { EscapeError } from '../../sim/guard.ts';
-import { type Channel, handlerOf } from './channel.ts';
+import type { Channel } from './channel.ts';
 import type { BaseReport, BaseViolation, Check, FailedCheck } from './check.ts';
 import { foldConsequences } from './fold.ts';
 import { Ledger } from './ledger.ts';
@@ -34,11 +34,7 @@ export class Judge<Events> {
   add(check: Check<Events>): void {
     this.#checks.push(check);
     const { on } = check;
-    if (on === undefined) return;
-    this.#events.subscribe((kind) => {
-      const handle = handlerOf(on, kind);
-      return handle && ((event) => this.#call(check, handle, event));
-    });
+    if (on !== undefined) this.#events.subscribe(on, (error) => this.#disables(check, error));
   }
 
   readonly report: BaseReport = (violated, finding) => {
@@ -71,7 +67,13 @@ export class Judge<Events> {
   }
 
   finish(): void {
-    for (const check of this.#checks) this.#call(check, () => check.finish?.(), undefined as never);
+    for (const check of this.#checks) {
+      try {
+        if (!this.#errors.has(check)) check.finish?.();
+      } catch (error) {
+        if (!this.#disables(check, error)) throw error;
+      }
+    }
   }
 
   /** The violations so far, with consequences folded into their causes. */
@@ -92,14 +94,10 @@ export class Judge<Events> {
     return this.#errors.values().next().value;
   }
 
-  #call(check: Check<Events>, handle: (event: never) => void, event: never): void {
-    if (this.#errors.size > 0 && this.#errors.has(check)) return;
-    try {
-      handle(event);
-    } catch (error) {
-      // Nondeterminism invalidates the whole trial.
-      if (error instanceof EscapeError) throw error;
-      this.#errors.set(check, error);
-    }
+  /** False for nondeterminism, which invalidates the whole trial. */
+  #disables(check: Check<Events>, error: unknown): boolean {
+    if (error instanceof EscapeError) return false;
+    this.#errors.set(check, error);
+    return true;
   }
 }

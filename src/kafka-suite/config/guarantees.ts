@@ -6,6 +6,7 @@
 
 import { destroysData, type Harm } from '../../harness/faults/harm.ts';
 import { offsetsTopic, quorumTopic } from '../../kafka/metadata/internal-topics.ts';
+import { topicOf } from '../model/incarnations.ts';
 
 export interface TopicGuarantees {
   readonly topic: string;
@@ -126,7 +127,8 @@ export function whyNotPromised(
 ): string | null {
   if (pledge === 'always') return null;
   const { topics, producers, faulty, groups } = guarantees;
-  const topic = partition === null ? undefined : topics.get(topicOf(partition));
+  const needsTopic = partition !== null && (faulty || pledge === 'synced-first');
+  const topic = needsTopic ? topics.get(topicOf(partition)) : undefined;
   if (pledge === 'synced-first') {
     const isFlushed = partition !== null && (topic?.flushed ?? topicOf(partition) === quorumTopic);
     return isFlushed ? null : 'flush.messages>1';
@@ -189,11 +191,6 @@ export function topicGuarantees(
   partition: string,
 ): TopicGuarantees | undefined {
   return topics.get(topicOf(partition));
-}
-
-/** `orders` of `orders-0`, and of `orders-0#2`. */
-function topicOf(partition: string): string {
-  return partition.slice(0, partition.lastIndexOf('-'));
 }
 
 /**

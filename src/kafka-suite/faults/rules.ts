@@ -33,7 +33,7 @@ export function kafkaFaultRules(
     isCustom: ({ kind }) => custom.some(({ name }) => name === kind),
     complete: (fault) => completeFault(fault as Fault, custom),
     resolve(target, stage) {
-      const machines = resolveTarget(target, { ...stage, roster, view });
+      const machines = resolveTarget(target, { roster, view, ...stage });
       const inUse = machines.filter((machine) => context.health.isInUse(machine));
       // If none is in use, the budget skips the fault and gives the reason.
       return inUse.length > 0 ? inUse : machines;

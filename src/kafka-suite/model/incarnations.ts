@@ -4,7 +4,9 @@
  * order in which anybody first saw them. Clients' operations and nodes' observations are told apart
  * by the same names.
  */
+
 import { type Micros, type Uuid, zeroUuid } from '../../base/ids.ts';
+import { memoize } from '../../base/memoize.ts';
 
 interface Known {
   readonly nth: number;
@@ -82,9 +84,9 @@ export class Incarnations {
 }
 
 /** `orders` of `orders-0` and of `orders-0#2`. */
-export function topicOf(partition: string): string {
-  return partition.slice(0, partition.lastIndexOf('-'));
-}
+export const topicOf: (partition: string) => string = memoize((partition) =>
+  partition.slice(0, partition.lastIndexOf('-')),
+);
 
 /** `orders-0` of `orders-0#2`. */
 export const plainNameOf = (name: string): string => name.split('#')[0]!;
@@ -105,6 +107,6 @@ export function hasPredecessor(name: string): boolean {
 }
 
 function nthOf(name: string): number {
-  const at = name.lastIndexOf('#');
+  const at = name.indexOf('#');
   return at < 0 ? 1 : Number(name.slice(at + 1));
 }

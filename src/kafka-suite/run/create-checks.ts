@@ -41,10 +41,10 @@ export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
 }
 
 function momentsOf({ world, cluster }: Setting): MomentOf {
-  const machines = new Map<NodeId, Machine>();
+  const machines: Machine[] = [];
   return (node, atUs) => {
-    if (!machines.has(node)) machines.set(node, world.machine(cluster.roster.machineOf(node)));
-    const { monotonicUs, heldUs, clock } = machines.get(node)!;
+    machines[node] ??= world.machine(cluster.roster.machineOf(node));
+    const { monotonicUs, heldUs, clock } = machines[node];
     return { atUs, clockUs: monotonicUs, heldUs, slowestRate: clock.slowestRate };
   };
 }

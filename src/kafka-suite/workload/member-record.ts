@@ -239,6 +239,7 @@ function nameOfError(error: ClientError | null): string | null {
 }
 
 function byPartition(records: readonly ConsumedRecord[]): ConsumedRecord[][] {
+  if (records.length <= 1) return records.map((record) => [record]);
   const found = new Map<string, ConsumedRecord[]>();
   for (const record of records) {
     const key = `${keyOf(record)}:${record.topicId}`;

@@ -115,7 +115,7 @@ export class ShardLog<R> {
         coordinator,
         acks: -1,
         timeoutMs: Number.POSITIVE_INFINITY,
-        partitions: [{ ...part, ...extra }],
+        partitions: [Object.assign(part, extra)],
       },
       ([result]) => {
         const code = result?.errorCode ?? errorCode.unknownServerError;

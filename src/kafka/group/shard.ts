@@ -400,7 +400,7 @@ export class Shard {
     const staged = stagedAt === null ? {} : { stagedAt };
     const { node, coordinator, leaderEpoch } = this.#coordinated;
     const place = { node, coordinator, leaderEpoch, at, group, found: false };
-    this.#environment.observe({ ...told, ...place, ...staged });
+    this.#environment.observe(Object.assign({}, told, place, staged));
   }
 
   #toldOf(record: GroupRecord, by: Committer | null): ObservedGroupRecord | null {

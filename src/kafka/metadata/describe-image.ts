@@ -33,8 +33,16 @@ export function describeImage(image: MetadataImage): readonly string[] {
   return lines.sort();
 }
 
-const describePartition = (partition: PartitionState): string =>
-  `partition ${partition.topic}-${partition.index} ${valuesOf(partition)}`;
+/** Successive images share the states of the partitions that did not change. */
+const described = new WeakMap<PartitionState, string>();
+
+function describePartition(partition: PartitionState): string {
+  const line =
+    described.get(partition) ??
+    `partition ${partition.topic}-${partition.index} ${valuesOf(partition)}`;
+  described.set(partition, line);
+  return line;
+}
 
 /** All fields of a state by name, so that none is forgotten when there are more. */
 const valuesOf = (state: object): string =>

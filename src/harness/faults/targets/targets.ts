@@ -1,5 +1,6 @@
 /** Reads the `target` of a fault. */
 
+import { memoize } from '../../../base/memoize.ts';
 import { listMachines, type Topology } from '../topology.ts';
 import { client } from './single.ts';
 import type { BaseCast, BaseStage, BaseTarget } from './target.ts';
@@ -21,11 +22,12 @@ export function targetsOf<S extends BaseStage, C extends BaseCast>(
   kinds: readonly BaseTarget<S, C>[],
 ): Targets<S, C> {
   // The names of nodes and of clients look alike, so a text can match several kinds.
-  const readings = (target: string): { kind: BaseTarget<S, C>; name: string }[] =>
+  const readings = memoize((target: string): { kind: BaseTarget<S, C>; name: string }[] =>
     kinds.flatMap((kind) => {
       const name = kind.match(target);
       return name === null ? [] : [{ kind, name }];
-    });
+    }),
+  );
   return {
     resolveTarget(target, stage) {
       const { kind, name } = readings(target)[0]!;

@@ -67,7 +67,7 @@ function linesOf(given: Case, report: Report): ReadonlyMap<string, Line> {
     const action = { atUs, by: stays[stay]!.by };
     for (const offset of offsets) {
       if (line.processed.has(offset)) reportRepeated(given, line, offset, action, report);
-      else line.processed.set(offset, { ...action, repeats: 0 });
+      else line.processed.set(offset, { atUs, by: action.by, repeats: 0 });
     }
   }
   return lines;

@@ -96,7 +96,7 @@ export class FetchSessions {
     for (const topic of topics) {
       const name = nameOf(topic);
       const partitions = session.byTopic.get(name) ?? new Map<number, Known>();
-      session.byTopic.set(name, partitions);
+      if (partitions.size === 0) session.byTopic.set(name, partitions);
       for (const asked of topic.partitions) {
         const before = partitions.get(asked.partition);
         if (before !== undefined) {

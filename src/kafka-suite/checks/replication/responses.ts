@@ -103,13 +103,15 @@ export function partitionStatements(
         const { request, answer, node } = statement;
         if (isOfMetadata(request)) return;
         const by = replicaOf(request);
+        let lagUs: Micros | undefined;
         // A consumer that hears nothing new has heard nothing wrong.
         sessions.told(request, answer, by >= 0, ({ topic, topicId }, asked, told) => {
           const partition = served.ofTopic(node, topicId, topic)?.[told.partitionIndex];
           if (partition === undefined || told.errorCode !== 0 || partition.logs.isDeleted) return;
           const fetched = { asked, by, told };
           checkFetched(partition, statement, fetched, report);
-          checkProgress(partition, statement, fetched, msToMicros(replicaLagMs(node)), report);
+          lagUs ??= msToMicros(replicaLagMs(node));
+          checkProgress(partition, statement, fetched, lagUs, report);
         });
       },
       ListOffsets: (statement) => {

@@ -110,7 +110,7 @@ class ThrottleCheck {
         if (records == null || records.length < batchHeaderSize) continue;
         const partition = throttles.partitionName(topicId, partitionIndex);
         const sent = { from: baseOffset(records, 0), bytes: records.length, highWatermark };
-        this.#sent.set(`${follower} ${partition}`, { ...sent, isAppended: false });
+        this.#sent.set(`${follower} ${partition}`, { isAppended: false, ...sent });
         if (!throttles.isListed(node, 'leader', partition)) continue;
         bytes += records.length;
         if (throttles.isInSync(node, partition, follower)) continue;

@@ -2,7 +2,9 @@
  * Builds the observed history from the requests that brokers handle. It only reads: observing
  * changes no event of the trial.
  */
+
 import type { NodeId } from '../../../base/ids.ts';
+import { memoize } from '../../../base/memoize.ts';
 import type { Observation } from '../../../kafka/observation.ts';
 import type { MetadataResponse } from '../../../kafka/protocol/apis/03-metadata.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
@@ -54,12 +56,16 @@ export class Observer {
   codec: RecordCodec | undefined;
   readonly #options: ObserverOptions;
   /** A machine is looked up at its first request: it is added after the observer is made. */
-  readonly #clients = new Map<string, Machine | null>();
+  readonly #clientAt = memoize((peer): { client: Machine | null; name: string; port: number } => {
+    const { world, own, workload } = this.#options;
+    const [name, port] = peer.split(':') as [string, string];
+    const isClient = workload.includes(name) || own.includes(name);
+    return { client: isClient ? world.machine(name) : null, name, port: Number(port) };
+  }, 65_536);
 
   constructor(options: ObserverOptions) {
-    const { world, history, logs, view, own, workload } = options;
+    const { world, history, logs, view, own } = options;
     this.#options = options;
-    for (const name of [...workload, ...own]) this.#clients.set(name, null);
     this.recorder = new Recorder(world, history, this.processes, (name) => own.includes(name));
     this.topics = new TopicLogs(logs, view);
     history.isWrittenByOthers = (partition, { offset, value }) =>
@@ -123,15 +129,8 @@ export class Observer {
   #requestOf(said: Said): ClientRequest<unknown> | null {
     const { nodes, world } = this.#options;
     const { peer } = said;
-    const colon = peer.indexOf(':');
-    const name = peer.slice(0, colon);
-    let client = this.#clients.get(name);
-    if (client === undefined) return null;
-    if (client === null) {
-      client = world.machine(name);
-      this.#clients.set(name, client);
-    }
-    const port = Number(peer.slice(colon + 1));
+    const { client, name, port } = this.#clientAt(peer);
+    if (client === null) return null;
     const sender = { machine: name, incarnation: client.incarnationOfPort(port), atUs: world.now };
     const service = this.processes.of(sender);
     const site = service?.code.siteOfRequest(port, said.correlationId ?? -1);

@@ -48,11 +48,10 @@ function wasStalled({ history }: Experiment, stay: Stay, atUs: Micros): boolean 
   const { maxPollIntervalUs, sessionTimeoutUs } = stay;
   const polls = history.polls.filter((one) => one.stay === stay.id && one.atUs <= atUs);
   const done = history.groups.processed.filter((one) => one.stay === stay.id);
+  const lastDone = new Map(done.map((one) => [`${one.partition} ${one.offsets[0]}`, one]));
   return polls.some(({ atUs: fromUs, offsets, partition }) => {
     if (fromUs < atUs - 3 * maxPollIntervalUs - sessionTimeoutUs) return false;
-    const end = done.findLast(
-      (one) => one.partition === partition && one.offsets[0] === offsets[0],
-    );
+    const end = lastDone.get(`${partition} ${offsets[0]}`);
     const untilUs = end !== undefined && end.atUs >= fromUs ? end.atUs : atUs;
     return untilUs - fromUs >= maxPollIntervalUs / 2;
   });

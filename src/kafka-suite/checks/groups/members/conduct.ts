@@ -59,7 +59,7 @@ function workOf({ groups, polls }: Case['history']): Work[] {
       if (poll.stay !== null)
         polledUs.set(`${poll.stay} ${poll.partition} ${poll.offsets[0]}`, poll.atUs);
     const fromUs = polledUs.get(`${done.stay} ${done.partition} ${done.offsets[0]}`) ?? done.atUs;
-    return fromUs < done.atUs ? [{ ...done, fromUs }] : [];
+    return fromUs < done.atUs ? [{ fromUs, ...done }] : [];
   });
 }
 

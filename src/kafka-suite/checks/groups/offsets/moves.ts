@@ -28,10 +28,22 @@ export function movesOf({ groups, polls }: History): Move[] {
   const { commits, starts, stays } = groups;
   const cursors = new Map<string, Cursor>();
   const moves: Move[] = [];
-  const add = (id: number, partition: string, step: Pick<Move, 'atUs' | 'to' | 'commit'>) => {
+  const add = (
+    id: number,
+    partition: string,
+    { atUs, to, commit }: Pick<Move, 'atUs' | 'to' | 'commit'>,
+  ) => {
     const cursor = cursors.get(`${id}/${partition}`);
     if (cursor !== undefined)
-      moves.push({ stay: stays[id]!, partition, from: cursor.next, start: cursor.start, ...step });
+      moves.push({
+        stay: stays[id]!,
+        partition,
+        from: cursor.next,
+        start: cursor.start,
+        atUs,
+        to,
+        commit,
+      });
     return cursor;
   };
   let [nextStart, nextPoll] = [0, 0];

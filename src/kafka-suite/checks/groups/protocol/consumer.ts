@@ -21,8 +21,16 @@ import { type Blame, codeIn, listed, Patience } from './steps.ts';
 
 type Partitions = NonNullable<Request['topicPartitions']>;
 
-const idsOf = (topics: Partitions): string[] =>
-  topics.flatMap(({ partitions, topicId }) => partitions.map((index) => `${topicId}-${index}`));
+/** Most heartbeats change no list, so each list is converted once. */
+const converted = new WeakMap<Partitions, readonly string[]>();
+
+function idsOf(topics: Partitions): readonly string[] {
+  const ids =
+    converted.get(topics) ??
+    topics.flatMap(({ partitions, topicId }) => partitions.map((index) => `${topicId}-${index}`));
+  converted.set(topics, ids);
+  return ids;
+}
 
 export class ConsumerConduct {
   readonly #log: MemberSteps;

@@ -83,8 +83,14 @@ interface ResponseFields {
 export function codeOf(body: unknown): number {
   const { errorCode: code = errorCode.none, topics } = body as ResponseFields;
   if (topics === undefined) return code;
-  const codes = topics.flatMap(({ partitions }) => partitions.map((one) => one.errorCode ?? 0));
-  return codes.includes(errorCode.none) ? errorCode.none : (codes[0] ?? errorCode.invalidRequest);
+  let first: number | undefined;
+  for (const { partitions } of topics) {
+    for (const one of partitions) {
+      if (!one.errorCode) return errorCode.none;
+      first ??= one.errorCode;
+    }
+  }
+  return first ?? errorCode.invalidRequest;
 }
 
 export const isCommit = (api: MemberApi): boolean =>

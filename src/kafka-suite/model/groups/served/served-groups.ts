@@ -96,7 +96,14 @@ export class ServedGroups {
     const received = this.now(node!, atUs);
     const served = this.#servedOf(node!, sender.group, received);
     const request: GroupRequest = {
-      ...{ ...sender, api, node: node!, received, body },
+      group: sender.group,
+      memberId: sender.memberId,
+      instanceId: sender.instanceId,
+      generation: sender.generation,
+      api,
+      node: node!,
+      received,
+      body,
       groupGeneration: served.generation,
       memberGeneration: served.members.get(sender.memberId)?.generation ?? -1,
       isBeforeAssignment:
