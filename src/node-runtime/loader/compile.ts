@@ -17,6 +17,7 @@ import { freeNamesOf, parametersOf } from './free-names.ts';
 import type { FreeNames, Update } from './global-scope.ts';
 import { type ModuleBody, moduleBody, rewrittenScript } from './module-syntax.ts';
 import type { Format } from './resolve.ts';
+import { cachedTransform } from './transform-cache.ts';
 
 export interface Wrapped<T> {
   /** Takes the scope, then the values of `parameters`. Gives the module's function. */
@@ -119,35 +120,59 @@ export function formatByTrial(source: string): Format {
 }
 
 function compileScript(source: Source, variant: Variant): CompiledScript {
-  const edits =
-    rewrittenScript(source.code, isUserFile(source.path)) ?? new MagicString(source.code);
-  if (source.code.startsWith('#!')) edits.overwrite(0, 2, '//');
-  const head = `function (${scriptParameters.join(', ')})`;
-  const free = freeNamesOf(source.code, true);
-  return { format: 'commonjs', free, ...wrap<ScriptFunction>(source, edits, head, variant) };
+  const made = evaluated<ScriptFunction, object>(source, variant, 'commonjs', () => {
+    const edits =
+      rewrittenScript(source.code, isUserFile(source.path)) ?? new MagicString(source.code);
+    if (source.code.startsWith('#!')) edits.overwrite(0, 2, '//');
+    return { edits, head: `function (${scriptParameters.join(', ')})`, links: {} };
+  });
+  return { format: 'commonjs', ...made };
 }
 
 function compileModule(source: Source, variant: Variant): CompiledModule {
-  const { edits, ...links } = moduleBody(source.code, isUserFile(source.path));
-  const head = `${links.isAsync ? 'async function ' : 'function* '}(${moduleParameters.join(', ')})`;
-  const free = freeNamesOf(source.code, false);
-  return {
-    format: 'module',
-    ...links,
-    free,
-    ...wrap<ModuleFunction>(source, edits, head, variant),
-  };
+  const made = evaluated<ModuleFunction, Omit<ModuleBody, 'edits'>>(
+    source,
+    variant,
+    'module',
+    () => {
+      const { edits, ...links } = moduleBody(source.code, isUserFile(source.path));
+      const head = `${links.isAsync ? 'async function ' : 'function* '}(${moduleParameters.join(', ')})`;
+      return { edits, head, links };
+    },
+  );
+  return { format: 'module', ...made };
 }
 
-function wrap<T>(source: Source, edits: MagicString, head: string, variant: Variant) {
+function evaluated<T, Links>(
+  source: Source,
+  variant: Variant,
+  format: Format,
+  rewrite: () => { edits: MagicString; head: string; links: Links },
+): Wrapped<T> & Links {
+  let script: Source | undefined;
+  const transform = (): { code: string; parameters: string[]; links: Links } => {
+    const { edits, head, links } = rewrite();
+    const parameters = wrap(edits, head);
+    script = source.edited(edits);
+    return { code: script.code, parameters, links };
+  };
+  // The cache keeps no source maps.
+  const isMapped = source.isGenerated || variant !== '';
+  const { code, parameters, links } = isMapped
+    ? transform()
+    : cachedTransform(format, source, transform);
+  const make = evaluate(code + registerScript(script ?? source, variant)) as Wrapped<T>['make'];
+  return { make, parameters, free: freeNamesOf(source.code, format === 'commonjs'), ...links };
+}
+
+/** Returns the parameters of the wrapper. */
+function wrap(edits: MagicString, head: string): string[] {
   const parameters = parametersOf(edits.toString());
   const cases = parameters.map((name) => `case '${name}': ${name} = __value; break;`);
   const update = `(__name, __value) => { switch (__name) { ${cases.join(' ')} } }`;
   const outer = `(function (__scope) { with (__scope) return function (${parameters.join(', ')})`;
   edits.prepend(`${outer} { return [${update}, ${head} { `).append('\n}]; }; })');
-  const script = source.edited(edits);
-  const make = evaluate(script.code + registerScript(script, variant)) as Wrapped<T>['make'];
-  return { make, parameters };
+  return parameters;
 }
 
 const withoutHashbang = (source: string): string =>

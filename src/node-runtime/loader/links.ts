@@ -1,4 +1,5 @@
 /** What a file is certain to import and export, read from its syntax. */
+
 import type { AnyNode, Program } from 'acorn';
 import { isUserFile } from '../source/sites.ts';
 import { readSource } from '../source/source.ts';
@@ -6,6 +7,7 @@ import { childrenOf, isFunctionNode, parseTree } from '../source/syntax-tree.ts'
 import { formatByTrial, located } from './compile.ts';
 import { moduleBody } from './module-syntax.ts';
 import type { Way } from './resolve.ts';
+import { cachedTransform } from './transform-cache.ts';
 
 export interface Import {
   readonly specifier: string;
@@ -31,10 +33,12 @@ export function linksOf(path: string): Links {
   const format = declared === 'unsaid' ? formatByTrial(source.code) : declared;
   if (format !== 'module' && !isUserFile(path)) return { imports: [], exports: null };
   try {
-    const program = parseTree(source.code, format);
-    if (format !== 'module') return { imports: topLevelRequires(program), exports: null };
-    const { exportNames, stars } = moduleBody(source.code);
-    return { imports: staticImports(program), exports: { names: exportNames, stars } };
+    return cachedTransform('links', source, (): Links => {
+      const program = parseTree(source.code, format);
+      if (format !== 'module') return { imports: topLevelRequires(program), exports: null };
+      const { exportNames, stars } = moduleBody(source.code);
+      return { imports: staticImports(program), exports: { names: exportNames, stars } };
+    });
   } catch (error) {
     throw error instanceof SyntaxError ? located(error, source, format) : error;
   }
