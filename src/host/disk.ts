@@ -49,9 +49,10 @@ export interface DiskFile {
   size(): number;
   /**
    * Bytes [position, position + length); fewer at the end of the file. The caller may keep but not
-   * change the result; it stays as it is whatever is written later.
+   * change the result; it stays as it is whatever is written later. With `isSentOnce`, its memory
+   * may be reused after it has been passed to a connection's `writePieces`.
    */
-  read(position: number, length: number): Uint8Array;
+  read(position: number, length: number, isSentOnce?: boolean): Uint8Array;
   /**
    * Writes all of `bytes` at `position`; a gap before it reads as zeros. The caller may reuse
    * `bytes`.

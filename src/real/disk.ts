@@ -3,7 +3,6 @@
  * as the port says; file handles stay open until closed, or until the disk is cut off.
  */
 
-import { Buffer } from 'node:buffer';
 import {
   closeSync,
   constants,
@@ -29,6 +28,7 @@ import {
   type DiskFile,
   diskErrorCodes,
 } from '../host/disk.ts';
+import { borrowBytes, freshBytes } from './send-buffers.ts';
 import { isWindows, retrying } from './windows.ts';
 
 export interface RealDiskOptions {
@@ -153,10 +153,10 @@ class RealFile implements DiskFile {
     return this.#attempt('stat', () => fstatSync(this.#handle).size);
   }
 
-  read(position: number, length: number): Uint8Array {
+  read(position: number, length: number, isSentOnce = false): Uint8Array {
     return this.#attempt('read', () => {
       // Not cleared first: only what was read is handed out.
-      const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer, 0, length);
+      const bytes = isSentOnce ? borrowBytes(length) : freshBytes(length);
       let filled = 0;
       while (filled < length) {
         const count = readSync(this.#handle, bytes, filled, length - filled, position + filled);

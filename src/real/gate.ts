@@ -146,7 +146,8 @@ class FileBehind implements DiskFile {
   }
 
   size = (): number => this.#file.size();
-  read = (position: number, length: number): Uint8Array => this.#file.read(position, length);
+  read = (position: number, length: number, isSentOnce?: boolean): Uint8Array =>
+    this.#file.read(position, length, isSentOnce);
   write = (position: number, bytes: Uint8Array): void => this.#file.write(position, bytes);
   truncate = (size: number): void => this.#file.truncate(size);
   sync = (): Promise<void> => settledBehind(this.#gate, this.#file.sync());

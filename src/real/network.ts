@@ -14,6 +14,7 @@ import type {
   Network,
   TlsOptions,
 } from '../host/network.ts';
+import { returnBytes } from './send-buffers.ts';
 import { connectTls, createTlsServer, nameOf } from './tls.ts';
 
 export interface RealNetworkOptions {
@@ -177,10 +178,11 @@ class RealConnection implements Connection {
   }
 
   writePieces(pieces: readonly Uint8Array[]): boolean {
+    if (this.#reason !== null || this.#socket.writableEnded) return true;
     this.#socket.cork();
-    for (const piece of pieces) this.write(piece);
+    for (const piece of pieces) this.#socket.write(piece, (error) => error || returnBytes(piece));
     this.#socket.uncork();
-    return this.#reason !== null || this.#socket.writableLength <= mostUnsent;
+    return this.#socket.writableLength <= mostUnsent;
   }
 
   pauseReading(): void {

@@ -243,9 +243,9 @@ export class Log {
   /**
    * Bytes of whole batches from the one that holds `from`, all ending below `upTo`: at most
    * `maxBytes`, but at least one batch; empty where there is none. OFFSET_OUT_OF_RANGE outside
-   * [start, end]. The bytes may be kept but not changed.
+   * [start, end]. The bytes may be kept but not changed. `isSentOnce`: see `DiskFile.read`.
    */
-  read(from: Offset, maxBytes: number, upTo: Offset): Uint8Array {
+  read(from: Offset, maxBytes: number, upTo: Offset, isSentOnce = false): Uint8Array {
     // After a failed sync the disk shows other bytes than were written, without saying so.
     if (this.hasFailed) throw this.#flushing.failure;
     const end = this.#segments.endOffset;
@@ -254,7 +254,13 @@ export class Log {
       const detail = `offset ${from} is not in ${where}`;
       throw new KafkaError(errorCode.offsetOutOfRange, detail);
     }
-    const bytes = this.#segments.read(from, maxBytes, Math.min(upTo, end), this.#epochs);
+    const bytes = this.#segments.read(
+      from,
+      maxBytes,
+      Math.min(upTo, end),
+      this.#epochs,
+      isSentOnce,
+    );
     if (bytes.length > 0) this.#observer.read(from, bytes);
     return bytes;
   }

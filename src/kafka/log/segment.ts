@@ -207,12 +207,19 @@ export class Segment implements SegmentSummary {
    * Whole batches from the one that holds `from` (or the next, if `from` is in a gap) and that end
    * below `upTo`: at most `maxBytes` of them, but at least one. Empty where there is none.
    */
-  read(from: Offset, maxBytes: number, upTo: Offset, epochs: EpochCache): Uint8Array {
+  read(
+    from: Offset,
+    maxBytes: number,
+    upTo: Offset,
+    epochs: EpochCache,
+    isSentOnce = false,
+  ): Uint8Array {
     const limit = upTo >= this.endOffset ? this.size : this.#recent.find(upTo, this.size);
     const recent = this.#recent.find(from, this.size);
     const start = recent >= 0 ? recent : this.positionOf(from);
     const length = Math.max(0, (limit >= 0 ? limit : this.size) - start);
-    const piece = length === 0 ? empty : this.#file.read(start, Math.min(maxBytes, length));
+    const piece =
+      length === 0 ? empty : this.#file.read(start, Math.min(maxBytes, length), isSentOnce);
     const bytes = limit >= 0 && length <= maxBytes ? piece : this.#wholeBatches(piece, start, upTo);
     if (bytes.length === 0 && from < this.endOffset) this.#expectSound(from, start);
     return this.#asPlaced(from, start, bytes, epochs);

@@ -93,7 +93,13 @@ export class Segments {
   }
 
   /** See `Log.read`; `from` is in range and `limit` not above the end. */
-  read(from: Offset, maxBytes: number, limit: Offset, epochs: EpochCache): Uint8Array {
+  read(
+    from: Offset,
+    maxBytes: number,
+    limit: Offset,
+    epochs: EpochCache,
+    isSentOnce = false,
+  ): Uint8Array {
     if (from >= limit) return empty;
     const segments = this.#all;
     let index = segments.length - 1;
@@ -101,7 +107,7 @@ export class Segments {
     for (; index < segments.length; index++) {
       const segment = segments[index] as Segment;
       if (segment.baseOffset >= limit) break;
-      const bytes = segment.read(from, maxBytes, limit, epochs);
+      const bytes = segment.read(from, maxBytes, limit, epochs, isSentOnce);
       // Nothing here: `from` was in a gap at this segment's end.
       if (bytes.length > 0 || segment.endOffset >= limit) return bytes;
     }

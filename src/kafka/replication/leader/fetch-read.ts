@@ -107,7 +107,7 @@ export function readPartition(
     const maxBytes = Math.min(budgetBytes, asked.maxBytes);
     if (maxBytes < 0) return errorCode.unknownServerError;
     if (maxBytes > 0 || atLeastOneBatch) {
-      records = log.read(fetchOffset, maxBytes, limit);
+      records = log.read(fetchOffset, maxBytes, limit, true);
       if (!isFollower(work)) records = beginWithRecords(log, records, maxBytes, limit);
     }
     if (records.length > maxBytes && !atLeastOneBatch) records = noBytes;
