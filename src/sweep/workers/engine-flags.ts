@@ -1,11 +1,29 @@
 /** How a process that runs many trials is started. */
 import { runtime } from '../self.ts';
 
+const collector = '__ordealCollectGarbage';
 /**
- * By default V8 lets the heap grow fourfold between full collections, and keeps the classes of an
- * ended simulated process, with its whole trial, for two more of them.
+ * By default V8 lets the heap grow fourfold between full collections. With 30 % alone, a small heap
+ * would be collected several times in each trial. Unused shapes stay for one collection: with none,
+ * V8 optimizes the cluster's code again after each trial.
  */
-const flags = ['--heap-growing-percent=30', '--retain-maps-for-n-gc=0'];
+const flags = [
+  '--heap-growing-percent=30',
+  '--initial-old-space-size=160',
+  '--retain-maps-for-n-gc=1',
+  `--expose-gc-as=${collector}`,
+];
+const largeBytes = 256 * 1_048_576;
+
+/** The shapes of an ended service hold its whole trial, so freeing it takes two collections. */
+export function freeLargeTrials(): void {
+  const collect = (globalThis as { [collector]?: () => void })[collector];
+  if (collect === undefined) return;
+  const { heapUsed, external } = process.memoryUsage();
+  if (heapUsed + external < largeBytes) return;
+  collect();
+  collect();
+}
 
 /** Options for `fork`. The user's own flags come last, so they win. */
 export function engineFlags(): { execArgv?: string[]; env?: Record<string, string | undefined> } {

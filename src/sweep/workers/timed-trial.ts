@@ -10,7 +10,8 @@ import { installGuard } from '../../sim/guard.ts';
 import { UsageError } from '../exit.ts';
 import type { loadScenario } from '../scenarios.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
-import { runAnyTrial } from '../systems.ts';
+import { isKafka, runAnyTrial } from '../systems.ts';
+import { freeLargeTrials } from './engine-flags.ts';
 
 /** Is given a way to ask for virtual time as soon as a trial has one. */
 export type Watch = (now: () => Micros) => void;
@@ -27,6 +28,7 @@ export async function timedTrial(
   options: AnyOptions,
   locates = false,
 ): Promise<TimedTrial> {
+  if (isKafka(scenario) && Object.keys(scenario.machines).length > 0) freeLargeTrials();
   const begun = performance.now();
   const sourceRoot = process.cwd();
   const outcome = await guarded(() =>
