@@ -13,7 +13,10 @@ if (isCheckout && import.meta.url.includes('/node_modules/')) {
 const runsSources = isCheckout && !isNode;
 const place = runsSources ? '../src' : '../dist/src';
 const extension = runsSources ? 'ts' : 'js';
-if (isCheckout && isNode) await build();
+// A worker or a node need not repeat what its parent has just done.
+if (isCheckout && isNode && process.env.ORDEAL_BUILT_BY !== String(process.ppid)) await build();
+// Node 22.8 and later. Deno and Bun cache by default.
+if (isNode) (await import('node:module')).enableCompileCache?.();
 
 // A scenario file in any folder may import `ordeal`, `ordeal/checkers` and so on: on Node hooks see to
 // that (user-modules.js), on Bun a plugin, on Deno the import map of the checkout.
@@ -44,4 +47,5 @@ async function build() {
     console.error('Run the command once as a user who can write there. Later runs only read.');
     process.exit(70);
   });
+  process.env.ORDEAL_BUILT_BY = String(process.pid);
 }

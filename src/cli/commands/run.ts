@@ -21,12 +21,15 @@ import { isCheckout } from '../../sweep/self.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import type { JobResult } from '../../sweep/workers/job.ts';
+import { startSpares } from '../../sweep/workers/spare-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import { workersOf } from './hunt.ts';
 
 /** Runs and returns the exit code. Throws a UsageError. */
 export async function run(names: readonly string[], flags: RunFlags): Promise<number> {
   let code = await runOnce(names, flags);
   while (flags.watch === true && code !== exitCode.interrupted) {
+    startSpares(workersOf(flags.workers));
     process.stderr.write('waiting for changes; press Ctrl-C to stop\n');
     if (!(await changeIn(process.cwd(), flags.outputDir ?? 'reports'))) return code;
     code = await runOnce(names, flags).catch(told);

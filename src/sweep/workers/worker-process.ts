@@ -46,11 +46,9 @@ export class TaskFailed extends Error {
 
 export class WorkerProcess {
   readonly #child: ChildProcess;
-  readonly #patience: number;
   #ended: string | null = null;
 
-  constructor(patience: number) {
-    this.#patience = patience;
+  constructor() {
     // What a scenario's module says goes to standard error: results have the other for themselves.
     this.#child = fork(entryFile, [workerFlag, String(process.pid)], {
       ...engineFlags(),
@@ -69,7 +67,11 @@ export class WorkerProcess {
   }
 
   /** Throws a UsageError or TaskFailed, or a WorkerLost or WorkerStalled: then it is dead. */
-  ask<Name extends TaskName>(task: Name, input: Input<Name>): Promise<Output<Name>> {
+  ask<Name extends TaskName>(
+    task: Name,
+    input: Input<Name>,
+    patience: number,
+  ): Promise<Output<Name>> {
     const child = this.#child;
     return new Promise((resolve, reject) => {
       let virtualUs = -1;
@@ -86,9 +88,9 @@ export class WorkerProcess {
       // Seconds are counted, not measured: while a computer sleeps, nobody is idle.
       const seconds = setInterval(() => {
         idle.passSecond();
-        if (idle.seconds < this.#patience) return;
+        if (idle.seconds < patience) return;
         this.kill();
-        settle(() => reject(new WorkerStalled(virtualUs, this.#patience)));
+        settle(() => reject(new WorkerStalled(virtualUs, patience)));
       }, 1000);
       const listeners = {
         exit: (code: number | null, signal: string | null) => lose(signal ?? `code ${code}`),

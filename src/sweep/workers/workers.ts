@@ -1,5 +1,6 @@
+import { takeWorker } from './spare-workers.ts';
 import type { Input, Output, TaskName } from './tasks.ts';
-import { patienceSeconds, WorkerLost, WorkerProcess } from './worker-process.ts';
+import { patienceSeconds, WorkerLost, type WorkerProcess } from './worker-process.ts';
 
 /** All workers or some, for who only asks them. */
 export type Crew = Pick<Workers, 'count' | 'ask'>;
@@ -26,7 +27,7 @@ export class Workers {
   ): Promise<Output<Name>> {
     if (this.#isOver) throw new WorkerLost('cancelled before it started');
     const begun = this.#processes.get(index);
-    return (begun?.isAlive === true ? begun : this.#begin(index)).ask(task, input);
+    return (begun?.isAlive === true ? begun : this.#begin(index)).ask(task, input, this.#patience);
   }
 
   only(worker: number): Crew {
@@ -45,7 +46,7 @@ export class Workers {
   }
 
   #begin(index: number): WorkerProcess {
-    const worker = new WorkerProcess(this.#patience);
+    const worker = takeWorker();
     this.#processes.set(index, worker);
     return worker;
   }

@@ -1,0 +1,20 @@
+import { writeFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { startSpares } from '../../src/sweep/workers/spare-workers.ts';
+import { Workers } from '../../src/sweep/workers/workers.ts';
+import { ScenarioFolder } from './scenario-folder.ts';
+
+it('gives a task to a spare worker, which loads a file that was written after its start', async () => {
+  const folder = new ScenarioFolder();
+  process.env.STARTED_AS = 'a spare worker';
+  startSpares(1);
+  process.env.STARTED_AS = 'a new worker';
+  const file = folder.file('edited.mjs');
+  writeFileSync(file, `export default { name: 'edited', description: process.env.STARTED_AS };`);
+  const workers = new Workers(1);
+  onTestFinished(() => {
+    workers.kill();
+    folder.remove();
+  });
+  expect(await workers.ask(0, 'describe', file)).toMatchObject({ summary: 'a spare worker' });
+});
