@@ -36,6 +36,8 @@ export interface Subject {
   readonly until?: string;
   /** Whether a violation of a service is to name its source lines, which takes a second run. */
   readonly locates?: boolean;
+  /** If false, coverage is not counted, and `atRisk` and `marks` are empty. */
+  readonly counts?: boolean;
 }
 
 export interface Attempt extends Subject {
@@ -72,12 +74,14 @@ export async function examine(
 ): Promise<Examined> {
   const { scenario } = await load(subject.scenario);
   const { seed, plan, bug, until = null } = subject;
-  const coverage = systemOf(scenario).createCoverage();
+  const coverage = subject.counts === false ? null : systemOf(scenario).createCoverage();
   const options = { plan, watch, coverage, until, ...rulesOf(bug) };
   const { record, outcome } = await timedTrial(scenario, seed, options, subject.locates);
   const failure = failureOf(record, scenario.mayBreak);
   const reached = (wanted: string): string[] =>
-    coverage.reached.flatMap(([sort, name, times]) => (sort === wanted && times > 0 ? [name] : []));
+    (coverage?.reached ?? []).flatMap(([sort, name, times]) =>
+      sort === wanted && times > 0 ? [name] : [],
+    );
   return {
     record,
     timing: timingOf(outcome, failure?.property),

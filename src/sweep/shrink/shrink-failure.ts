@@ -41,7 +41,7 @@ export async function shrinkFailure(
   onRun: OnShrink = () => {},
 ): Promise<Shrunk | null> {
   const begun = performance.now();
-  const first = await workers.ask(0, 'examine', { ...subject, locates: false });
+  const first = await workers.ask(0, 'examine', { ...subject, locates: false, counts: false });
   const { signature, survives, sent } = first;
   if (signature === null) return null;
   let now = { about: '', best: first.plan };
