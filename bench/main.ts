@@ -8,12 +8,16 @@
  *   --seeds N    so many seeds of the reference scenario; 200 show that memory does not grow
  *   --only PARTS some, with commas between them: kernel, codec, rpc, log, storage, groups,
  *                transactions, checkers, reference, grouped, size, sweep, trace, page, foreign,
- *                database
+ *                database, phases
+ *   --against C  compares the working tree with commit C. Then --only takes kafkajs-chaos,
+ *                group-steady, group-chaos, reference, swarm, start and shrink, and --seeds is the
+ *                number of trials in each of the five measurements (default: 1)
  */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { engineFlags } from '../src/sweep/workers/engine-flags.ts';
+import { compare, comparisons, resolveCommit } from './against/compare.ts';
 import { benchCheckers } from './checkers.ts';
 import { benchCodec, benchRpc } from './codec.ts';
 import { benchDatabase } from './database.ts';
@@ -22,6 +26,7 @@ import { benchGroups } from './groups.ts';
 import { benchKernel } from './kernel.ts';
 import { benchLog } from './log.ts';
 import { benchPage } from './page.ts';
+import { benchPhases } from './phases.ts';
 import { benchGrouped, benchReference } from './reference.ts';
 import { type BenchRow, print } from './row.ts';
 import { benchSize } from './size.ts';
@@ -81,6 +86,10 @@ const parts: Readonly<Record<string, Part>> = {
     title: `Reference scenario with its three consumers in a group, beside the plain one`,
     run: ({ seeds }) => benchGrouped(Math.ceil(seeds / 3)),
   },
+  phases: {
+    title: `Phases: mean wall time and virtual time of a trial`,
+    run: ({ seeds }) => benchPhases(Math.ceil(seeds / 6)),
+  },
   size: {
     title: `Size: 3 to 100 brokers with ten partitions each, 50 records/s, one crash, all checkers`,
     run: ({ share }) => benchSize(share),
@@ -115,10 +124,12 @@ async function main(): Promise<void> {
       quick: { type: 'boolean', default: false },
       seeds: { type: 'string' },
       only: { type: 'string' },
+      against: { type: 'string' },
       part: { type: 'string' },
     },
   });
-  const seeds = Number(values.seeds ?? (values.quick ? 1 : 30));
+  const seeds = Number(values.seeds ?? (values.quick || values.against !== undefined ? 1 : 30));
+  if (!Number.isInteger(seeds) || seeds < 1) usage('--seeds: expected a whole number from 1');
   const size: Size = { share: values.quick ? 0.02 : 1, seeds };
   if (values.part !== undefined) {
     const rows = await parts[values.part]!.run(size);
@@ -126,19 +137,29 @@ async function main(): Promise<void> {
     process.send!(rows, () => process.disconnect());
     return;
   }
-  const wanted = values.only?.split(',') ?? Object.keys(parts);
-  const unknown = wanted.find((name) => !Object.hasOwn(parts, name));
-  if (unknown !== undefined) {
-    const known = Object.keys(parts).join(', ');
-    console.error(`--only: there is no part "${unknown}": take some of ${known}`);
-    process.exitCode = 64;
-    return;
+  const known = values.against === undefined ? Object.keys(parts) : comparisons;
+  const wanted = values.only?.split(',') ?? known;
+  const unknown = wanted.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    usage(`--only: there is no part "${unknown}": take some of ${known.join(', ')}`);
+  if (values.against !== undefined) {
+    if (values.quick) usage('--quick does not apply to --against: use --only');
+    const commit =
+      resolveCommit(values.against) ??
+      usage(`--against: "${values.against}" is not a commit: see git log`);
+    console.log(`${runtime()}, against ${commit.slice(0, 8)}`);
+    return compare(commit, wanted, seeds);
   }
   console.log(`${runtime()}; a target stands beside its number`);
   for (const [name, part] of Object.entries(parts)) {
     if (!wanted.includes(name)) continue;
     print(part.title, await apart(name, values.quick, seeds));
   }
+}
+
+function usage(message: string): never {
+  console.error(message);
+  process.exit(64);
 }
 
 /** Runs one part in a new process of this very file. */
