@@ -7,6 +7,17 @@ import type { AssignedPartition } from './assigned-partition.ts';
 
 const byPlace = (a: AssignedPartition, b: AssignedPartition): number => a.place - b.place;
 
+/** `Array.prototype.sort` allocates its work space even for the usual handful of partitions. */
+function sortByPlace(all: AssignedPartition[]): void {
+  if (all.length > 16) all.sort(byPlace);
+  for (let next = 1; next < all.length; next++) {
+    const moved = all[next]!;
+    let at = next;
+    for (; at > 0 && byPlace(all[at - 1]!, moved) > 0; at--) all[at] = all[at - 1]!;
+    all[at] = moved;
+  }
+}
+
 export class DuePartitions {
   #due: AssignedPartition[] = [];
   #isSorted = true;
@@ -34,7 +45,8 @@ export class DuePartitions {
     if (metadataVersion !== this.#metadataVersion)
       for (const partition of assigned.values()) this.add(partition);
     this.#metadataVersion = metadataVersion;
-    const due = this.#isSorted ? this.#due : this.#due.sort(byPlace);
+    const due = this.#due;
+    if (!this.#isSorted) sortByPlace(due);
     this.#due = [];
     this.#isSorted = true;
     for (const partition of due) partition.isDue = false;
