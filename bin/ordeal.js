@@ -13,8 +13,7 @@ if (isCheckout && import.meta.url.includes('/node_modules/')) {
 const runsSources = isCheckout && !isNode;
 const place = runsSources ? '../src' : '../dist/src';
 const extension = runsSources ? 'ts' : 'js';
-// A worker or a node need not repeat what its parent has just done.
-if (isCheckout && isNode && process.env.ORDEAL_BUILT_BY !== String(process.ppid)) await build();
+if (isCheckout && isNode) await build();
 // Node 22.8 and later. Deno and Bun cache by default.
 if (isNode) (await import('node:module')).enableCompileCache?.();
 
@@ -35,6 +34,9 @@ if ('Bun' in globalThis) {
     },
   });
 }
+// Before the command's own modules, all of which Deno reads before it runs one.
+if (['run', 'replay', 'shrink', 'hunt', 'explore', 'explain'].includes(process.argv[2]))
+  (await import(`${place}/sweep/workers/spare-workers.${extension}`)).startSpares(1);
 // In a checkout this is also the process of a test's cluster.
 const main = process.argv[2] === '--ordeal-cluster' ? 'live/test-cluster/main' : 'cli/main';
 await import(`${place}/${main}.${extension}`);
@@ -47,5 +49,4 @@ async function build() {
     console.error('Run the command once as a user who can write there. Later runs only read.');
     process.exit(70);
   });
-  process.env.ORDEAL_BUILT_BY = String(process.pid);
 }

@@ -3,7 +3,7 @@
  * the other needs.
  */
 
-import { startSpares, stopSpares } from '../sweep/workers/spare-workers.ts';
+import { stopSpares } from '../sweep/workers/spare-workers.ts';
 import { workerFlag } from '../sweep/workers/worker-process.ts';
 import { watchOutput } from './standard-output.ts';
 
@@ -13,7 +13,6 @@ if (first === workerFlag) {
   const { serveParent } = await import('../sweep/workers/serve-parent.ts');
   serveParent(Number(second));
 } else {
-  if (['run', 'replay', 'shrink', 'hunt', 'explore', 'explain'].includes(first!)) startSpares(1);
   const { commandLine } = await import('./command-line.ts');
   output.end(await commandLine(process.argv.slice(2)).finally(stopSpares));
 }

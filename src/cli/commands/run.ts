@@ -29,7 +29,8 @@ import { workersOf } from './hunt.ts';
 export async function run(names: readonly string[], flags: RunFlags): Promise<number> {
   let code = await runOnce(names, flags);
   while (flags.watch === true && code !== exitCode.interrupted) {
-    startSpares(workersOf(flags.workers));
+    // In a checkout the change may be to Ordeal itself, which a spare has already loaded.
+    if (!isCheckout) startSpares(workersOf(flags.workers));
     process.stderr.write('waiting for changes; press Ctrl-C to stop\n');
     if (!(await changeIn(process.cwd(), flags.outputDir ?? 'reports'))) return code;
     code = await runOnce(names, flags).catch(told);
