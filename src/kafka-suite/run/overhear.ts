@@ -1,7 +1,6 @@
 /** Connects requests to the event channel, and the channel to services, coverage and the trace. */
 
 import { apiByKey } from '../../kafka/protocol/apis.ts';
-import type { Said } from '../../kafka/rpc/tap.ts';
 import { momentOf } from '../faults/rules.ts';
 import { sightOf } from '../faults/sights.ts';
 import type { RpcKind, RpcMessage } from '../model/events.ts';
@@ -34,15 +33,11 @@ export function overhear({ arena, cluster, events, observer, tap, world }: Exper
   for (const [step, readers] of Object.entries(steps)) {
     for (const { name: api } of apiByKey.values()) {
       const kind = `${step} ${api}` as RpcKind;
-      const read = ({
-        machine,
-        peer,
-        request,
-        answer,
-        isClosed,
-        correlationId,
-        version,
-      }: Said): void => {
+      // Finding the subscribers asks every check, and a trial uses few of the APIs.
+      let isWanted: boolean | undefined;
+      readers.set(api, ({ machine, peer, request, answer, isClosed, correlationId, version }) => {
+        isWanted ??= events.hasSubscribers(kind);
+        if (!isWanted) return;
         // A process that has exited runs to the end of the event, but nobody hears it.
         if (step !== 'timeout' && world.machine(machine).state !== 'running') return;
         const [atUs, node] = [world.now, nodes.get(machine)];
@@ -59,13 +54,6 @@ export function overhear({ arena, cluster, events, observer, tap, world }: Exper
           version,
         };
         emit(kind, message as RpcMessage);
-      };
-      // Finding the subscribers asks every check, and a trial uses few of the APIs.
-      readers.set(api, (said) => {
-        readers.delete(api);
-        if (!events.hasSubscribers(kind)) return;
-        readers.set(api, read);
-        read(said);
       });
     }
   }

@@ -46,6 +46,6 @@ describe('what was found in the museum', () => {
     const asked = vi.spyOn(workers, 'ask');
     await tour.searchFor([exhibitOf('KIP-101')!]);
     await tour.shrink([exhibitOf('KIP-101')!]);
-    expect(asked).not.toHaveBeenCalled();
+    expect(asked.mock.calls.map(([, task]) => task)).toEqual(['describe']);
   });
 });

@@ -56,6 +56,8 @@ describe('properties at risk', () => {
       'log-matching',
       'metadata-log-matching',
       'transaction-request-applied',
+      'aggregate-result',
+      'join-result',
     ]);
   });
 
