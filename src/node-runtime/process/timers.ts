@@ -116,6 +116,7 @@ export class Immediate {
 interface Entry {
   readonly timeout: Timeout;
   readonly setting: number;
+  readonly dueUs: number;
 }
 
 export class ProcessTimers {
@@ -126,15 +127,11 @@ export class ProcessTimers {
   #nextId = 1;
   #armed: Timer | null = null;
   #armedForUs = Infinity;
-  /** Clients such as kafkajs set a timer every millisecond, so firing one creates no closure. */
-  readonly #onArmed: () => void;
-  #firing: Timeout | null = null;
   #immediates: Immediate[] = [];
   #immediateIsDue = false;
 
   constructor(realm: Realm) {
     this.realm = realm;
-    this.#onArmed = () => this.#fire();
   }
 
   readonly setTimeout = (callback: Callback, delay?: unknown, ...values: unknown[]): Timeout =>
@@ -182,12 +179,12 @@ export class ProcessTimers {
     }
     timeout.setting++;
     const dueUs = this.realm.host.clock.monotonicUs() + timeout.delayMs * microsPerMs;
-    this.#heap.push(dueUs, this.#order++, { timeout, setting: timeout.setting });
+    this.#heap.push(dueUs, this.#order++, { timeout, setting: timeout.setting, dueUs });
     this.#arm();
   }
 
   clear(timeout: Timeout): void {
-    if (this.#byId.size > 0) this.#byId.delete(timeout.id);
+    this.#byId.delete(timeout.id);
     if (!timeout.isActive) return;
     timeout.isActive = false;
     timeout.setting++;
@@ -209,34 +206,34 @@ export class ProcessTimers {
     this.#armed?.cancel();
     this.#armedForUs = dueUs;
     const { clock, timers } = this.realm.host;
-    this.#armed = timers.after(Math.max(0, dueUs - clock.monotonicUs()), this.#onArmed);
+    this.#armed = timers.after(Math.max(0, dueUs - clock.monotonicUs()), () => this.#fire());
   }
 
   #fire(): void {
     this.#armed = null;
     this.#armedForUs = Infinity;
-    this.#firing = this.#nextDue();
-    if (this.#firing !== null) this.realm.enter(this.#runFiring);
+    const entry = this.#nextDue();
+    if (entry !== null) {
+      const { timeout } = entry;
+      this.realm.enter(() => {
+        const { setting } = timeout;
+        try {
+          timeout.run();
+        } finally {
+          const isUntouched = timeout.setting === setting && timeout.isActive;
+          if (isUntouched && timeout.repeats) this.set(timeout);
+          else if (isUntouched) this.clear(timeout);
+        }
+      });
+    }
     if (this.#heap.size > 0) this.#arm();
   }
 
-  readonly #runFiring = (): void => {
-    const timeout = this.#firing!;
-    const { setting } = timeout;
-    try {
-      timeout.run();
-    } finally {
-      const isUntouched = timeout.setting === setting && timeout.isActive;
-      if (isUntouched && timeout.repeats) this.set(timeout);
-      else if (isUntouched) this.clear(timeout);
-    }
-  };
-
-  #nextDue(): Timeout | null {
+  #nextDue(): Entry | null {
     const nowUs = this.realm.host.clock.monotonicUs();
     while (this.#heap.size > 0 && this.#heap.minTime <= nowUs) {
       const entry = this.#heap.pop();
-      if (entry.timeout.isActive && entry.setting === entry.timeout.setting) return entry.timeout;
+      if (entry.timeout.isActive && entry.setting === entry.timeout.setting) return entry;
     }
     return null;
   }
