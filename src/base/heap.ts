@@ -29,6 +29,15 @@ export class TimeHeap<T> {
     return this.#size === 0 ? Infinity : (this.#times[0] as number);
   }
 
+  /** Whether its first entry comes before that of another heap. An empty heap comes last. */
+  precedes(other: TimeHeap<T>): boolean {
+    const time = this.minTime;
+    const otherTime = other.minTime;
+    if (time !== otherTime) return time < otherTime;
+    if (this.#size === 0 || other.#size === 0) return this.#size > 0;
+    return this.#orders[this.#slots[0]!]! < other.#orders[other.#slots[0]!]!;
+  }
+
   push(time: number, order: number, entry: T): void {
     const at = this.#size;
     if (at === this.#times.length) this.#grow();

@@ -70,6 +70,7 @@ export class KernelEvent implements Timer {
   }
 }
 
+const nearUs = 2_000;
 const compactAbove = 512;
 /** Tie-break and sequence share one number of 53 bits: 20 above, 33 below. */
 const tieBound = 0x10_0000;
@@ -92,7 +93,9 @@ export class Kernel implements Pumped {
    */
   current: Mortal | null = null;
   readonly digest = new Digest();
-  readonly #heap = new TimeHeap<KernelEvent>();
+  /** Most events are due soon. In a heap of their own they need not pass all waiting timeouts. */
+  readonly #near = new TimeHeap<KernelEvent>();
+  readonly #far = new TimeHeap<KernelEvent>();
   readonly #ties: RandomStream | null;
   #sequence = 0;
   #cancelled = 0;
@@ -114,7 +117,7 @@ export class Kernel implements Pumped {
   }
 
   get pending(): number {
-    return this.#heap.size - this.#cancelled;
+    return this.#near.size + this.#far.size - this.#cancelled;
   }
 
   /** Schedules an event at `time`, which must be an integer and not lie before now. */
@@ -156,8 +159,8 @@ export class Kernel implements Pumped {
       return true;
     }
     if (this.#unfinished && !this.#finish()) return false;
-    const heap = this.#heap;
     for (;;) {
+      const heap = this.#near.precedes(this.#far) ? this.#near : this.#far;
       const time = heap.minTime;
       if (time > this.#limit || heap.size === 0) {
         if (this.now < this.#limit && this.#limit !== Infinity) this.now = this.#limit;
@@ -214,15 +217,16 @@ export class Kernel implements Pumped {
   /** Told by an event that it was cancelled while in the heap. */
   onCancelled(): void {
     this.#cancelled++;
-    if (this.#cancelled < compactAbove || this.#cancelled * 2 < this.#heap.size) return;
-    this.#heap.filter((event) => event.kind !== null);
+    if (this.#cancelled < compactAbove || this.#cancelled < this.pending) return;
+    for (const heap of [this.#near, this.#far]) heap.filter((event) => event.kind !== null);
     this.#cancelled = 0;
   }
 
   #push(time: Micros, event: KernelEvent): void {
     event.sequence = this.#sequence | 0;
     const order = this.#sequence++ + (this.#ties === null ? 0 : this.#ties.int(tieBound) * tieUnit);
-    this.#heap.push(time < this.now ? this.now : time, order, event);
+    const heap = time - this.now <= nearUs ? this.#near : this.#far;
+    heap.push(time < this.now ? this.now : time, order, event);
   }
 
   #runEvent(event: KernelEvent, kind: EventKind): void {
