@@ -15,14 +15,12 @@ const flags = [
 ];
 const largeBytes = 256 * 1_048_576;
 
-/** The shapes of an ended service hold its whole trial, so freeing it takes two collections. */
+/** The shapes of an ended service hold its whole trial for one more collection. */
 export function freeLargeTrials(): void {
   const collect = (globalThis as { [collector]?: () => void })[collector];
   if (collect === undefined) return;
   const { heapUsed, external } = process.memoryUsage();
-  if (heapUsed + external < largeBytes) return;
-  collect();
-  collect();
+  if (heapUsed + external >= largeBytes) collect();
 }
 
 /** Options for `fork`. The user's own flags come last, so they win. */
