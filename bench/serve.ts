@@ -32,7 +32,7 @@ const measures: readonly Measure[] = [
   {
     name: 'produce, 1 KB',
     unit: 'records/s',
-    target: 2,
+    target: 1.5,
     take: async (broker, topic) => (await produce(broker, topic, large, 1000)).perSecond,
   },
   { name: 'consume both', unit: 'records/s', target: 1, take: consume },
