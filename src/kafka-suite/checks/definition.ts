@@ -122,25 +122,17 @@ function subscriberOf(one: Invariant): Subscriber<KafkaEvents> {
     request: [one.demands, one.onRequest],
     receive: [one.receipts, one.onReceive],
   };
-  const byKind = new Map<string, Handler>();
-  for (const [step, tables] of Object.entries(byStep)) {
-    for (const [api, handle] of tables.flatMap((table) => Object.entries(table ?? {}))) {
-      const first = byKind.get(`${step} ${api}`);
-      if (handle)
-        byKind.set(
-          `${step} ${api}`,
-          first ? inTurn(first, handle as Handler) : (handle as Handler),
-        );
-    }
-  }
-  if (one.diskReplaced) byKind.set('disk replaced', one.diskReplaced.bind(one));
-  const ofObservation = observationsTo(one);
-  return (kind) => byKind.get(kind) ?? ofObservation(kind);
-}
-
-const inTurn =
-  (first: Handler, second: Handler): Handler =>
-  (event) => {
-    first(event);
-    second(event);
+  return (kind) => {
+    if (kind === 'disk replaced') return one.diskReplaced?.bind(one);
+    const [step, api] = kind.split(' ') as [string, string?];
+    if (api === undefined) return observationsTo(one)(kind);
+    const [first, second] = (byStep[step] ?? []).flatMap(
+      (handlers) => (handlers as Record<string, Handler> | undefined)?.[api] ?? [],
+    );
+    if (second === undefined) return first;
+    return (event) => {
+      first!(event);
+      second(event);
+    };
   };
+}
