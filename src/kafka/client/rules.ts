@@ -14,7 +14,7 @@ import { type TransactionRules, transactionRules } from './transact/transaction-
 /** −1 stands for acks=all, as on the wire. */
 export type AcksOnWire = -1 | 0 | 1;
 
-export interface ClientRules extends GroupRules, TransactionRules, StateRules {
+export interface ProtocolRules extends GroupRules, TransactionRules {
   /** What an error code in a produce answer says about this one attempt. */
   attemptOutcome(code: number, acks: AcksOnWire): 'not-written' | 'unknown';
   /** What it says about an attempt that no answer came. */
@@ -104,3 +104,6 @@ export const clientRules: ClientRules = {
     return sameTopicId && offeredEpoch >= 0 && offeredEpoch < knownEpoch;
   },
 };
+
+/** A client takes only `ProtocolRules`. The others are for a stream application. */
+export interface ClientRules extends ProtocolRules, StateRules {}

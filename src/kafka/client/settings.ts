@@ -4,7 +4,7 @@ import type { Host } from '../../host/host.ts';
 import type { Address } from '../../host/network.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Backoff } from './backoff.ts';
-import { type ClientRules, clientRules } from './rules.ts';
+import { clientRules, type ProtocolRules } from './rules.ts';
 
 /** Durations in milliseconds, under Kafka's names; defaults are Kafka's. */
 export interface ClientOptions {
@@ -25,7 +25,7 @@ export interface ClientOptions {
   readonly reconnectBackoffMaxMs?: number;
   /** Metadata requests ask the broker to create missing topics. Default: false. */
   readonly allowAutoTopicCreation?: boolean;
-  readonly rules?: ClientRules;
+  readonly rules?: ProtocolRules;
   /** Use API versions this many below the newest, as an older client would. */
   readonly versionsBack?: number;
 }
@@ -36,7 +36,7 @@ export interface ClientSettings {
   readonly clientId: string;
   readonly bootstrap: readonly Address[];
   readonly random: RandomStream;
-  readonly rules: ClientRules;
+  readonly rules: ProtocolRules;
   readonly versionsBack: number;
   readonly allowAutoTopicCreation: boolean;
   readonly requestTimeoutUs: Micros;

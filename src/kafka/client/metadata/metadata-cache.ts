@@ -11,7 +11,7 @@ import { mark } from '../../../base/mark.ts';
 import type { MetadataResponse } from '../../protocol/apis/03-metadata.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import { type Endpoint, endpointOf } from '../connect/connection-pool.ts';
-import type { ClientRules } from '../rules.ts';
+import type { ProtocolRules } from '../rules.ts';
 
 export interface BrokerInfo extends Endpoint {
   readonly nodeId: NodeId;
@@ -38,7 +38,7 @@ export interface TopicInfo {
 type ResponseTopic = MetadataResponse['topics'][number];
 
 export class MetadataCache {
-  readonly #rules: ClientRules;
+  readonly #rules: ProtocolRules;
   readonly #topics = new Map<string, TopicInfo>();
   readonly #nameOfId = new Map<Uuid, string>();
   readonly #topicErrors = new Map<string, number>();
@@ -49,7 +49,7 @@ export class MetadataCache {
   controllerId: NodeId = noNode;
   clusterId: string | null = null;
 
-  constructor(rules: ClientRules) {
+  constructor(rules: ProtocolRules) {
     this.#rules = rules;
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Micros } from '../../../base/ids.ts';
 import type { NewRecord } from '../../records/builder.ts';
-import type { ClientRules } from '../rules.ts';
+import type { ProtocolRules } from '../rules.ts';
 import { PartitionQueue } from './partition-queue.ts';
 import { ProducerBatch } from './producer-batch.ts';
 import type { ProducerIdentitySource } from './producer-identity.ts';
@@ -12,7 +12,7 @@ import type { OnSent, ProducerSettings } from './producer-types.ts';
 
 export class Accumulator {
   readonly #settings: ProducerSettings;
-  readonly #rules: ClientRules;
+  readonly #rules: ProtocolRules;
   readonly #identity: ProducerIdentitySource | null;
   readonly #topics = new Map<string, Map<number, PartitionQueue>>();
   /**
@@ -28,7 +28,7 @@ export class Accumulator {
 
   constructor(
     settings: ProducerSettings,
-    rules: ClientRules,
+    rules: ProtocolRules,
     identity: ProducerIdentitySource | null,
   ) {
     this.#settings = settings;

@@ -18,7 +18,7 @@
 import { assert } from '../../../base/assert.ts';
 import type { LeaderEpoch, Micros } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
-import type { ClientRules } from '../rules.ts';
+import type { ProtocolRules } from '../rules.ts';
 import { notTimed } from '../wake-timer.ts';
 import type { ProducerBatch } from './producer-batch.ts';
 import type { Identity, ProducerIdentitySource } from './producer-identity.ts';
@@ -40,7 +40,7 @@ export class PartitionQueue {
   requestsOut = 0;
 
   readonly #settings: ProducerSettings;
-  readonly #rules: ClientRules;
+  readonly #rules: ProtocolRules;
   /** Null without idempotence. */
   readonly #producer: IdentitySource | null;
   #identity: Identity | null = null;
@@ -59,7 +59,7 @@ export class PartitionQueue {
     topic: string,
     index: number,
     settings: ProducerSettings,
-    rules: ClientRules,
+    rules: ProtocolRules,
     producer: IdentitySource | null,
   ) {
     this.topic = topic;
