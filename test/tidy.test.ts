@@ -11,7 +11,9 @@ const directlyBelow: Record<string, readonly string[]> = {
   sweep: ['report'],
   report: ['kafka-suite'],
   live: ['kafka-suite', 'real'],
-  'kafka-suite': ['harness', 'kafka', 'node-runtime'],
+  'kafka-suite': ['dependencies', 'kafka'],
+  dependencies: ['services'],
+  services: ['harness', 'node-runtime'],
   harness: ['sim'],
   kafka: ['host'],
   'node-runtime': ['host'],
@@ -24,7 +26,16 @@ const directlyBelow: Record<string, readonly string[]> = {
 const below = (layer: string): string[] =>
   directlyBelow[layer]!.flatMap((next) => [next, ...below(next)]);
 
-const deterministicWings = ['base', 'host', 'sim', 'kafka', 'harness', 'kafka-suite'];
+const deterministicWings = [
+  'base',
+  'host',
+  'sim',
+  'kafka',
+  'harness',
+  'services',
+  'dependencies',
+  'kafka-suite',
+];
 
 /** The files whose task it is to touch what is banned elsewhere. */
 const free = ['src/sim/pump.ts', 'src/sim/guard.ts', 'src/sim/doors.ts', 'src/base/zstd-codec.ts'];
@@ -129,6 +140,8 @@ describe('tidiness', () => {
   it('deterministic wings use nothing ambient', () => {
     const found = sources
       .filter((file) => deterministicWings.includes(wingOf(file)) && !free.includes(file))
+      // It reads a project before any trial.
+      .filter((file) => !file.startsWith('src/services/discover/'))
       .flatMap((file) =>
         linesOfCode(file).flatMap(([line, number]) =>
           ambient
