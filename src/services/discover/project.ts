@@ -29,6 +29,10 @@ export interface ProjectService {
   readonly isSetup: boolean;
   /** From `deploy.replicas`; null if the project does not say. */
   readonly replicas: number | null;
+  /** The kinds of server for which it has a client. */
+  readonly uses?: readonly string[];
+  /** The variables of `env` that no file gives a value, and whose value was chosen by name. */
+  readonly guessed?: readonly string[];
 }
 
 export interface ProjectServer {
@@ -57,8 +61,23 @@ export interface Signs {
   readonly machine: string;
   /** Its usual port. */
   readonly port: number;
+  /** Matches the name of an image, without its tag. */
   readonly images: RegExp;
   readonly packages: readonly string[];
+  /** Packages with several back ends. They count if package.json lists one of `packages`. */
+  readonly adapters?: readonly string[];
+  /** Matches the names of a service's variables that concern it. The first match decides. */
+  readonly variables?: RegExp;
+  /** Of its URLs, the usual one first. Without any, an address is `host:port`. */
+  readonly schemes?: readonly string[];
+  /** All containers of this kind form one server. */
+  readonly isCluster?: boolean;
+  /** Matches the variables of its container that list further addresses. */
+  readonly advertised?: RegExp;
+  /** Set if it takes SQL migrations. Gives the login that a container's variables create. */
+  readonly sqlLogin?: (env: Readonly<Record<string, string>>) => { user: string; database: string };
+  /** A value for a variable that its clients need, other than an address or a login. */
+  readonly setting?: (variable: string, service: string) => string | undefined;
 }
 
 /** Something that keeps the project, or a part of it, from running. */

@@ -1,0 +1,151 @@
+/** Connects a program to its servers, and describes it as a service. */
+import { type Environment, environmentOf } from './environment.ts';
+import { addressesOf } from './formats/container.ts';
+import type { Env } from './formats/env-file.ts';
+import { dependenciesOf, importsClient, installedAt, variablesOf } from './programs/code.ts';
+import { keywordsOf, type Program } from './programs/programs.ts';
+import type { ProjectService, Signs } from './project.ts';
+import { type Repository, unique } from './repository.ts';
+import { claim, type Link, linkTo, type Server } from './servers.ts';
+import { configuredIn, type Guessing, guess, isOwnPort } from './variables.ts';
+
+export interface Reading {
+  readonly repository: Repository;
+  readonly table: readonly Signs[];
+  readonly servers: Server[];
+}
+
+export interface Wired {
+  readonly program: Program;
+  readonly environment: Environment;
+  /** The variables that it reads, each with whether the code has a default. */
+  readonly reads: ReadonlyMap<string, boolean>;
+  readonly links: readonly Link[];
+  /** Null if nothing names it. */
+  readonly database: string | null;
+  /** The port that it listens on, if a file or the code says. */
+  readonly port: number | undefined;
+}
+
+export function wire({ repository, table, servers }: Reading, program: Program): Wired {
+  const { code, container } = program;
+  const environment = environmentOf(repository, program);
+  const reads = variablesOf(code);
+  // A file that several services share names the servers of them all.
+  const read = Object.fromEntries(
+    Object.entries(environment.values).filter(([name]) => reads.has(name)),
+  );
+  const configured = (signs: Signs, what: 'addresses' | 'databases'): string[] =>
+    [read, environment.values]
+      .map((env) => configuredIn(env, table, signs)[what])
+      .find((found) => found.length > 0) ?? [];
+  const links = clientsOf(repository, table, program).map((signs) =>
+    linkTo(servers, signs, program, configured(signs, 'addresses')),
+  );
+  const sql = sqlLink(links);
+  const database =
+    sql &&
+    (configured(sql.server.signs, 'databases')[0] ??
+      databaseIn(code.text, sql.server.signs) ??
+      (sql.server.containers.length > 0 ? sql.server.signs.sqlLogin!(sql.env).database : null));
+  const given = Object.entries({ ...environment.stated, ...read }).find(([name]) =>
+    isOwnPort(name),
+  )?.[1];
+  const inCode =
+    /(?:\.listen\(|\b(?:APP_)?PORT\b[^\n;]{0,20}?(?:\|\||\?\?|=)|\bport =)\s*['"]?(\d{2,5})\b/.exec(
+      code.text,
+    )?.[1];
+  const port = Number(given) || container?.ports[0]?.inner || Number(inCode) || undefined;
+  return { program, environment, reads, links, database: database ?? null, port };
+}
+
+export const sqlLink = (links: readonly Link[]): Link | undefined =>
+  links.find(({ server }) => server.signs.sqlLogin);
+
+/** A client counts if it is imported, also by a wrapper. Failing that, package.json decides. */
+function clientsOf(
+  repository: Repository,
+  table: readonly Signs[],
+  { code, cwd }: Program,
+): Signs[] {
+  const withinPackages = (names: Iterable<string>): string[] =>
+    [...names]
+      .flatMap((name) => (name === 'ordeal' ? [] : (installedAt(cwd, name) ?? [])))
+      .flatMap((one) => dependenciesOf(repository, one));
+  const wrapped = withinPackages(code.imported);
+  const imported = table.filter(
+    (signs) => importsClient(code, signs) || signs.packages.some((one) => wrapped.includes(one)),
+  );
+  if (imported.length > 0) return imported;
+  const listed = [...code.listed, ...withinPackages(code.listed)];
+  return table.filter(({ packages }) => packages.some((one) => listed.includes(one)));
+}
+
+function databaseIn(text: string, { schemes = [] }: Signs): string | undefined {
+  const inUrl = new RegExp(`(?:${schemes.join('|')})://[^\\s'"]*/([\\w-]+)['"\`?]`);
+  const inOption =
+    /\b(?:database:|(?:DB|DATABASE)_NAME\b)(?:[^\n,]*(?:\|\||\?\?))?\s*['"](?!(?:dis)?connected|up\b|ok\b)([\w-]+)['"]/;
+  return (inUrl.exec(text) ?? inOption.exec(text))?.[1];
+}
+
+const firstFreePort = 4100;
+
+export function serviceOf(
+  { repository, table, servers }: Reading,
+  wired: Wired,
+  all: readonly Wired[],
+): ProjectService {
+  const { program, environment, reads, links, database } = wired;
+  const { name, entry, cwd, args, isSetup, container } = program;
+  const { secrets } = repository;
+  const portOf = (one: Wired): number => one.port ?? firstFreePort + all.indexOf(one);
+  const guessing: Guessing = {
+    table,
+    links,
+    database,
+    service: name,
+    port: portOf(wired),
+    names: new Set([...reads.keys(), ...environment.open, ...Object.keys(environment.values)]),
+    secret: (variable) =>
+      secrets.placeholder(
+        all.map((one) => one.environment.values[variable]).find(Boolean) ?? variable,
+      ),
+    addressOf: ({ server }) => {
+      const usual = `${server.name}:${server.signs.port}`;
+      if (server.addresses.length === 0) claim(servers, server, [usual]);
+      return server.addresses[0] ?? usual;
+    },
+    peer: (words) => {
+      const peer = all.find(
+        (one) => keywordsOf(words) !== '' && keywordsOf(one.program.name) === keywordsOf(words),
+      );
+      return peer && `${peer.program.name}:${portOf(peer)}`;
+    },
+  };
+  const unset = [...reads.keys()].filter((one) => !reads.get(one) && !(one in environment.values));
+  const guessed: Env = {};
+  for (const variable of unique([...environment.open, ...unset])) {
+    const value = guess(variable, guessing);
+    if (value !== undefined) guessed[variable] = value;
+  }
+  const ports =
+    wired.port !== undefined || Object.keys(guessed).some(isOwnPort) ? [portOf(wired)] : [];
+  const addresses = container
+    ? addressesOf(container, [...ports, ...container.ports.map(({ inner }) => inner)])
+    : ports.map((port) => `localhost:${port}`);
+  return {
+    name,
+    entry,
+    cwd,
+    args: args.map((arg, at) =>
+      secrets.hide(/^--([\w-]+)$/.exec(args[at - 1] ?? '')?.[1] ?? '', arg),
+    ),
+    env: { ...secrets.hideAll(environment.stated), ...guessed },
+    envFiles: environment.files,
+    addresses: isSetup ? [] : addresses,
+    isSetup,
+    replicas: isSetup ? null : (container?.replicas ?? null),
+    uses: links.map(({ server }) => server.signs.kind),
+    guessed: Object.keys(guessed),
+  };
+}
