@@ -45,6 +45,8 @@ async function build() {
   run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json');
   for (const folder of ['scenarios/corpus', 'scenarios/clients', 'scenarios/streams'])
     cpSync(join(root, folder), join(root, 'dist', folder), { recursive: true });
+  const redisServer = 'src/dependencies/redis/server.mjs';
+  cpSync(join(root, redisServer), join(root, 'dist', redisServer));
   run('dist/src/sweep/results/pages/build.js');
   await require('esbuild').build({
     entryPoints: [join(root, 'src/live/test-cluster/main.ts')],

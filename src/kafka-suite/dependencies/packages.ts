@@ -19,13 +19,6 @@ export const peerDirectory = (name: string): string => packageAround(peerFile(na
 export const peerVersion = (name: string): string =>
   JSON.parse(readText(`${peerDirectory(name)}/package.json`)).version;
 
-/** The file of the command that an installed package has under its own name. */
-export function peerCommand(name: string): string {
-  const directory = peerDirectory(name);
-  const { bin } = JSON.parse(readText(`${directory}/package.json`));
-  return `${directory}/${typeof bin === 'string' ? bin : bin[name]}`;
-}
-
 /** What to install, or null if nothing is missing. */
 export function missingPackages(kind: string, packages: readonly string[]): string | null {
   const missing = packages.filter((name) => peerFile(name) === null).join(' ');

@@ -2,7 +2,6 @@
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Host } from '../../host/host.ts';
 import type { Dependency, DependencyMachine, RunningDependency } from './dependency.ts';
-import { peerCommand } from './packages.ts';
 
 const server = 'js-redis-server';
 const port = 6379;
@@ -28,8 +27,8 @@ export function redis(...options: readonly never[]): DependencyMachine {
 
 async function create(): Promise<RunningDependency> {
   const { nodeProgram } = await import('../../node-runtime/node-program.ts');
-  const args = ['--port', String(port)];
-  const run = nodeProgram({ entry: peerCommand(server), args, runtime: 'node' });
+  const entry = new URL('../../dependencies/redis/server.mjs', import.meta.url);
+  const run = nodeProgram({ entry, args: [String(port)], runtime: 'node' });
   let isListening = false;
   return {
     program(host) {

@@ -28,7 +28,7 @@ Add \`cache: redis()\` to \`machines\`, with \`redis\` from \`ordeal/redis\`, an
 \`npm install --save-dev js-redis-server\`. That package asks for ioredis 5. With ioredis 6, add
 \`"overrides": { "js-redis-server": { "ioredis": "$ioredis" } }\` to your \`package.json\`.
 
-Services get \`REDIS_URL\` and connect with ioredis or node-redis. ${redis().dependency.standIn}
+Services get \`REDIS_URL\` and connect with ioredis or node-redis, with any user and password or none. ${redis().dependency.standIn}
 
 The service mix pauses and isolates the server, and drops its responses. To crash it, script the
 fault with the machine's name as its target. Its commands are not in the observed history.

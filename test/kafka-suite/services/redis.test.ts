@@ -24,6 +24,15 @@ it.each(['ioredis', 'redis'])('serves %s, and loses its data in a crash', async 
   expect(result.standIns).toEqual([{ name: 'cache', message: expect.stringContaining('crash') }]);
 });
 
+it('accepts any user and password', async () => {
+  const app = {
+    entry: join(import.meta.dirname, 'packages/redis-auth.mjs'),
+    restart: 'on-failure',
+  };
+  const { history } = await trial(given({ cache: redis(), app }), { seed: 1 });
+  expect(history.processes.reports.map(({ facts }) => facts.count)).toEqual([1, 2, 3, 4]);
+});
+
 it('rejects the fields of a service', () => {
   expect(() => scenario(given({ cache: { ...redis(), count: 2 } }))).toThrow(
     'machines.cache.count: redis() does not use it: remove it',
