@@ -16,7 +16,7 @@ export async function benchDatabase(seeds: number): Promise<BenchRow[]> {
     trials.push(cpuS);
   }
   const peakMb = process.resourceUsage().maxRSS / 1024;
-  const image = await imageOf([]);
+  const image = await imageOf({ name: '', scripts: [], invariants: [] }, []);
   for (let round = 0; round < seeds; round++) {
     const world = { nowMs: Date.now, fillRandom(): void {}, log(): void {} };
     const start = async () =>

@@ -50,10 +50,15 @@ function topicProblem({ topics }: Scenario, field: string, topic: string): strin
 
 function databaseProblem(scenario: Scenario, field: string, { kind, database }: End): string[] {
   const names = databasesOf(scenario);
-  if (kind !== 'sql' || (database === undefined ? names.length === 1 : names.includes(database)))
+  if (
+    kind !== 'sql' ||
+    (database === undefined ? names.length === 1 : names.includes(database.replace(/\/.+/, '')))
+  )
     return [];
   if (names.length === 0) return [`${field}: { sql } needs a database: add postgres() to machines`];
-  return [`${field}: set database of { sql } to one of ${names.join(', ')}`];
+  return [
+    `${field}: set database of { sql } to one of ${names.join(', ')}, or to ${names[0]}/<name>`,
+  ];
 }
 
 function loadProblems(scenario: Scenario): string[] {

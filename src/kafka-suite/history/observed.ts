@@ -124,6 +124,8 @@ export interface SqlEvent extends EventOrigin {
   readonly is: 'sql';
   readonly step: 'statement' | 'commit' | 'rollback';
   readonly database: string;
+  /** The name that the client connected with. `database` is the machine. */
+  readonly databaseName?: string;
   /** What `pg_backend_pid()` returns on its connection. */
   readonly connection: number;
   /** At most 2,000 characters, as is each parameter. */

@@ -17,7 +17,7 @@ export async function startDependencies(experiment: Experiment, services: Servic
     const running = await dependency.create({
       name,
       context,
-      queries: context.queries.filter(({ database = name }) => database === name),
+      queries: context.queries.filter(({ database = name }) => database.split('/')[0] === name),
       losesCommitResponse: (client) =>
         [...arena.commitLosses].some(
           (loss) => loss.left > 0 && [name, client].includes(loss.machine) && loss.left-- > 0,

@@ -1,5 +1,6 @@
 /** One PostgreSQL machine in one trial, through all of its processes. */
 import { secondsToMicros } from '../../../base/time.ts';
+import { defaultDatabase } from '../../../dependencies/postgres/init-scripts.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import { DiskError } from '../../../host/disk.ts';
 import type { Host, Program } from '../../../host/host.ts';
@@ -21,14 +22,29 @@ const pgliteVersion = '0.6.4';
 /** A request of a transaction's client can fail or be retried for this long after a fault. */
 const aftermathUs = secondsToMicros(15);
 
+/** A database of the machine. Each has its own engine and data directory. */
+interface Stored {
+  readonly name: string;
+  readonly image: Files;
+  readonly checks: DatabaseChecks;
+}
+
+interface Opened {
+  readonly server: Server;
+  /** Both end all sessions first. */
+  finish(): Promise<void>;
+  shutDown(): Promise<void>;
+}
+
 export class Database implements RunningDependency {
   readonly #trial: DependencyTrial;
   readonly #settings: PostgresSettings;
-  readonly #image: Files;
+  readonly #databases: readonly Stored[];
   readonly #port: number;
-  readonly #checks: DatabaseChecks;
-  #engine: Engine | null = null;
-  #running: { host: Host; server: Server; backend: Backend } | null = null;
+  readonly #engines: Engine[] = [];
+  /** The names under which services have changed rows of the default database. */
+  readonly #sharedNames = new Set<string>();
+  #running: { host: Host; opened: readonly Opened[] } | null = null;
 
   static async create(
     trial: DependencyTrial,
@@ -41,23 +57,34 @@ export class Database implements RunningDependency {
         `${field}: postgres() needs another version of PGlite: run npm install --save-dev ${pglitePackage}@${pgliteVersion}`,
       );
     try {
-      return new Database(trial, settings, await imageOf(settings.scripts), port);
+      const names = settings.databases.slice(1).map(({ name }) => name);
+      const images: Files[] = [];
+      for (const database of settings.databases) images.push(await imageOf(database, names));
+      return new Database(trial, settings, images, port);
     } catch (error) {
       throw error instanceof SqlError ? new InvalidInputError(`${field}.${error.message}`) : error;
     }
   }
 
-  constructor(trial: DependencyTrial, settings: PostgresSettings, image: Files, port: number) {
+  constructor(trial: DependencyTrial, settings: PostgresSettings, images: Files[], port: number) {
     this.#trial = trial;
     this.#settings = settings;
-    this.#image = image;
     this.#port = port;
-    this.#checks = new DatabaseChecks(trial, settings.invariants);
+    this.#databases = settings.databases.map(({ name, invariants }, at) => {
+      const queries = trial.queries.filter(
+        ({ database = '' }) => this.#indexOf(database.slice(trial.name.length + 1)) === at,
+      );
+      return {
+        name,
+        image: images[at]!,
+        checks: new DatabaseChecks({ ...trial, queries }, invariants),
+      };
+    });
   }
 
   readonly program: Program = (host) => {
     this.#running = null;
-    this.#engine?.dispose();
+    this.dispose();
     const onFailure = (error: unknown): void => {
       if (!(error instanceof DiskError || error instanceof EngineDown)) throw error;
       host.log('error', `PANIC: ${error.message}`);
@@ -75,71 +102,109 @@ export class Database implements RunningDependency {
   }
 
   dispose(): void {
-    this.#engine?.dispose();
+    for (const engine of this.#engines.splice(0)) engine.dispose();
   }
 
   finish(done: () => void): void {
-    const { host, server, backend } = this.#running!;
-    host.timers.after(0, () =>
-      server.closeAll(() => {
-        this.#checks.atEnd(backend);
-        done();
-      }),
-    );
+    const { host, opened } = this.#running!;
+    host.timers.after(0, () => void Promise.all(opened.map((one) => one.finish())).then(done));
+  }
+
+  #indexOf(database: string): number {
+    const at = this.#settings.databases.findIndex(({ name }) => name === database);
+    return Math.max(0, at);
   }
 
   /** Resolves to the function that shuts the process down. */
   async #start(host: Host, onFailure: (error: unknown) => void): Promise<() => void> {
-    const directory = new DataDirectory(host.disk);
-    const engine = await startEngine(host, directory, await directory.open(this.#image));
-    this.#engine = engine;
-    const backend = new Backend(engine, (problem) =>
-      this.#trial.giveUp(`${this.#trial.name} does not support ${problem} (ORDEAL_UNSUPPORTED)`),
+    const opened: Opened[] = [];
+    for (const database of this.#databases)
+      opened.push(await this.#open(host, database, onFailure));
+    const serverOf = (name: string): Server => opened[this.#indexOf(name)]!.server;
+    const listener = host.network.listen(
+      this.#port,
+      (connection) => serverOf(defaultDatabase).accept(connection, serverOf),
+      () => {
+        this.#running = { host, opened };
+      },
     );
-    await directory.flush();
-    this.#checks.afterStart(backend);
-    const server = new Server(host, backend, directory, { ...this.#role(backend), onFailure });
-    const listener = host.network.listen(this.#port, server.accept.bind(server), () => {
-      this.#running = { host, server, backend };
-    });
     return () => {
       this.#running = null;
       listener.close();
-      server.closeAll(async () => {
-        engine.shutDown();
-        await directory.flush();
-        host.exit(0, 'asked to stop');
-      });
+      Promise.all(opened.map((one) => one.shutDown())).then(
+        () => host.exit(0, 'asked to stop'),
+        onFailure,
+      );
     };
   }
 
-  #role(backend: Backend): Omit<ServerRole, 'onFailure'> {
+  async #open(
+    host: Host,
+    { name, image, checks }: Stored,
+    onFailure: ServerRole['onFailure'],
+  ): Promise<Opened> {
+    const directory = new DataDirectory(host.disk, `data${this.#indexOf(name) || ''}`);
+    const engine = await startEngine(host, name, directory, await directory.open(image));
+    this.#engines.push(engine);
+    const backend = new Backend(engine, name || 'postgres', (problem) =>
+      this.#trial.giveUp(`${this.#trial.name} does not support ${problem} (ORDEAL_UNSUPPORTED)`),
+    );
+    await directory.flush();
+    checks.afterStart(backend);
+    const server = new Server(host, backend, directory, {
+      ...this.#role(backend, checks),
+      onFailure,
+    });
+    const closeAll = (): Promise<void> => new Promise((closed) => server.closeAll(closed));
+    return {
+      server,
+      finish: () => closeAll().then(() => checks.atEnd(backend)),
+      async shutDown() {
+        await closeAll();
+        engine.shutDown();
+        await directory.flush();
+      },
+    };
+  }
+
+  #role(backend: Backend, checks: DatabaseChecks): Omit<ServerRole, 'onFailure'> {
     const { name: database, context, losesCommitResponse } = this.#trial;
     return {
       maxWaitMs: this.#settings.maxWaitMs,
       originOf: (peer) => context.observer.originOfPeer(peer),
-      onSteps: (origin, connection, steps) => {
-        const common = { ...origin, atUs: context.now(), database, connection };
+      onSteps: (origin, { id: connection, database: databaseName }, steps) => {
+        const common = { ...origin, atUs: context.now(), database, databaseName, connection };
         const events = steps.map(
           (step): SqlEvent => ({ is: 'sql', ...common, ...step, isAcknowledged: false }),
         );
         for (const event of events) {
           context.observer.recorder.add(event);
-          if (event.step === 'commit') this.#checks.committed(event);
+          if (event.step === 'commit') checks.committed(event);
+          if (/^(INSERT|UPDATE|DELETE)/.test(event.result ?? '')) this.#noteSharing(databaseName);
         }
         return () => {
           for (const event of events) event.isAcknowledged = true;
         };
       },
-      onIdle: () => this.#checks.betweenTransactions(backend),
+      onIdle: () => checks.betweenTransactions(backend),
       losesCommitResponse: ({ machine }) => losesCommitResponse(machine),
       onStall: (holder, waiter) => this.#stalled(holder, waiter),
     };
   }
 
+  #noteSharing(database: string): void {
+    if (this.#indexOf(database) > 0 || this.#sharedNames.has(database)) return;
+    const [first] = this.#sharedNames.add(database);
+    if (first === database) return;
+    const message = `The databases "${first}" and "${database}" shared their tables. To keep them apart, list them in postgres({ databases }).`;
+    this.#trial.context.findings.standIn(`${this.#trial.name}/${database}`, message);
+  }
+
   #stalled(holder: EventOrigin, waiter: EventOrigin | null): SqlError {
     const { name, context, giveUp } = this.#trial;
-    const last = context.history.observed.of('sql').findLast(({ database }) => database === name);
+    const last = context.history.observed
+      .of('sql')
+      .findLast(({ database, machine }) => database === name && machine === holder.machine);
     const transaction = `a transaction of ${holder.machine} (last statement: ${last?.text.slice(0, 80)})`;
     const problem =
       waiter === null
@@ -164,8 +229,13 @@ export class Database implements RunningDependency {
   }
 }
 
-async function startEngine(host: Host, directory: DataDirectory, files: Files): Promise<Engine> {
-  const random = host.random.stream('postgres');
+async function startEngine(
+  host: Host,
+  database: string,
+  directory: DataDirectory,
+  files: Files,
+): Promise<Engine> {
+  const random = host.random.stream(`postgres${database}`);
   let [wallMs, nowUs] = [0, 0];
   const started = await startPglite({
     // Two transactions never have the same timestamp, also within one virtual millisecond.

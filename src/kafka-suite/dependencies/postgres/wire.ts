@@ -105,5 +105,7 @@ export function parametersOf(bind: Message): (string | null)[] {
 
 export const literal = (text: string): string => `E'${text.replace(/['\\]/g, '$&$&')}'`;
 
+export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
 /** A user's query as the table `ordeal`. It may end with a semicolon or a comment. */
 export const subquery = (sql: string): string => `(${sql.trimEnd().replace(/;$/, '')}\n) as ordeal`;

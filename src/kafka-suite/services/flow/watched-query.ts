@@ -15,7 +15,7 @@ const rowsOf = (text: string): string[] => text.split('\u0001').slice(0, -1);
 
 export class WatchedQuery {
   readonly sql: string;
-  /** Undefined for the scenario's only database. */
+  /** `machine` or `machine/name`. Undefined for the default database of the only machine. */
   readonly database: string | undefined;
   readonly changes: RowChange[] = [];
   /** The error of its latest run. */

@@ -6,7 +6,6 @@
 import { type Disk, DiskError, type DiskFile } from '../../../../host/disk.ts';
 import { dataPath, type FileSystem, type Files, type FsNode } from './pglite.ts';
 
-const root = 'data';
 const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 
 interface Stream {
@@ -15,18 +14,20 @@ interface Stream {
 
 export class DataDirectory {
   readonly #disk: Disk;
+  readonly #root: string;
   #pending: (() => unknown)[] = [];
   /** PostgreSQL expects the sync of a new file to make its name durable too, as ext4 does. */
   readonly #newFiles = new WeakSet<FsNode>();
 
-  constructor(disk: Disk) {
+  constructor(disk: Disk, root: string) {
+    this.#root = root;
     this.#disk = disk;
   }
 
   /** Returns the files on the disk. An empty disk gets `image` first. Rejects with a DiskError. */
   async open(image: Files): Promise<Files> {
     const disk = this.#disk;
-    if (disk.exists(root)) return this.#read('', new Map());
+    if (disk.exists(this.#root)) return this.#read('', new Map());
     disk.remove('new');
     const entries = [...image].map(([path, bytes]) => [`new/${path}`, bytes] as const);
     for (const [path, bytes] of entries) {
@@ -35,7 +36,7 @@ export class DataDirectory {
     }
     for (const [path, bytes] of entries) await this.#sync(path, bytes === null);
     await disk.syncDirectory('new');
-    disk.rename('new', root);
+    disk.rename('new', this.#root);
     await disk.syncDirectory('');
     return image;
   }
@@ -54,7 +55,7 @@ export class DataDirectory {
     // All nodes of one type share their operations.
     const directory = fs.lookupPath(dataPath).node;
     const file = fs.lookupPath(`${dataPath}/PG_VERSION`).node;
-    const pathOf = (node: FsNode): string => root + fs.getPath(node).slice(dataPath.length);
+    const pathOf = (node: FsNode): string => this.#root + fs.getPath(node).slice(dataPath.length);
     const isData = (node: FsNode): boolean =>
       node === directory || (node.parent.contents[node.name] === node && isData(node.parent));
     const queue = (node: FsNode, apply: (path: string) => unknown): void => {
@@ -105,14 +106,14 @@ export class DataDirectory {
   }
 
   #read(prefix: string, files: Files): Files {
-    for (const name of this.#disk.list(`${root}/${prefix}`.slice(0, -1))) {
+    for (const name of this.#disk.list(`${this.#root}/${prefix}`.slice(0, -1))) {
       // A torn lock file would keep PostgreSQL from starting, and no other process holds it.
       if (name === 'postmaster.pid') continue;
       const path = prefix + name;
       try {
         files.set(
           path,
-          this.#withFile(`${root}/${path}`, (file) => file.read(0, file.size())),
+          this.#withFile(`${this.#root}/${path}`, (file) => file.read(0, file.size())),
         );
       } catch (error) {
         if (!(error instanceof DiskError) || error.code !== 'EISDIR') throw error;

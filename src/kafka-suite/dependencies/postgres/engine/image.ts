@@ -8,9 +8,9 @@ import { joinBytes } from '../../../../base/bytes.ts';
 import { readCached, writeCached } from '../../../../node-runtime/loader/disk-cache.ts';
 import { readBytes } from '../../../../node-runtime/loader/package-files.ts';
 import { peerDirectory, peerVersion } from '../../packages.ts';
-import type { InitScript } from '../options.ts';
-import { SqlError } from '../wire.ts';
-import { Engine, EngineDown } from './engine.ts';
+import type { DatabaseSettings } from '../options.ts';
+import { ensureDatabase } from './catalog.ts';
+import { Engine } from './engine.ts';
 import {
   dataFilesOf,
   dataPath,
@@ -22,6 +22,7 @@ import {
   type StartOptions,
   startPglite,
 } from './pglite.ts';
+import { ScriptRunner } from './run-script.ts';
 
 export const extensions: readonly string[] = [
   ...['btree_gin', 'btree_gist', 'citext', 'cube', 'fuzzystrmatch', 'hstore', 'intarray'],
@@ -29,10 +30,14 @@ export const extensions: readonly string[] = [
 ];
 
 /** Raise it when the image would be built differently. */
-const imageVersion = 1;
+const imageVersion = 2;
 
-/** The template databases are two thirds of the files, and nobody can connect to them. */
-const unused = /^(base\/[14](\/|$)|postmaster\.pid)/;
+/**
+ * The template databases are two thirds of the files. They keep only their file map and an empty
+ * `pg_class`, so `CREATE DATABASE` succeeds and has nothing to copy.
+ */
+const unused = /^(base\/[14]\/(?!(pg_filenode\.map|1259)$)|postmaster\.pid)/;
+const emptied = ['base/1/1259', 'base/4/1259'];
 
 let extensionFiles: Files | undefined;
 let empty: Promise<Files> | undefined;
@@ -47,15 +52,15 @@ export function install(fs: FileSystem, data: Files): void {
   putFiles(fs, dataPath, data);
 }
 
-/** Rejects with an SqlError that names the script which failed. */
-export function imageOf(scripts: readonly InitScript[]): Promise<Files> {
+/** `names` are added to `pg_database`. Rejects with an SqlError that names the failed script. */
+export function imageOf(database: DatabaseSettings, names: readonly string[]): Promise<Files> {
   empty ??= emptyImage();
-  if (scripts.length === 0) return empty;
-  const key = JSON.stringify(scripts);
+  if (database.scripts.length + names.length === 0) return empty;
+  const key = JSON.stringify([database.name, database.scripts, names]);
   if (!initialized.has(key))
     initialized.set(
       key,
-      empty.then((files) => runScripts(files, scripts)),
+      empty.then((files) => runScripts(files, database, names)),
     );
   return initialized.get(key)!;
 }
@@ -70,19 +75,16 @@ async function emptyImage(): Promise<Files> {
   return files;
 }
 
-async function runScripts(files: Files, scripts: readonly InitScript[]): Promise<Files> {
+async function runScripts(
+  files: Files,
+  { name, scripts }: DatabaseSettings,
+  names: readonly string[],
+): Promise<Files> {
   const prepare = (fs: FileSystem): void => install(fs, files);
-  const engine = new Engine(await startPglite({ ...beforeTrials('init'), prepare }));
-  for (const { name, sql } of scripts) {
-    try {
-      engine.query(sql);
-    } catch (error) {
-      if (!(error instanceof SqlError || error instanceof EngineDown)) throw error;
-      throw new SqlError('42000', `${name}: ${error.message}`);
-    }
-    if (engine.c.IsTransactionBlock!() !== 0)
-      throw new SqlError('25001', `${name}: it leaves a transaction open: add COMMIT`);
-  }
+  const engine = new Engine(await startPglite({ ...beforeTrials(`init${name}`), prepare }));
+  const runner = new ScriptRunner(engine);
+  for (const script of scripts) runner.run(script);
+  for (const one of names) ensureDatabase(engine, one);
   return filesAfterShutdown(engine);
 }
 
@@ -101,6 +103,7 @@ function filesAfterShutdown(engine: Engine): Files {
   engine.shutDown();
   const files = dataFilesOf(engine.module.FS);
   engine.dispose();
+  for (const path of emptied) files.set(path, new Uint8Array(0));
   // Segments after the next one are only kept for reuse.
   const spare = [...files.keys()].filter((one) => /^pg_wal\/0/.test(one) && one.slice(7) > current);
   return new Map([...files].filter(([path]) => !unused.test(path) && spare.indexOf(path) < 1));

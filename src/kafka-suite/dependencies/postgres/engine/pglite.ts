@@ -30,6 +30,7 @@ export interface FsNode {
 export interface FileSystem {
   mkdirTree(path: string, mode?: number): void;
   create(path: string, mode: number): FsNode;
+  writeFile(path: string, text: string): void;
   lookupPath(path: string): { node: FsNode };
   getPath(node: FsNode): string;
   isDir(mode: number): boolean;

@@ -2,6 +2,7 @@
  * Runs the requests of many sessions on the one backend, and keeps their state apart. It is
  * synchronous and knows no time: the server decides whose turn it is.
  */
+import { logIn, replaceCurrentDatabase } from '../engine/catalog.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { Utility } from '../engine/hooks.ts';
 import { interceptUtilities, type Replacement, replaceFunctions } from '../engine/hooks.ts';
@@ -43,7 +44,7 @@ export class Backend {
   /** The last session whose transaction wrote. */
   #lastWriter: Session | null = null;
 
-  constructor(engine: Engine, onUnsupported: (problem: string) => void) {
+  constructor(engine: Engine, database: string, onUnsupported: (problem: string) => void) {
     this.engine = engine;
     this.settings = new SessionSettings(engine);
     this.#statements = new Statements(engine);
@@ -53,6 +54,7 @@ export class Backend {
       return [name, chosen];
     });
     replaceFunctions(engine, Object.fromEntries(ofSessions));
+    replaceCurrentDatabase(engine, () => this.owner?.database ?? database);
     interceptUtilities(engine, (statement, run) =>
       this.owner === null ? run() : this.#utility(this.owner, statement, run),
     );
@@ -71,6 +73,7 @@ export class Backend {
   /** No other session may own the backend. Throws SqlError for invalid start-up settings. */
   execute(session: Session, messages: readonly Message[]): Executed {
     if (this.owner === null) {
+      if (!session.isLoggedIn) this.#logIn(session);
       this.settings.apply(session.settings);
       // Any query of ours drops the unnamed statement.
       this.#statements.loaded.delete('');
@@ -111,6 +114,15 @@ export class Backend {
   inspect(sql: string): string | null {
     this.settings.apply(new Map());
     return this.engine.query(`set transaction read only; ${sql}`)[0]![0]!;
+  }
+
+  #logIn(session: Session): void {
+    const { settings, database } = session;
+    this.settings.apply(new Map());
+    const user = settings.get('session_authorization') ?? 'postgres';
+    session.defaults = new Map([...logIn(this.engine, user, database), ...settings]);
+    session.settings = session.defaults;
+    session.isLoggedIn = true;
   }
 
   #release(session: Session): void {

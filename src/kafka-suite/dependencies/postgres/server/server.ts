@@ -19,7 +19,7 @@ export interface ServerRole {
   readonly maxWaitMs: number;
   originOf(peer: string): EventOrigin;
   /** Called before the disk has synced. The returned function is called if a response is sent. */
-  onSteps(origin: EventOrigin, connection: number, steps: readonly Step[]): () => void;
+  onSteps(origin: EventOrigin, session: Session, steps: readonly Step[]): () => void;
   /** No transaction is open, and the disk has synced. */
   onIdle(): void;
   losesCommitResponse(origin: EventOrigin): boolean;
@@ -52,13 +52,18 @@ export class Server {
     this.#role = role;
   }
 
-  accept(connection: Connection): ConnectionHandler {
+  /** After its start-up packet, a session moves to the server of its database. */
+  accept(connection: Connection, serverOf: (database: string) => Server): ConnectionHandler {
     const session = new Session(100 + this.#connections++, connection);
     this.#sessions.add(session);
+    let server: Server = this;
     const onStartUp = (): void => {
-      if (this.#sessions.size > mostConnections)
+      server = serverOf(session.database);
+      this.#sessions.delete(session);
+      server.#sessions.add(session);
+      if (server.#sessions.size > mostConnections)
         throw new SqlError('53300', 'sorry, too many clients already');
-      const greeting = this.#backend.settings.greeting(session);
+      const greeting = server.#backend.settings.greeting(session);
       session.send([
         messageOf('R', 0),
         ...greeting,
@@ -71,11 +76,11 @@ export class Server {
         if (session.hasEnded) return;
         const origin = this.#role.originOf(connection.peer);
         this.#orEnd(session, () => session.receive(bytes, origin, onStartUp));
-        this.#wake();
+        server.#wake();
       },
       onClose: () => {
         session.hasEnded = true;
-        this.#wake();
+        server.#wake();
       },
     };
   }
@@ -137,7 +142,7 @@ export class Server {
       backend.locks.releaseAll(session);
       if (backend.owner !== session) continue;
       this.#cancelTimers();
-      this.#role.onSteps(this.#holder, session.id, backend.abort());
+      this.#role.onSteps(this.#holder, session, backend.abort());
       this.#role.onIdle();
     }
     if (this.#releases !== backend.locks.releases) {
@@ -160,7 +165,7 @@ export class Server {
       this.#end(session, this.#role.onStall(origin, null));
     }
     session.requests.shift();
-    const onResponse = this.#role.onSteps(origin, session.id, executed.steps);
+    const onResponse = this.#role.onSteps(origin, session, executed.steps);
     await this.#directory.flush();
     if (this.#backend.owner === null) this.#role.onIdle();
     if (hasCommitted && this.#role.losesCommitResponse(origin)) this.#end(session, null);

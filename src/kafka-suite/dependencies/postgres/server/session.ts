@@ -25,6 +25,10 @@ export class Session {
   /** Those of the start-up packet, which RESET returns to. Null until that has arrived. */
   defaults: Settings | null = null;
   settings: Settings = new Map();
+  /** The name that the client connected with. */
+  database = '';
+  /** Its role and database exist, and their settings are among its defaults. */
+  isLoggedIn = false;
   /** It is in `pg_sleep` or waits for an advisory lock. */
   isBlocked = false;
   /** The client has sent all that it will. */
@@ -73,7 +77,7 @@ export class Session {
       this.connection.write(new TextEncoder().encode(code === sslRequest ? 'S' : 'N'));
     else if (code === cancelRequest) this.hasEnded = true;
     else {
-      this.defaults = settingsOf(stringsOf(packet, Infinity, 8));
+      [this.database, this.defaults] = parseStartUp(stringsOf(packet, Infinity, 8));
       this.settings = this.defaults;
       onStartUp();
     }
@@ -81,12 +85,10 @@ export class Session {
   }
 }
 
-function settingsOf(pairs: readonly string[]): Settings {
+function parseStartUp(pairs: readonly string[]): [database: string, settings: Settings] {
   const given = new Map<string, string>();
   for (let at = 0; pairs[at]; at += 2) given.set(pairs[at]!.toLowerCase(), pairs[at + 1] ?? '');
-  const { user = '', database = user, options = '', ...others } = Object.fromEntries(given);
-  if (database !== 'postgres')
-    throw new SqlError('3D000', `database "${database}" does not exist: connect to DATABASE_URL`);
+  const { user, database, options = '', ...others } = Object.fromEntries(given);
   if ('replication' in others)
     throw new SqlError('0A000', 'ORDEAL_UNSUPPORTED: replication connections: poll a table');
   const settings = new Map(Object.entries(others));
@@ -94,5 +96,6 @@ function settingsOf(pairs: readonly string[]): Settings {
     settings.set(name!.toLowerCase().replaceAll('-', '_'), value!.replace(/\\(.)/g, '$1'));
   if (/^'?utf-?8'?$/i.test(settings.get('client_encoding') ?? ''))
     settings.delete('client_encoding');
-  return user === 'postgres' ? settings : settings.set('session_authorization', user);
+  if (user && user !== 'postgres') settings.set('session_authorization', user);
+  return [database || user || 'postgres', settings];
 }

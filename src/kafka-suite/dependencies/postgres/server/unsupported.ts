@@ -1,4 +1,4 @@
-/** Statements whose state would leak from one connection to the others. */
+/** Statements whose state would leak to other connections, or that would do nothing. */
 import type { Utility } from '../engine/hooks.ts';
 
 const onCommitDrop = '3';
@@ -12,7 +12,7 @@ export function whyUnsupported({ type, field }: Utility): string | null {
     return 'COPY FROM STDIN: use INSERT';
   if (type === 'DECLARECURSORSTMT' && (Number(field('options')) & withHold) !== 0)
     return 'a cursor WITH HOLD: read it within its transaction';
-  if (type === 'CREATEDBSTMT') return 'CREATE DATABASE: use a schema, or a second postgres()';
+  if (type === 'DROPDBSTMT') return 'DROP DATABASE: drop its tables or schemas';
   const isTemporary = /^(CREATE(TABLEAS)?|VIEW)STMT$/.test(type) && field('relpersistence(?= t)');
   if (isTemporary && field('on[cC]ommit') !== onCommitDrop)
     return 'a temporary table that outlives its transaction: add ON COMMIT DROP';

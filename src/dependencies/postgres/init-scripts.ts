@@ -1,0 +1,88 @@
+/** Reads the `init` options of a server, and assigns each statement to its database. */
+import { isDirectory, readDataFile } from '../../node-runtime/loader/package-files.ts';
+import { migrationFiles, withoutDownSections } from './migrations.ts';
+import { type ScriptStatement, splitScript } from './sql-script.ts';
+
+/** The key of the database that all names lead to which have none of their own. */
+export const defaultDatabase = '';
+
+export interface InitScript {
+  /** The field and the file, for error messages. */
+  readonly name: string;
+  readonly statements: readonly ScriptStatement[];
+}
+
+type Init = readonly (string | URL)[];
+
+const mostScriptBytes = 32 << 20;
+/** Roles and the list of databases belong to the whole server. */
+const serverWide = [
+  /^(create|alter|drop)\s+(role|user(?!\s+mapping\b)|group|database)\b/i,
+  /^(grant|revoke)\b(?!.*\son\s+(?!\s|database\b))/is,
+];
+
+/** `inits` has the default database first, as has the result. Throws an Error naming the field. */
+export function scriptsByDatabase(inits: ReadonlyMap<string, Init>): Map<string, InitScript[]> {
+  const scripts = [...inits].flatMap(([database, init]) =>
+    init.flatMap((given) => readScripts(given, database)),
+  );
+  const withTables = scripts
+    .flatMap(({ statements }) => statements)
+    .filter(({ sql }) => /^create\s+(unlogged\s+)?table\b/i.test(sql))
+    .map(({ database }) => (database === 'postgres' ? null : database))
+    .filter((database) => database === null || !inits.has(database));
+  const keys = new Set(inits.keys());
+  // Tables that the scripts keep apart must not end up in one database.
+  if (new Set(withTables).size > 1) for (const name of withTables) if (name) keys.add(name);
+  const keyOf = ({ database }: ScriptStatement): string =>
+    database !== null && keys.has(database) ? database : defaultDatabase;
+  const scriptsOf = (key: string): InitScript[] =>
+    scripts.map(({ name, statements }) => ({
+      name,
+      statements: statements.filter(
+        (one) => keyOf(one) === key || serverWide.some((kind) => kind.test(one.sql)),
+      ),
+    }));
+  return new Map([...keys].map((key) => [key, scriptsOf(key)]));
+}
+
+function readScripts(given: string | URL, database: string): InitScript[] {
+  const field = database === defaultDatabase ? 'init' : `databases.${database}.init`;
+  return inField(field, () => textsOf(given)).map(([file, sql]) => {
+    const name = file === null ? field : `${field} (${file})`;
+    const statements = inField(name, () => splitScript(withoutDownSections(sql)));
+    return {
+      name,
+      statements: statements.map((one) => ({
+        ...one,
+        database: one.database ?? (database || null),
+      })),
+    };
+  });
+}
+
+function textsOf(given: string | URL): [file: string | null, sql: string][] {
+  if (typeof given === 'string') {
+    if (!/^\S+\.sql$/.test(given)) return [[null, given]];
+    throw new Error(`a string is SQL text: write new URL('${given}', import.meta.url)`);
+  }
+  const path = decodeURIComponent(given.pathname).replace(/\/$/, '');
+  if (!isDirectory(path)) return [[path.slice(path.lastIndexOf('/') + 1), readSql(given)]];
+  const files = migrationFiles(path);
+  if (files.length === 0) throw new Error(`${path} has no .sql file`);
+  return files.map((file) => [file.slice(path.length + 1), readSql(file)]);
+}
+
+function readSql(file: string | URL): string {
+  const bytes = readDataFile(file, mostScriptBytes);
+  if (bytes.includes(0)) throw new Error(`${file} is not UTF-8 text: save it as UTF-8`);
+  return new TextDecoder().decode(bytes);
+}
+
+function inField<T>(field: string, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw new Error(`${field}: ${(cause as Error).message}`, { cause });
+  }
+}

@@ -1,0 +1,47 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import {
+  migrationFiles,
+  withoutDownSections,
+} from '../../../src/dependencies/postgres/migrations.ts';
+import { splitScript } from '../../../src/dependencies/postgres/sql-script.ts';
+
+it.each([
+  ['Prisma', '202601011200_a/migration.sql 20260102_b/migration.sql', 'migration_lock.toml x.sql'],
+  ['Drizzle', 'b.sql a.sql', 'meta/_journal.json c.sql'],
+  ['Flyway', 'V1__z.sql V1.2__a.sql x/V1_10__a.sql V2__a.sql R__a.sql', 'undo/U2__a.sql'],
+  ['a Flyway baseline', 'beforeMigrate.sql B2__a.sql V3__a.sql afterMigrate.sql', 'V2__a.sql'],
+  ['golang-migrate', '2_a.up.sql 10_a.up.sql', '2_a.down.sql'],
+  ['db-migrate', '1-a-up.sql 2-scale-down.sql', '1-a-down.sql'],
+])('orders the files of %s', (_, applied, others) => {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal-migrations-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const name of `${applied} ${others}`.split(' ')) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), '{ "entries": [{ "tag": "b" }, { "tag": "a" }] }');
+  }
+  expect(migrationFiles(folder)).toEqual(applied.split(' ').map((name) => join(folder, name)));
+});
+
+it.each([
+  ['-- migrate:up transaction:false', '-- migrate:down'],
+  ['-- +goose Up', '-- +goose Down'],
+  ['-- Up Migration', '-- Down Migration'],
+])('keeps only the section %s', (up, down) => {
+  for (const sql of [`${up}\r\nup;\r\n${down}\r\ndown;`, `${down}\ndown;\n${up}\nup;`])
+    expect(splitScript(withoutDownSections(sql))).toMatchObject([{ sql: 'up' }]);
+});
+
+it('splits only at the end of a statement', () => {
+  const statements = [
+    String.raw`select ';''\', e'\';', ";" /* ; /* ; */ ; */, a$b$`,
+    'do $x$ begin perform $$;$$; end $x$',
+    'create rule r as on insert to t do (select 1; select 2)',
+    'create function f(atomic int) returns int begin atomic select case when a then 1 end; end',
+    'select 1',
+  ];
+  const script = statements.join(";--> statement-breakpoint; it's\n");
+  expect(splitScript(script)).toMatchObject(statements.map((sql, at) => ({ sql, line: at + 1 })));
+});
