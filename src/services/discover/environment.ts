@@ -34,6 +34,7 @@ export function environmentOf(repository: Repository, program: Program): Environ
     .flatMap((folder) => envFileFor(join(folder, '.env')) ?? []);
   const named = [...program.envFiles, ...(container?.envFiles ?? [])];
   const files = unique([...nearest.slice(0, 1).filter((one) => !named.includes(one)), ...named]);
+  const ofFiles = read(files);
   const ofCompose = read(container?.envFiles ?? []);
   const fromImage = Object.entries(imageEnv).filter(([name]) => !(name in ofCompose));
   const pairs = [...fromImage, ...Object.entries({ ...container?.env, ...program.env })];
@@ -41,17 +42,15 @@ export function environmentOf(repository: Repository, program: Program): Environ
   const isBroken = (value: string): boolean =>
     isPlaceholder(value) || /^:\d*$|@:|:\/\/:@|@[\w.-]+:\//.test(value);
   const stated = Object.fromEntries(
-    pairs.filter(([name, value]) => !ofContainer.test(name) && !isBroken(value)),
+    pairs.filter(([name, value]) => !ofContainer.test(name) && !(isBroken(value) && ofFiles[name])),
   );
-  const all = { ...read(files), ...stated };
+  const all = { ...ofFiles, ...stated };
   for (const [name, value] of Object.entries(read(files.filter(isExample)))) {
     if (all[name] !== value || !value.includes('${')) continue;
     all[name] = interpolate(value, repository.secrets.hideAll(all));
     if (!isBroken(all[name])) stated[name] = all[name];
   }
   const values = Object.fromEntries(Object.entries(all).filter(([, value]) => !isBroken(value)));
-  const open = unique([...Object.keys(all), ...pairs.map(([name]) => name)]).filter(
-    (name) => !(name in values),
-  );
+  const open = Object.keys(all).filter((name) => !(name in values));
   return { files, stated, values, open };
 }

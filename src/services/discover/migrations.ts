@@ -2,6 +2,7 @@
 import { basename, dirname } from 'node:path';
 import type { Container } from './formats/container.ts';
 import { quoted } from './formats/shell.ts';
+import { anyOf } from './patterns.ts';
 import { readCode } from './programs/code.ts';
 import { launchesOf, scriptsOf } from './programs/commands.ts';
 import { usualMigrationCommand } from './programs/migration-tools.ts';
@@ -9,10 +10,15 @@ import { keywordsOf, type Program } from './programs/programs.ts';
 import { isInside, type Repository, unique } from './repository.ts';
 import { type Reading, sqlLink, type Wired } from './wiring.ts';
 
-const migratesItself =
-  /drizzle-orm\/[\w-]+\/migrator|\b(synchronize|migrationsRun):\s*true|\.runMigrations\(|\.migrate\.latest\(/;
-const migrationFolder =
-  /^.*\/(migrations?|drizzle|flyway)(?=\/([^/]+|[^/]+\/(migration|up)\.sql)$)|^.*(?=\/(V[\d._]+_|\d+)[_-][^/]*$)/;
+const migratesItself = anyOf(
+  /drizzle-orm\/[\w-]+\/migrator/,
+  /\b(synchronize|migrationsRun):\s*true|\.runMigrations\(/,
+  /\.migrate\.latest\(/,
+);
+const migrationFolder = anyOf(
+  /^.*\/(migrations?|drizzle|flyway)(?=\/([^/]+|[^/]+\/(migration|up)\.sql)$)/,
+  /^.*(?=\/(V[\d._]+_|\d+)[_-][^/]*$)/,
+);
 const schemaFile = /schema|init|structure|tables?|setup|create|ddl|dump|^(db|database)\./i;
 
 /** Gives each database server the SQL that its container and its services would apply. */

@@ -88,7 +88,10 @@ export function checkProgram(repository: Repository, program: Program): void {
     );
 }
 
-function checkInstalled(repository: Repository, { name, code, cwd, entry }: Program): void {
+function checkInstalled(
+  repository: Repository,
+  { name, code, cwd, entry, isSetup }: Program,
+): void {
   const tool = /\/node_modules\/([^/]+)/.exec(entry)?.[1];
   for (const folder of unique([cwd, ...code.files.map((file) => repository.packageOf(file))])) {
     const { dependencies, devDependencies } = repository.manifest(folder);
@@ -103,10 +106,12 @@ function checkInstalled(repository: Repository, { name, code, cwd, entry }: Prog
     const installer =
       Object.entries(installers).find(([file]) => isFile(join(home, file)))?.[1] ?? 'npm';
     const place = home === repository.root ? "the project's root" : repository.relative(home);
+    const install = `Run \`${installer} install\` in ${place}.`;
+    if (isSetup && repository.obstacles.some(({ remedy }) => remedy === install)) continue;
     if (needed.some((one) => installedAt(folder, one) === undefined))
       repository.report(
         `The dependencies of ${name} are not installed in ${place}.`,
-        `Run \`${installer} install\` in ${place}.`,
+        install,
         name,
       );
     else if (tool !== undefined && !isFile(entry))

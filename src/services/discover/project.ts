@@ -64,7 +64,7 @@ export interface Signs {
   /** Matches the name of an image, without its tag. */
   readonly images: RegExp;
   readonly packages: readonly string[];
-  /** Packages with several back ends. They count if package.json lists one of `packages`. */
+  /** Packages with several back ends. They count if the project names one of `packages`. */
   readonly adapters?: readonly string[];
   /** Matches the names of a service's variables that concern it. The first match decides. */
   readonly variables?: RegExp;

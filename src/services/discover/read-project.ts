@@ -11,7 +11,8 @@ import type { Project, ProjectService, Signs } from './project.ts';
 import { attempt, isInside, Repository, string } from './repository.ts';
 import { isSecretName } from './secrets.ts';
 import { serversIn } from './servers.ts';
-import { type Reading, serviceOf, sqlLink, type Wired, wire } from './wiring.ts';
+import { serviceOf } from './service.ts';
+import { type Reading, sqlLink, type Wired, wire } from './wiring.ts';
 
 /**
  * With `entry`, the services are that file and the programs that set up its database. A file that
@@ -34,7 +35,7 @@ export function readProject(root: string, signs: readonly Signs[], entry?: strin
   );
   const all = [...setups, ...running];
   addMigrations(reading, all);
-  for (const { program } of all) checkProgram(repository, program);
+  for (const { program } of [...running, ...setups]) checkProgram(repository, program);
   if (entry === undefined) {
     checkEntries(repository, signs, others, found);
     checkOthers(
@@ -128,7 +129,7 @@ function wireSetup(reading: Reading, program: Program, running: readonly Wired[]
   return { ...owner, program, reads, environment: environmentOf(reading.repository, program) };
 }
 
-/** A secret of an env file that another service holds as a placeholder gets the same placeholder. */
+/** Overrides each secret of an env file that another service holds as a placeholder. */
 function sharedSecrets(
   { secrets }: Repository,
   { environment }: Wired,

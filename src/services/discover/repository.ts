@@ -4,6 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
 import { parseDocument, visit } from 'yaml';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
+import { anyOf } from './patterns.ts';
 import type { Obstacle } from './project.ts';
 import { Secrets } from './secrets.ts';
 
@@ -12,8 +13,11 @@ export type Fields = Record<string, unknown>;
 const maxEntries = 50_000;
 const maxFileBytes = 2 * 1_048_576;
 const skipped = /^(\.(?!docker$).*|node_modules|dist|build|out|coverage|vendor|venv|target)$/;
-const sideFolder =
-  /(^|\/)(_*(tests?|mocks?|fixtures?)_*|([^/]*-)?e2e|examples?|docs?|bench(marks?)?|tools|templates?|load-?tests?)\/|\.(test|spec|d)\.\w+$/;
+const sideFolder = anyOf(
+  /\/(_*(tests?|mocks?|fixtures?)_*|([^/]*-)?e2e|load-?tests?)\//,
+  /\/(examples?|docs?|bench(marks?)?|tools|templates?)\//,
+  /\.(test|spec|d)\.\w+$/,
+);
 
 export class Repository {
   readonly root: string;

@@ -1,11 +1,22 @@
 /** Finds secrets by their name, their place in a URL or their look, and replaces them. */
+import { anyOf } from './patterns.ts';
 
-const secretName =
-  /(SECRET|PASSWORD|PASSWD|PASSPHRASE|TOKEN|APIKEY|JAAS)S?(_|\d|$|KEY)|(^|_)(PASS|PWD|PW|KEYS?|SALT|PEPPER|CREDENTIALS?|AUTH|AUTHORIZATION|USER_INFO)(_(ID|BASE64|HEX|\d+))?$/;
-const settingName =
-  /EXPIR|TOPIC|^ALLOW_|_(TTL|TIME|TIMEOUT|LIFE|LIFETIME|DURATION|AGE|MS|SECONDS|MINUTES|HOURS|DAYS|LENGTH|ROUNDS|FILE|PATH|URL|URI|HOST|PORT|NAME|HEADER|PREFIX|TYPE|ALGORITHM|ISSUER|AUDIENCE)$/;
-const knownLook =
-  /-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*|\b(?:eyJ[\w-]{8,}\.|[sr]k[-_]|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abp]-|AKIA|AIza|SG\.)[\w.-]{12,}|(?<=\b(?:Bearer|Basic) )[\w.+/=-]{8,}/g;
+const secretName = anyOf(
+  /(SECRET|PASSWORD|PASSWD|PASSPHRASE|TOKEN|APIKEY|JAAS)S?(_|\d|$|KEY)/,
+  /(^|_)(PASS|PWD|PW|KEYS?|SALT|PEPPER)(_(ID|BASE64|HEX|\d+))?$/,
+  /(^|_)(CREDENTIALS?|AUTH|AUTHORIZATION|USER_INFO)$/,
+);
+const settingName = anyOf(
+  /EXPIR|TOPIC|^ALLOW_/,
+  /_(TTL|TIME|TIMEOUT|LIFE|LIFETIME|DURATION|AGE|MS|SECONDS|MINUTES|HOURS|DAYS)$/,
+  /_(LENGTH|ROUNDS|FILE|PATH|URL|URI|HOST|PORT|NAME|HEADER|PREFIX|TYPE|ALGORITHM|ISSUER|AUDIENCE)$/,
+);
+const knownLook = anyOf(
+  /-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*/g,
+  /\beyJ[\w-]{8,}\.[\w.-]{12,}/,
+  /\b(?:[sr]k[-_]|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abp]-|AKIA|AIza|SG\.)[\w.-]{12,}/,
+  /(?<=\b(?:Bearer|Basic) )[\w.+/=-]{8,}/,
+);
 
 /** `apiKey` and `api-key` as `API_KEY`. */
 export const upperSnake = (name: string): string =>

@@ -1,5 +1,6 @@
 /** What the name of a variable says about its value. */
 import type { Env } from './formats/env-file.ts';
+import { anyOf } from './patterns.ts';
 import type { Signs } from './project.ts';
 import { isSecretName } from './secrets.ts';
 import { addressesIn, type Link } from './servers.ts';
@@ -12,8 +13,10 @@ const parts = {
     /(UR[LI]|BROKER|SERVER|ADDR|ADDRESS|ENDPOINT|HOST|BOOTSTRAP|CONNECTION_STRING|DSN)S?(_LIST|_?\d)?$/,
   database: /(DB|DATABASE)(_?NAME)?$/,
 };
-const otherSystem =
-  /MONGO|MYSQL|MARIA|RABBIT|AMQP|MQTT|ELASTIC|DYNAMO|INFLUX|ZOOKEEPER|PGADMIN|(^|_)(UI|CONNECT|TEST|SHADOW)_/;
+const otherSystem = anyOf(
+  /MONGO|MYSQL|MARIA|RABBIT|AMQP|MQTT|ELASTIC|DYNAMO|INFLUX|ZOOKEEPER|PGADMIN/,
+  /(^|_)(UI|CONNECT|TEST|SHADOW)_/,
+);
 
 const partOf = (name: string): string | undefined =>
   Object.entries(parts).find(([, one]) => one.test(name))?.[0];
@@ -57,6 +60,8 @@ export interface Guessing {
   readonly port: number;
   readonly links: readonly Link[];
   readonly database: string | null;
+  /** Whether the code has a default for a variable. */
+  readonly reads: ReadonlyMap<string, boolean>;
   /** All variables that the service reads or is given. */
   readonly names: ReadonlySet<string>;
   addressOf(link: Link): string;
@@ -69,7 +74,7 @@ export interface Guessing {
 export function guess(name: string, guessing: Guessing): string | undefined {
   const { table, links, service } = guessing;
   const setting = links.map(({ server }) => server.signs.setting?.(name, service)).find(Boolean);
-  if (setting !== undefined) return setting;
+  if (setting !== undefined) return guessing.reads.get(name) ? undefined : setting;
   const signs = signsOf(table, name);
   // A value for these would switch on TLS or a login that the server does not ask for.
   if (/SSL|TLS|CERT/.test(name) || (signs && !signs.sqlLogin && isSecretName(name)))

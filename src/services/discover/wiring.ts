@@ -1,13 +1,11 @@
-/** Connects a program to its servers, and describes it as a service. */
+/** Connects a program to its servers. */
 import { type Environment, environmentOf } from './environment.ts';
-import { addressesOf } from './formats/container.ts';
-import type { Env } from './formats/env-file.ts';
 import { dependenciesOf, importsClient, installedAt, variablesOf } from './programs/code.ts';
-import { keywordsOf, type Program } from './programs/programs.ts';
-import type { ProjectService, Signs } from './project.ts';
-import { type Repository, unique } from './repository.ts';
-import { claim, type Link, linkTo, type Server } from './servers.ts';
-import { configuredIn, type Guessing, guess, isOwnPort } from './variables.ts';
+import type { Program } from './programs/programs.ts';
+import type { Signs } from './project.ts';
+import type { Repository } from './repository.ts';
+import { type Link, linkTo, type Server } from './servers.ts';
+import { configuredIn, isOwnPort } from './variables.ts';
 
 export interface Reading {
   readonly repository: Repository;
@@ -86,66 +84,4 @@ function databaseIn(text: string, { schemes = [] }: Signs): string | undefined {
   const inOption =
     /\b(?:database:|(?:DB|DATABASE)_NAME\b)(?:[^\n,]*(?:\|\||\?\?))?\s*['"](?!(?:dis)?connected|up\b|ok\b)([\w-]+)['"]/;
   return (inUrl.exec(text) ?? inOption.exec(text))?.[1];
-}
-
-const firstFreePort = 4100;
-
-export function serviceOf(
-  { repository, table, servers }: Reading,
-  wired: Wired,
-  all: readonly Wired[],
-): ProjectService {
-  const { program, environment, reads, links, database } = wired;
-  const { name, entry, cwd, args, isSetup, container } = program;
-  const { secrets } = repository;
-  const portOf = (one: Wired): number => one.port ?? firstFreePort + all.indexOf(one);
-  const guessing: Guessing = {
-    table,
-    links,
-    database,
-    service: name,
-    port: portOf(wired),
-    names: new Set([...reads.keys(), ...environment.open, ...Object.keys(environment.values)]),
-    secret: (variable) =>
-      secrets.placeholder(
-        all.map((one) => one.environment.values[variable]).find(Boolean) ?? variable,
-      ),
-    addressOf: ({ server }) => {
-      const usual = `${server.name}:${server.signs.port}`;
-      if (server.addresses.length === 0) claim(servers, server, [usual]);
-      return server.addresses[0] ?? usual;
-    },
-    peer: (words) => {
-      const peer = all.find(
-        (one) => keywordsOf(words) !== '' && keywordsOf(one.program.name) === keywordsOf(words),
-      );
-      return peer && `${peer.program.name}:${portOf(peer)}`;
-    },
-  };
-  const unset = [...reads.keys()].filter((one) => !reads.get(one) && !(one in environment.values));
-  const guessed: Env = {};
-  for (const variable of unique([...environment.open, ...unset])) {
-    const value = guess(variable, guessing);
-    if (value !== undefined) guessed[variable] = value;
-  }
-  const ports =
-    wired.port !== undefined || Object.keys(guessed).some(isOwnPort) ? [portOf(wired)] : [];
-  const addresses = container
-    ? addressesOf(container, [...ports, ...container.ports.map(({ inner }) => inner)])
-    : ports.map((port) => `localhost:${port}`);
-  return {
-    name,
-    entry,
-    cwd,
-    args: args.map((arg, at) =>
-      secrets.hide(/^--([\w-]+)$/.exec(args[at - 1] ?? '')?.[1] ?? '', arg),
-    ),
-    env: { ...secrets.hideAll(environment.stated), ...guessed },
-    envFiles: environment.files,
-    addresses: isSetup ? [] : addresses,
-    isSetup,
-    replicas: isSetup ? null : (container?.replicas ?? null),
-    uses: links.map(({ server }) => server.signs.kind),
-    guessed: Object.keys(guessed),
-  };
 }

@@ -28,7 +28,7 @@ const unquote = (word: string): string =>
   );
 
 /**
- * Separates the leading options from the remaining words. An option takes the next word as its value
+ * Separates the leading options from the other words. An option takes the next word as its value
  * if it matches `withValue`.
  */
 export function splitOptions(

@@ -64,10 +64,10 @@ export const installedAt = (folder: string, name: string): string | undefined =>
     .find(isDirectory);
 
 export function importsClient(
-  { imported, listed }: Code,
+  { imported, listed, text }: Code,
   { packages, adapters = [] }: Signs,
 ): boolean {
-  const isListed = packages.some((one) => listed.has(one));
+  const isListed = packages.some((one) => listed.has(one) || text.includes(`: '${one}'`));
   return [...packages, ...(isListed ? adapters : [])].some((one) => imported.has(one));
 }
 
@@ -77,7 +77,7 @@ export const listens = ({ text }: Code): boolean => /\.listen\(|\bserve\(|NestFa
 const reads = [
   /\benv(?:\??\.|\[['"`])([A-Z][A-Z\d_]*)\b(?=(.{0,80}\n?.{0,40}))/g,
   /\b(?:get|getOrThrow|\w{0,20}[eE]nv\w{0,20}|required?)(?:<\w+>)?\(\s*['"`]([A-Z][A-Z\d_]*)['"`](?=(.{0,80}\n?.{0,40}))/g,
-  /\b([A-Z][A-Z\d_]*):(?=(\s*(?:(?:z|[jJ]oi|yup)\s*\.|(?:str|port|host|url|num)\().*(?:\n\s*\..*)*))/g,
+  /\b([A-Z][A-Z\d_]*):(?=(\s*(?:z|[jJ]oi|yup|str|port|host|url|num)\s*[.(].*(?:\n\s*\..*)*))/g,
 ];
 /** An empty string is no default. */
 const fallback =

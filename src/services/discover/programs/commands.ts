@@ -3,6 +3,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
 import { type Env, envFileFor, interpolate } from '../formats/env-file.ts';
 import { commandsIn, quoted, splitOptions } from '../formats/shell.ts';
+import { anyOf } from '../patterns.ts';
 import { type Fields, fields, type Repository, string } from '../repository.ts';
 import { applicationsIn, mainOf, nestEntry, packagesIn, pathsFor, sourceOf } from './entries.ts';
 import { migrationCommand } from './migration-tools.ts';
@@ -24,10 +25,19 @@ interface Shell extends Pick<Launch, 'cwd' | 'env' | 'envFiles'> {
   readonly budget: { steps: number };
 }
 
-const runner =
-  /^(node|nodejs|nodemon|node-dev|ts-node(-\w+)*|tsnd|tsx|babel-node|esno|vite-node|bun|deno|pm2(-runtime)?|forever)$/;
-const runnerOptions =
-  /^(-[rePxwicC]|--(require|import|(experimental-)?loader|env-file(-if-exists)?|project|tsconfig|config|exec|ext|extensions|ignore(-watch)?|include|exclude|delay|signal|conditions|presets))$/;
+const runner = anyOf(
+  /^(node|nodejs|bun|deno|nodemon|node-dev|pm2(-runtime)?|forever)$/,
+  /^(ts-node(-\w+)*|tsnd|tsx|babel-node|esno|vite-node)$/,
+);
+const runnerOptions = anyOf(
+  /^-[rePxwicC]$/,
+  /^--(require|import|(experimental-)?loader|env-file(-if-exists)?|conditions|presets)$/,
+  /^--(project|tsconfig|config|exec|ext|extensions|ignore(-watch)?|include|exclude|delay|signal)$/,
+);
+const setupFile = anyOf(
+  /node_modules\/|(migrations?|seeds?)\/(index|run)\.\w+$/i,
+  /(migrat|seed|(init|setup|create)[-_.]?(db|database|tables|topic))[^/]*$/,
+);
 const manager = /^(npm|yarn|pnpm|bun|deno)$/;
 const folderOption = /^(-[wCF]|--(workspace|prefix|cwd|dir|filter))$/;
 const wrapper =
@@ -91,10 +101,7 @@ function launch(
   { cwd, env, envFiles }: Shell,
 ): Launch[] {
   if (entry === undefined) return [];
-  const isSetup =
-    /\/node_modules\/|(migrat|seed|(init|setup|create)[-_.]?(db|database|tables|topic))[^/]*(\/(index|run)\.\w+)?$/i.test(
-      entry,
-    );
+  const isSetup = setupFile.test(entry);
   return [{ entry, cwd, args, env, envFiles, isSetup }];
 }
 

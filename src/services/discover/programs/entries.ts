@@ -28,7 +28,8 @@ export function sourceOf(folder: string, path: string): string | undefined {
     const inSrc = [...parts, ''].map((_, at) => join(folder, ...parts.toSpliced(at, 0, 'src')));
     if (!isEmitted && parts.length === all.length) return [file, ...inSrc];
     const configured = rootDir === folder ? [] : [join(rootDir, ...parts)];
-    return [...configured, ...inSrc, join(folder, ...parts), file];
+    const sources = [...configured, ...inSrc, join(folder, ...parts)];
+    return [...sources.map((one) => one.replace(/\.js$/, '.ts')), file];
   });
   return candidates.map(fileAt).find(Boolean);
 }

@@ -2,6 +2,7 @@
 import { basename, dirname, join } from 'node:path';
 import { readDockerfile } from '../formats/dockerfile.ts';
 import { quoted } from '../formats/shell.ts';
+import { anyOf } from '../patterns.ts';
 import type { Signs } from '../project.ts';
 import { fields, type Repository } from '../repository.ts';
 import { dependenciesOf, importsClient, listens, readCode } from './code.ts';
@@ -9,8 +10,10 @@ import { type Launch, launchesOf, plainLaunch, scriptsOf } from './commands.ts';
 import { applicationsIn, packagesIn, sourceOf } from './entries.ts';
 
 const startScripts = ['start', 'start:prod', 'dev', 'start:dev', 'serve', 'server', 'watch'];
-const role =
-  /consum|produc(e|er)\b|worker|subscriber|publisher|listener|processor|relay|gateway|service$|^api$/i;
+const role = anyOf(
+  /consum|produc(e|er)\b|subscriber|publisher|listener/i,
+  /worker|processor|relay|gateway|service$|^api$/,
+);
 const tool = /test|lint|build|bench|debug|repl\b|ordeal|scenario|seed|migrat|admin\.|example|demo/i;
 const frontEnd =
   /^(react-dom|react-scripts|react-native|next|nuxt|vue|svelte|@angular\/core|expo|astro)$/;
@@ -106,7 +109,7 @@ export const listsBackEnd = (
     (one) => framework.test(one) || signs.some((sign) => sign.packages.includes(one)),
   );
 
-/** Files that no script starts, but whose name suggests a program and which are not just modules. */
+/** Files whose name suggests a program and which are not just modules. */
 function looseFiles(repository: Repository, folder: string, hasStart: boolean): string[] {
   return repository
     .find(hasStart ? /^(\/src)?\/[^/]+\.[cm]?[jt]s$/ : /^(\/[^/]+){1,4}\.[cm]?[jt]s$/, folder)

@@ -25,9 +25,11 @@ export interface SampleShape {
   source: string;
 }
 
-/** What one file holds. */
 export type Request = Pick<SampleRequest, 'method' | 'path' | 'body'>;
-export interface Shape {
-  readonly name: string;
-  readonly body: unknown;
+
+/** What one file holds. */
+export interface Findings {
+  readonly requests: Request[];
+  /** `isRecord` marks what a consumer is seen to read. */
+  readonly shapes: { name: string; body: unknown; isRecord?: boolean }[];
 }
