@@ -5,17 +5,21 @@
  */
 
 import type { Host, Program } from '../host/host.ts';
-import { type Addons, addonLoaders } from './addons.ts';
+import type { Addons } from './addons.ts';
 import { loadAnalyzer } from './loader/module-syntax.ts';
 import { realPath } from './loader/package-files.ts';
+import { type Replacements, withReplacements } from './loader/replacements.ts';
 import { entryPath } from './loader/resolve.ts';
 import type { CodeObservers, Crash } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
+import { readEnvFiles } from './process/env-files.ts';
+import { addNewerBuiltins } from './process/newer-builtins.ts';
 import { applyNodeOptions } from './process/node-options.ts';
 import { versionMembers } from './process/node-version.ts';
 import { receiveSignal } from './process/process-object.ts';
 import { projectOf } from './process/project.ts';
 import { type Output, Realm } from './process/realm.ts';
+import { resolvers } from './runtimes/detect.ts';
 import type { RuntimeName } from './runtimes/markers.ts';
 import { adviceFor, defaultDirectory, runtimeOf } from './runtimes/runtimes.ts';
 import { mapStacks } from './source/stacks.ts';
@@ -30,8 +34,14 @@ export interface NodeProgramOptions extends CodeObservers {
   readonly cwd?: string | URL | undefined;
   /** The arguments in `process.argv`. */
   readonly args?: readonly string[];
-  /** All of `process.env`. The real environment is not visible. */
+  /** Variables of `process.env`. The real environment is not visible. */
   readonly env?: Readonly<Record<string, string>>;
+  /** dotenv files. A later file overrides an earlier one, and `env` overrides all of them. */
+  readonly envFiles?: readonly (string | URL)[] | undefined;
+  /** Variables that apply unless `envFiles` or `env` sets them. */
+  readonly defaultEnv?: Readonly<Record<string, string>> | undefined;
+  /** Replaces packages, each with another package or with a file. */
+  readonly modules?: Replacements | undefined;
   /** What `process.version` reports: `'22.12.0'`, or `'22'`. It does not change the APIs. */
   readonly nodeVersion?: string | undefined;
   /** The runtime that the program is written for. Default: detected from its files. */
@@ -49,11 +59,15 @@ export function nodeProgram(options: NodeProgramOptions): Program {
   const runtime = runtimeOf(entry, options.runtime);
   const { root } = projectOf(entry, undefined);
   const project = projectOf(entry, options.cwd ?? defaultDirectory(runtime, realPath(entry), root));
-  const { args = [], env = {}, addons = {}, onOutput, nodeVersion = runtime.nodeVersion } = options;
-  // Rejects a malformed version before any process starts.
+  const { args = [], onOutput, nodeVersion = runtime.nodeVersion } = options;
+  const { addons = {}, modules = {}, provide = {}, envFiles = [] } = options;
+  const env = { ...options.defaultEnv, ...readEnvFiles(envFiles), ...options.env };
+  // Rejects a malformed version or replacement before any process starts.
   versionMembers(nodeVersion);
+  withReplacements(resolvers[runtime.name], modules, realPath(entry));
   // A require hook such as tsx's reads files, which would be an escape during an event.
   loadAnalyzer();
+  addNewerBuiltins();
   return (host) => {
     mapStacks();
     const onCrash = (crash: Crash): void => {
@@ -67,9 +81,8 @@ export function nodeProgram(options: NodeProgramOptions): Program {
       onOutput: (stream, text) => onOutput?.(stream, text, host),
     });
     realm.enter(() => {
-      const provide = { ...addonLoaders(addons, realm), ...options.provide };
       const settings = { entry, project, args, env, provide, nodeVersion, runtime };
-      const { loader, added } = assemble({ realm, ...settings });
+      const { loader, added } = assemble({ realm, addons, modules, ...settings });
       added.beforeEntry?.();
       const preloading = applyNodeOptions(env.NODE_OPTIONS ?? '', { realm, loader, ...project });
       realm.awaitsEntry = true;

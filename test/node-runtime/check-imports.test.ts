@@ -37,7 +37,6 @@ describe('the check of imports', () => {
     ['a.ts', 'import "./broken";', /^broken.ts:2: syntax error: Type expected. .*const x: = 1;/],
     ['a.mjs', 'import "./broken.cjs";', /^broken.cjs:3: syntax error/],
     ['a.cjs', 'require("./broken.json");', /broken.json is not valid JSON/],
-    ['a.cjs', 'require("addon");', /^a.cjs:1: cannot import 'addon': it is a native addon/],
     ['a.mjs', 'import { a, b, c } from "esm";', /no export named 'c'/],
     ['a.mts', 'import { c } from "esm"; c();', /no export named 'c'/],
   ])('rejects %s: %s', (name, source, message) => {
@@ -46,6 +45,7 @@ describe('the check of imports', () => {
 
   it.each([
     ['a.cjs', 'try { require("gone") } catch {}\n() => require("gone");\nif (0) require("gone");'],
+    ['a.cjs', 'require("addon");'],
     ['a.cjs', '0 && require("gone");\nif (1) return;\nrequire("gone");'],
     ['a.mjs', 'import { c1 } from "cjs"; import "./a.mjs"; if (0) await import("gone");'],
     ['a.mts', 'import { T } from "types-only"; export { Order } from "./types.mjs"; let t: T;'],

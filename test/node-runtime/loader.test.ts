@@ -259,6 +259,6 @@ describe('packages', () => {
         },
         'main.cjs',
       ),
-    ).toEqual(['RefusedError ERR_ORDEAL_REFUSED']);
+    ).toEqual(['Error MODULE_NOT_FOUND']);
   });
 });

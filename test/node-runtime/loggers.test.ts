@@ -58,11 +58,23 @@ describe('pino', () => {
     expect(lines).toEqual(['stored']);
   });
 
-  it('rejects a transport by name', async () => {
-    const lines = await linesOf(`${pino}
-      try { pino({ transport: { target: 'pino/file' } }); } catch (error) { console.log(error.code, error.message); }
-    `);
-    expect(lines.join()).toMatch(/^ERR_ORDEAL_REFUSED .*(Worker|MessageChannel)/);
+  it('runs transports in the process, and loses no line at process.exit', async () => {
+    const files = {
+      'node_modules/shout/index.js': `module.exports = () => require(${packagePath('pino-abstract-transport')})(
+        (source) => void source.on('data', (line) => console.log(line[source.messageKey] + '!')),
+        { expectPinoConfig: true });`,
+    };
+    const source = `${pino}
+      const targets = [{ target: 'shout' }, { target: 'pino/file', level: 'error' }];
+      const log = pino({ base: null, timestamp: false, transport: { targets } });
+      log.info('one');
+      setTimeout(() => { log.error('two'); process.exit(1); }, 10);`;
+    expect(await linesOf(source, { files })).toEqual(['one!', 'two!', '{"level":50,"msg":"two"}']);
+  });
+
+  it.each(['', 'process.exit(1)'])('logs before its transport has started: %s', async (end) => {
+    const source = `${pino} pino({ transport: { target: 'pino/file' } }).info('one'); ${end}`;
+    expect((await linesOf(source)).map((line) => JSON.parse(line).msg)).toEqual(['one']);
   });
 });
 

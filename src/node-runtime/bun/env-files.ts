@@ -1,10 +1,9 @@
 /** The `.env` files that Bun loads before a program starts. */
 import type { ModuleContext } from '../modules/context.ts';
+import { assignmentsIn } from '../process/env-files.ts';
 
 type Variables = Record<string, string>;
 
-const assignment =
-  /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*=[ \t]*(?:"((?:\\[\s\S]|[^"\\])*)"|'([^']*)'|`([^`]*)`|([^#\n]*))/gm;
 const reference = /\\\$|\$(\w+)|\$\{(\w+)(?::-([^}]*))?\}/g;
 
 /** A later file overrides an earlier one, and the machine's `env` overrides all of them. */
@@ -15,10 +14,8 @@ export function loadEnvFiles({ module, process: { env } }: ModuleContext): void 
   const given = { ...env };
   for (const name of ['.env', `.env.${mode}`, ...local, `.env.${mode}.local`]) {
     if (!existsSync(name)) continue;
-    for (const [, key = '', double, ...others] of readFileSync(name, 'utf8').matchAll(assignment)) {
-      const [single, backtick, bare = ''] = others;
-      const unescaped = double?.replaceAll('\\n', '\n').replaceAll('\\r', '\r');
-      env[key] = given[key] ?? expanded(unescaped ?? single ?? backtick ?? bare.trim(), env);
+    for (const [key, value] of assignmentsIn(readFileSync(name, 'utf8'))) {
+      env[key] = given[key] ?? expanded(value, env);
     }
   }
 }

@@ -10,9 +10,11 @@ import { isUserFile } from '../source/sites.ts';
 import { readSource } from '../source/source.ts';
 import { siteOfSyntaxError } from '../source/syntax-error.ts';
 import { isTypeScript } from '../typescript/compiler.ts';
+import { addonOutput } from './addon-failure.ts';
 import { builtinNames } from './builtin-names.ts';
 import { type Import, type Links, linksOf } from './links.ts';
 import { readText, realPath } from './package-files.ts';
+import { type Replacements, withReplacements } from './replacements.ts';
 import {
   entryPath,
   formatOf,
@@ -25,6 +27,7 @@ import {
 export interface ImportCheckOptions {
   /** Specifiers that the program is given by `provide`. */
   readonly provided?: readonly string[];
+  readonly modules?: Replacements | undefined;
   readonly runtime?: RuntimeName | undefined;
 }
 
@@ -35,13 +38,14 @@ const onlyWithPrefix = new Set(['test', 'sqlite']);
 /** Throws an error that names the file, the line, the specifier and the remedy. */
 export function checkImports(
   entry: string | URL,
-  { provided = [], runtime }: ImportCheckOptions = {},
+  { provided = [], runtime, modules = {} }: ImportCheckOptions = {},
 ): void {
   const path = realPath(entryPath(entry));
-  const key = [path, runtime, ...provided].join('\n');
+  const key = [path, runtime, JSON.stringify(modules), ...provided].join('\n');
   if (!results.has(key)) {
     try {
-      new ImportCheck(path, provided, runtime ?? detectRuntime(path)).file(path);
+      const plain = resolvers[runtime ?? detectRuntime(path)];
+      new ImportCheck(path, provided, withReplacements(plain, modules, path)).file(path);
       results.set(key, null);
     } catch (error) {
       results.set(key, error as Error);
@@ -54,12 +58,12 @@ export function checkImports(
 class ImportCheck {
   readonly #root: string;
   readonly #provided: readonly string[];
-  readonly #runtime: RuntimeName;
+  readonly #resolver: typeof resolve;
   readonly #links = new Map<string, Links>();
   readonly #checked = new Set<string>();
 
-  constructor(entry: string, provided: readonly string[], runtime: RuntimeName) {
-    this.#runtime = runtime;
+  constructor(entry: string, provided: readonly string[], resolver: typeof resolve) {
+    this.#resolver = resolver;
     this.#root = packageAround(entry)?.directory ?? dirname(entry);
     this.#provided = provided;
   }
@@ -78,6 +82,7 @@ class ImportCheck {
       const place = at === null ? this.#name(from) : `${this.#name(at.file)}:${at.line}`;
       throw new Error(`${place}: cannot import '${link.specifier}': ${problem}`);
     };
+    if (link.way === 'require' && addonOutput.test(link.specifier)) return;
     const found = this.#resolve(link, from);
     const resolved = typeof found === 'string' ? fail(found) : found;
     if (resolved.is === 'builtin') {
@@ -87,10 +92,10 @@ class ImportCheck {
       return;
     }
     const { path } = resolved;
-    if (formatOf(path) === 'native') {
-      fail(
-        'it is a native addon. Use a package that is JavaScript or WebAssembly only, or run the service against cluster().',
-      );
+    if (formatOf(path) === 'native') return;
+    if (link.specifier === '@prisma/client' && readText(path).includes('.prisma/client')) {
+      const generated = this.#resolve({ specifier: '.prisma/client', way: 'require' }, path);
+      if (typeof generated === 'string') fail(generated);
     }
     if (formatOf(path) === 'json') {
       const problem = jsonProblem(path);
@@ -109,7 +114,7 @@ class ImportCheck {
   /** The module, or why there is none. */
   #resolve(link: Pick<Import, 'specifier' | 'way'>, from: string): Resolved | string {
     try {
-      return resolvers[this.#runtime](link.specifier, from, link.way);
+      return this.#resolver(link.specifier, from, link.way);
     } catch (error) {
       const { problem } = error as { problem?: string };
       if (problem === undefined && !isUnresolved(error)) throw error;

@@ -2,13 +2,14 @@
  * CommonJS of one process, as the class `Module`. `require` goes through `Module.prototype.require`,
  * `_load`, `_resolveFilename`, `_extensions` and `_compile`, which instrumentation replaces.
  */
-import { dirname, extname, isAbsolute, join } from 'node:path';
+import { dirname, extname, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { AddonLoader } from '../addons.ts';
 import { checkType, invalidValue } from '../modules/arguments.ts';
-import { explainAddonFailure } from './addon-failure.ts';
+import { isUserFile } from '../source/sites.ts';
+import { addonOutput, explainAddonFailure } from './addon-failure.ts';
 import { isBuiltin } from './builtin-names.ts';
 import { readText } from './package-files.ts';
-import { addonRefusal } from './refused.ts';
 import { resolve } from './resolve.ts';
 
 export interface ScriptModule {
@@ -38,6 +39,7 @@ interface ResolveOptions {
 /** What CommonJS needs of the loader. */
 export interface ScriptHost {
   cwd(): string;
+  readonly addons: AddonLoader;
   readonly resolve?: typeof resolve;
   given(specifier: string, from: string): unknown;
   builtin(name: string): unknown;
@@ -155,8 +157,8 @@ export class CommonJs {
         throw error;
       }
     };
-    const addon: Extension = (_, filename) => {
-      throw addonRefusal(filename);
+    const addon: Extension = (module, filename) => {
+      module.exports = this.#host.addons.load(filename);
     };
     return Object.assign(Object.create(null), { '.js': script, '.json': json, '.node': addon });
   }
@@ -183,11 +185,24 @@ export class CommonJs {
     throw failure ?? Object.assign(missing, { code: 'MODULE_NOT_FOUND' });
   }
 
+  /** An addon loads in the same way whether or not it has been built. */
+  #fileToLoad(request: string, parent: Parent, isMain: boolean): string {
+    try {
+      return this.Module._resolveFilename(request, parent, isMain);
+    } catch (error) {
+      const from = this.#fileOf(parent);
+      // In the user's code, `./config.node` is more likely a misspelled source file.
+      const isAddon = addonOutput.test(request) || (request.endsWith('.node') && !isUserFile(from));
+      if (!isAddon) throw error;
+      return `${resolvePath(dirname(from), request).replace(/\.node$/, '')}.node`;
+    }
+  }
+
   #load(request: string, parent: Parent, isMain: boolean): unknown {
     const { Module } = this;
     const given = this.#host.given(request, this.#fileOf(parent));
     if (given !== undefined) return given;
-    const filename = Module._resolveFilename(request, parent, isMain);
+    const filename = this.#fileToLoad(request, parent, isMain);
     const known = Module._cache[filename];
     if (known !== undefined) {
       if (parent?.children?.includes(known) === false) parent.children.push(known);
@@ -201,10 +216,12 @@ export class CommonJs {
     try {
       module.load(filename);
     } catch (error) {
+      explainAddonFailure(error, filename);
+      const exports = isMain ? null : this.#host.addons.inPlaceOf(filename, error);
+      if (exports !== null) return Object.assign(module, { exports, loaded: true }).exports;
       delete Module._cache[filename];
       const index = parent?.children?.indexOf(module) ?? -1;
       if (index >= 0) parent?.children.splice(index, 1);
-      explainAddonFailure(error, filename);
       throw error;
     }
     return module.exports;

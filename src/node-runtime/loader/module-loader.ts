@@ -7,6 +7,7 @@
 
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { AddonLoader } from '../addons.ts';
 import { codedError } from '../modules/coded-error.ts';
 import { keepSitesIn } from '../probe/libraries.ts';
 import type { CodeCounts } from '../source/counters.ts';
@@ -29,11 +30,11 @@ import {
 } from './linked-module.ts';
 import { type Namespace, newNamespace, required, show, showExports } from './namespace.ts';
 import { realPath } from './package-files.ts';
-import { addonRefusal } from './refused.ts';
 import { packageAround, type Resolved, resolve } from './resolve.ts';
 
 export interface LoaderOptions {
   readonly scope: GlobalScope;
+  readonly addons: AddonLoader;
   readonly cwd: () => string;
   /** A module of the runtime; throws where there is none. */
   readonly builtin: (name: string) => unknown;
@@ -95,8 +96,15 @@ export class ModuleLoader {
     await null;
     const added: string[] = [];
     const [dependency, namespace] = this.#linking(added, () => this.#find(specifier, from, added));
-    if (dependency.is === 'module') await evaluate(dependency.module);
-    else dependency.fill();
+    const { addons } = this.#options;
+    let running: unknown;
+    addons.isImporting = !/^(\.|\/|file:)/.test(specifier);
+    try {
+      running = dependency.is === 'module' ? evaluate(dependency.module) : dependency.fill();
+    } finally {
+      addons.isImporting = false;
+    }
+    if (dependency.is === 'module') await running;
     return namespace;
   }
 
@@ -105,7 +113,6 @@ export class ModuleLoader {
   }
 
   #compile(path: string): Compiled {
-    if (path.endsWith('.node')) throw addonRefusal(path);
     const { isProbed, counts } = this.#options;
     const compiled = compile(path, isProbed, counts !== undefined);
     for (const key of compiled.counters ?? []) counts![key] ??= 0;
@@ -184,13 +191,13 @@ export class ModuleLoader {
 
   #find(specifier: string, from: string, added: string[]): [Dependency, Namespace] {
     const given = this.#options.given(specifier, from);
-    if (given !== undefined) return this.#other(`given ${specifier}`, () => given);
+    if (given !== undefined) return this.#other(`given ${specifier} ${from}`, () => given);
     const resolved = (this.#options.resolve ?? resolve)(specifier, from, 'import');
     if (resolved.is === 'builtin') {
       return this.#other(`builtin ${resolved.name}`, () => this.#options.builtin(resolved.name));
     }
     const { path, suffix = '' } = resolved;
-    if (this.#compile(path).format === 'module') {
+    if (!path.endsWith('.node') && this.#compile(path).format === 'module') {
       const module = this.#link(path, suffix, added);
       return [{ is: 'module', module }, module.namespace];
     }
@@ -247,7 +254,11 @@ export class ModuleLoader {
           return void (running as Iterator<void>).next();
         } catch (error) {
           explainAddonFailure(error, path);
-          throw error;
+          const placeholder = this.#options.addons.inPlaceOf(path, error);
+          if (placeholder === null) throw error;
+          for (const name of Object.keys(module.getters))
+            show(module.namespace, name, () => placeholder);
+          return undefined;
         }
       };
     }

@@ -31,11 +31,13 @@ export function readBytes(path: string): Uint8Array {
   return bytes;
 }
 
+/** Takes a file URL, or a path from the real working directory. */
+export const absolutePath = (file: string | URL): string =>
+  String(file).startsWith('file:') ? fileURLToPath(String(file)) : resolve(String(file));
+
 /** A data file of a scenario, by path or file URL. Throws an Error that says what is wrong. */
 export function readDataFile(file: string | URL, mostBytes: number): Uint8Array {
-  const path = String(file).startsWith('file:')
-    ? fileURLToPath(String(file))
-    : resolve(String(file));
+  const path = absolutePath(file);
   const found = contents.has(path) ? null : statOf(path);
   if (found === undefined || found?.isFile() === false) throw new Error(`${path} is not a file`);
   if ((found?.size ?? 0) > mostBytes)

@@ -3,13 +3,16 @@
  * exception of the foreign code, which may catch it as it catches a missing feature of a platform.
  */
 export class RefusedError extends Error {
+  /** Set by the process whose event is running, so that a refusal is seen even if it is caught. */
+  static observer: ((error: RefusedError) => void) | null = null;
   override readonly name = 'RefusedError';
   readonly code = 'ERR_ORDEAL_REFUSED';
   readonly call: string;
 
   constructor(call: string, advice: string) {
-    super(`${call} is not part of the simulated machine: ${advice}`);
+    super(messageOf(call, advice));
     this.call = call;
+    RefusedError.observer?.(this);
   }
 }
 
@@ -17,5 +20,7 @@ export const addonAdvice =
   'use a package that is JavaScript or WebAssembly only, or run the service as a real process ' +
   "against cluster() from 'ordeal/cluster'";
 
-export const addonRefusal = (name: string): RefusedError =>
-  new RefusedError(`the native addon ${name}`, addonAdvice);
+const messageOf = (call: string, advice: string): string =>
+  `${call} is not part of the simulated machine: ${advice}`;
+
+export const addonMessage = (addon: string): string => messageOf(addon, addonAdvice);

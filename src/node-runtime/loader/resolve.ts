@@ -6,10 +6,12 @@
 import { dirname, extname, join, resolve as resolvePath } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { exports as exportsOf, imports as importsOf } from 'resolve.exports';
+import { isUserFile } from '../source/sites.ts';
 import { isTypeScript } from '../typescript/compiler.ts';
 import { aliasesOf } from '../typescript/tsconfig.ts';
 import { builtinNames } from './builtin-names.ts';
 import { isDirectory, isFile, readText, realPath } from './package-files.ts';
+import { generatorAdvice, sourceCandidates } from './unbuilt.ts';
 
 export type Way = 'require' | 'import';
 export type Format = 'commonjs' | 'module' | 'json' | 'native';
@@ -37,7 +39,7 @@ const sourceEndings: Readonly<Record<string, readonly string[]>> = {
 };
 const relative = /^(\.{1,2}(\/|$)|\/)/;
 const folderName = /(^|\/)\.{0,2}$/;
-const packageName = /^(@[^/]+\/[^/]+|[^@/][^/]*)(\/.*)?$/;
+export const packageName = /^(@[^/]+\/[^/]+|[^@/][^/]*)(\/.*)?$/;
 const packages = new Map<string, PackageDescription | null>();
 const unresolved = new WeakSet<object>();
 const resolutions = new Map<string, Resolved | null>();
@@ -178,10 +180,33 @@ function inPackage(described: PackageDescription, inside: string, way: Way): Res
   const { directory } = described;
   if (described.exports !== undefined && described.exports !== null) {
     const target = exported(described, `.${inside}`, way);
-    return target === null ? null : asFile(join(directory, target), 'import');
+    return target === null
+      ? null
+      : (asFile(join(directory, target), 'import') ?? unbuilt(directory, target));
   }
-  if (inside !== '') return asFile(join(directory, inside), 'require', inside.endsWith('/'));
-  return asFolder(directory);
+  if (inside === '') return asFolder(directory) ?? unbuilt(directory, described.main ?? 'index');
+  return (
+    asFile(join(directory, inside), 'require', inside.endsWith('/')) ?? unbuilt(directory, inside)
+  );
+}
+
+/** The source of a file that a workspace package has not built. */
+function unbuilt(directory: string, output: string): ResolvedFile | null {
+  const real = realPath(directory);
+  if (!isUserFile(real)) return null;
+  const extensions = ['.ts', '.tsx', '.mts', '.cts', '.js', '.mjs', '.cjs', ''];
+  return firstFile(
+    sourceCandidates(real, output).flatMap((path) => extensions.map((one) => path + one)),
+  );
+}
+
+/** The remedy if the specifier names a workspace package without the file or its source. */
+function buildAdvice(specifier: string, from: string, way: Way): string | null {
+  const found = installedPackage(specifier, from);
+  if (found === null || !isUserFile(realPath(found.directory)) || isHidden(specifier, from, way))
+    return null;
+  const problem = `the workspace package ${found.name} lacks this file, and no source was found`;
+  return `${problem}. Build the package, or check the path.`;
 }
 
 function exported(described: PackageDescription, entry: string, way: Way): string | null {
@@ -233,6 +258,11 @@ function notFound(specifier: string, from: string, way: Way): Error {
     unresolved.add(error);
     return error;
   };
+  const problem = generatorAdvice(specifier, from) ?? buildAdvice(specifier, from, way);
+  if (problem !== null) {
+    const code = way === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
+    return Object.assign(coded(code, `Cannot find module '${specifier}': ${problem}`), { problem });
+  }
   const scheme = way === 'import' ? /^(?!file:)[a-z][a-z\d+.-]*:/i.exec(specifier)?.[0] : undefined;
   const message = `Cannot find module '${specifier}' imported from ${from}`;
   if (scheme !== undefined) {
@@ -258,12 +288,17 @@ function notFound(specifier: string, from: string, way: Way): Error {
 
 /** Whether the package is installed, and its `exports` leave the specifier out. */
 function isHidden(specifier: string, from: string, way: Way): boolean {
-  const [, name, inside = ''] = packageName.exec(specifier) ?? [];
-  if (name === undefined || relative.test(specifier)) return false;
+  const found = installedPackage(specifier, from);
+  const inside = packageName.exec(specifier)?.[2] ?? '';
+  return found?.exports != null && exported(found, `.${inside}`, way) === null;
+}
+
+function installedPackage(specifier: string, from: string): PackageDescription | null {
+  const name = packageName.exec(specifier)?.[1];
+  if (name === undefined || relative.test(specifier)) return null;
   for (let folder = dirname(from); ; folder = dirname(folder)) {
     const found = packageAt(join(folder, 'node_modules', name));
-    if (found !== null) return found.exports != null && exported(found, `.${inside}`, way) === null;
-    if (folder === dirname(folder)) return false;
+    if (found !== null || folder === dirname(folder)) return found;
   }
 }
 

@@ -55,6 +55,9 @@ export const workerThreads: Readonly<Record<string, unknown>> = {
   parentPort: null,
   workerData: null,
   resourceLimits: {},
+  // No message is ever posted to another thread.
+  markAsUncloneable() {},
+  markAsUntransferable() {},
 };
 
 export const clusterFacts: Readonly<Record<string, unknown>> = {

@@ -61,6 +61,14 @@ export interface Crash {
   readonly site: SourceSite | null;
 }
 
+/** A call that the simulated machine does not provide. */
+export interface Refusal {
+  readonly call: string;
+  readonly message: string;
+  /** The nearest line of user code on the stack. */
+  readonly site?: SourceSite;
+}
+
 /** Options of `nodeProgram` that report on the user's code. */
 export interface CodeObservers {
   /** Instruments user code. Without it, nothing is instrumented. */
@@ -71,6 +79,10 @@ export interface CodeObservers {
   readonly onCrash?: (crash: Crash) => void;
   /** Called with the salt and the result of each PBKDF2 derivation. Needs no probe. */
   readonly onKeyDerived?: (salt: Uint8Array, key: Uint8Array) => void;
+  /** Called for each refused call, even if the program catches the error. Needs no probe. */
+  readonly onRefusal?: (refusal: Refusal) => void;
+  /** Called once per process for each replacement or other stand-in that it uses. */
+  readonly onStandIn?: (name: string, message: string) => void;
   /** Called when the program calls `process.exit`. Needs no probe. */
   readonly onExitCall?: (code: number, site: SourceSite | null) => void;
 }

@@ -5,15 +5,18 @@
  */
 import { parseEnv } from 'node:util';
 import type { Host } from '../../host/host.ts';
+import { AddonLoader, type Addons } from '../addons.ts';
 import { isBuiltin } from '../loader/builtin-names.ts';
 import { GlobalScope } from '../loader/global-scope.ts';
-import { ModuleLoader } from '../loader/module-loader.ts';
+import { type LoaderOptions, ModuleLoader } from '../loader/module-loader.ts';
 import { realPath } from '../loader/package-files.ts';
+import { type Replacements, withReplacements } from '../loader/replacements.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { runtimeModules } from '../modules/registry.ts';
 import { globalTimers } from '../modules/timers.ts';
 import { resolvers } from '../runtimes/detect.ts';
 import type { Runtime, RuntimeParts } from '../runtimes/runtime.ts';
+import { pinoModules } from '../stand-ins/pino.ts';
 import { Chance, simulatedMath } from './chance.ts';
 import { simulatedConsole } from './console.ts';
 import { simulatedDate } from './dates.ts';
@@ -33,6 +36,8 @@ export interface Assembly {
   readonly env: Readonly<Record<string, string>>;
   readonly nodeVersion: string | undefined;
   readonly runtime: Runtime;
+  readonly addons: Addons;
+  readonly modules: Replacements;
   /** Modules of the trial's own, by specifier. */
   readonly provide: Readonly<Record<string, (host: Host, realm: Realm) => unknown>>;
 }
@@ -44,10 +49,9 @@ interface Assembled {
 
 /** Gives the loader of the process, ready to run its entry. */
 export function assemble(assembly: Assembly): Assembled {
-  const { realm, project, provide } = assembly;
+  const { realm, project } = assembly;
   const { host } = realm;
   const modules = new Map<string, unknown>();
-  const provided = new Map<string, unknown>();
   const timers = new ProcessTimers(realm);
   const chance = new Chance(host);
   const nowMs = sinceStartMs(realm);
@@ -55,7 +59,8 @@ export function assemble(assembly: Assembly): Assembled {
     ...assembly,
     cwd: project.cwd,
   }) as unknown as ForeignProcess;
-  const added = assembly.runtime.start(() => context, realPath(assembly.entry));
+  const entry = realPath(assembly.entry);
+  const added = assembly.runtime.start(() => context, entry);
   const builtin = (name: string): unknown => {
     let module = modules.get(name);
     if (module === undefined) {
@@ -84,18 +89,14 @@ export function assemble(assembly: Assembly): Assembled {
       ...added.globals,
     },
   });
-  const given = (specifier: string, from: string): unknown => {
-    if (from.includes(streamPackage)) return forStreams[specifier]?.(context);
-    const make = provide[specifier] ?? added.modules?.[specifier];
-    if (make === undefined) return undefined;
-    if (!provided.has(specifier)) provided.set(specifier, make(host, realm));
-    return provided.get(specifier);
-  };
-  const shared = { scope: new GlobalScope(globals), cwd: () => process.cwd(), builtin, given };
-  const ofRuntime = { resolve: resolvers[assembly.runtime.name], meta: added.meta };
+  const scope = new GlobalScope(globals);
+  const standIns = standInsOf(assembly, added, () => context);
+  const shared = { scope, cwd: () => process.cwd(), builtin, ...standIns };
+  const plain = resolvers[assembly.runtime.name];
   const loader = new ModuleLoader({
     ...shared,
-    ...ofRuntime,
+    resolve: withReplacements(plain, assembly.modules, entry, realm.standIn.bind(realm)),
+    meta: added.meta,
     counts: realm.counts,
     isProbed: realm.probe !== null,
   });
@@ -110,6 +111,26 @@ export function assemble(assembly: Assembly): Assembled {
   };
   completeProcess(context);
   return { loader, added };
+}
+
+/** What the loader uses in place of files. */
+function standInsOf(
+  { realm, entry, provide, modules, addons: supplied }: Assembly,
+  added: RuntimeParts,
+  context: () => ModuleContext,
+): Pick<LoaderOptions, 'given' | 'addons'> {
+  const provided = new Map<string, unknown>();
+  const addons = new AddonLoader(supplied, realm);
+  const forPino = pinoModules(context, realPath(entry));
+  const given = (specifier: string, from: string): unknown => {
+    if (from.includes(streamPackage)) return forStreams[specifier]?.(context());
+    if (Object.hasOwn(modules, specifier)) return undefined;
+    const make = provide[specifier] ?? added.modules?.[specifier];
+    if (make === undefined) return addons.finder(specifier, from) ?? forPino(specifier, from);
+    if (!provided.has(specifier)) provided.set(specifier, make(realm.host, realm));
+    return provided.get(specifier);
+  };
+  return { given, addons };
 }
 
 /** What belongs to `fetch`: Node's own implementation, the package undici, in the process. */

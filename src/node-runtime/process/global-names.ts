@@ -5,7 +5,7 @@ export const passedGlobals: readonly string[] = [
   ...['EvalError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError', 'URIError'],
   ...['Infinity', 'NaN', 'undefined', 'eval', 'parseFloat', 'parseInt', 'isFinite', 'isNaN'],
   ...['decodeURI', 'decodeURIComponent', 'encodeURI', 'encodeURIComponent', 'escape', 'unescape'],
-  ...['ArrayBuffer', 'SharedArrayBuffer', 'DataView', 'Atomics', 'Uint8Array', 'Int8Array'],
+  ...['ArrayBuffer', 'SharedArrayBuffer', 'DataView', 'Uint8Array', 'Int8Array'],
   ...['Uint16Array', 'Int16Array', 'Uint32Array', 'Int32Array', 'Float32Array', 'Float64Array'],
   ...['Uint8ClampedArray', 'BigUint64Array', 'BigInt64Array', 'Buffer', 'atob', 'btoa', 'Blob'],
   ...['URL', 'URLSearchParams', 'TextEncoder', 'TextDecoder', 'DOMException'],

@@ -5,6 +5,7 @@
 
 import { RefusedError } from '../loader/refused.ts';
 import { readableStreamClass } from '../modules/web-streams.ts';
+import { simulatedAtomics } from './atomics.ts';
 import { cloneWithDates } from './dates.ts';
 import { eventGlobals } from './event-times.ts';
 import { passedGlobals } from './global-names.ts';
@@ -53,6 +54,7 @@ export function makeGlobals(parts: GlobalParts): Globals {
     WebAssembly: webAssembly(),
   });
   for (const [name, make] of Object.entries(parts.lazy)) defineLazily(globals, name, make);
+  defineLazily(globals, 'Atomics', () => simulatedAtomics(realm));
   defineLazily(globals, 'File', () => fileClass(parts.date.now));
   return globals;
 }

@@ -149,7 +149,8 @@ const constants = {
   connected: false,
   noDeprecation: false,
   throwDeprecation: false,
-  report: undefined,
+  // Addon loaders read the C library from it, and would otherwise start `ldd`.
+  report: { getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }) },
   allowedNodeEnvironmentFlags: new Set(),
   getuid: () => 0,
   geteuid: () => 0,

@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import type { Host } from '../../host/host.ts';
+import { RefusedError } from '../loader/refused.ts';
 import { bindSite } from '../probe/current-site.ts';
 import { factsOf } from '../probe/error-facts.ts';
 import type { CodeObservers, LiveHandle } from '../probe/probe.ts';
@@ -81,6 +82,12 @@ export class Realm {
   /** A process that runs out of work during a top-level `await` exits with 13. */
   awaitsEntry = false;
   readonly #ignored = new Set<string>();
+  readonly #standIns = new Set<string>();
+  readonly #onRefused = ({ call, message }: RefusedError): void => {
+    if (this.#hasEnded || this.#observers.onRefusal === undefined) return;
+    const site = siteOfCaller();
+    this.#observers.onRefusal(site === null ? { call, message } : { call, message, site });
+  };
 
   constructor({ host, onOutput, observers }: RealmOptions) {
     this.host = host;
@@ -118,6 +125,7 @@ export class Realm {
   #resume(task: Task): void {
     if (this.#hasEnded) return;
     this.#additions.install();
+    RefusedError.observer = this.#onRefused;
     this.resetContext();
     this.#isInside = true;
     if (this.probe === null) this.#run(task);
@@ -149,6 +157,12 @@ export class Realm {
       if (++this.#busyMs > longestBusyMs && this.#endSpinning()) throw new Exited('busy wait');
     }
     return this.host.clock;
+  }
+
+  /** Blocks the process in virtual time. */
+  sleep(durationMs: number): void {
+    this.host.timers.block?.(Math.round(durationMs * 1000));
+    if (this.spins()) throw new Exited('busy wait');
   }
 
   /** The delay of an event that is due at once. It grows to 1 ms while the process polls. */
@@ -253,6 +267,12 @@ export class Realm {
     if (this.#ignored.has(feature)) return;
     this.#ignored.add(feature);
     this.output('stderr', `[ORDEAL_IGNORED] ${feature} has no effect in a trial: ${advice}\n`);
+  }
+
+  /** Reports, once, that something else runs in place of a part of the program. */
+  standIn(name: string, message: string): void {
+    if (!this.#standIns.has(name)) this.#observers.onStandIn?.(name, message);
+    this.#standIns.add(name);
   }
 
   /** process.exit: nothing of the process runs any more. */

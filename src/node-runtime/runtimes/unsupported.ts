@@ -10,7 +10,11 @@ export const namesIn = (groups: MemberGroups): string[] =>
   groups.flatMap(([names]) => names.split(' '));
 
 /** It can be imported and passed around. Calling it, or any member of it, throws. */
-export function refusing(name: string, advice: string): unknown {
+export function refusing(
+  name: string,
+  advice: string,
+  nameOf = (key: string): string => `${name}.${key}`,
+): unknown {
   const fail = (): never => {
     throw new RefusedError(name, advice);
   };
@@ -19,9 +23,9 @@ export function refusing(name: string, advice: string): unknown {
     construct: fail,
     get(target, key) {
       if (key === Symbol.toPrimitive) return fail;
-      if (typeof key === 'symbol' || key === 'then' || key in target)
+      if (typeof key === 'symbol' || key === 'then' || key === '__esModule' || key in target)
         return Reflect.get(target, key);
-      return refusing(`${name}.${key}`, advice);
+      return refusing(nameOf(key), advice);
     },
   });
 }

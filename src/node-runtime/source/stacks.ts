@@ -3,6 +3,7 @@
  * frames below the program's are dropped, so a stack reads the same with and without a probe.
  * Errors that have no frame in a simulated program are formatted as before.
  */
+import { unescape as percentDecoded } from 'node:querystring';
 import { encodedMappings } from '@jridgewell/trace-mapping';
 import type { SourceSite } from '../probe/probe.ts';
 import { isUserFile, siteAt, sourceText } from './sites.ts';
@@ -102,4 +103,19 @@ export function siteOfCaller(): SourceSite | null {
   const here = new Error();
   Error.stackTraceLimit = limit;
   return siteOfError(here);
+}
+
+/** The program's synchronous frames on the current stack, innermost first, packages included. */
+export function callerFrames(): { file: string; line: number }[] {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  Error.stackTraceLimit = 1000;
+  Error.prepareStackTrace = (_, frames) => frames.join('\n');
+  const { stack = '' } = new Error();
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  return stack.split('\n').flatMap((frame) => {
+    const [, url = '', line, column] = location.exec(frame) ?? [];
+    if (!scripts.has(url) || frame.startsWith('async ')) return [];
+    const original = scripts.get(url)?.original(Number(line), Number(column));
+    return [original ?? { file: percentDecoded(url), line: Number(line) }];
+  });
 }

@@ -65,7 +65,7 @@ ${members(bunSupported, bunUnsupported)}
 
 - \`fetch\`, \`console\`, timers and the \`node:\` modules behave as on Node.
 - Packages load their Node build. The \`deno\` and \`bun\` export conditions are not used.
-- Language built-ins are those of the runtime that runs Ordeal. Node 20 lacks \`Promise.withResolvers\`, \`Object.groupBy\` and the \`Set\` operations.
+- Language built-ins are those of the runtime that runs Ordeal. Node 20 lacks iterator helpers and the \`Set\` operations.
 - Importing text, TOML or another asset is rejected. Read the file with \`node:fs\`.
 - There is no \`URLPattern\` or \`reportError\`. A Bun service has no global \`addEventListener\`, and its streams have no \`text()\` or \`json()\`.
 - There is no \`WebSocket\`, and \`Deno.serve\` does not compress responses.

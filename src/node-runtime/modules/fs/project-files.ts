@@ -1,14 +1,15 @@
 /**
- * The real files that lie under the simulated disk: those of the project and of loaded packages.
+ * The real files that lie under the simulated disk: those of the repository and of loaded packages.
  * They are only read. A file on the simulated disk shadows the project's file of the same path.
  *
  * The project's root is stored at the root of the simulated disk. No path on that disk, and so no
- * digest, depends on where the project is checked out.
+ * digest, depends on where the project is checked out. The folders above it, up to the repository's
+ * root, are stored there too: `../data` and `data` are one place for what a process writes.
  */
 import { posix } from 'node:path';
 import type { Disk } from '../../../host/disk.ts';
 import { isDirectory, isFile, namesIn, readBytes } from '../../loader/package-files.ts';
-import { isWithin } from '../../process/project.ts';
+import { isWithin, repositoryOf } from '../../process/project.ts';
 
 /** Holds an empty file for each project path that was removed, so that it stays removed. */
 const removals = '.ordeal-removed';
@@ -16,11 +17,13 @@ const removals = '.ordeal-removed';
 export class ProjectFiles {
   readonly #disk: Disk;
   readonly #root: string;
+  readonly #repository: string;
   readonly #packages: ReadonlySet<string>;
 
   constructor(disk: Disk, root: string, packages: ReadonlySet<string>) {
     this.#disk = disk;
     this.#root = root;
+    this.#repository = repositoryOf(root);
     this.#packages = packages;
   }
 
@@ -33,12 +36,15 @@ export class ProjectFiles {
   }
 
   owns(absolute: string): boolean {
-    return isWithin(this.#root, absolute);
+    return isWithin(this.#repository, absolute);
   }
 
   /** The path on the simulated disk. */
   onDisk(absolute: string): string {
-    return absolute.slice(this.owns(absolute) ? this.#root.length + 1 : 1);
+    if (!this.owns(absolute)) return absolute.slice(1);
+    let base = this.#root;
+    while (!isWithin(base, absolute)) base = posix.dirname(base);
+    return absolute.slice(base.length + 1);
   }
 
   /** Whether a real file or directory is visible at this path. */
@@ -91,17 +97,17 @@ export class ProjectFiles {
 
   /** A program takes the project's paths for durable, so it never syncs the directories above. */
   parentsToSync(absolute: string): string[] {
-    if (absolute === this.#root || !this.owns(absolute) || !this.has(absolute)) return [];
+    if (isWithin(absolute, this.#root) || !this.owns(absolute) || !this.has(absolute)) return [];
     const parent = posix.dirname(absolute);
     return [this.onDisk(parent), ...this.parentsToSync(parent)];
   }
 
   #isRemoved(absolute: string): boolean {
-    if (absolute === this.#root || !this.#disk.exists(removals)) return false;
+    if (isWithin(absolute, this.#root) || !this.#disk.exists(removals)) return false;
     return this.#disk.exists(this.#marker(absolute)) || this.#isRemoved(posix.dirname(absolute));
   }
 
   #marker(absolute: string): string {
-    return `${removals}/${encodeURIComponent(this.onDisk(absolute))}`;
+    return `${removals}/${encodeURIComponent(posix.relative(this.#root, absolute))}`;
   }
 }
