@@ -13,14 +13,18 @@ import { NativeProducer } from './producer/producer.ts';
 
 export const librdkafkaVersion = '2.16.0';
 
-const notUnderTest =
-  "It is not under test. Confluent's JavaScript ran on Ordeal's own client, with " +
+const notUnderTest = (client: string): string =>
+  `It is not under test. ${client}'s JavaScript ran on Ordeal's own client, with ` +
   "librdkafka's settings. Run the real addon against cluster() to test it.";
 
 /** The addon's exports for one process. */
-export function confluentBinding(context: AddonContext, report: Report): object {
+export function confluentBinding(
+  context: AddonContext,
+  report: Report,
+  client = 'Confluent',
+): object {
   const bridge = new Bridge(context, report);
-  report('librdkafka', notUnderTest);
+  report('librdkafka', notUnderTest(client));
   const constants = Object.entries({ PARTITION_UA: -1, ...logicalOffsets });
   return {
     Producer: class Producer extends NativeProducer {

@@ -48,6 +48,11 @@ The tests compare the binding with output that \`tools/confluent/record.ts\` rec
 - Metadata requests time out after 10 s by default.
 - The texts of some rare broker errors are not librdkafka's.
 
+### node-rdkafka
+
+node-rdkafka 3 runs on the same binding, so it can be installed with \`--ignore-scripts\`. The differences above apply,
+and \`setOauthBearerToken\` throws \`ERR_ORDEAL_REFUSED\`. The binding has not been compared with node-rdkafka's real addon.
+
 ### Settings
 
 These are honoured: ${names({ ...globalSettings, ...topicSettings })}.

@@ -111,6 +111,11 @@ export class NativeClient {
     this.#login().setToken(token, expiresAtMs, extensions ?? []);
   }
 
+  /** Only node-rdkafka calls it. */
+  setToken(): never {
+    throw this.#inner.bridge.refusal("node-rdkafka's setOauthBearerToken()", 'use PLAIN or SCRAM');
+  }
+
   setOAuthBearerTokenFailure(): void {
     this.#inner.session?.login?.tokenFailed();
   }
