@@ -1,5 +1,8 @@
 /** Defines scenarios and runs them from code. */
 export { sometimes } from './base/mark.ts';
+export type { StubResponse } from './dependencies/http/endpoint.ts';
+export type { RequestContext, SetUp } from './dependencies/http/load.ts';
+export type { HttpRequest, HttpResponse } from './dependencies/http/message.ts';
 export type { Excuse } from './harness/check/excuse.ts';
 export type { Anomalies, Exercised } from './harness/check/ledger.ts';
 export type {

@@ -244,8 +244,13 @@ function verdictOf(runs: readonly RunRecord[]): string {
 /** What passing runs of one scenario say beside their verdict. */
 function passNote(runs: readonly RunRecord[]): string | null {
   const { expected } = runs[0]!;
-  return expected === null ? lossNote(runs) : `expected violation: ${propertyLabel(expected)}`;
+  if (expected !== null) return `expected violation: ${propertyLabel(expected)}`;
+  const notes = [lossNote(runs), runs.some(lacksExpect) ? 'loss was not checked' : null];
+  return notes.filter((note) => note !== null).join('; ') || null;
 }
+
+const lacksExpect = ({ warnings = [] }: RunRecord): boolean =>
+  warnings.some(({ rule }) => rule === 'loss-not-checked');
 
 /** Two runs of a seed that were not the same. */
 export const differenceLine = ({ scenario, seed, message }: Difference): string =>
@@ -267,7 +272,9 @@ function closing(end: SweepEnd, planned: number | null): string {
   const cut = end.cut === null ? '' : `${end.cut}: ${end.records.length}${all} runs done; `;
   const problems = problemsOf(end).map(problemLine);
   const muted = end.records.filter(mutedIn(end)).length;
-  const counts = `${passed} passed, ${end.records.length - passed} did not${muted === 0 ? '' : ` (${muted} muted)`}`;
+  const unchecked = end.records.filter((one) => one.verdict === 'pass' && lacksExpect(one)).length;
+  const note = unchecked > 0 && unchecked === passed ? ' (loss was not checked)' : '';
+  const counts = `${passed} passed${note}, ${end.records.length - passed} did not${muted === 0 ? '' : ` (${muted} muted)`}`;
   return (
     `${differing.join('')}${problems.join('')}${verified}${cut}${counts}, in ${duration(end.wallMs)}; ` +
     `results in ${end.outputDirectory}\n`

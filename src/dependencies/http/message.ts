@@ -1,9 +1,95 @@
 /** HTTP messages as a scenario's callbacks see them. */
+import * as z from 'zod';
+import { explain } from '../../harness/scenario/input-error.ts';
+import type { Address } from '../../host/network.ts';
+import { token } from '../../node-runtime/modules/http/headers.ts';
 
-/** A response that the load received. */
-export interface HttpResponse {
-  readonly status: number;
-  /** Names are in lower case. */
+/** A request of the load. */
+export interface HttpRequest {
+  /** The default is the `method` of the load, or POST. */
+  readonly method?: string | undefined;
+  /** Resolved against the load's `http` as a link is: `/orders/7`, `?id=7`, or a whole URL. */
+  readonly path?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Text and bytes are sent as they are, URLSearchParams as a form, and anything else as JSON. */
+  readonly body?: unknown;
+  /** The key for a flow with `order: 'per-key'`. It is not sent. */
+  readonly key?: string | undefined;
+}
+
+/** A request as it was sent. Header names are in lower case. */
+export interface HttpCall {
+  readonly method: string;
+  readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
+}
+
+/** A response that the load received. Header names are in lower case. */
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+export interface EncodedRequest {
+  readonly call: HttpCall;
+  readonly bytes: Uint8Array;
+}
+
+export const urlSchema = z.url({
+  protocol: /^https?$/,
+  error: 'expected a URL such as http://bank/charges',
+});
+export const methodSchema = z.string().regex(/^[a-z]{3,20}$/i, 'expected a method such as POST');
+export const headersSchema = z.record(
+  z.string().regex(token, 'expected a header name'),
+  z.string().regex(/^[^\r\n]*$/, 'a header has one line'),
+);
+
+const requestSchema = z.strictObject({
+  method: methodSchema.optional(),
+  path: z.string().optional(),
+  headers: headersSchema.optional(),
+  body: z.unknown().optional(),
+  key: z.string().optional(),
+});
+
+export const isAccepted = (response: HttpResponse | null): response is HttpResponse =>
+  response !== null && response.status >= 200 && response.status < 300;
+
+export function addressOfUrl(url: string): Address {
+  const { hostname, port, protocol } = new URL(url);
+  return { host: hostname, port: Number(port || (protocol === 'https:' ? 443 : 80)) };
+}
+
+/** `given` overrides `defaults`. Throws an Error that says what is wrong with it. */
+export function encodeRequest(base: string, defaults: HttpRequest, given: unknown): EncodedRequest {
+  const { data, error } = requestSchema.safeParse(given);
+  if (error !== undefined || given instanceof Promise) {
+    const wrong = error === undefined ? 'it is a promise' : explain(error, given);
+    throw new Error(`expected { body } with an optional method, path, headers and key: ${wrong}`);
+  }
+  const url = new URL(data.path ?? defaults.path ?? '', base);
+  const method = (data.method ?? defaults.method ?? 'POST').toUpperCase();
+  const [type, body] = contentOf(data.body);
+  const headers: Record<string, string> = type === null ? {} : { 'content-type': type };
+  for (const [name, value] of Object.entries({ ...defaults.headers, ...data.headers }))
+    headers[name.toLowerCase()] = value;
+  const sent = { host: url.host, ...headers, 'content-length': body.length, connection: 'close' };
+  const lines = Object.entries(sent).map(([name, value]) => `${name}: ${value}\r\n`);
+  const head = `${method} ${url.pathname}${url.search} HTTP/1.1\r\n${lines.join('')}\r\n`;
+  return {
+    call: { method, url: url.href, headers, body: body.toString() },
+    bytes: Buffer.concat([Buffer.from(head), body]),
+  };
+}
+
+function contentOf(body: unknown): [type: string | null, bytes: Buffer] {
+  if (body === undefined) return [null, Buffer.alloc(0)];
+  if (body instanceof Uint8Array) return ['application/octet-stream', Buffer.from(body)];
+  if (body instanceof URLSearchParams)
+    return ['application/x-www-form-urlencoded', Buffer.from(String(body))];
+  if (typeof body !== 'string') return ['application/json', Buffer.from(JSON.stringify(body))];
+  return [/^\s*[[{]/.test(body) ? 'application/json' : 'text/plain', Buffer.from(body)];
 }

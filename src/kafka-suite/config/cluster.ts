@@ -76,6 +76,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
   const { workload } = scenario;
   const members = membersOf(workload);
   const own = instancesOf(scenario);
+  const loadTopics = (scenario.load ?? []).flatMap(({ topic }) => topic || []);
   const ids = [...new Set([...brokers.map((_, i) => i + 1), ...separateIds])];
   return {
     nodes: ids.map((nodeId) => ({ machine: machineOf(nodeId), config: configOf(nodeId) })),
@@ -91,7 +92,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,
-      ...(scenario.load?.length ? { loadTopics: scenario.load.map(({ topic }) => topic) } : {}),
+      ...(loadTopics.length > 0 ? { loadTopics } : {}),
       databases: new Set(databasesOf(scenario)),
       dependencies: new Set(dependenciesOf(scenario).keys()),
       transactional: transactionalOf(workload, members),

@@ -2,6 +2,7 @@
  * A plan: all that a trial adds to its scenario and seed, as plain data that is saved, edited and
  * shrunk.
  */
+
 import * as z from 'zod';
 import { mostFaults, planFields, readPlanText } from '../../harness/scenario/plan.ts';
 import { networkSchema, phasesSchema } from '../../harness/scenario/scenario.ts';
@@ -9,6 +10,7 @@ import { activitySchema } from '../activities/registry.ts';
 import { faultSchema } from '../faults/registry.ts';
 import { pointSchema } from '../generate/points.ts';
 import { clusterSchema, type Scenario, topicSchema, workloadSchema } from './scenario.ts';
+import { mostTopics } from './size.ts';
 
 /** As many as there are names, for each of as many machines as a cluster may have. */
 const mostPoints = 200;
@@ -18,7 +20,7 @@ export const planSchema = z.strictObject({
   ...planFields,
   /** Each omitted part of the configuration comes from the scenario. */
   cluster: clusterSchema.optional(),
-  topics: z.array(topicSchema).min(1).max(20).optional(),
+  topics: z.array(topicSchema).min(1).max(mostTopics).optional(),
   phases: phasesSchema.optional(),
   network: networkSchema.optional(),
   workload: workloadSchema,

@@ -6,6 +6,8 @@
  */
 
 import * as z from 'zod';
+import { stubSchema } from '../../dependencies/http/endpoint.ts';
+import { urlSchema } from '../../dependencies/http/message.ts';
 import { isProperty } from '../../harness/check/property.ts';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import {
@@ -15,6 +17,7 @@ import {
   phasesSchema,
   randomFaultsSchema,
 } from '../../harness/scenario/scenario.ts';
+import { addressSchema } from '../../services/machines/router.ts';
 import { activityKindNames, activitySchema } from '../activities/registry.ts';
 import type { Checker, OwnJudging } from '../checks/contract.ts';
 import type { OwnProperty } from '../checks/property.ts';
@@ -28,7 +31,7 @@ import { expectationSchema } from '../services/results/schema.ts';
 import { randomOrNone, withSmallSegments } from './aliases.ts';
 import { settingsInputSchema } from './dotted-settings.ts';
 import { promiseSchema } from './promises.ts';
-import { mostBrokers, partitionCount } from './size.ts';
+import { mostBrokers, mostTopics, partitionCount } from './size.ts';
 import { sometimesSchema } from './sometimes.ts';
 import { type Workload, workloadSchema } from './workload.ts';
 
@@ -133,15 +136,24 @@ export const scenarioSchema = z.strictObject({
   topics: z
     .array(topicSchema)
     .min(1)
-    .max(20)
+    .max(mostTopics)
     .default([topicSchema.parse({ name: 'orders' })]),
   /** The built-in producers and consumers. */
   workload: workloadSchema.prefault({}),
   /** Your services and other processes, by name. */
   machines: machinesSchema.default({}),
+  /**
+   * The `host:port` pairs that your code uses, by where they lead: `cluster`, a machine, or a
+   * machine and its port, such as `api:3000`.
+   */
+  addresses: z
+    .record(z.string().regex(/^[^:]+(:\d+)?$/), z.array(addressSchema).max(100))
+    .optional(),
+  /** Outside HTTP services by URL: `{ status, headers, body }`, or a function that returns that. */
+  stubs: z.record(urlSchema, stubSchema).optional(),
   /** Credentials, ACLs and quotas for the `machines`. Without it, any credentials are accepted. */
   security: securitySchema.optional(),
-  /** Your own records, written at a steady rate. It turns the built-in workload off by default. */
+  /** Records or HTTP requests at a steady rate. It turns the built-in workload off by default. */
   load: z.array(loadSchema).max(20).default([]),
   /** What the services must do with their inputs: `flow()`, `aggregate()` and `join()` entries. */
   expect: z.array(expectationSchema).max(20).default([]),

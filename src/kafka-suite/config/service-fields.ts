@@ -1,12 +1,12 @@
 /** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
 
-import { endpointsOf } from '../services/flow/endpoint.ts';
 import { allEndsOf, type End, endsOf } from '../services/flow/ends.ts';
 import { recordsOfFile } from '../services/load/file.ts';
-import { loadMachine } from '../services/load/load.ts';
-import { databasesOf, instancesOf, ownMachinesOf } from '../services/own-machines.ts';
+import { fieldsOnlyFor, loadMachine } from '../services/load/load.ts';
+import { databasesOf, ownMachinesOf } from '../services/own-machines.ts';
 import { isFlow, sourcesOf } from '../services/results/declare.ts';
 import { resultProblems } from '../services/results/schema.ts';
+import { addressProblems } from './addresses.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
 
 /** Their contents are kept in memory. */
@@ -36,6 +36,7 @@ export function serviceProblems(scenario: Scenario): string[] {
     ...loadProblems(scenario),
     ...schemaProblems(scenario),
     ...flowProblems(scenario),
+    ...addressProblems(scenario),
   ];
   if (scenario.swarm && scenario.load.length + scenario.expect.length > 0)
     problems.push('swarm: it replaces the topics that load and expect name: remove it');
@@ -65,10 +66,16 @@ function loadProblems(scenario: Scenario): string[] {
   const { load, machines, phases } = scenario;
   const seconds = (phases.chaosMs + phases.healWithinMs + phases.calmMs) / 1000;
   let records = 0;
-  const problems = load.flatMap(({ topic, record, file, count, perSecond }, index) => {
+  const problems = load.flatMap((entry, index) => {
+    const { topic, http, record, file, count, perSecond } = entry;
     const field = `load.${index}`;
-    const own = topicProblem(scenario, `${field}.topic`, topic);
-    if ((record === undefined) === (file === undefined))
+    if ((topic === '') === (http === undefined)) return [`${field}: give either topic or http`];
+    const other = http === undefined ? 'http' : 'topic';
+    const own = fieldsOnlyFor[other]
+      .filter((name) => entry[name] !== undefined)
+      .map((name) => `${field}.${name}: it applies to a load with ${other}: remove it`);
+    if (http === undefined) own.push(...topicProblem(scenario, `${field}.topic`, topic));
+    if (http === undefined && (record === undefined) === (file === undefined))
       own.push(`${field}: give either record or file`);
     let lines = Number.POSITIVE_INFINITY;
     try {
@@ -138,13 +145,5 @@ function flowProblems(scenario: Scenario): string[] {
     own.push(...allEndsOf(flow).flatMap((end) => databaseProblem(scenario, field, end)));
     return [...own, ...unserved];
   });
-  for (const host of endpointsOf(scenario.expect).keys()) {
-    const isTaken =
-      /^([abckmp]\d+|admin|load|final|inspector|operator|auditor|localhost|[\d.]+|\[.*)$/;
-    if (!isTaken.test(host) && ![...instancesOf(scenario).values()].flat().includes(host)) continue;
-    const remedy =
-      'use a host name of its own, such as http://bank, and pass it to the service in env';
-    problems.push(`expect: the recording endpoint cannot run on "${host}": ${remedy}`);
-  }
   return problems;
 }

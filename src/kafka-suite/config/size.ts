@@ -11,3 +11,5 @@ export const partitionIndex = z
   .int()
   .min(0)
   .max(mostPartitions - 1);
+
+export const mostTopics = 200;

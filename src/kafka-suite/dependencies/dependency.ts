@@ -17,6 +17,8 @@ export interface Dependency {
   readonly standIn: string;
   /** The optional peer dependencies that it needs. A missing one is a usage error. */
   readonly packages: readonly string[];
+  /** The port that its `addresses` lead to. */
+  readonly port?: number;
   /** Its data survives a crash and a power loss, so the service mix injects both. */
   readonly isDurable?: boolean;
   /** The variables that services get. `host` is the machine's name. */

@@ -8,6 +8,7 @@ const port = 6379;
 
 const dependency: Dependency = {
   kind: 'redis',
+  port,
   standIn:
     `${server} ran in place of Redis. It has one node and keeps its data in memory, so a crash ` +
     'loses all of it. Bugs that need replication, failover or persistence cannot be found.',

@@ -10,7 +10,8 @@ const requests = [
   'redis',
   'http',
 ] as const;
-export const effects = [...requests, 'file-write', 'file-sync'] as const;
+const fallible = [...requests, 'file-write', 'file-sync'] as const;
+export const effects = [...fallible, 'http-response'] as const;
 
 export type EffectKind = (typeof effects)[number];
 
@@ -71,13 +72,13 @@ export const actions = {
   },
   'lost-response': {
     description: 'The request is handled, and the connection is reset before the response.',
-    on: requests,
+    on: [...requests, 'http-response'],
     forMs: briefly,
   },
   'fatal-error': {
     description:
       'The effect does not happen, and fails with an error that clients do not retry: an authorization error, a full disk, OOM, or status 500.',
-    on: effects,
+    on: fallible,
     forMs: briefly,
   },
   'crash-before': {
@@ -87,8 +88,9 @@ export const actions = {
     forMs: briefly,
   },
   sigterm: {
-    description: 'The process gets SIGTERM, and the request leaves 100 ms later.',
-    on: requests,
+    description:
+      'The process gets SIGTERM, and the request leaves 100 ms later. A response leaves at once.',
+    on: [...requests, 'http-response'],
     forMs: () => 100,
   },
   'retriable-error': {

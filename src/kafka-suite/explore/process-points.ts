@@ -1,4 +1,5 @@
 /** Carries out `at-point` faults on one process of a service. */
+import type { WrittenResponse } from '../../dependencies/http/responses.ts';
 import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
 import { DiskError } from '../../host/disk.ts';
 import { currentSite } from '../../node-runtime/probe/current-site.ts';
@@ -55,6 +56,24 @@ export class ProcessPoints {
       server,
     );
     if (due !== null) this.#onRequest(due, exchange);
+  }
+
+  onHttpResponse({ status, connection, send }: WrittenResponse): void {
+    const { machine, watched } = this.#parts;
+    const site = watched.code.responseSites.get(connection.peer) ?? null;
+    const effect: Effect = { effect: 'http-response', operation: `respond ${status}` };
+    const due = this.#visit(effect, site, machine.name);
+    if (due?.action === 'lost-response') {
+      due.begin();
+      connection.reset();
+      return;
+    }
+    if (due?.action === 'crash-before') this.#crash(due);
+    send();
+    if (due?.action === 'crash-after') this.#crash(due);
+    if (due?.action !== 'sigterm') return;
+    due.begin('restart');
+    machine.stop();
   }
 
   /** Runs a write or a sync. Throws a DiskError for `fatal-error`. */

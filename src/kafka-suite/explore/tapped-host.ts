@@ -1,4 +1,5 @@
 /** The host of a service's process, with a fault point at each request, file write and sync. */
+import { listeningForResponses } from '../../dependencies/http/responses.ts';
 import type { Disk, DiskFile } from '../../host/disk.ts';
 import type { Host } from '../../host/host.ts';
 import type { Effect } from './point.ts';
@@ -17,7 +18,7 @@ export function tappedHost(
     ...host,
     disk: tappedDisk(host.disk, points),
     network: {
-      listen: (...values) => host.network.listen(...values),
+      listen: listeningForResponses(host.network, (response) => points.onHttpResponse(response)),
       connect: (address, handler) =>
         new TappedConnection(host, address, handler, {
           protocol: protocolOf(address.host),

@@ -1,7 +1,8 @@
 /** How the harness injects faults into a Kafka trial. */
 
+import { noNode } from '../../base/ids.ts';
 import type { FaultRules, TriggerSubjects } from '../../harness/faults/rules.ts';
-import type { RpcMessage } from '../model/events.ts';
+import type { HttpResponded, RpcMessage } from '../model/events.ts';
 import { isObservation } from '../model/events.ts';
 import type { Roster } from '../model/roster.ts';
 import type { Seen } from '../model/seen.ts';
@@ -51,11 +52,13 @@ export function kafkaFaultRules(
     },
     formOf: (target) => (isLoad(target, roster) ? target : formOf(target, roster)),
     canTrigger: (kind) =>
-      isObservation(kind) || [...awaited].some((api) => kind === `response ${api}`),
+      isObservation(kind) ||
+      kind === 'http response' ||
+      [...awaited].some((api) => kind === `response ${api}`),
     watch(trigger) {
       const instances = roster.own.get(trigger.of ?? '');
       const watch = new Watch(trigger as Trigger, roster.machineOf, view, instances);
-      return (event: Seen | RpcMessage) => {
+      return (event: Seen | RpcMessage | HttpResponded) => {
         const moment = momentOf(event);
         return moment !== null && watch.observe(moment) ? subjectsOf(moment, roster) : null;
       };
@@ -64,8 +67,11 @@ export function kafkaFaultRules(
 }
 
 /** Null for a response that goes nowhere. */
-export function momentOf(event: Seen | RpcMessage): Moment | null {
+export function momentOf(event: Seen | RpcMessage | HttpResponded): Moment | null {
   if ('observation' in event) return event.observation;
+  // The service takes the place of the client, so that `of` and `trigger client` name it.
+  if ('server' in event)
+    return { kind: 'answered', node: noNode, api: 'HTTP', asker: event.server };
   const { isClosed, node, api, peer } = event;
   return isClosed === true
     ? null
@@ -73,6 +79,10 @@ export function momentOf(event: Seen | RpcMessage): Moment | null {
 }
 
 const subjectsOf = (moment: Moment, { clients, machineOf }: Roster): TriggerSubjects => ({
-  seen: [machineOf(subjectOf(moment))],
+  seen: [
+    moment.kind === 'answered' && moment.node === noNode
+      ? moment.asker
+      : machineOf(subjectOf(moment)),
+  ],
   asked: moment.kind === 'answered' ? clients.filter((one) => one === moment.asker) : [],
 });

@@ -15,7 +15,7 @@ export interface Answered {
 export type Moment = Observation | Answered;
 
 /** What a trial must have for a sight to come. Only those of `partitions` can be `of` one. */
-export type Field = 'partitions' | 'nodes' | 'groups' | 'transactions';
+export type Field = 'partitions' | 'nodes' | 'groups' | 'transactions' | 'services';
 
 export interface Sight {
   readonly field: Field;
@@ -84,6 +84,7 @@ const sights = {
   ),
   'end-txn-response': answered('transactions', 'EndTxn'),
   'marker-appended': shown('transactions', 'marker-appended'),
+  'http-response': answered('services', 'HTTP'),
 } as const satisfies Record<string, Sight>;
 
 type CurrentName = keyof typeof sights;

@@ -3,8 +3,10 @@
  * freeze, lose the network and are redeployed, often just after one of their own requests. The
  * brokers fail one at a time, and in ways that destroy no data.
  */
+
 import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
+import { serversOf } from '../config/addresses.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { type Fault, type FaultInput, faultSchema } from '../faults/registry.ts';
 import type { Cast } from '../faults/targets/target.ts';
@@ -14,6 +16,8 @@ interface Choices {
   readonly atMs: number;
   /** One instance of a service. */
   readonly machine: string;
+  /** Whether the load sends requests to that instance. */
+  readonly isServer: boolean;
   /** The leader of one partition. */
   readonly leader: string;
   between(least: number, most: number): number;
@@ -21,9 +25,17 @@ interface Choices {
 
 type Pattern = (choices: Choices) => FaultInput[];
 
+const eventsOfConsumer = ['fetch-answered', 'produce-answered', 'commit-answered'] as const;
+const eventsOfServer = [
+  'http-response',
+  'http-response',
+  'http-response',
+  ...eventsOfConsumer,
+] as const;
+
 /** A moment between two effects of the service. Such windows are milliseconds long. */
-function afterRequest({ random, machine, between }: Choices) {
-  const seen = drawOne(['fetch-answered', 'produce-answered', 'commit-answered'] as const, random);
+function afterRequest({ random, machine, isServer, between }: Choices) {
+  const seen = drawOne(isServer ? eventsOfServer : eventsOfConsumer, random);
   const afterMs = between(0, drawOne([0, 0, 0, 5, 25, 100], random));
   return { seen, of: machine, nth: between(1, 20), afterMs };
 }
@@ -120,13 +132,17 @@ function drawMix(random: RandomStream): Pattern[] {
 }
 
 export function drawServiceFaults(
-  { faults, phases, machines: declared }: Scenario,
+  scenario: Scenario,
   { roster, partitions }: Cast,
   random: RandomStream,
 ): Fault[] {
+  const { faults, phases, machines: declared } = scenario;
   if (faults.service === undefined) return [];
   const { dependencies = new Set<string>() } = roster;
-  const machines = [...roster.own.values()].flat().filter((name) => !dependencies.has(name));
+  const machines = [...roster.own].flatMap(([name, instances]) =>
+    dependencies.has(name) || declared[name]!.setUp ? [] : instances,
+  );
+  const servers = scenario.load.flatMap(({ http }) => (http ? serversOf(scenario, http) : []));
   const mix = machines.length === 0 ? [isolateLeader, ...onBrokers] : drawMix(random);
   for (const name of dependencies) {
     const patterns = [
@@ -149,7 +165,8 @@ export function drawServiceFaults(
   ) {
     const machine = machines.length === 0 ? '' : drawOne(machines, random);
     const leader = `leader of ${drawOne(partitions, random)}`;
-    for (const given of drawOne(mix, random)({ random, atMs, machine, leader, between })) {
+    const choices = { random, atMs, machine, isServer: servers.includes(machine), leader, between };
+    for (const given of drawOne(mix, random)(choices)) {
       const fault = faultSchema.parse({ atMs, ...given });
       const leftMs = phases.chaosMs - fault.atMs;
       if (leftMs > 0) planned.push({ ...fault, durationMs: Math.min(fault.durationMs, leftMs) });

@@ -3,7 +3,9 @@
  * one shape for every client library and needs no change to a service. Each event names its
  * machine and process.
  */
+
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
+import type { Attempt } from '../../dependencies/http/load.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { Change } from './operations.ts';
 
@@ -109,7 +111,7 @@ export interface ProcessEvent extends EventOrigin {
   readonly code?: number;
 }
 
-/** A request to the recording endpoint of a flow. */
+/** A request to a stub, or to the recording endpoint of a flow. */
 export interface HttpEvent extends EventOrigin {
   readonly is: 'http';
   readonly method: string;
@@ -117,6 +119,13 @@ export interface HttpEvent extends EventOrigin {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
   readonly status: number;
+}
+
+/** A request of the load has ended. The origin is the process that it was sent to. */
+export interface RequestEvent extends EventOrigin, Attempt {
+  readonly is: 'request';
+  /** When the process wrote its response; -1 if it had not. */
+  readonly respondedUs: Micros;
 }
 
 /** A statement on a `postgres()` machine, or the end of a transaction that wrote. */
@@ -155,6 +164,7 @@ export type ObservedEvent =
   | TransactionEvent
   | ProcessEvent
   | HttpEvent
+  | RequestEvent
   | SqlEvent;
 
 export type ObservedOf<Is extends ObservedEvent['is']> = ObservedEvent & { readonly is: Is };

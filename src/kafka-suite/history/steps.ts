@@ -18,6 +18,13 @@ export type StepFacts =
       readonly error: string | null;
     }
   | { readonly did: 'emit'; readonly record: string; readonly to: string }
+  /** `status` is null if the client got no response. */
+  | {
+      readonly did: 'respond';
+      readonly record: string;
+      readonly request: string;
+      readonly status: number | null;
+    }
   | { readonly did: 'sql'; readonly text: string; readonly parameters: readonly (string | null)[] }
   | {
       readonly did: 'sql-commit';

@@ -17,6 +17,10 @@ export interface RpcMessage extends Said {
   readonly api: string;
 }
 
+export interface HttpResponded {
+  readonly server: string;
+}
+
 /** `request Fetch`: it is sent. `receive Fetch`: a node starts to process it. */
 export type RpcKind = `${'request' | 'receive' | 'response' | 'timeout'} ${string}`;
 
@@ -25,6 +29,8 @@ export type KafkaEvents = { readonly [Kind in Observation['kind']]: SeenOf<Kind>
 } & {
   /** `former`: how the node's previous process ended. */
   readonly 'node started': { readonly node: NodeId; readonly former: ProcessEnd | null };
+  /** A service has written an HTTP response. */
+  readonly 'http response': HttpResponded;
   readonly 'disk replaced': NodeId;
   /** The model is about to apply a record of a group, or a coordinator's load. */
   readonly 'group record': Parameters<Required<GroupWatch>['record']>;

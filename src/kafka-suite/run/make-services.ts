@@ -2,7 +2,10 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
+import type { Address } from '../../host/network.ts';
+import { Router } from '../../services/machines/router.ts';
 import { whyCommittedMayBeLost } from '../checks/given-up.ts';
+import { clusterKey, routesOf } from '../config/addresses.ts';
 import { hasServices } from '../config/service-fields.ts';
 import { type Disturbance, Findings } from '../services/context.ts';
 import { loadMachine } from '../services/load/load.ts';
@@ -37,6 +40,12 @@ export function servicesOf(
   const machines = servicesIn(scenario);
   const context = {
     ...{ machines, history, observer, sourceRoot },
+    loads: load,
+    router: routerOf(experiment),
+    isDependency({ host, port }: Address) {
+      const dependency = scenario.machines[host]?.dependency;
+      return dependency !== undefined && (dependency.port ?? port) === port;
+    },
     whyMayBeLost: (partition: string) =>
       whyCommittedMayBeLost(partition, world.now, experiment.guarantees, model),
     isCompacted: (topic: string) => experiment.guarantees.topics.get(topic)?.isCompacted,
@@ -51,7 +60,16 @@ export function servicesOf(
     committedOffset: (group: string, partition: string) =>
       model.groups.find(group)?.offsets.get(partition)?.observation.offset ?? -1,
   };
-  return new Services(context, { instances: ownMachinesOf(scenario), load, flows });
+  return new Services(context, { instances: ownMachinesOf(scenario), flows });
+}
+
+function routerOf({ scenario, world, cluster }: Setting): Router {
+  const isListening = ({ host, port }: Address): boolean =>
+    world.network.node(host)?.listeners.has(port) === true;
+  const router = new Router(ownMachinesOf(scenario), isListening);
+  for (const { key, address, target } of routesOf(scenario))
+    router.add(address, key === clusterKey ? cluster.bootstrap : [target]);
+  return router;
 }
 
 /** Only what has had an effect by now. A fault on a built-in client disturbs no service. */

@@ -75,6 +75,7 @@ export function subscribeObservers(
       events.subscribe({
         [`response ${api}`]: (message: RpcMessage) => coverage.see(momentOf(message)),
       });
+    events.subscribe({ 'http response': (event) => coverage.see(momentOf(event)) });
     tap.listeners.add((event) => coverage.rpc(event));
   }
   if (!trace) return;

@@ -6,11 +6,13 @@
 import { sometimes } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { Inconclusive } from '../../harness/system.ts';
 import type { Program } from '../../host/host.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/services/assertions.ts';
 import { onForeignExit } from '../checks/services/exits.ts';
+import { noteRefusal } from '../checks/services/works.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { missingPackages } from '../dependencies/packages.ts';
 import { withHttpFaults } from '../faults/content/http-host.ts';
@@ -29,12 +31,12 @@ import { withFaultPoints } from './fault-points.ts';
 
 /** Throws InvalidInputError where a machine has an entry or an import that cannot load. */
 export function checkEntries({ machines }: Pick<Scenario, 'machines'>): void {
-  for (const [name, { entry, runtime, dependency }] of Object.entries(machines)) {
+  for (const [name, { entry, runtime, modules, dependency }] of Object.entries(machines)) {
     const missing = dependency && missingPackages(dependency.kind, dependency.packages);
     if (missing) throw new InvalidInputError(`machines.${name}: ${missing}`);
     if (entry === undefined) continue;
     try {
-      checkImports(entry, { provided: ['ordeal/process', 'ordeal/streams'], runtime });
+      checkImports(entry, { provided: ['ordeal/process', 'ordeal/streams'], runtime, modules });
     } catch (error) {
       throw new InvalidInputError(`machines.${name}.entry: ${(error as Error).message}`);
     }
@@ -46,12 +48,27 @@ export async function startOwnMachines(
   services: Services,
   orders: Orders,
 ): Promise<void> {
-  for (const [service, names] of ownMachinesOf(experiment.scenario)) {
+  const { scenario, world } = experiment;
+  const isSetUp = (service: string): boolean => scenario.machines[service]!.setUp === true;
+  const all = [...ownMachinesOf(scenario)].sort(([a], [b]) => +isSetUp(b) - +isSetUp(a));
+  for (const [service, names] of all) {
     for (const [index, name] of names.entries()) {
-      const machine = experiment.world.addMachine(name);
+      const machine = world.addMachine(name);
       await new Instance({ experiment, services, orders, service, machine }).start(index + 1);
+      if (isSetUp(service)) await awaitSetUp(experiment, name);
     }
   }
+}
+
+/** Throws Inconclusive unless the program exits with 0. */
+async function awaitSetUp(experiment: Experiment, name: string): Promise<void> {
+  const { observer, world } = experiment;
+  const ended = (): ServiceProcess | undefined =>
+    observer.processes.on(name).find(({ end }) => end);
+  await experiment.runWhile(() => ended() === undefined, world.now + msToMicros(120_000));
+  if (ended()?.end?.code === 0) return;
+  const why = ended()?.error ?? 'it did not exit within 120 s';
+  throw new Inconclusive(`the set-up program ${name} failed: ${why}`);
 }
 
 /** A process that hangs is a violation only if `isHealthy`. */
@@ -117,6 +134,7 @@ class Instance {
 
   /** A consumer whose event loop runs empty exits with 0 too, but it is not done. */
   #isComplete({ end, sigtermUs }: ServiceProcess): boolean {
+    if (this.#settings.setUp) return true;
     if (end?.code !== 0 || sigtermUs !== null) return false;
     const { experiment, machine } = this.#parts;
     const consumes = experiment.observer.processes.on(machine.name).some((one) => one.isConsumer);
@@ -127,7 +145,7 @@ class Instance {
   }
 
   #watched(program: Program): Program {
-    const { experiment, service, machine } = this.#parts;
+    const { experiment, services, service, machine } = this.#parts;
     const { world, observer } = experiment;
     return (bare) => {
       const host = withHttpFaults(bare, experiment.arena.content.http, this.#isBroker);
@@ -139,13 +157,10 @@ class Instance {
         if (watched.end === null) this.#ends(code, reason);
       };
       const now = () => world.now;
-      const running = program(
-        withFaultPoints(
-          watchedHost(host, { watched, now, isBroker: this.#isBroker, onExit }),
-          experiment,
-          watched,
-        ),
-      );
+      const onResponse = () => experiment.events.emit('http response', { server: machine.name });
+      const watch = { watched, now, isBroker: this.#isBroker, onResponse, onExit };
+      const tapped = withFaultPoints(watchedHost(host, watch), experiment, watched);
+      const running = program(services.context.router.routed(tapped));
       const stop = (): void => {
         if (watched.sigtermUs === null) this.#terminates(watched);
         running.stop();
@@ -193,13 +208,15 @@ class Instance {
   }
 
   async #program(instance: number): Promise<Program> {
-    const { entry, program, args, cwd, env, nodeVersion, runtime } = this.#settings;
+    const { entry, program, args, cwd, env, envFiles, modules, nodeVersion, runtime } =
+      this.#settings;
     const { experiment, machine } = this.#parts;
     const trial = this.#trial();
     if (program !== undefined) return (host) => program(host, trial);
     // Loaded where it is needed: it brings a whole runtime with it.
     const { nodeProgram } = await import('../../node-runtime/node-program.ts');
     const { confluentBinding } = await import('../confluent/binding.ts');
+    const { nodeRdkafkaBinding } = await import('../confluent/node-rdkafka.ts');
     const { streamsModule } = await import('./streams-module.ts');
     const { findings } = this.#parts.services.context;
     const brokers = Object.fromEntries(
@@ -214,7 +231,13 @@ class Instance {
       cwd,
       nodeVersion,
       runtime,
-      env: { ...addresses, MACHINE: machine.name, INSTANCE: String(instance), ...env },
+      defaultEnv: { ...addresses, MACHINE: machine.name, INSTANCE: String(instance) },
+      envFiles,
+      env,
+      modules,
+      onStandIn: (name, message) => findings.standIn(name, message),
+      onRefusal: (refusal) => noteRefusal(this.#parts.services.context, this.#current, refusal),
+      onListen: (port, server) => this.#parts.services.onListen?.(machine.name, port, server),
       onOutput: (_, text) => {
         experiment.history.processes.said(machine.name, text);
         this.#current.printed(text, now());
@@ -224,6 +247,8 @@ class Instance {
         'ordeal/streams': (_, realm) => streamsModule(realm, experiment.clientRules),
       },
       addons: {
+        'node-librdkafka': (context) =>
+          nodeRdkafkaBinding(context, (name, message) => findings.standIn(name, message)),
         'confluent-kafka-javascript': (context) =>
           confluentBinding(context, (name, message) => findings.standIn(name, message)),
       },

@@ -4,13 +4,11 @@
  */
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
-import { nodeSettings } from '../config/settings.ts';
+import { type Endpoint, endpointProgram } from '../../dependencies/http/endpoint.ts';
+import { addressOfUrl } from '../../dependencies/http/message.ts';
+import { endpointsOf } from '../config/addresses.ts';
 import { CatchUp } from '../services/catch-up.ts';
-import { endpointProgram, endpointsOf } from '../services/flow/endpoint.ts';
 import { SpoiledRecords } from '../services/flow/spoiled.ts';
-import { loadMachine } from '../services/load/load.ts';
-import { loadProgram } from '../services/load/program.ts';
-import type { Spoiling } from '../services/load/spoil.ts';
 import type { ObservedTransaction } from '../services/observe/transactions.ts';
 import type { Services } from '../services/services.ts';
 import { abortProgram } from '../workload/abort-transactions.ts';
@@ -18,12 +16,9 @@ import { brokersOf, type Orders } from './clients.ts';
 import { finishDependencies, startDependencies } from './dependencies.ts';
 import type { Experiment } from './experiment.ts';
 import { startOwnMachines, stopOwnMachines } from './own-machines.ts';
+import { pollWhile } from './poll.ts';
+import { startLoad } from './start-load.ts';
 
-const stepUs = secondsToMicros(0.5);
-/** A consumer that starts at the latest offset would miss records that are written before this. */
-const listenWithinUs = secondsToMicros(30);
-/** So that the services have work when the first fault comes. */
-const loadBeforeChaosUs = secondsToMicros(2);
 /** The load goes on for up to this long while a consumer lags, to see whether the lag grows. */
 const watchLagUs = secondsToMicros(30);
 /** And for up to this long while a service exits, to see whether it does so without faults too. */
@@ -33,67 +28,38 @@ const finishWithinUs = secondsToMicros(60);
 /** A producer that never stops always leaves something for the next round. */
 const mostRounds = 8;
 
-async function pollWhile(experiment: Experiment, condition: () => boolean, forUs = Infinity) {
-  const { world } = experiment;
-  const deadlineUs = world.now + forUs;
-  while (world.now < deadlineUs && condition()) await experiment.runUntil(world.now + stepUs);
-}
-
 export async function startServices(experiment: Experiment, orders: Orders): Promise<void> {
-  const { services, scenario, world, cluster } = experiment;
+  const { services, scenario } = experiment;
   if (services === null) return;
   experiment.history.othersWrite = true;
-  startEndpoints(experiment, services);
+  for (const [name, ends] of endpointsOf(scenario)) startEndpoint(experiment, services, name, ends);
+  for (const url of Object.keys(scenario.stubs ?? {}))
+    services.context.findings.standIn(url, 'A stub responded in place of this service.');
   await startDependencies(experiment, services);
   const codec = [...services.context.dependencies.values()].find((one) => one.codec)?.codec;
   services.context.observer.codec = codec;
   await startOwnMachines(experiment, services, orders);
-  if (scenario.load.length === 0) return;
-  const hasMachines = Object.keys(services.context.machines).length > 0;
-  await pollWhile(experiment, () => hasMachines && !services.areListening, listenWithinUs);
-  const role = {
-    loads: scenario.load,
-    topics: scenario.topics,
-    bootstrap: cluster.bootstrap,
-    state: services.load,
-    codec,
-    spoiling: spoilingOf(experiment, services),
-  };
-  world
-    .addMachine(loadMachine)
-    .start(loadProgram({ ...role, isPaused: () => orders.producersIdle }));
-  await experiment.runUntil(world.now + loadBeforeChaosUs);
+  if (scenario.load.length > 0) await startLoad(experiment, services, orders);
 }
 
-function spoilingOf({ arena, scenario, world }: Experiment, { context }: Services): Spoiling {
-  const { maxMessageBytes, segmentBytes } = nodeSettings(scenario.cluster.settings).topicDefaults;
-  const largestRequest = 1_048_576;
-  return {
-    active: arena.content.records,
-    spoiled: context.spoiled,
-    now: () => world.now,
-    largestBatch(topic) {
-      const { configs } = scenario.topics.find(({ name }) => name === topic)!;
-      const segment = configs['internal.segment.bytes'] ?? configs['segment.bytes'] ?? segmentBytes;
-      const batch = configs['max.message.bytes'] ?? maxMessageBytes;
-      return Math.min(largestRequest, Number(segment), Number(batch));
+export function startEndpoint(
+  { world }: Experiment,
+  { context }: Services,
+  name: string,
+  ends: readonly Endpoint[],
+): void {
+  for (const address of ends.map((end) => addressOfUrl(end.name)))
+    context.router.add(address, [{ host: name, port: address.port }]);
+  const program = endpointProgram({
+    ends,
+    isBadValue: (body) => new SpoiledRecords(context).isBadValue(body),
+    onProblem: (problem) => void context.findings.inconclusive.push(problem),
+    onCall(call, status, peer) {
+      const origin = context.observer.originOfPeer(peer);
+      context.observer.recorder.add({ is: 'http', ...origin, ...call, status });
     },
-  };
-}
-
-function startEndpoints({ scenario, world }: Experiment, { context }: Services): void {
-  for (const [name, ends] of endpointsOf(scenario.expect)) {
-    const program = endpointProgram({
-      ends,
-      isBadValue: (body) => new SpoiledRecords(context).isBadValue(body),
-      onProblem: (problem) => void context.findings.inconclusive.push(problem),
-      onCall(call, status, peer) {
-        const origin = context.observer.originOfPeer(peer);
-        context.observer.recorder.add({ is: 'http', ...origin, ...call, status });
-      },
-    });
-    world.addMachine(name).start(program);
-  }
+  });
+  world.addMachine(name).start(program);
 }
 
 /** Call it at the end of the steady state, while the load still runs. */

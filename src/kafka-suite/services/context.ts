@@ -2,6 +2,8 @@
 
 import type { Micros, Offset } from '../../base/ids.ts';
 import type { About } from '../../harness/check/property.ts';
+import type { Address } from '../../host/network.ts';
+import type { Router } from '../../services/machines/router.ts';
 import type { Report } from '../checks/contract.ts';
 import type { Property } from '../checks/property.ts';
 import type { RunningDependency } from '../dependencies/dependency.ts';
@@ -10,6 +12,7 @@ import type { EventOrigin } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
 import type { Disturbance } from './disturbance.ts';
 import type { WatchedQuery } from './flow/watched-query.ts';
+import type { Load } from './load/load.ts';
 import type { SpoiledRecord } from './load/spoil.ts';
 import type { Observer } from './observe/observer.ts';
 import type { OwnMachines } from './own-machines.ts';
@@ -29,6 +32,10 @@ export interface ServiceContext {
   readonly machines: OwnMachines;
   /** Those that have been started, by machine name. */
   readonly dependencies: Map<string, RunningDependency>;
+  readonly loads: readonly Load[];
+  readonly router: Router;
+  /** Whether a dependency serves at this address when it is up. */
+  isDependency(address: Address): boolean;
   readonly history: History;
   readonly observer: Observer;
   /** The setting under which the partition may have lost committed records by now, or null. */

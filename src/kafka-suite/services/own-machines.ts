@@ -2,9 +2,11 @@
  * Machines of the scenario's own: what runs on them, and what they are called. Faults strike them
  * as they strike any other, by their names and as `a billing` or `every billing`.
  */
+
 import * as z from 'zod';
 import type { Host, RunningProgram } from '../../host/host.ts';
 import { nodeVersionAdvice, nodeVersionPattern } from '../../node-runtime/process/node-version.ts';
+import { addressSchema } from '../../services/machines/router.ts';
 import { machineProperties } from '../checks/services/properties.ts';
 import { type Dependency, dependencySchema } from '../dependencies/dependency.ts';
 import type { ProcessTrial } from './process-trial.ts';
@@ -23,20 +25,25 @@ const mostInstances = 16;
 const mostMachines = 32;
 const hourMs = 3_600_000;
 
+const fileSchema = z.union([
+  z.custom<FileAddress>((given) => given instanceof URL),
+  z.string().min(1),
+]);
+
 /** One of `entry`, `program` and `dependency` says what runs. */
 const machineSchema = z.strictObject({
   /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
-  entry: z
-    .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
-    .optional(),
+  entry: fileSchema.optional(),
   /** The working directory. The default is the nearest folder above `entry` with a package.json. */
-  cwd: z
-    .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
-    .optional(),
+  cwd: fileSchema.optional(),
   /** The arguments in `process.argv`. */
   args: z.array(z.string()).max(100).default([]),
   /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
   env: z.record(z.string(), z.string()).default({}),
+  /** Files of variables, such as `.env`. A later file overrides an earlier one, and `env` all. */
+  envFiles: z.array(fileSchema).max(20).optional(),
+  /** Replaces a package with another package, or with the file at a URL. */
+  modules: z.record(z.string().min(1), fileSchema).optional(),
   /** What `process.version` reports: `'22.12.0'`, or `'22'`. It does not change the APIs. */
   nodeVersion: z.string().regex(nodeVersionPattern, nodeVersionAdvice).optional(),
   /** The runtime that the service is written for. Default: detected from its files. */
@@ -54,12 +61,18 @@ const machineSchema = z.strictObject({
    * `expect` only a consumer is restarted then.
    */
   restart: z.enum(['always', 'on-failure']).optional(),
+  /** If true, it runs once, to its end, before the services start: a migration, for example. */
+  setUp: z.boolean().optional(),
+  /** For a service that starts slowly: the load waits at least this long. */
+  startUpMs: z.int().min(0).max(hourMs).optional(),
   /** The time that its consumers get to reach the end of their partitions once the load ends. */
   catchUpWithinMs: z.int().min(1_000).max(hourMs).default(90_000),
   /** The grace period between SIGTERM and SIGKILL. */
   stopWithinMs: z.int().min(100).max(hourMs).default(30_000),
   /** If true, a trial in which it does nothing is not inconclusive. */
   mayIdle: z.boolean().default(false),
+  /** The `host:port` pairs that it works without, such as a metrics collector. */
+  mayNotReach: z.array(addressSchema).max(100).optional(),
   /** Properties that this service may violate. Each violation becomes a warning. */
   mayBreak: z.array(z.enum(machineProperties.map(({ name }) => name))).default([]),
 });
@@ -124,9 +137,12 @@ export function machineProblems(given: HasMachines): string[] {
     if ((entry === undefined) === (program === undefined))
       problems.push(`machines.${name}: give either entry or program`);
   for (const [name, machine] of Object.entries(given.machines))
-    for (const field of ['nodeVersion', 'runtime'] as const)
+    for (const field of ['nodeVersion', 'runtime', 'envFiles', 'modules'] as const)
       if (machine.program !== undefined && machine[field] !== undefined)
         problems.push(`machines.${name}.${field}: it applies to an entry, not to a program`);
+  for (const [name, { setUp, restart }] of Object.entries(given.machines))
+    if (setUp && restart !== undefined)
+      problems.push(`machines.${name}.restart: a machine with setUp runs once: remove it`);
   problems.push(...[...dependenciesOf(given).keys()].flatMap((name) => unusedFields(given, name)));
   if (all.length > mostMachines)
     problems.push(`machines: ${all.length} in all are more than ${mostMachines}`);

@@ -3,9 +3,12 @@
  * advances time and calls these methods. A failure that explains another hides it: a service that
  * is stuck is not also blamed for its missing outputs.
  */
+
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
+import { addressOfUrl } from '../../dependencies/http/message.ts';
+import { LoadState } from '../../services/load/pace.ts';
 import { noteRestores, withoutChangelogs } from '../checks/services/changelogs.ts';
 import { checkCommits } from '../checks/services/commits.ts';
 import { checkLag } from '../checks/services/lag.ts';
@@ -19,11 +22,12 @@ import { nameOfReader, type Reader, readersOf } from '../checks/services/readers
 import { RunsCheck } from '../checks/services/runs.ts';
 import { reportNotStopped } from '../checks/services/stops.ts';
 import { checkUnended } from '../checks/services/transactions.ts';
+import { checkWork } from '../checks/services/works.ts';
 import { checkWrites } from '../checks/services/writes.ts';
 import type { ServiceContext } from './context.ts';
 import { FlowCheck } from './flow/check.ts';
-import { type Load, loadMachine } from './load/load.ts';
-import { LoadState } from './load/program.ts';
+import { endsOf } from './flow/ends.ts';
+import { loadMachine } from './load/load.ts';
 import type { ServiceProcess } from './observe/processes.ts';
 import type { PartitionLog } from './observe/topic-logs.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
@@ -34,7 +38,6 @@ import type { Warning } from './warnings.ts';
 export interface Declared {
   /** The instances of each service. */
   readonly instances: ReadonlyMap<string, readonly string[]>;
-  readonly load: readonly Load[];
   readonly flows: readonly Expectation[];
 }
 
@@ -42,6 +45,9 @@ export interface Declared {
 const lagsByUs = secondsToMicros(3);
 /** The next process of a service usually fences the transaction of the last within this time. */
 const fencedWithinUs = secondsToMicros(10);
+
+/** A server often listens before its clients of Kafka and of databases have connected. */
+const settlesWithinUs = secondsToMicros(5);
 
 const exitsAgainWithinUs = secondsToMicros(30);
 
@@ -57,6 +63,8 @@ export class Services {
   readonly stuck = new Set<string>();
   /** A service keeps exiting: the trial has its verdict and can end. */
   isHopeless = false;
+  /** Only `init` sets it, to read the routes of each HTTP server. */
+  onListen?: (machine: string, port: number, server: object) => void;
   readonly #declared: Declared;
   readonly #runs: RunsCheck;
   readonly #judged = new Set<ObservedTransaction>();
@@ -89,11 +97,24 @@ export class Services {
     return at;
   }
 
-  /** Whether services fetch every partition of the load's topics, and no group is rebalancing. */
+  /**
+   * Whether services fetch every partition of the load's topics, and no group is rebalancing. For
+   * requests, the servers must listen, and the consumers behind them must fetch.
+   */
   get areListening(): boolean {
-    const { processes, topics } = this.context.observer;
-    const running = processes.all.filter(({ end }) => end === null);
-    const partitions = this.#declared.load.flatMap(({ topic }) => topics.partitionsOf(topic));
+    const { observer, loads, router, now } = this.context;
+    const running = observer.processes.all.filter(({ end }) => end === null);
+    const urls = loads.flatMap(({ http }) => http ?? []);
+    const needed = loads.flatMap(({ topic }) => topic || []);
+    if (urls.length > 0) {
+      if (running.some(({ startedUs }) => now() - startedUs < settlesWithinUs)) return false;
+      if (!urls.every((url) => router.isReady(addressOfUrl(url), loadMachine))) return false;
+      const inputs = this.#declared.flows.filter(isFlow).flatMap((flow) => endsOf(flow).from);
+      for (const { kind, name } of inputs) if (kind === 'topic') needed.push(name);
+      for (const { groups } of running)
+        for (const one of groups.values()) needed.push(...one.topics);
+    }
+    const partitions = needed.flatMap((topic) => observer.topics.partitionsOf(topic));
     const isFetched = (one: string): boolean => running.some(({ positions }) => positions.has(one));
     return partitions.every(isFetched) && !running.some(({ isJoining }) => isJoining);
   }
@@ -174,6 +195,7 @@ export class Services {
       return;
     }
     const logs = this.snapshot();
+    checkWork(context);
     this.#runs.conclude(instances);
     const isBlocked = (service: string, cause: string): boolean =>
       this.#runs.hasFailed(service) ||
@@ -187,7 +209,7 @@ export class Services {
     const services = new Map(
       [...instances].flatMap(([name, all]) => all.map((one) => [one, name])),
     );
-    if (this.#declared.load.length > 0) services.set(loadMachine, loadMachine);
+    if (context.loads.length > 0) services.set(loadMachine, loadMachine);
     checkWrites(context, logs, (machine) => services.get(machine));
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
@@ -204,6 +226,11 @@ export class Services {
         const message = `${service} asked for topic ${topic}, which does not exist: add it to topics`;
         findings.warnings.add('unknown-topic', service, message, 1, topic);
       }
+    }
+    if (this.flows.length === 0 && this.#declared.instances.size > 0) {
+      const message =
+        'the scenario has no expect, so no flow checked whether a service loses records';
+      findings.warnings.add('loss-not-checked', 'expect', message);
     }
     return findings.warnings.all;
   }

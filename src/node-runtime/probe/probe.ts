@@ -77,6 +77,8 @@ export interface CodeObservers {
   readonly counts?: Record<string, number> | undefined;
   /** Called just before the process exits because of an error. Needs no probe. */
   readonly onCrash?: (crash: Crash) => void;
+  /** Called when an HTTP server has begun to listen. Needs no probe. */
+  readonly onListen?: (port: number, server: object) => void;
   /** Called with the salt and the result of each PBKDF2 derivation. Needs no probe. */
   readonly onKeyDerived?: (salt: Uint8Array, key: Uint8Array) => void;
   /** Called for each refused call, even if the program catches the error. Needs no probe. */

@@ -49,6 +49,7 @@ export class Realm {
   readonly host: Host;
   readonly probe: ProcessProbe | null;
   readonly counts: CodeObservers['counts'];
+  readonly onListen: CodeObservers['onListen'];
   readonly onKeyDerived: CodeObservers['onKeyDerived'];
   events: RealmEvents = noEvents;
   /** Keeps what belongs together, such as AsyncLocalStorage, over the way of a callback. */
@@ -94,6 +95,7 @@ export class Realm {
     this.#onOutput = onOutput;
     this.#observers = observers;
     this.counts = observers.counts;
+    this.onListen = observers.onListen;
     this.onKeyDerived = observers.onKeyDerived;
     this.probe = observers.probe === undefined ? null : new ProcessProbe(observers.probe);
     if (this.probe !== null) this.bind = bindSite;

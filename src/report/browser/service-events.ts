@@ -19,6 +19,10 @@ export function markOf(record: ObservedRecord): Mark | null {
   if (event.is === 'delivery') return { atUs, untilUs: atUs, outcome: 'ok', kind: 'delivery' };
   if (event.is === 'http')
     return { atUs, untilUs: atUs, outcome: event.status < 400 ? 'ok' : 'fail' };
+  if (event.is === 'request') {
+    const outcome = event.response === null ? 'info' : event.response.status < 300 ? 'ok' : 'fail';
+    return { atUs: event.sentUs, untilUs: atUs, outcome };
+  }
   if (event.is === 'sql') return { atUs, untilUs: atUs, outcome: event.error ? 'fail' : 'ok' };
   if (event.is !== 'produce' && event.is !== 'commit') return null;
   const mark = { atUs, untilUs: record.atUs, outcome: outcomes[event.outcome] };
@@ -51,6 +55,8 @@ export function observedInWords(record: ObservedRecord): string {
       return `requests a change: ${JSON.stringify(event.change)}`;
     case 'http':
       return `sends ${event.method} ${event.url}: status ${event.status}`;
+    case 'request':
+      return `is sent ${event.method} ${event.url} ${event.body.slice(0, mostCharacters)}: ${event.error ?? `status ${event.response!.status}`}`;
     case 'sql':
       if (event.step !== 'statement') return `SQL transaction in ${event.database}: ${event.step}`;
       return `runs ${event.text} ${JSON.stringify(event.parameters)}: ${event.error ?? event.result}`;

@@ -26,6 +26,8 @@ function withoutSite(step: ServiceStep): string {
       return produceInWords(step);
     case 'emit':
       return `${machine} sends ${step.record} to ${step.to}`;
+    case 'respond':
+      return responseInWords(step);
     case 'sql':
     case 'sql-commit':
     case 'row-lost':
@@ -79,6 +81,11 @@ function withoutSite(step: ServiceStep): string {
       return `${step.to} never gets ${step.record}`;
   }
 }
+
+const responseInWords = ({ machine, request, record, status }: Of<'respond'>): string =>
+  status === null
+    ? `load sends ${request} for ${record} to ${machine}, and gets no response`
+    : `${machine} responds ${status} to ${request} for ${record}`;
 
 function sqlInWords(step: Of<'sql' | 'sql-commit' | 'row-lost'>): string {
   const { machine } = step;

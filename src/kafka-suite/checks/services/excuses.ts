@@ -46,6 +46,13 @@ export const spoiledInput: Excuse = {
   scope: 'The outputs of that record and of its unchanged copies. It excuses no exit or duplicate.',
 };
 
+export const unidentifiedRequest: Excuse = {
+  name: 'unidentified-request',
+  reason: 'A request that failed may have an output, under an id that the client never learned.',
+  scope:
+    'One output id for each earlier request that needs no output and for which `id` gives none.',
+};
+
 export const groupReplaced: Excuse = {
   name: 'group-replaced',
   reason: 'A service that uses a new group id in each process abandons its earlier groups.',

@@ -128,6 +128,8 @@ const lostBecause: Readonly<Record<string, string>> = {
   'row-without-output': 'committed the row, and never wrote its output',
   'row-deleted': 'committed the row, and a later transaction removed it',
   'row-lost': 'committed the row, but the database had not synced it and lost it',
+  'accepted-without-output': 'accepted the request, but its output was never stored',
+  'lost-on-the-way': 'accepted the request. The history does not show where it was lost',
   unobserved: 'produced no output for it',
 };
 
@@ -144,6 +146,7 @@ const repeatedBecause: Readonly<Record<string, string>> = {
   redelivered: 'processed the record again when it was redelivered',
   resent: 'sent the output again after a lost response',
   'repeated-input': 'wrote an output for each input with that id',
+  'repeated-on-the-way': 'wrote the output again. A flow for each step would show why',
   'sent-twice': 'wrote the output again for one delivery',
 };
 

@@ -2,6 +2,7 @@
  * Verifies that a service runs: it does not keep exiting without a cause, and it does something.
  * It does not verify what the service does.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { secondsToMicros } from '../../../base/time.ts';
@@ -11,6 +12,7 @@ import { RecordTrail } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import { exitDuringFault } from './excuses.ts';
 import { serviceRuns } from './properties.ts';
+import { unreachedBy } from './works.ts';
 
 /** Leaders are elected, and coordinators load, within this time after a fault. */
 const recoveryUs = secondsToMicros(15);
@@ -75,8 +77,8 @@ export class RunsCheck {
       const idle = names.find((name) => !observer.processes.on(name).some(hasStarted));
       const failed = this.#unexplained.filter((one) => one.machine === idle);
       if (failed.length > 0) this.#report(failed);
-      const mayIdle = this.#context.machines[service]!.mayIdle;
-      if (mayIdle || findings.isRelaxed(serviceRuns, service)) continue;
+      const { mayIdle, setUp } = this.#context.machines[service]!;
+      if (mayIdle || setUp || findings.isRelaxed(serviceRuns, service)) continue;
       const remedy = `If that is expected, set machines.${service}.mayIdle`;
       if (idle !== undefined) {
         const why = `${this.#hint(observer.processes.on(idle).at(-1))}${lastWords(all, idle)}`;
@@ -111,7 +113,7 @@ export class RunsCheck {
     story.blame(thrown, story.end(last));
     story.output(last, sinceUs);
     const when = exits.some(hasStarted) ? 'crash-loop' : 'start-up';
-    const cause = `${when} ${crash?.name ?? error}`;
+    const cause = `${when} ${crash?.name ?? `exit code ${last.end!.code}`}`;
     const about = { service, cause, machine, exits: exits.length, error, hint: this.#hint(last) };
     const subject = exits.every((one) => one.machine === machine) ? machine : service;
     return this.#context.findings.violation(serviceRuns, { ...about, machine: subject }, story);
@@ -142,9 +144,9 @@ export class RunsCheck {
     if (last === undefined) return '';
     const topics = [...(this.#context.observer.unknownTopics.get(last.service) ?? [])];
     if (topics.length > 0) return ` (it asked for ${topics.join(', ')}: add that to topics)`;
-    if (last.refused.size === 0) return '';
-    const addresses = [...last.refused].slice(0, 3).join(', ');
-    return ` (nothing listens at ${addresses}; the brokers are in the environment variable BROKERS)`;
+    const addresses = unreachedBy(this.#context, last.service).slice(0, 3).join(', ');
+    if (addresses === '') return '';
+    return ` (nothing listens at ${addresses}: say in addresses where that leads)`;
   }
 }
 

@@ -12,6 +12,7 @@ export function postgres(options: PostgresOptions = {}): DependencyMachine {
   const settings = settingsOf(options);
   const dependency: Dependency = {
     kind: 'postgres',
+    port,
     standIn:
       'PostgreSQL ran as PGlite, which runs transactions one after another. Bugs that need ' +
       'overlapping transactions cannot be found: lost updates within transactions, deadlocks, ' +

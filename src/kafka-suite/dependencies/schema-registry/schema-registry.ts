@@ -21,6 +21,7 @@ export function schemaRegistry(options: SchemaRegistryOptions = {}): DependencyM
   return {
     dependency: {
       kind: 'schemaRegistry',
+      port,
       standIn,
       isDurable: true,
       packages: [...new Set(settings.schemas.flatMap(({ type }) => packagesOf[type]))],

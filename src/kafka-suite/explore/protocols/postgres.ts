@@ -52,7 +52,7 @@ export function postgresProtocol(): Protocol {
   };
 }
 
-function effectOf(sql: string): Effect | undefined {
+export function effectOf(sql: string): Effect | undefined {
   const text = sql.replace(/\/\*.*?\*\/|--[^\n]*/gs, ' ');
   const statements = text.split(';').map((one) => /\w+/.exec(one)?.[0].toUpperCase() ?? '');
   const verb = statements.find(

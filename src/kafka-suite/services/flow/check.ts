@@ -3,8 +3,13 @@
  * and no output lacks an input. Only committed records count. It does not verify what an output
  * says beyond its id.
  */
+
 import { atRisk } from '../../../base/mark.ts';
-import { inputAfterCutoff, spoiledInput } from '../../checks/services/excuses.ts';
+import {
+  inputAfterCutoff,
+  spoiledInput,
+  unidentifiedRequest,
+} from '../../checks/services/excuses.ts';
 import type { Targets } from '../../checks/services/progress.ts';
 import {
   flowAtLeastOnce,
@@ -23,10 +28,12 @@ import {
   byId,
   intact,
   missingIds,
+  ofUnidentified,
   orderingOf,
   repeatedIds,
   withoutSpoiled,
 } from './match.ts';
+import { isOptional } from './requests.ts';
 
 /** What a flow's stories need to know. */
 export interface FlowCase {
@@ -59,7 +66,9 @@ export class FlowCheck {
   requireInputs(logs: Targets): number {
     this.#unlessBroken(() => {
       const inputs = this.#at(this.#ends.from, logs);
-      this.#required = inputs.filter((one) => !one.spoiled && this.#items.passes(this.#flow, one));
+      this.#required = inputs.filter(
+        (one) => !one.spoiled && !isOptional(one) && this.#items.passes(this.#flow, one),
+      );
     });
     return this.#required.length;
   }
@@ -110,14 +119,14 @@ export class FlowCheck {
       // With one destination, an output and a dead letter are two outcomes of one input.
       this.#checkRepeated(ends.to.length === 1 ? of(destination, [...outputs, ...dead]) : given);
       this.#checkOrder(given);
-      this.#checkUnexpected(given, byId(all));
+      this.#checkUnexpected(given, all);
       if (inputs.size > 0 && outputs.length === 0)
         this.#problem ??= `${nameOfEnds(destination)} received no output, so nothing was checked`;
     }
     if (dead.length > 0) {
       const known = byId(all);
       const letters = withoutSpoiled(dead, known, spoiled);
-      this.#checkUnexpected(of(ends.deadLetter, letters), known, true);
+      this.#checkUnexpected(of(ends.deadLetter, letters), all, true);
       const message = `${dead[0]!.ids.join(', ') || 'a record without an id'} went to ${nameOfEnds(ends.deadLetter)}`;
       warnings.add('dead-lettered', ends.name, message, dead.length);
     }
@@ -198,10 +207,12 @@ export class FlowCheck {
     findings.violation(flowOrder, { ...about, overtaker: later.id, lane }, story);
   }
 
-  #checkUnexpected(given: FlowCase, unfiltered: ById, mayBeFiltered = false): void {
+  #checkUnexpected(given: FlowCase, all: readonly Item[], mayBeFiltered = false): void {
+    const unfiltered = byId(all);
     if (given.outputs.size > 0) atRisk(flowOutputHasInput);
     const known = mayBeFiltered ? unfiltered : given.inputs;
-    const candidates = [...given.outputs.keys()].filter((id) => !known.has(id));
+    const allowed = this.#allowedWithoutInput(given, all, unfiltered);
+    const candidates = [...given.outputs.keys()].filter((id) => !known.has(id) && !allowed.has(id));
     const writes = candidates.length === 0 ? [] : this.#context.history.observed.of('produce');
     const uncommitted = writes.filter(
       (one) => given.logs(one.partition).fateOf(one) !== 'committed',
@@ -228,6 +239,21 @@ export class FlowCheck {
     const to = nameOfEnds(given.destination);
     const about = { service, cause, flow: this.#ends.name, id, to, count: unexpected.length };
     this.#context.findings.violation(flowOutputHasInput, about, story);
+  }
+
+  #allowedWithoutInput(given: FlowCase, inputs: readonly Item[], known: ById): Set<string> {
+    const { sharedOutput = false } = this.#flow;
+    const unknown = [...given.outputs.keys()].filter((id) => !known.has(id));
+    const ids = sharedOutput ? unknown : ofUnidentified(unknown, given.outputs, inputs);
+    if (ids.length > 0) {
+      const source = sharedOutput
+        ? 'is from no input of this flow'
+        : 'may be from a failed request';
+      const message = `${ids[0]} in ${nameOfEnds(given.destination)} ${source}`;
+      const rule = sharedOutput ? 'shared-output' : unidentifiedRequest;
+      this.#context.findings.warnings.add(rule, this.#ends.name, message, ids.length);
+    }
+    return new Set(ids);
   }
 
   #at(ends: readonly End[], logs: Targets): Item[] {

@@ -52,14 +52,3 @@ export function allEndsOf(flow: Flow): End[] {
   const { from, to, deadLetter } = endsOf(flow);
   return [...from, ...to.flat(), ...deadLetter];
 }
-
-/** A request matches if it has the end's origin and method, and its path starts with the end's. */
-export function isCallOf(end: End, call: { method: string; url: string }): boolean {
-  const [wanted, called] = [new URL(end.name), new URL(call.url)];
-  const path = wanted.pathname.replace(/\/$/, '');
-  return (
-    called.origin === wanted.origin &&
-    (called.pathname === path || called.pathname.startsWith(`${path}/`)) &&
-    (end.method === undefined || end.method.toUpperCase() === call.method)
-  );
-}

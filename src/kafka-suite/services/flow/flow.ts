@@ -1,5 +1,12 @@
 /** `flow()`: declares which outputs a service must write for its inputs. */
+
 import * as z from 'zod';
+import type { Respond } from '../../../dependencies/http/endpoint.ts';
+import {
+  type HttpCall,
+  type HttpResponse,
+  urlSchema as url,
+} from '../../../dependencies/http/message.ts';
 
 /** An input or an output, as the callbacks of a flow get it. */
 export interface FlowRecord {
@@ -21,6 +28,8 @@ export interface FlowRecord {
   readonly valueBytes: Uint8Array | null;
   /** The machine that wrote it. */
   readonly machine: string;
+  /** Only for a request of the load that got a response. */
+  readonly response?: HttpResponse;
   /** Only for a reported fact. */
   readonly facts?: Readonly<Record<string, unknown>>;
 }
@@ -28,15 +37,7 @@ export interface FlowRecord {
 /** Returns the id of a record, several ids, or null for a record that is not part of the flow. */
 export type IdOf = (record: FlowRecord) => string | number | null | readonly (string | number)[];
 
-export interface HttpCall {
-  readonly method: string;
-  readonly url: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
-}
-
-/** A body that is not a string is sent as JSON. Only a call with a 2xx status is an output. */
-export type Respond = (call: HttpCall) => { readonly status?: number; readonly body?: unknown };
+export type { HttpCall, Respond };
 
 interface OwnId {
   /** Replaces the flow's `id` for this side. */
@@ -44,8 +45,9 @@ interface OwnId {
 }
 
 /**
- * A topic, the facts of one kind from `report()`, the requests to a recording endpoint, or the rows
- * of a query. `database` names the `postgres()` machine if there are several.
+ * A topic, the facts of one kind from `report()`, the requests of a load or to a recording
+ * endpoint, or the rows of a query.
+ * `database` names the `postgres()` machine if there are several.
  */
 export type FlowEnd =
   | string
@@ -75,6 +77,8 @@ export interface Flow {
   readonly deadLetter?: FlowEnd;
   /** `one-record`, the default: inputs with one id are copies. `separate`: each needs an output. */
   readonly repeatedIds?: 'one-record' | 'separate';
+  /** Other inputs also lead to `to`, so an output without an input is counted and does not fail. */
+  readonly sharedOutput?: boolean;
 }
 
 /** Declares a flow for the `expect` of a scenario. `scenario()` validates it. */
@@ -85,7 +89,6 @@ export const aFunction = <F>(): z.ZodType<F, F> =>
 
 const name = z.string().min(1).max(249);
 const id = aFunction<IdOf>().optional();
-const url = z.url({ protocol: /^https?$/, error: 'expected a URL such as http://bank/charges' });
 const end = z.union(
   [
     name,
@@ -112,4 +115,5 @@ export const flowSchema = z.strictObject({
   filter: aFunction().optional(),
   deadLetter: end.optional(),
   repeatedIds: z.enum(['one-record', 'separate']).optional(),
+  sharedOutput: z.boolean().optional(),
 }) as unknown as z.ZodType<Flow, Flow>;

@@ -1,5 +1,6 @@
 /** Reads the inputs and outputs of a flow, and calls the user's callbacks once for each. */
 
+import { isCallOf } from '../../../dependencies/http/endpoint.ts';
 import type { Targets } from '../../checks/services/progress.ts';
 import type { EventOrigin, ProduceEvent, RecordContent } from '../../history/observed.ts';
 import { topicOf } from '../../model/incarnations.ts';
@@ -7,8 +8,9 @@ import type { ServiceContext } from '../context.ts';
 import type { BadContent } from '../load/spoil.ts';
 import type { LoggedRecord } from '../observe/topic-logs.ts';
 import { labelOf } from '../story/story.ts';
-import { type End, type Ends, isCallOf, nameOfEnds } from './ends.ts';
+import { type End, type Ends, nameOfEnds } from './ends.ts';
 import type { Flow, FlowRecord, IdOf } from './flow.ts';
+import { isOptional, recordOfRequest, requestsOf } from './requests.ts';
 import { type MakeItem, Rows } from './rows.ts';
 import { SpoiledRecords } from './spoiled.ts';
 import { WatchedQuery } from './watched-query.ts';
@@ -95,6 +97,15 @@ export class Items {
         }),
       );
     }
+    const requests = end.kind === 'http' && end.isInput ? requestsOf(this.#context, end) : [];
+    if (requests.length > 0) {
+      return requests.map((origin, offset) =>
+        itemOf(origin, () => {
+          const record = recordOfRequest(origin, offset);
+          return { record, origin, logged: null, sequence: end.name };
+        }),
+      );
+    }
     const calls = end.kind === 'http' ? history.observed.of('http') : [];
     const events = [
       ...reports.filter(({ kind }) => end.kind === 'report' && kind === end.name),
@@ -118,6 +129,8 @@ export class Items {
   /** Throws CallbackError. */
   passes({ filter }: Flow, input: Item): boolean {
     if (filter === undefined || input.spoiled) return true;
+    // A filter may read the response.
+    if (isOptional(input)) return true;
     const passes = this.#filtered.get(input) ?? Boolean(called('filter', filter, input.record));
     this.#filtered.set(input, passes);
     return passes;
@@ -126,6 +139,7 @@ export class Items {
   /** A spoiled input also has its original ids: a service may recover them from key or headers. */
   #identified(made: Omit<Item, 'ids'>): Item {
     const { end, record, origin } = made;
+    if (isOptional(made)) return { ...made, ids: idsIfReadable(end.id, record) };
     const found = this.#spoiled.find(record, origin.atUs);
     if (found === undefined) {
       // A good input whose dead letter is unreadable is still reported as missing.

@@ -1,6 +1,8 @@
 /** Matches the outputs of a flow to its inputs. Pure: it knows nothing of a trial. */
+
 import type { Flow } from './flow.ts';
 import type { Item } from './items.ts';
+import { isOptional, isRequest } from './requests.ts';
 
 type Rules = Pick<Flow, 'delivery' | 'order' | 'repeatedIds'>;
 
@@ -19,9 +21,9 @@ export function byId(items: readonly Item[]): ById {
   return grouped;
 }
 
-/** The inputs that no fault has spoiled. */
+/** The inputs that need an output: no fault has spoiled them, and their request was accepted. */
 export const intact = (inputs: ById): Item[] =>
-  [...new Set([...inputs.values()].flat())].filter(({ spoiled }) => !spoiled);
+  [...new Set([...inputs.values()].flat())].filter((one) => !one.spoiled && !isOptional(one));
 
 /** Each spoiled input explains one id that a service has made up for later dead letters. */
 export function withoutSpoiled(
@@ -35,6 +37,33 @@ export function withoutSpoiled(
     if (!known.has(id) && explained.size < earlier.length) explained.add(id);
   }
   return dead.filter(({ ids }) => !ids.every((id) => explained.has(id)));
+}
+
+/**
+ * The output ids that requests explain whose own id is unknown, because it was to come in the
+ * response. Each request explains one id that was first written after it was sent.
+ */
+export function ofUnidentified(
+  ids: readonly string[],
+  outputs: ById,
+  inputs: readonly Item[],
+): string[] {
+  const sent = inputs
+    .filter((one) => isOptional(one) && one.ids.length === 0)
+    .map((one) => spanOf(one).from)
+    .sort((a, b) => a - b);
+  const explained: string[] = [];
+  for (const id of ids)
+    if ((sent[explained.length] ?? Infinity) <= outputs.get(id)![0]!.origin.atUs)
+      explained.push(id);
+  return explained;
+}
+
+/** The place of an input in its sequence. A request precedes those sent after it was accepted. */
+function spanOf(input: Item): { from: number; to: number } {
+  const { origin, record } = input;
+  if (!isRequest(origin)) return { from: record.offset, to: record.offset };
+  return { from: origin.sentUs, to: isOptional(input) ? Infinity : origin.atUs };
 }
 
 export const outputsDue = ({ repeatedIds }: Rules, inputs: readonly Item[]): number =>
@@ -82,15 +111,16 @@ export interface Ordering {
  * at which they were written, and `per-partition` does not compare them.
  */
 export function orderingOf({ order = 'none' }: Rules, inputs: ById, outputs: ById): Ordering {
-  const lanes = new Map<string, (Matched & { lastOffset: number })[]>();
+  const lanes = new Map<string, (Matched & { from: number; to: number })[]>();
   for (const [id, all] of order === 'none' ? [] : inputs) {
     const [input, output] = [all[0]!, outputs.get(id)?.[0]];
     const { key } = input.record;
-    if (output === undefined || (order === 'per-key' && key === null && input.logged)) continue;
+    const lacksKey = key === null && (input.logged !== null || isRequest(input.origin));
+    if (output === undefined || (order === 'per-key' && lacksKey)) continue;
     const copies = all.filter(({ sequence }) => sequence === input.sequence);
     const scope = order === 'per-key' ? [key, output.end.name] : [null, output.sequence];
     const lane = JSON.stringify([input.sequence, ...scope]);
-    const matched = { id, input, output, lastOffset: copies.at(-1)!.record.offset };
+    const matched = { id, input, output, from: spanOf(input).from, to: spanOf(copies.at(-1)!).to };
     lanes.set(lane, lanes.get(lane) ?? []);
     lanes.get(lane)!.push(matched);
   }
@@ -113,9 +143,8 @@ export function orderingOf({ order = 'none' }: Rules, inputs: ById, outputs: ByI
     let later = all[0]!;
     for (const one of all) {
       // An input that was written again after `later` may have its first output after it.
-      if (one.lastOffset < later.input.record.offset)
-        inversions.push({ earlier: one, later, lane });
-      else if (one.input.record.offset > later.input.record.offset) later = one;
+      if (one.to < later.from) inversions.push({ earlier: one, later, lane });
+      else if (one.from > later.from) later = one;
     }
   }
   inversions.sort((a, b) => a.earlier.output.origin.atUs - b.earlier.output.origin.atUs);

@@ -1,5 +1,8 @@
-/** The `load` of a scenario: the user's own records, written at a steady rate. */
+/** The `load` of a scenario: the user's own records or HTTP requests, sent at a steady rate. */
+
 import * as z from 'zod';
+import type { MakeRequest, SetUp } from '../../../dependencies/http/load.ts';
+import { headersSchema, methodSchema, urlSchema } from '../../../dependencies/http/message.ts';
 import { skewSchema } from '../../config/workload.ts';
 import { aFunction } from '../flow/flow.ts';
 import type { FileAddress } from '../own-machines.ts';
@@ -42,8 +45,8 @@ const schemaChoice = z.strictObject({
 });
 
 export const loadSchema = z.strictObject({
-  /** One of the scenario's `topics`. */
-  topic: z.string().min(1).max(249),
+  /** One of the scenario's `topics`. Give this or `http`. */
+  topic: z.string().max(249).default(''),
   /** The mean rate. The seed varies the time between two records. */
   perSecond: z.number().min(0.001).max(10_000).default(10),
   /** Makes record number `n`. Give this or `file`. */
@@ -63,9 +66,31 @@ export const loadSchema = z.strictObject({
   valueSchema: schemaChoice.optional(),
   /** Encodes each key with a registered schema, in the Confluent wire format. */
   keySchema: schemaChoice.optional(),
-  /** The most records to write. By default, `record` goes on to the end and `file` is sent once. */
+  /** The most records or requests to send. By default, only a `file` ends before the trial. */
   count: z.int().min(1).max(2_000_000).optional(),
+  /** The URL that gets requests. Its host is the name of a service, or one of its `addresses`. */
+  http: urlSchema.optional(),
+  /** Makes request number `n`: `{ body, method, path, headers, key }`, each optional. */
+  request: aFunction<MakeRequest>().optional(),
+  /** The method of a request that names none. Default: POST. */
+  method: methodSchema.optional(),
+  /** The path of a request that names none. Default: that of `http`. */
+  path: z.string().optional(),
+  /** Headers for every request. */
+  headers: headersSchema.optional(),
+  /** Runs once before the requests, for example to log in. `request` gets its result as `state`. */
+  setUp: aFunction<SetUp>().optional(),
+  /** How often a request is sent again, a second after no response, 408, 429 or 5xx. Default: 0. */
+  retries: z.int().min(0).max(100).optional(),
+  /** How long the client waits for a response. Default: 30,000. */
+  timeoutMs: z.int().min(1).max(55_000).optional(),
 });
+
+/** The fields that apply to only one kind of load. */
+export const fieldsOnlyFor = {
+  topic: ['record', 'file', 'keys', 'valueSchema', 'keySchema'],
+  http: ['request', 'method', 'path', 'headers', 'setUp', 'retries', 'timeoutMs'],
+} as const;
 
 export type Load = z.output<typeof loadSchema>;
 

@@ -1,28 +1,17 @@
-/** The program that writes the load, with an idempotent producer and `acks=all`. */
+/** Writes the records of the load, with an idempotent producer and `acks=all`. */
 
-import { microsPerSecond } from '../../../base/time.ts';
 import { Zipf } from '../../../base/zipf.ts';
-import type { Host, Program } from '../../../host/host.ts';
+import type { Host } from '../../../host/host.ts';
 import type { Address } from '../../../host/network.ts';
 import { KafkaClient } from '../../../kafka/client/client.ts';
 import type { Producer } from '../../../kafka/client/produce/producer.ts';
+import { type LoadState, pace } from '../../../services/load/pace.ts';
 import type { RecordCodec } from '../../dependencies/record-codec.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
 import { encodeRecord, type Load, loadMachine } from './load.ts';
 import { schemasOf } from './schemas.ts';
 import { type Spoiling, spoil } from './spoil.ts';
-
-export class LoadState {
-  /** Set by the runner: no further record is sent. */
-  isFinished = false;
-  /** Records that wait for their acknowledgment. */
-  pending = 0;
-  /** By entry of `load`, the records of a file or a count that were not sent. */
-  readonly unsent = new Map<number, number>();
-  /** Why the load is not what the scenario declares. */
-  problem: string | null = null;
-}
 
 export interface LoadRole {
   readonly loads: readonly Load[];
@@ -35,15 +24,14 @@ export interface LoadRole {
   isPaused(): boolean;
 }
 
-export function loadProgram(role: LoadRole): Program {
-  return (host) => {
-    const client = new KafkaClient({ host, clientId: loadMachine, bootstrap: role.bootstrap });
-    // It outlasts any fault, and leaves an isolated leader quickly.
-    const timeouts = { requestTimeoutMs: 5_000, deliveryTimeoutMs: 2 * 86_400_000 };
-    const producer = client.producer({ ...timeouts, maxBlockMs: 86_400_000, lingerMs: 0 });
-    for (const index of role.loads.keys()) write(host, producer, role, index);
-    return { stop: () => host.exit(0, 'asked to stop') };
-  };
+export function writeRecords(host: Host, role: LoadRole): void {
+  const indexes = [...role.loads.keys()].filter((index) => role.loads[index]!.http === undefined);
+  if (indexes.length === 0) return;
+  const client = new KafkaClient({ host, clientId: loadMachine, bootstrap: role.bootstrap });
+  // It outlasts any fault, and leaves an isolated leader quickly.
+  const timeouts = { requestTimeoutMs: 5_000, deliveryTimeoutMs: 2 * 86_400_000 };
+  const producer = client.producer({ ...timeouts, maxBlockMs: 86_400_000, lingerMs: 0 });
+  for (const index of indexes) write(host, producer, role, index);
 }
 
 function write(host: Host, producer: Producer, role: LoadRole, index: number): void {
@@ -53,7 +41,6 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);
   const { partitions } = role.topics.find(({ name }) => name === topic)!;
-  const pace = host.random.stream(`pace/${index}`);
   const contents = host.random.stream(`contents/${index}`);
   const ranks = keys === undefined ? null : new Zipf(keys.count, keys.skew);
   const make = (n: number): EncodedRecord => {
@@ -65,7 +52,6 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
     const text = String(key);
     return { ...made, key: withSchema('key', text) ?? new TextEncoder().encode(text) };
   };
-  let next = 0;
   const send = (n: number): void => {
     const fail = (error: unknown): void => {
       state.problem ??= `load.${index}: record ${n} for ${topic} was not written: ${String(error)}`;
@@ -87,12 +73,5 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       fail(error);
     }
   };
-  const step = (): void => {
-    if (state.isFinished || state.problem !== null) return;
-    if (!role.isPaused()) send(next++);
-    if (Number.isFinite(total)) state.unsent.set(index, total - next);
-    if (next === total) return;
-    host.timers.after(1 + Math.floor((2 * microsPerSecond * pace.next()) / perSecond), step);
-  };
-  step();
+  pace(host, { state, index, perSecond, total, isPaused: role.isPaused }, send);
 }

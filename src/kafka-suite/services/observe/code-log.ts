@@ -2,8 +2,10 @@
  * What the probe reports about the code of one process: which line sent each request, threw, or
  * waited. It stays empty unless the trial runs with call sites.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { secondsToMicros } from '../../../base/time.ts';
+import { statusOf } from '../../../dependencies/http/responses.ts';
 import type { CodeProbe, ProbedProcess, SourceSite } from '../../../node-runtime/probe/probe.ts';
 
 export interface Thrown {
@@ -62,6 +64,8 @@ export class CodeLog {
   readonly #requestSites = new Map<string, SourceSite>();
   /** By port, each run of bytes that one line wrote, with the offset of its end. */
   readonly #writes = new Map<number, { end: number; readonly site: SourceSite | null }[]>();
+  /** By peer, the line that began the last HTTP response. */
+  readonly responseSites = new Map<string, SourceSite | null>();
   lastCall: { readonly atUs: Micros; readonly site: SourceSite } | null = null;
   signalHandlers: readonly SourceSite[] = [];
   handles: ProbedProcess | null = null;
@@ -123,7 +127,9 @@ export function probeOf(
     started(handles) {
       current().handles = handles;
     },
-    wrote({ localPort, remoteHost }, bytes, site) {
+    wrote({ localPort, remoteHost, remotePort }, bytes, site) {
+      if (statusOf(bytes) !== null)
+        current().responseSites.set(`${remoteHost}:${remotePort}`, site);
       current().wrote(localPort, bytes, site, isBroker(remoteHost));
     },
     called(site) {

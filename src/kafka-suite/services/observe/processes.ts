@@ -32,6 +32,10 @@ export interface Position {
 
 const mostLines = 5;
 const mostColumns = 300;
+/** A process that logs a fatal error exits within this time. */
+const exitsWithinUs = 2_000_000;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it finds them in order to remove them
+const colors = /\u001b\[[0-9;]*m/g;
 
 export class ServiceProcess {
   /** The entry of `machines` that it runs. */
@@ -51,6 +55,12 @@ export class ServiceProcess {
   readonly peers = new Set<string>();
   /** Addresses that refused a connection. */
   readonly refused = new Set<string>();
+  /** The ports on which it has listened. */
+  readonly ports = new Set<number>();
+  /** When it last began an HTTP response, by peer. */
+  readonly responses = new Map<string, Micros>();
+  /** The last message of its output that reads like an error. */
+  loggedError: { readonly atUs: Micros; readonly text: string } | null = null;
   sigtermUs: Micros | null = null;
   end: ProcessEnding | null = null;
   crash: Crash | null = null;
@@ -92,12 +102,23 @@ export class ServiceProcess {
   /** Why it exited, in a few words. */
   get error(): string {
     if (this.crash !== null) return `${this.crash.name}: ${this.crash.message}`;
-    return `exit code ${this.end?.code}`;
+    const { end, loggedError } = this;
+    const isLastWord = loggedError !== null && (end?.atUs ?? 0) - loggedError.atUs < exitsWithinUs;
+    return `exit code ${end?.code}${isLastWord ? `, after it logged: ${loggedError.text}` : ''}`;
   }
 
   printed(output: string, atUs: Micros): void {
     // Stories have the source line, and stack frames differ between runtimes.
     const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
+    const at = lines.findIndex((line) => /error|exception|fatal|fail|invalid|missing/i.test(line));
+    if (at >= 0) {
+      const text = lines
+        .slice(at, at + 3)
+        .join(' ')
+        .replace(colors, '')
+        .replace(/\s+/g, ' ');
+      this.loggedError = { atUs, text: text.trim().slice(0, 2 * mostColumns) };
+    }
     for (const line of lines.slice(-mostLines))
       this.output.push({ atUs, text: line.slice(0, mostColumns) });
     this.output = this.output.slice(-mostLines);

@@ -1,13 +1,18 @@
 /** The host of a service's process, which also notes its exit and its traffic outside Kafka. */
+
 import type { Micros } from '../../../base/ids.ts';
+import { listeningForResponses } from '../../../dependencies/http/responses.ts';
 import type { Host } from '../../../host/host.ts';
 import type { ConnectionHandler, Network } from '../../../host/network.ts';
+import { addressName } from '../../../services/machines/router.ts';
 import type { ServiceProcess } from './processes.ts';
 
 export interface HostWatch {
   readonly watched: ServiceProcess;
   now(): Micros;
   isBroker(host: string): boolean;
+  /** Called when the process has written an HTTP response. */
+  onResponse(): void;
   /** Called before the process ends. */
   onExit(code: number, reason: string): void;
 }
@@ -25,7 +30,14 @@ export function watchedHost(host: Host, watch: HostWatch): Host {
   };
 }
 
-function watchedNetwork(network: Network, { watched, now, isBroker }: HostWatch): Network {
+function watchedNetwork(network: Network, watch: HostWatch): Network {
+  const { watched, now, isBroker } = watch;
+  const listen = listeningForResponses(network, ({ connection, send }) => {
+    send();
+    if (watched.end !== null) return;
+    watched.responses.set(connection.peer, now());
+    watch.onResponse();
+  });
   /** `address` is null for an accepted connection. */
   const noting = (handler: ConnectionHandler, address: string | null): ConnectionHandler => ({
     onOpen: () => handler.onOpen?.(),
@@ -42,11 +54,14 @@ function watchedNetwork(network: Network, { watched, now, isBroker }: HostWatch)
     },
   });
   return {
-    listen: (port, accept, ready) =>
-      network.listen(port, (connection) => noting(accept(connection), null), ready),
+    listen(port, accept, ready) {
+      const listener = listen(port, (connection) => noting(accept(connection), null), ready);
+      watched.ports.add(listener.port);
+      return listener;
+    },
     connect(address, handler) {
       watched.peers.add(address.host);
-      const name = `${address.host === watched.machine ? 'localhost' : address.host}:${address.port}`;
+      const name = addressName(address, watched.machine);
       return network.connect(address, isBroker(address.host) ? handler : noting(handler, name));
     },
   };

@@ -1,10 +1,12 @@
 /** The stories of a duplicate, of outputs in the wrong order, and of an output without an input. */
+
 import type { ProduceEvent } from '../../history/observed.ts';
 import type { ServiceStep } from '../../history/steps.ts';
 import type { FlowCase } from '../flow/check.ts';
 import { nameOfEnds } from '../flow/ends.ts';
 import { type Item, indexOfId } from '../flow/items.ts';
 import type { Inversion } from '../flow/match.ts';
+import { isRequest } from '../flow/requests.ts';
 import { isSameProcess, RecordTrail } from './record-trail.ts';
 import { tellTransaction } from './sql-steps.ts';
 import { Story } from './story.ts';
@@ -18,6 +20,15 @@ export interface Told {
 export function tellItem(story: Story, { logged, origin, end }: Item, id: string): ServiceStep {
   if (logged !== null) return story.produce(logged.write, id, logged.offset, 'committed');
   if (end.kind === 'sql') return tellTransaction(story, origin, id);
+  if (isRequest(origin)) {
+    const { machine, site, method, url, response, respondedUs, sentUs } = origin;
+    // An injected error is no response of the service.
+    const status = respondedUs < 0 ? null : (response?.status ?? null);
+    const where =
+      status === null ? { machine, atUs: sentUs } : { machine, atUs: respondedUs, site };
+    const request = `${method} ${new URL(url).pathname}`;
+    return story.add(where, { did: 'respond', record: id, request, status });
+  }
   return story.add(origin, { did: 'emit', record: id, to: nameOfEnds([end]) });
 }
 
@@ -67,6 +78,8 @@ export function duplicateStory(given: FlowCase, id: string): Told {
     return { story, service, cause: 'repeated-input' };
   }
   const fault = trail.tellInterruption(story, first.origin, second.origin.atUs);
+  if (isRequest(inputs[0]!.origin) && serviceOf(given, inputs[0]!) !== service)
+    return { story, service, cause: 'repeated-on-the-way' };
   const isRestarted = !isSameProcess(first.origin, second.origin);
   const wasCutOff = isResent || (fault !== undefined && !isRestarted);
   return { story, service, cause: wasCutOff ? 'resent' : 'sent-twice' };

@@ -3,12 +3,19 @@
  * why nobody processed it again. In a chain of services it starts at the last topic that the record
  * reached.
  */
+
 import type { Offset } from '../../../base/ids.ts';
-import type { CommitEvent, DeliveryEvent, ProduceEvent } from '../../history/observed.ts';
+import type {
+  CommitEvent,
+  DeliveryEvent,
+  ProduceEvent,
+  RequestEvent,
+} from '../../history/observed.ts';
 import type { ServiceStep } from '../../history/steps.ts';
 import type { FlowCase } from '../flow/check.ts';
 import { nameOfEnds } from '../flow/ends.ts';
 import { type Item, indexOfId } from '../flow/items.ts';
+import { isOptional, isRequest } from '../flow/requests.ts';
 import { failedSends, serviceOf, type Told, tellItem, tellSend } from './flow-stories.ts';
 import { isSameProcess, isStored, RecordTrail } from './record-trail.ts';
 import { isSql, tellLostResponse, tellTransaction, tellWriteOf } from './sql-steps.ts';
@@ -42,12 +49,12 @@ export function typicalLoss(
 
 function lostStory(given: FlowCase, id: string): Told {
   const { context } = given;
-  const input = given.inputs.get(id)![0]!;
+  const input = given.inputs.get(id)!.find((one) => !isOptional(one))!;
   const story = new Story(context);
   const first = tellItem(story, input, id);
   const removed = removedRowStory(given, story, id);
   if (removed !== undefined) return removed;
-  const relayed = lastRelay(given, input, id);
+  const relayed = relaysOf(given, input, id).at(-1);
   if (relayed !== undefined) tellSend(given, story, relayed.write, id);
   const place = relayed ?? input.logged;
   const service = suspect(given, place, input);
@@ -61,6 +68,8 @@ function lostStory(given: FlowCase, id: string): Told {
   const send = sent && tellSend(given, story, sent, id);
   const fate = sent && given.logs(sent.partition).fateOf(sent);
   const told = (cause: string): Told => ({ story, service, cause });
+  if (place === null && isRequest(input.origin) && fate !== 'lost')
+    return requestStory(given, story, input, first);
   if (place === null) {
     const trail = new RecordTrail(context, service, '', -1);
     if (sent !== undefined)
@@ -91,6 +100,29 @@ function lostStory(given: FlowCase, id: string): Told {
   }
   const steps = { received, committed, send, missing };
   return told(whyDropped(given, story, trail, delivery, steps));
+}
+
+/** An accepted request whose id is in no topic that a service reads. */
+function requestStory(given: FlowCase, story: Story, input: Item, response: ServiceStep): Told {
+  const { context } = given;
+  const service = serviceOf(given, input);
+  // Its absence says where it was lost only if an id that arrived can be followed all the way.
+  const [id, [output] = []] = [...given.outputs].find(([one]) => given.inputs.has(one)) ?? [];
+  const isDirect = output !== undefined && serviceOf(given, output) === service;
+  const relays = id === undefined ? [] : relaysOf(given, input, id);
+  const isRelayed = relays.some(
+    ({ write }) => context.observer.processes.of(write)!.service === service,
+  );
+  if (!isDirect && !isRelayed) return { story, service, cause: 'lost-on-the-way' };
+  const { sentUs, atUs } = input.origin as RequestEvent;
+  const sent = { ...input.origin, atUs: sentUs };
+  const trail = new RecordTrail(context, service, '', -1);
+  const fault = trail.faultOnSends(sent, atUs);
+  if (fault !== undefined) story.fault(fault);
+  const holder = trail.processOf(sent)!;
+  if ((holder.end?.atUs ?? Infinity) <= atUs + interruptedWithinUs) story.end(holder);
+  story.blame(response);
+  return { story, service, cause: 'accepted-without-output' };
 }
 
 /** The output was a row, and the database no longer has it. */
@@ -171,23 +203,24 @@ function whyDropped(
 /** Work that a process had begun is over, one way or the other, within this time. */
 const interruptedWithinUs = 30_000_000;
 
-/**
- * The last committed copy of the record that a service wrote to a topic between the flow's ends.
- */
-function lastRelay({ context, ends, logs }: FlowCase, input: Item, id: string): Place | undefined {
+/** The committed copies of the record that services wrote to topics between the flow's ends. */
+function relaysOf({ context, ends, logs }: FlowCase, input: Item, id: string): Place[] {
   const { history, observer } = context;
   const own = new Set(
     [...ends.from, ...ends.to.flat(), ...ends.deadLetter].map(({ name }) => name),
   );
   const read = new Set(observer.processes.all.flatMap(({ positions }) => [...positions.keys()]));
-  for (const write of history.observed.of('produce').toReversed()) {
+  // The `id` of a request may not fit a record. A short number could be any other field.
+  const token = isRequest(input.origin) && !/^\d{1,4}$/.test(id) ? JSON.stringify(id) : null;
+  return history.observed.of('produce').flatMap((write) => {
     if (own.has(write.topic) || !read.has(write.partition) || !observer.processes.of(write))
-      continue;
-    const index = indexOfId(write, input.end.id, id);
-    if (index >= 0 && logs(write.partition).fateOf(write) === 'committed')
-      return { write, offset: write.offset + index };
-  }
-  return undefined;
+      return [];
+    let index = indexOfId(write, input.end.id, id);
+    if (index < 0 && token !== null)
+      index = write.records.findIndex(({ value }) => value === id || value?.includes(token));
+    const isCommitted = index >= 0 && logs(write.partition).fateOf(write) === 'committed';
+    return isCommitted ? [{ write, offset: write.offset + index }] : [];
+  });
 }
 
 /** Of the services that read the partition: one that writes to the destination, or at all. */

@@ -1,0 +1,121 @@
+/** A stub or the endpoint of a flow: an HTTP/1.1 server that notes each request and responds. */
+
+import * as z from 'zod';
+import type { Program } from '../../host/host.ts';
+import type { Connection, ConnectionHandler } from '../../host/network.ts';
+import {
+  headersOf,
+  type MessageHead,
+  MessageParser,
+} from '../../node-runtime/modules/http/parse.ts';
+import { addressName } from '../../services/machines/router.ts';
+import { addressOfUrl, type HttpCall, type HttpResponse, headersSchema } from './message.ts';
+
+/** The default is status 200 with the body `{}`. A body that is not a string is sent as JSON. */
+export interface StubResponse {
+  readonly status?: number | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly body?: unknown;
+}
+
+/** Only a call with a 2xx status is an output of a flow. */
+export type Respond = (call: HttpCall) => StubResponse;
+
+export const stubSchema = z.union([
+  z.strictObject({
+    status: z.int().min(200).max(599).optional(),
+    headers: headersSchema.optional(),
+    body: z.unknown().optional(),
+  }),
+  z.custom<Respond>((given) => typeof given === 'function', 'expected a function'),
+]);
+
+export interface Endpoint {
+  /** Its URL. */
+  readonly name: string;
+  readonly method?: string | undefined;
+  readonly respond?: Respond | undefined;
+}
+
+/** A request matches if it has the end's origin and method, and its path starts with the end's. */
+export function isCallOf(end: Endpoint, call: { method: string; url: string }): boolean {
+  const path = new URL(end.name).pathname.replace(/\/$/, '');
+  const { pathname } = new URL(call.url);
+  return (
+    addressName(addressOfUrl(call.url)) === addressName(addressOfUrl(end.name)) &&
+    (pathname === path || pathname.startsWith(`${path}/`)) &&
+    (end.method === undefined || end.method.toUpperCase() === call.method)
+  );
+}
+
+export interface EndpointRole {
+  readonly ends: readonly Endpoint[];
+  onCall(call: HttpCall, status: number, peer: string): void;
+  /** Whether the body is the value of a bad record, for which `respond` may throw. */
+  isBadValue(body: string): boolean;
+  /** A `respond` callback threw. */
+  onProblem(problem: string): void;
+}
+
+export function endpointProgram(role: EndpointRole): Program {
+  return (host) => {
+    const urls = role.ends.map(({ name }) => new URL(name));
+    for (const url of new Map(urls.map((one) => [one.origin, one])).values()) {
+      const { port } = addressOfUrl(url.href);
+      const accept = (connection: Connection) => serve(connection, url.origin, role);
+      host.network.listen(port, accept, () => {});
+    }
+    return { stop: () => host.exit(0, 'asked to stop') };
+  };
+}
+
+function serve(connection: Connection, origin: string, role: EndpointRole): ConnectionHandler {
+  let head: MessageHead;
+  let chunks: Uint8Array[] = [];
+  const parser = new MessageParser('request', {
+    onHead(received) {
+      [head, chunks] = [received, []];
+      return false;
+    },
+    onBody: (bytes) => void chunks.push(Uint8Array.from(bytes)),
+    onEnd() {
+      const pairs = Object.entries(headersOf(head.headers));
+      const call: HttpCall = {
+        method: head.method,
+        url: `${origin}${head.url.startsWith('/') ? head.url : '/'}`,
+        headers: Object.fromEntries(pairs.map(([name, value]) => [name, String(value)])),
+        body: Buffer.concat(chunks).toString(),
+      };
+      const { status, headers, body } = responseTo(call, role);
+      role.onCall(call, status, connection.peer);
+      const hasBody = status !== 204 && status !== 304 && call.method !== 'HEAD';
+      const length = `content-length: ${hasBody ? Buffer.byteLength(body) : 0}`;
+      const fields = { 'content-type': 'application/json', ...headers };
+      const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
+      const start = `HTTP/1.1 ${status} \r\n${lines.join('')}${length}\r\n\r\n`;
+      connection.write(new TextEncoder().encode(hasBody ? start + body : start));
+      if (!head.shouldKeepAlive) connection.close();
+    },
+  });
+  return {
+    onData(bytes) {
+      if (parser.execute(Buffer.from(bytes)) instanceof Error) connection.close();
+    },
+    onClose() {},
+  };
+}
+
+function responseTo(call: HttpCall, role: EndpointRole): HttpResponse {
+  const end = role.ends.find((one) => one.respond !== undefined && isCallOf(one, call));
+  try {
+    const { status = 200, headers: given = {}, body = {} } = end?.respond?.(call) ?? {};
+    const headers = Object.fromEntries(
+      Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]),
+    );
+    return { status, headers, body: typeof body === 'string' ? body : JSON.stringify(body) };
+  } catch (error) {
+    if (role.isBadValue(call.body)) return { status: 400, headers: {}, body: '{}' };
+    role.onProblem(`respond threw ${String(error)} for ${call.method} ${call.url}`);
+    return { status: 500, headers: {}, body: '{}' };
+  }
+}

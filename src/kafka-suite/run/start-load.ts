@@ -1,0 +1,90 @@
+/** Starts the load of a scenario once the services are ready for it. */
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { type Attempt, HttpLoads } from '../../dependencies/http/load.ts';
+import { nodeSettings } from '../config/settings.ts';
+import { withHttpFaults } from '../faults/content/http-host.ts';
+import { loadMachine } from '../services/load/load.ts';
+import { writeRecords } from '../services/load/program.ts';
+import type { Spoiling } from '../services/load/spoil.ts';
+import type { Services } from '../services/services.ts';
+import type { Orders } from './clients.ts';
+import type { Experiment } from './experiment.ts';
+import { pollWhile } from './poll.ts';
+
+/** A consumer that starts at the latest offset would miss records that are written before this. */
+const listenWithinUs = secondsToMicros(30);
+const setUpWithinUs = secondsToMicros(300);
+/** So that the services have work when the first fault comes. */
+const loadBeforeChaosUs = secondsToMicros(2);
+
+export async function startLoad(
+  experiment: Experiment,
+  services: Services,
+  orders: Orders,
+): Promise<void> {
+  const { scenario, world, cluster, arena, observer } = experiment;
+  const { load: state, context } = services;
+  const machines = Object.values(context.machines);
+  const startUpMs = Math.max(0, ...machines.map((one) => one.startUpMs ?? 0));
+  await pollWhile(experiment, () => true, msToMicros(startUpMs));
+  await pollWhile(experiment, () => machines.length > 0 && !services.areListening, listenWithinUs);
+  const isPaused = (): boolean => orders.producersIdle;
+  world.addMachine(loadMachine).start((host) => {
+    writeRecords(host, {
+      loads: scenario.load,
+      topics: scenario.topics,
+      bootstrap: cluster.bootstrap,
+      state,
+      codec: observer.codec,
+      spoiling: spoilingOf(experiment, services),
+      isPaused,
+    });
+    const withFaults = withHttpFaults(host, arena.content.http, () => false);
+    const requests = new HttpLoads(withFaults, {
+      state,
+      router: context.router,
+      now: context.now,
+      isPaused,
+      onAttempt: (...given) => recordAttempt(experiment, ...given),
+    });
+    for (const [index, { http, ...load }] of scenario.load.entries())
+      if (http !== undefined) void requests.start({ ...load, http }, index);
+    return { stop: () => host.exit(0, 'asked to stop') };
+  });
+  await experiment.runUntil(world.now + loadBeforeChaosUs);
+  await pollWhile(experiment, () => state.settingUp > 0, setUpWithinUs);
+  if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';
+}
+
+/** The event belongs to the process that responded. */
+function recordAttempt(
+  { observer }: Experiment,
+  attempt: Attempt,
+  machine: string,
+  peer: string,
+): void {
+  const all = observer.processes.on(machine);
+  const served = all.findLast(({ responses }) => (responses.get(peer) ?? -1) >= attempt.sentUs);
+  const { incarnation = 0 } =
+    served ?? all.findLast(({ startedUs }) => startedUs <= attempt.sentUs) ?? {};
+  const site = served?.code.responseSites.get(peer);
+  const respondedUs = served?.responses.get(peer) ?? -1;
+  const origin = { machine, incarnation, atUs: observer.recorder.now, ...(site ? { site } : {}) };
+  observer.recorder.add({ is: 'request', ...origin, ...attempt, respondedUs });
+}
+
+function spoilingOf({ arena, scenario, world }: Experiment, { context }: Services): Spoiling {
+  const { maxMessageBytes, segmentBytes } = nodeSettings(scenario.cluster.settings).topicDefaults;
+  const largestRequest = 1_048_576;
+  return {
+    active: arena.content.records,
+    spoiled: context.spoiled,
+    now: () => world.now,
+    largestBatch(topic) {
+      const { configs } = scenario.topics.find(({ name }) => name === topic)!;
+      const segment = configs['internal.segment.bytes'] ?? configs['segment.bytes'] ?? segmentBytes;
+      const batch = configs['max.message.bytes'] ?? maxMessageBytes;
+      return Math.min(largestRequest, Number(segment), Number(batch));
+    },
+  };
+}
