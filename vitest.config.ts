@@ -12,7 +12,8 @@ const testFiles = (...names: string[]): string[] => names.map((name) => `test/${
 /** `npm run test:long`: tests that start processes or run many trials. */
 const long = testFiles(
   'cli/{audit,codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
-  'cli/{serve-settings,transactions,usage,museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
+  'cli/{bare-run,serve-settings,transactions,usage}',
+  'cli/{museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
   'browser/{custom-system,play,trace-viewer}',
   'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',
   'live/{cluster,security,serve-stored,service,streams}',
@@ -20,7 +21,7 @@ const long = testFiles(
   '{docs/samples,nest-billing,releases/stored-results,tools/fuzz,vitest/vitest}',
 );
 
-/** `npm run test:slowest`: two fifths of all the time. Only `.ci/run --long` has room for them. */
+/** `npm run test:slowest`: two fifths of all the time. CI runs them too. */
 const slowest = testFiles(
   'node-runtime/spinning',
   '{third-party,kafkats-group-by,stream-bugs}',

@@ -73,9 +73,18 @@ function addTrials(ordeal: Command, done: Done): void {
     .description('run scenarios on one or more seeds and check the results')
     .argument(
       '[scenario...]',
-      'scenario files or built-in scenario names (default: all built-in scenarios)',
+      'scenario files or built-in scenario names (default: those in scenarios/, or else the built-in ones, and the regressions)',
     )
-    .option('--seed <seed>', 'run this seed; can be repeated (default: 1)', collect)
+    .addOption(
+      new Option('--built-in', "run the built-in scenarios instead of the project's own").conflicts(
+        ['lastFailed', 'resume'],
+      ),
+    )
+    .option(
+      '--seed <seed>',
+      'run this seed; can be repeated (default: 1; if no scenario is named, those in scenarios/ run seeds 1 to 10, each until it fails)',
+      collect,
+    )
     .addOption(single('--seeds <first..last>', 'run a range of seeds, such as 1..100'))
     .addOption(single('--runs <count>', 'run seeds 1 to <count>'))
     .addOption(
@@ -287,7 +296,11 @@ function addSearches(ordeal: Command, done: Done): void {
   ordeal
     .command('hunt')
     .description('search for failures by mutating plans that reached new coverage')
-    .argument('[scenario...]', 'scenario files or built-in scenario names (default: swarm)')
+    .argument(
+      '[scenario...]',
+      'scenario files or built-in scenario names (default: those in scenarios/, or else swarm)',
+    )
+    .option('--built-in', "search swarm instead of the project's own scenarios")
     .addOption(
       single(
         '--budget <amount>',
@@ -454,6 +467,12 @@ function addFirstSteps(ordeal: Command, done: Done): void {
       'add an example service with a bug, its scenario, a test and a CI workflow; never overwrites a file',
     )
     .argument('[folder]', 'project directory', '.')
+    .addOption(
+      new Option(
+        '--example',
+        'write the example service, also in a project that has its own',
+      ).conflicts(['entry', 'env', 'sql']),
+    )
     .addOption(
       single(
         '--entry <file>',

@@ -27,18 +27,6 @@ export function stockScenarioNames(): string[] {
 /** Where a user keeps scenarios that once failed, in the folder that the command is run in. */
 export const regressionsFolder = join('scenarios', 'regressions');
 
-/** Stock scenarios that run only when they are named. */
-const slowScenarios: readonly string[] = ['hundred-brokers'];
-
-/** What runs where nothing is named: the other stock scenarios, and the user's regressions. */
-export function scenariosOfProject(): string[] {
-  const own = existsSync(regressionsFolder)
-    ? readdirSync(regressionsFolder).filter((name) => /\.[cm]?[jt]s$/.test(name))
-    : [];
-  const stock = stockScenarioNames().filter((name) => !slowScenarios.includes(name));
-  return [...stock, ...own.sort().map((name) => join(regressionsFolder, name))];
-}
-
 /**
  * Loads a stock scenario by its name, or any scenario by the path of its file. Throws UsageError.
  */

@@ -13,6 +13,7 @@ import { counted } from '../../report/format.ts';
 import { lcovFile } from '../../report/lcov.ts';
 import { describeFailure, failureTable } from '../../report/terminal.ts';
 import { about } from '../../sweep/about.ts';
+import { checkBuiltIn, ownScenarios } from '../../sweep/default-scenarios.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
@@ -39,6 +40,7 @@ import { Workers } from '../../sweep/workers/workers.ts';
 
 export interface HuntFlags {
   readonly budget: string;
+  readonly builtIn?: boolean;
   readonly seed?: string;
   readonly workers?: string;
   readonly coverage?: boolean;
@@ -49,6 +51,7 @@ export interface HuntFlags {
 }
 
 export async function hunt(names: readonly string[], flags: HuntFlags): Promise<number> {
+  checkBuiltIn(names, flags);
   const budget = parseBudget(flags.budget);
   const seed = huntSeed(flags.seed);
   // A store of a later release is refused before the search, not after it.
@@ -59,7 +62,8 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   interrupt.signal.addEventListener('abort', () => workers.kill());
   const quarry = new Quarry(flags.outputDir);
   try {
-    const asked = names.length > 0 ? names : usualSearch;
+    const own = names.length > 0 || flags.builtIn ? names : ownScenarios();
+    const asked = own.length > 0 ? own : usualSearch;
     const scenarios: DescribedScenario[] = [];
     for (const name of asked) scenarios.push(await describe(workers, name));
     const tally = flags.coverage === true ? tallyFor(scenarios) : null;

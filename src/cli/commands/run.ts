@@ -1,5 +1,11 @@
 /** `ordeal run`: scenarios over seeds, a verdict for each, files and reports. */
 import { about } from '../../sweep/about.ts';
+import {
+  builtInScenarios,
+  checkBuiltIn,
+  ownScenarios,
+  regressions,
+} from '../../sweep/default-scenarios.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { interruption } from '../../sweep/interruption.ts';
 import { claimFolder } from '../../sweep/results/folder-claim.ts';
@@ -16,7 +22,7 @@ import {
 import { type ExtentFlags, type RunFlags, settingsOf } from '../../sweep/run/settings.ts';
 import { Troubles } from '../../sweep/run/troubles.ts';
 import { changeIn } from '../../sweep/run/watch.ts';
-import { scenarioFile, scenariosOfProject } from '../../sweep/scenarios.ts';
+import { scenarioFile } from '../../sweep/scenarios.ts';
 import { isCheckout } from '../../sweep/self.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
@@ -27,6 +33,7 @@ import { workersOf } from './hunt.ts';
 
 /** Runs and returns the exit code. Throws a UsageError. */
 export async function run(names: readonly string[], flags: RunFlags): Promise<number> {
+  checkBuiltIn(names, flags);
   let code = await runOnce(names, flags);
   while (flags.watch === true && code !== exitCode.interrupted) {
     // In a checkout the change may be to Ordeal itself, which a spare has already loaded.
@@ -50,10 +57,13 @@ async function runOnce(names: readonly string[], asked: RunFlags): Promise<numbe
   const isResumed = asked.resume === true;
   const journal = isResumed ? resumed(directory, names, asked) : null;
   if (!isResumed) checkJournalVersion(directory);
-  const flags = { ...asked, ...journal?.flags };
+  const isBare = names.length === 0 && !(isResumed || asked.lastFailed || asked.builtIn);
+  const own = isBare ? ownScenarios() : [];
+  const flags = { ...asked, ...journal?.flags, ...(own.length > 0 && firstVerdict(asked)) };
   const settings = settingsOf(flags);
   const last = settings.isLastFailed ? readLastFailed(directory) : null;
-  const wanted = journal?.names ?? (names.length > 0 ? names : defaultNames(last));
+  const wanted =
+    journal?.names ?? (names.length > 0 ? names : await defaultNames(last, own, flags));
   for (const nameOrPath of wanted) scenarioFile(nameOrPath);
   const claim = claimFolder(directory);
   const atOnce = wanted.length * (settings.seeds?.length ?? settings.workers);
@@ -109,8 +119,20 @@ function extentOf(flags: RunFlags): ExtentFlags {
   return Object.fromEntries(given.map((name) => [name, flags[name]]));
 }
 
-const defaultNames = (last: LastFailed | null): readonly string[] =>
-  last === null ? scenariosOfProject() : filesOfFailed(last);
+async function defaultNames(
+  last: LastFailed | null,
+  own: readonly string[],
+  { builtIn }: RunFlags,
+): Promise<readonly string[]> {
+  if (last !== null) return filesOfFailed(last);
+  return [...(own.length > 0 ? own : await builtInScenarios()), ...(builtIn ? [] : regressions())];
+}
+
+/** The defaults for a project's own scenarios. A shard must run all of its seeds to be merged. */
+function firstVerdict({ seed, seeds, runs, budget, bail, shard }: RunFlags): RunFlags {
+  if ((seed ?? seeds ?? runs ?? budget) !== undefined) return {};
+  return { runs: '10', bailsEach: (bail ?? shard) === undefined };
+}
 
 /** `--last-failed` found no trial to run. That is a pass only if the last sweep was one. */
 function nothingFailed({ failed, isComplete }: LastFailed): number {

@@ -76,8 +76,10 @@ export async function conduct(prepared: Prepared): Promise<number> {
   const triage = { workers, scenarios, folder, known, commit, interrupted, onTrouble };
   const replayed = await replayKnown(triage, troubles.error);
   reports.replayed(replayed);
+  // A muted failure must not keep the other seeds from running.
+  const bailsEach = settings.bailsEach && known.every(({ muted }) => muted === null);
   const begun = performance.now();
-  await runAll(prepared, { sum, reports, journal });
+  await runAll(prepared, { sum, reports, journal, bailsEach });
   const tookMs = performance.now() - begun;
   const failures = await settle(sum.failures.all, { ...triage, shrinks, tookMs });
   const records = inOrder(sum.records, [...scenarios.keys()]);
@@ -112,6 +114,8 @@ class Sum {
   readonly tally: Tally | null;
   /** Runs whose files are there. */
   readonly #kept = new Set<string>();
+  /** The scenarios that a failure has stopped. */
+  readonly bailed = new Set<string>();
   failed = 0;
 
   constructor(tally: Tally | null, results: readonly JobResult[]) {
@@ -139,9 +143,13 @@ interface Telling {
   readonly sum: Sum;
   readonly reports: Reports;
   readonly journal: Journal;
+  readonly bailsEach: boolean;
 }
 
-async function runAll(prepared: Prepared, { sum, reports, journal }: Telling): Promise<void> {
+async function runAll(
+  prepared: Prepared,
+  { sum, reports, journal, bailsEach }: Telling,
+): Promise<void> {
   const { extents, settings, workers, repeaters, interrupted, troubles } = prepared;
   const { bail, budget, keeps } = settings;
   const untilMs = performance.now() + budget.wallMs;
@@ -152,12 +160,14 @@ async function runAll(prepared: Prepared, { sum, reports, journal }: Telling): P
   const brief = shortener();
   try {
     const sweep = {
-      jobs: jobsOf(extents, settings, done),
+      jobs: jobsOf(extents, settings, done, sum.bailed),
       interrupted,
       stopped: () => sum.failed >= bail || performance.now() > untilMs,
       onResult(whole: JobResult) {
         const result = keeps === 'all' ? whole : brief(whole);
         sum.add(result);
+        const { scenario, verdict } = result.record;
+        if (bailsEach && verdict === 'fail') sum.bailed.add(scenario);
         sum.checked.addTrial(whole.record);
         journal.add(result);
         progress.clear();
@@ -177,7 +187,10 @@ async function runAll(prepared: Prepared, { sum, reports, journal }: Telling): P
 /** Where only the budget ends it, its end is no cut. */
 function cutOf({ extents, interrupted, settings }: Prepared, sum: Sum): SweepEnd['cut'] {
   if (interrupted.aborted) return 'interrupted';
-  if (sum.failed >= settings.bail && sum.records.length !== countOf(extents))
+  if (
+    (sum.failed >= settings.bail || sum.bailed.size > 0) &&
+    sum.records.length !== countOf(extents)
+  )
     return 'enough failures';
   const count = countOf(extents);
   return count === null || sum.records.length >= count ? null : 'out of time';

@@ -36,16 +36,17 @@ export function countOf(extents: readonly Extent[]): number | null {
 
 /**
  * Scenario by scenario; where there is no end, seed by seed; as many as the budget has. `done`:
- * what a sweep that is resumed has done.
+ * what a sweep that is resumed has done. `bailed`: the scenarios that get no further trial.
  */
 export function* jobsOf(
   extents: readonly Extent[],
   settings: Settings,
   done: ReadonlySet<string>,
+  bailed: ReadonlySet<string> = new Set(),
 ): Generator<Job> {
   let left = settings.budget.trials;
   for (const [scenario, seed] of trialsOf(extents, settings)) {
-    if (done.has(idOfJob(scenario.name, seed))) continue;
+    if (done.has(idOfJob(scenario.name, seed)) || bailed.has(scenario.name)) continue;
     if (left-- <= 0) return;
     yield jobOf(scenario, seed, settings);
   }

@@ -16,7 +16,10 @@ export interface ExtentFlags extends SeedFlags {
 
 export interface RunFlags extends ExtentFlags {
   readonly workers?: string;
+  readonly builtIn?: boolean;
   readonly bail?: string;
+  /** Set by a bare run, not by a flag. */
+  readonly bailsEach?: boolean;
   readonly budget?: string;
   readonly resume?: boolean;
   readonly watch?: boolean;
@@ -36,6 +39,8 @@ export interface Settings {
   readonly shard: Shard | null;
   readonly workers: number;
   readonly bail: number;
+  /** A scenario gets no further seed after its first failure. */
+  readonly bailsEach: boolean;
   readonly budget: Budget;
   readonly directory: string;
   /** As the user gave it. */
@@ -67,6 +72,7 @@ export function settingsOf(flags: RunFlags): Settings {
     shard: shard === undefined ? null : parseShard(shard),
     workers: workers === undefined ? availableParallelism() : parseCount(workers, '--workers'),
     bail: bail === undefined ? Number.POSITIVE_INFINITY : parseCount(bail, '--bail'),
+    bailsEach: flags.bailsEach === true,
     budget: budget === undefined ? unbounded : parseBudget(budget),
     directory: outputDir ?? 'reports',
     outputDir: outputDir ?? null,

@@ -18,10 +18,8 @@ jobs:
       - uses: actions/setup-node@v6
         with: { node-version: 24, cache: npm }
       - run: npm ci
-      # Each saved regression has a fixed plan, so one run is enough.
-      - if: hashFiles('scenarios/regressions/*.ts') != ''
-        run: npx ordeal run scenarios/regressions/*.ts --runs 1
-      - run: npx ordeal run scenarios/*.ts --runs 20
+      # The scenarios in scenarios/ on 20 seeds, and each saved regression once.
+      - run: npx ordeal run --runs 20
       - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: reports, path: reports }
@@ -40,7 +38,7 @@ jobs:
           path: corpus
           key: ordeal-corpus-${{ github.run_id }}
           restore-keys: ordeal-corpus-
-      - run: npx ordeal hunt scenarios/*.ts --budget 30m --seed ${{ github.run_number }} --corpus corpus
+      - run: npx ordeal hunt --budget 30m --seed ${{ github.run_number }} --corpus corpus
       - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: reports, path: reports }
