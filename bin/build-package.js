@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { copyPrivatePackages } from './private-packages.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const clusterProcess = join(root, 'dist/cluster-process.js');
@@ -47,6 +48,7 @@ async function build() {
     cpSync(join(root, folder), join(root, 'dist', folder), { recursive: true });
   const redisServer = 'src/dependencies/redis/server.mjs';
   cpSync(join(root, redisServer), join(root, 'dist', redisServer));
+  copyPrivatePackages(root);
   run('dist/src/sweep/results/pages/build.js');
   await require('esbuild').build({
     entryPoints: [join(root, 'src/live/test-cluster/main.ts')],

@@ -2,7 +2,7 @@
  * A fast-check arbitrary of plans, so that `fc.assert` can search for a failing plan and shrink it.
  */
 import * as fastCheck from 'fast-check';
-import { Arbitrary, type Random, Value } from 'fast-check';
+import { Arbitrary, type Random, type Value } from 'fast-check';
 import type { Plan } from './kafka-suite/config/plan.ts';
 import type { Scenario, ScenarioInput } from './kafka-suite/config/scenario.ts';
 import { survivesAll } from './kafka-suite/config/survives.ts';
@@ -11,12 +11,14 @@ import { drawPlan } from './kafka-suite/generate/draw.ts';
 import { smaller } from './kafka-suite/search/shrink/smaller.ts';
 import { fits } from './kafka-suite/search/shrink/sound.ts';
 import { SimRandom } from './sim/random.ts';
+import { checkLibraryVersion } from './sweep/library-version.ts';
 
 /**
  * The plans that a scenario's seeds generate. They shrink as in `ordeal shrink`: towards fewer
  * faults, less load and the simplest configuration that tolerates the faults.
  */
 export function plans(given: Scenario | ScenarioInput): Arbitrary<Plan> {
+  checkLibraryVersion('fast-check', fastCheck.__version, '3.0');
   return new Plans(scenario(given));
 }
 
@@ -36,7 +38,7 @@ class Plans extends Arbitrary<Plan> {
   override generate(random: Random): Value<Plan> {
     const seed = String(random.nextInt(1, mostSeeds));
     const source = new SimRandom(`${this.#scenario.name}/${seed}`, 'plan/');
-    return new Value(drawPlan(this.#scenario, seed, source), undefined);
+    return new fastCheck.Value(drawPlan(this.#scenario, seed, source), undefined);
   }
 
   override canShrinkWithoutContext(value: unknown): value is Plan {
@@ -44,7 +46,7 @@ class Plans extends Arbitrary<Plan> {
   }
 
   override shrink(plan: Plan): Shrinks {
-    // fast-check 4 needs its own Stream. Version 5 has none, and takes the iterator as it is.
+    // fast-check 3 and 4 need their Stream. Version 5 has none, and takes the iterator as it is.
     const { Stream } = fastCheck as { Stream?: new (values: Values) => Shrinks };
     const values = this.#smallerThan(plan);
     return Stream === undefined ? (values as Shrinks) : new Stream(values);
@@ -53,6 +55,6 @@ class Plans extends Arbitrary<Plan> {
   *#smallerThan(plan: Plan): Values {
     const survives = survivesAll(this.#scenario, plan);
     for (const one of smaller(plan))
-      if (fits(this.#scenario, one, survives)) yield new Value(one, undefined);
+      if (fits(this.#scenario, one, survives)) yield new fastCheck.Value(one, undefined);
   }
 }

@@ -1,11 +1,13 @@
 /** Runs a scenario as Vitest tests, one per seed. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { shellWord } from './base/shell-word.ts';
 import { describeFailure } from './report/terminal.ts';
 import { anyTrial } from './sweep/library.ts';
+import { checkLibraryVersion } from './sweep/library-version.ts';
 import { planText } from './sweep/results/plan-file.ts';
 import type { AnyOutcome, AnyScenarioInput } from './sweep/systems.ts';
 import { anyScenario } from './sweep/systems.ts';
@@ -25,6 +27,8 @@ export function trials(
   given: AnyScenarioInput,
   { seeds = 10, timeoutMs = 120_000 }: TrialsOptions = {},
 ): void {
+  const { version } = createRequire(import.meta.url)('vitest/package.json');
+  checkLibraryVersion('vitest', version, '3.2');
   const checked = anyScenario(given);
   const wanted = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : seeds;
   describe(checked.name, () => {

@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
 # Installs the package into empty projects and uses it as a user does on Node, Deno and Bun.
-# Run `bash test/runtimes/package.sh` with all three on the path. It tests the last commit, which
-# npm builds from its git URL. With --long it also installs from git with Bun, runs `npm pack`,
-# and tests both ends of each peer's range.
+# Run `bash test/runtimes/package.sh` with these, pnpm and Yarn on the path. It tests the last
+# commit, which npm builds from its git URL. It then runs installers.sh and peers.sh on the package.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 project=$(mktemp -d)
-trap 'rm -rf "$project" "$project".bun-*' EXIT
+trap 'rm -rf "$project" "$project".*' EXIT
 
 fail() {
   echo "$*" >&2
@@ -17,7 +16,7 @@ cd "$project"
 url="git+file://$root#$(git -C "$root" rev-parse HEAD)"
 package=$(npm pack --silent --prefer-offline "$url" | tail -n 1)
 names=$(tar -tzf "$project/$package")
-wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs)/' <<<"$names")" || true)
+wrong=$(grep -E '(^package/(src|test|bench|scenarios)/|[^d]\.ts$|\.test\.)' <<<"$(grep -vE '^package/(templates|docs|dist/node_modules)/' <<<"$names")" || true)
 [ -z "$wrong" ] || fail "the package holds sources or tests: $wrong"
 
 echo '{}' >package.json
@@ -67,12 +66,12 @@ with_bun() (
   bun add --dev --trust "$1" >output.txt 2>&1 || fail "$(cat output.txt)"
   bun run --bun ordeal run steady --seed 1 >output.txt 2>&1 || fail "$(cat output.txt)"
 )
-with_bun "$project/$package"
-if [ "${1:-}" = --long ]; then
-  with_bun "$url"
-  packed=$(cd "$root" && npm pack --dry-run --json --silent)
-  grep -q dist/cluster-process.js <<<"$packed" || fail "npm pack does not build the package"
-fi
+with_bun "$url"
+# In a copy, because the build replaces dist/, which other tests may be running.
+git clone --quiet "$root" "$project.clone"
+cp -al "$root/node_modules" "$project.clone" 2>/dev/null || cp -a "$root/node_modules" "$project.clone"
+packed=$(cd "$project.clone" && npm pack --dry-run --json --silent)
+grep -q dist/cluster-process.js <<<"$packed" || fail "npm pack does not build the package"
 
 # Every other entry, with types; and the page on writing has a program that runs trials from code.
 cat >entries.mts <<END
@@ -120,7 +119,7 @@ done
 version_of() { node -p "require('$root/package.json').devDependencies['$1']"; }
 npm install --prefer-offline --no-audit --no-fund --loglevel=error \
   "kafkajs@$(version_of kafkajs)" "vitest@$(version_of vitest)"
-npx ordeal init
+npx ordeal init --example
 sed -n '/^```text$/,/^```$/{/^```/!p}' "$root/README.md" >shown.txt
 seed=$(sed -n '1s/.* seed \([0-9]*\) .*/\1/p' shown.txt)
 ! npx ordeal run scenarios/orders.ts --seed "$seed" --no-shrink >output.txt 2>&1 ||
@@ -134,9 +133,10 @@ grep -q '1 passed' output.txt || fail "$(cat output.txt)"
 
 # The workflow runs saved regressions, and uses no action that needs GitHub's removed Node 20.
 workflow=.github/workflows/ordeal.yml
-grep -q 'ordeal run scenarios/regressions/' $workflow || fail 'the workflow skips the regressions'
+grep -q 'ordeal run --runs' $workflow || fail 'the workflow skips the regressions'
 ! grep -E 'actions/((checkout|setup-node|cache)@v[1-4]|upload-artifact@v[1-5])$' $workflow ||
   fail 'the workflow uses deprecated actions'
 
-[ "${1:-}" != --long ] || bash "$root/test/runtimes/peers.sh" "$project/$package"
+bash "$root/test/runtimes/installers.sh" "$project/$package"
+bash "$root/test/runtimes/peers.sh" "$project/$package"
 echo 'the package runs on Node, Deno and Bun, with equal digests'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests a packed Ordeal with the oldest and the newest version that each peer's range admits:
+# Tests a packed Ordeal with the oldest and the newest version of each test library:
 # `bash test/runtimes/peers.sh <tarball>`. It needs Deno and redis-server on the path.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -13,11 +13,7 @@ fail() {
   exit 1
 }
 
-# Prints name@version for each peer. `$1` is 0 for the oldest and -1 for the newest.
-peers() {
-  node -p "Object.entries(require('$root/package.json').peerDependencies).map(([name, range]) =>
-    name + '@' + range.split(' || ').at($1).slice($1 === 0 ? 1 : 0)).join(' ')"
-}
+peers=('vitest@3.2.0 vite@6 fast-check@3.0.0' 'vitest@5 fast-check@5')
 
 port=$(node -e "const server = net.createServer().listen(0, '127.0.0.1', () => {
   process.stdout.write(String(server.address().port)); server.close(); })")
@@ -27,10 +23,8 @@ started+=($!)
 for end in 0 -1; do
   mkdir "$projects/$end" && cd "$projects/$end"
   echo '{ "type": "module" }' >package.json
-  echo "with $(peers $end)"
-  # Vitest 4.0.0 does not work with the later Vite releases that its own range admits.
-  vite=$([ $end = -1 ] || echo vite@7.1.11)
-  npm install --prefer-offline --no-audit --no-fund --loglevel=error "$tarball" $(peers $end) $vite
+  echo "with ${peers[$end]}"
+  npm install --prefer-offline --no-audit --no-fund --loglevel=error "$tarball" ${peers[$end]}
 
   cat >unhealed.js <<'END'
 export default {

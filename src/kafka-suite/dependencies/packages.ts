@@ -1,4 +1,4 @@
-/** Finds the optional peer dependencies that a dependency runs on. */
+/** Finds the packages that a dependency runs on. */
 import { readText } from '../../node-runtime/loader/package-files.ts';
 import { entryPath, packageAround, resolve } from '../../node-runtime/loader/resolve.ts';
 

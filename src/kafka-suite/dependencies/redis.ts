@@ -12,14 +12,14 @@ const dependency: Dependency = {
   standIn:
     `${server} ran in place of Redis. It has one node and keeps its data in memory, so a crash ` +
     'loses all of it. Bugs that need replication, failover or persistence cannot be found.',
-  packages: [server],
+  packages: [],
   env: (host) => ({ REDIS_URL: `redis://${host}:${port}` }),
   create,
 };
 
 /**
- * A Redis server for the `machines` of a scenario. Services get its address in `REDIS_URL`. It needs
- * the package js-redis-server. A crash loses all data, so the service mix does not crash it.
+ * A Redis server for the `machines` of a scenario. Services get its address in `REDIS_URL`.
+ * A crash loses all data, so the service mix does not crash it.
  */
 export function redis(...options: readonly never[]): DependencyMachine {
   if (options.length > 0) throw new InvalidInputError('redis() takes no options: remove them');

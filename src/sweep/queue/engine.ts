@@ -1,7 +1,4 @@
-/**
- * The queue of a sweep that runs on many machines: BullMQ on Redis. Both are loaded only here, and
- * only who uses them has them installed.
- */
+/** The queue of a sweep on many machines: BullMQ on Redis. Both are loaded only here. */
 import type { ConnectionOptions } from 'bullmq';
 import { about } from '../about.ts';
 import { UsageError } from '../exit.ts';
@@ -29,12 +26,13 @@ export const lostAfterMs = 10_000;
 /** A Redis that is gone is looked for again so often, until we are interrupted. */
 const againAfterMs = 500;
 
-/** Throws a UsageError without the packages, or where no Redis answers. */
+/** Throws a UsageError where no Redis answers. */
 export async function openEngine(url: string, interrupted: AbortSignal): Promise<Engine> {
   const address = publicPart(url);
   const { version, commit } = about();
   const name = `ordeal-${version}-${commit}`;
-  const { bullmq, Redis } = await packages();
+  const bullmq = await import('bullmq');
+  const { Redis } = await import('ioredis');
   const first = new Redis(url, { lazyConnect: true, retryStrategy: () => null });
   let isRefused = false;
   first.on('error', ({ message }: Error) => {
@@ -69,15 +67,4 @@ function publicPart(url: string): string {
     '--queue: this is not a Redis address: expected redis://host:6379, with special characters ' +
       'of a password percent-encoded',
   );
-}
-
-async function packages() {
-  try {
-    // The default export is the class. Early ioredis 5 releases have no named export of it.
-    const Redis = (await import('ioredis')).default as unknown as typeof import('ioredis').Redis;
-    return { bullmq: await import('bullmq'), Redis };
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    throw new UsageError('--queue: two more packages are required: npm install bullmq ioredis');
-  }
 }

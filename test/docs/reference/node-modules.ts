@@ -36,7 +36,7 @@ const modules = [
     '`node:stream`, `node:stream/promises`, `node:stream/consumers`, `node:events`',
     '`readable-stream` and `events`.',
   ],
-  ['`node:zlib`', 'gzip, deflate and zstd. Brotli needs the package `brotli-wasm`.'],
+  ['`node:zlib`', 'gzip, deflate, zstd and Brotli.'],
   [
     '`node:async_hooks`, `node:diagnostics_channel`',
     '`AsyncLocalStorage`, and channels within the process.',

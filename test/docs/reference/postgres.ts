@@ -9,8 +9,8 @@ export const postgresPage = (): string => `# PostgreSQL
 
 ${generatedNote}
 
-Add \`db: postgres({ init })\` to \`machines\`, with \`postgres\` from \`ordeal/postgres\`, and run
-\`npm install --save-dev @electric-sql/pglite@0.6.4\`. This is PostgreSQL 19 as WebAssembly, on the
+Add \`db: postgres({ init })\` to \`machines\`, with \`postgres\` from \`ordeal/postgres\`.
+This is PostgreSQL 19 as WebAssembly, on the
 simulated disk and clock. See [the example](../../examples/nest-orders/README.md).
 
 Services get ${names(Object.keys(dependency.env('db')))}.

@@ -15,7 +15,7 @@ ${generatedNote}
 \`SCHEMA_REGISTRY_URL\`, and connect with \`@kafkajs/confluent-schema-registry\` or \`@confluentinc/schemaregistry\`.
 See [the example](../../examples/avro-shipments/shipments.ts).
 
-Avro needs \`npm install --save-dev avsc\`, and Protobuf needs \`npm install --save-dev protobufjs\`. JSON Schema needs no package.
+Avro, Protobuf and JSON Schema need no further package.
 
 ## Schemas at the start
 

@@ -24,9 +24,7 @@ Both run as stand-ins for the real part. The terminal output and the result's \`
 
 ## Redis
 
-Add \`cache: redis()\` to \`machines\`, with \`redis\` from \`ordeal/redis\`, and install the server with
-\`npm install --save-dev js-redis-server\`. That package asks for ioredis 5. With ioredis 6, add
-\`"overrides": { "js-redis-server": { "ioredis": "$ioredis" } }\` to your \`package.json\`.
+Add \`cache: redis()\` to \`machines\`, with \`redis\` from \`ordeal/redis\`.
 
 Services get \`REDIS_URL\` and connect with ioredis or node-redis, with any user and password or none. ${redis().dependency.standIn}
 

@@ -6,19 +6,16 @@ import { DiskError } from '../../../host/disk.ts';
 import type { Host, Program } from '../../../host/host.ts';
 import type { EventOrigin, SqlEvent } from '../../history/observed.ts';
 import type { DependencyTrial, RunningDependency } from '../dependency.ts';
-import { peerVersion } from '../packages.ts';
 import { DatabaseChecks } from './checks/database-checks.ts';
 import { DataDirectory } from './engine/data-directory.ts';
 import { Engine, EngineDown } from './engine/engine.ts';
 import { imageOf, install } from './engine/image.ts';
-import { type Files, pglitePackage, startPglite } from './engine/pglite.ts';
+import { type Files, startPglite } from './engine/pglite.ts';
 import type { PostgresSettings } from './options.ts';
 import { Backend } from './server/backend.ts';
 import { Server, type ServerRole } from './server/server.ts';
 import { SqlError } from './wire.ts';
 
-/** The hooks rely on the layout of this build. */
-const pgliteVersion = '0.6.4';
 /** A request of a transaction's client can fail or be retried for this long after a fault. */
 const aftermathUs = secondsToMicros(15);
 
@@ -52,10 +49,6 @@ export class Database implements RunningDependency {
     port: number,
   ): Promise<Database> {
     const field = `machines.${trial.name}`;
-    if (peerVersion(pglitePackage) !== pgliteVersion)
-      throw new InvalidInputError(
-        `${field}: postgres() needs another version of PGlite: run npm install --save-dev ${pglitePackage}@${pgliteVersion}`,
-      );
     try {
       const names = settings.databases.slice(1).map(({ name }) => name);
       const images: Files[] = [];

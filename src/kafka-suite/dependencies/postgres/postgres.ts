@@ -6,7 +6,7 @@ const port = 5432;
 
 /**
  * A PostgreSQL server for the `machines` of a scenario. Services get its address in `DATABASE_URL`
- * and the `PG…` variables. It needs the package @electric-sql/pglite. Throws InvalidInputError.
+ * and the `PG…` variables. Throws InvalidInputError.
  */
 export function postgres(options: PostgresOptions = {}): DependencyMachine {
   const settings = settingsOf(options);
@@ -17,7 +17,7 @@ export function postgres(options: PostgresOptions = {}): DependencyMachine {
       'PostgreSQL ran as PGlite, which runs transactions one after another. Bugs that need ' +
       'overlapping transactions cannot be found: lost updates within transactions, deadlocks, ' +
       'serialization failures, competing SKIP LOCKED workers and ids that commit out of order.',
-    packages: ['@electric-sql/pglite'],
+    packages: [],
     isDurable: true,
     env: (host) => ({
       DATABASE_URL: `postgres://postgres:postgres@${host}:${port}/postgres`,

@@ -1,6 +1,6 @@
 /** A schema registry as a machine. */
 import type { DependencyMachine } from '../dependency.ts';
-import { loadParser, packagesOf } from './formats/parser.ts';
+import { loadParser } from './formats/parser.ts';
 import { invalidEntry, type SchemaRegistryOptions, type Settings, settingsOf } from './options.ts';
 import { Registry } from './registry.ts';
 import { port, registryServer } from './server.ts';
@@ -14,7 +14,7 @@ const standIn =
 
 /**
  * A schema registry for the `machines` of a scenario. Services get its address in
- * `SCHEMA_REGISTRY_URL`. Avro needs the package avsc, and Protobuf needs protobufjs.
+ * `SCHEMA_REGISTRY_URL`.
  */
 export function schemaRegistry(options: SchemaRegistryOptions = {}): DependencyMachine {
   const settings = settingsOf(options);
@@ -24,7 +24,7 @@ export function schemaRegistry(options: SchemaRegistryOptions = {}): DependencyM
       port,
       standIn,
       isDurable: true,
-      packages: [...new Set(settings.schemas.flatMap(({ type }) => packagesOf[type]))],
+      packages: [],
       env: (host) => ({ SCHEMA_REGISTRY_URL: `http://${host}:${port}` }),
       create: async (trial) =>
         registryServer(await declaredRegistry(settings), (why) => trial.giveUp(why)),

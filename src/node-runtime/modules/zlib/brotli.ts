@@ -1,9 +1,8 @@
 /**
- * Brotli on `brotli-wasm`, an optional peer dependency. The brotli of the runtimes is not used,
+ * Brotli on `brotli-wasm`. The brotli of the runtimes is not used,
  * because their versions compress to different bytes.
  */
 import type * as Wasm from 'brotli-wasm';
-import { RefusedError } from '../../loader/refused.ts';
 import { codedError, type ModuleContext } from '../context.ts';
 import { constants } from './constants.ts';
 import { checkParams, type Engine, type Format, unexpectedEnd } from './engine.ts';
@@ -18,12 +17,7 @@ const emptyLastBlock = 0b11;
 
 /** The process loads its own instance, so the codec's memory ends with the process. */
 function load({ loader }: ModuleContext): typeof Wasm {
-  try {
-    return loader.createRequire(new URL('brotli.js', import.meta.url))('brotli-wasm') as never;
-  } catch (error) {
-    if ((error as { code?: unknown }).code !== 'MODULE_NOT_FOUND') throw error;
-    throw new RefusedError('brotli of node:zlib', 'run `npm install -D brotli-wasm` to add it');
-  }
+  return loader.createRequire(new URL('brotli.js', import.meta.url))('brotli-wasm') as never;
 }
 
 /** Calls the codec until it has no more output. */

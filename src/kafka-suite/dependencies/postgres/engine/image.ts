@@ -67,7 +67,7 @@ export function imageOf(database: DatabaseSettings, names: readonly string[]): P
 
 async function emptyImage(): Promise<Files> {
   const name = `postgres-${peerVersion(pglitePackage)}-${imageVersion}`;
-  const path = `${peerDirectory(pglitePackage)}/../../.cache/ordeal/${name}`;
+  const path = `${peerDirectory(pglitePackage).replace(/(\/@[^/]+)?\/[^/]+$/, '')}/.cache/ordeal/${name}`;
   const cached = readCached(path);
   if (cached !== null) return unpack(cached);
   const files = filesAfterShutdown(new Engine(await startPglite(beforeTrials('initdb'))));

@@ -8,7 +8,8 @@ import {
 import { readBytes } from '../../../../node-runtime/loader/package-files.ts';
 import { peerDirectory } from '../../packages.ts';
 
-export const pglitePackage = '@electric-sql/pglite';
+/** An alias of @electric-sql/pglite at an exact version, so that the user's copy is separate. */
+export const pglitePackage = 'ordeal-pglite';
 export const dataPath = '/pglite/data';
 
 /** By relative path, parents first. Null is a directory. */

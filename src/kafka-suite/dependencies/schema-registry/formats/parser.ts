@@ -1,26 +1,19 @@
-/** Loads the schema languages whose packages are installed, and parses each schema once a trial. */
-import { missingPackages } from '../../packages.ts';
-import { RegistryError, reasonOf, refused } from '../errors.ts';
+/** Loads the schema languages, and parses each schema once a trial. */
+import { RegistryError, reasonOf } from '../errors.ts';
 import type { SchemaType, Source } from '../state.ts';
 import { avroFormat } from './avro.ts';
 import type { Format, ParsedSchema } from './format.ts';
 import { jsonFormat } from './json.ts';
 import { protobufFormat } from './protobuf.ts';
 
-export const packagesOf: Readonly<Record<SchemaType, readonly string[]>> = {
-  AVRO: ['avsc'],
-  JSON: [],
-  PROTOBUF: ['protobufjs'],
-};
-
 /** `registered` has schema `id` at `id - 1`. Throws a RegistryError. */
 export type Parse = (source: Source, registered: readonly Source[]) => ParsedSchema;
 
 export async function loadParser(): Promise<Parse> {
   const formats: Record<SchemaType, Format> = {
-    AVRO: await ifInstalled('AVRO', avroFormat),
+    AVRO: await avroFormat(),
     JSON: jsonFormat,
-    PROTOBUF: await ifInstalled('PROTOBUF', protobufFormat),
+    PROTOBUF: await protobufFormat(),
   };
   const byContent = new Map<string, ParsedSchema>();
   const bySource = new WeakMap<Source, ParsedSchema>();
@@ -48,15 +41,4 @@ export async function loadParser(): Promise<Parse> {
     }
   };
   return parse;
-}
-
-async function ifInstalled(type: SchemaType, load: () => Promise<Format>): Promise<Format> {
-  const packages = packagesOf[type];
-  if (missingPackages('schemaRegistry', packages) === null) return load();
-  return () => {
-    throw refused(
-      `${type} without its package`,
-      `run npm install --save-dev ${packages.join(' ')}`,
-    );
-  };
 }

@@ -1,0 +1,23 @@
+// Copies packages that Ordeal itself runs into `dist/node_modules`, where only Ordeal finds them.
+// As dependencies, their peers, engines and install scripts would constrain the user's project.
+import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+
+const names = ['avsc', 'brotli-wasm', 'bullmq', 'ioredis', 'js-redis-server', 'protobufjs'];
+const unused = /(\.map|\.d\.[cm]?ts|\.tsbuildinfo|[/\\](node_modules|pkg\.(web|bundler)))$/;
+
+export function copyPrivatePackages(root) {
+  for (const name of names) copyPackage(name, root, join(root, 'dist'));
+}
+
+/** Each package gets its dependencies in its own node_modules. Licenses are copied too. */
+function copyPackage(name, importer, parent) {
+  const folders = createRequire(join(importer, 'package.json')).resolve.paths(name);
+  const from = realpathSync(folders.map((folder) => join(folder, name)).find(existsSync));
+  const to = join(parent, 'node_modules', name);
+  cpSync(from, to, { recursive: true, filter: (path) => !unused.test(path) });
+  const { dependencies = {} } = JSON.parse(readFileSync(join(from, 'package.json'), 'utf8'));
+  for (const one of Object.keys(dependencies))
+    if (!one.startsWith('@types/')) copyPackage(one, from, to);
+}
