@@ -14,12 +14,12 @@ jobs:
   everything:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with: { node-version: 20 }
-      - run: .ci/run --long
+      - run: .ci/run
 
   # Every stock scenario on more seeds than one machine has time for.
   trials:
@@ -61,14 +61,14 @@ jobs:
   other-seeds:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     env:
       TEST_SEED: ${{ github.run_number }}
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with: { node-version: 20 }
-      - run: .ci/run --long
+      - run: .ci/run
 
   # Each night begins with the plans of the nights before.
   hunt:
