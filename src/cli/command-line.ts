@@ -464,7 +464,7 @@ function addFirstSteps(ordeal: Command, done: Done): void {
   ordeal
     .command('init')
     .description(
-      'add an example service with a bug, its scenario, a test and a CI workflow; never overwrites a file',
+      'write a scenario for the services of this project, or an example if it has none, with a test and a CI workflow; never overwrites your edits',
     )
     .argument('[folder]', 'project directory', '.')
     .addOption(
@@ -473,22 +473,16 @@ function addFirstSteps(ordeal: Command, done: Done): void {
         'write the example service, also in a project that has its own',
       ).conflicts(['entry', 'env', 'sql']),
     )
-    .addOption(
-      single(
-        '--entry <file>',
-        'your service: run it to find its topics, and write its scenario, with Redis, PostgreSQL or a schema registry if it imports their clients',
-      ),
-    )
+    .addOption(single('--entry <file>', 'write the scenario for this service alone'))
     .option(
       '--env <NAME=value>',
-      'an environment variable for that service (repeatable)',
+      'an environment variable for the services (repeatable)',
       (pair: string, before: string[] = []) => [...before, pair],
     )
-    .addOption(single('--sql <path>', "a .sql file or folder that creates that service's tables"))
+    .addOption(single('--sql <path>', 'a .sql file or folder that creates their tables'))
     .action(async (folder: string, flags: InitFlags) => {
-      const { init, initService } = await import('./commands/init.ts');
-      const isOwn = (flags.entry ?? flags.env ?? flags.sql) !== undefined;
-      say(isOwn ? await initService(folder, flags) : init(folder));
+      const { initCommand } = await import('./commands/init.ts');
+      await initCommand(folder, flags, say);
     });
 
   ordeal

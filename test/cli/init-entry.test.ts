@@ -2,7 +2,8 @@
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { needsOf } from '../../src/sweep/workers/needs.ts';
+import { readProject } from '../../src/services/discover/read-project.ts';
+import { signs } from '../../src/sweep/discover/signs.ts';
 import { writePackage } from '../node-runtime/stage.ts';
 import { captured } from './captured.ts';
 
@@ -46,7 +47,7 @@ it('writes a scenario for a Deno service that needs Redis', async () => {
     'deno.json': '{ "imports": { "store": "npm:ioredis" } }',
     'main.ts': service(start, 'await redis.incr(key);', 'npm:kafkajs@2'),
   });
-  expect(stdout).toContain('needs:  redis() for ioredis, with redis://cache:6379 in REDIS_URL');
+  expect(stdout).toContain('needs:  redis() as cache');
 });
 
 it('writes a scenario and a workflow for a Bun service', async () => {
@@ -80,7 +81,7 @@ it('adds PostgreSQL, with the tables of --sql', async () => {
     'sql/1.sql': 'create table bills (n int)',
   };
   const { stdout } = await init(files, '--sql', 'sql');
-  expect(stdout).toContain('needs:  postgres() for pg');
+  expect(stdout).toContain('needs:  postgres() as db');
 });
 
 it.each([
@@ -93,13 +94,58 @@ it.each([
 });
 
 it.each<[string, object, string[]]>([
-  ["const { createClient } = require('redis');", {}, ['cache-server']],
+  ["const { createClient } = require('redis');", {}, ['cache']],
   ["import type { Redis } from 'ioredis';\n// import 'redis';", { ioredis: '5' }, []],
   ["import 'drizzle-orm/node-postgres';", { pg: '8' }, ['db']],
   ["import 'typeorm';", { mysql2: '3' }, []],
 ])('finds the needs of %j with the dependencies %j', (source, dependencies, machines) => {
   const files = { 'main.js': "import './a.js';", 'a.js': source };
   const project = writePackage({ ...files, 'package.json': JSON.stringify({ dependencies }) });
-  const needs = needsOf(join(project, 'main.js'), 'cache');
-  expect(needs.map(([{ machine }]) => machine)).toEqual(machines);
+  const { servers } = readProject(project, signs, 'main.js');
+  expect(servers.map(({ name }) => name)).toEqual(machines);
+});
+
+it('finds a slow service with fixed addresses, which catches the error of a missing topic', async () => {
+  const start = `const env = { KAFKA_BROKERS: 'a.cloud.example:19092,b.cloud.example:19092' };
+    process.on('uncaughtException', () => {});
+    setInterval(() => {}, 1000);
+    await new Promise((resolve) => setTimeout(resolve, 40_000));`;
+  const main = service(start, "await fetch('https://mail.example/send');");
+  const { project } = await init({ 'package.json': '{}', 'main.mjs': main });
+  const written = readFileSync(join(project, 'scenarios/service.ts'), 'utf8');
+  expect(written).toMatch(/startUpMs: 4\d000/);
+  expect(written).toMatch(/cluster: .*b\.cloud\.example:19092/);
+  expect(written).toContain("'https://mail.example': { status: 200");
+});
+
+it('logs in, and follows an id that the server generates', async () => {
+  const main = `import { createServer } from 'node:http';
+    import { Kafka } from 'kafkajs';
+    const producer = new Kafka({ brokers: ['localhost:9092'] }).producer();
+    await producer.connect();
+    createServer(async ({ url, headers }, response) => {
+      if (url === '/login') return response.end('{"token":"t"}');
+      if (url !== '/carts' || headers.authorization !== 'Bearer t') return response.writeHead(401).end();
+      const cart = crypto.randomUUID();
+      await producer.send({ topic: 'carts', messages: [{ value: JSON.stringify({ cart }) }] });
+      response.end(JSON.stringify({ id: cart }));
+    }).listen(3000);`;
+  const manifest = {
+    name: 'shop',
+    scripts: { start: 'node main.mjs' },
+    dependencies: { kafkajs: '2' },
+  };
+  const project = writePackage({ 'package.json': JSON.stringify(manifest), 'main.mjs': main });
+  symlinkSync(resolve(import.meta.dirname, '../../node_modules'), join(project, 'node_modules'));
+  expect((await captured('init', project)).stdout).toContain('/carts -> carts');
+  const file = join(project, 'scenarios/shop.ts');
+  const written = readFileSync(file, 'utf8');
+  expect(written).toContain('JSON.parse(record.response!.body).id');
+  expect(written).not.toContain('sharedOutput');
+  const edited = written.replace(/\}\);\n$/, 'faults: {}, phases: { chaosMs: 0, calmMs: 0 } });\n');
+  writeFileSync(file, edited);
+  const run = await captured('run', file, '--output-dir', join(project, 'reports'));
+  expect(run.code, run.stdout + run.stderr).toBe(0);
+  await captured('init', project);
+  expect(readFileSync(file, 'utf8')).toBe(edited);
 });

@@ -3,7 +3,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { scenarioText } from '../../src/cli/init/scenario-text.ts';
 import { captured } from './captured.ts';
 
 const project = mkdtempSync(join(tmpdir(), 'ordeal-service-'));
@@ -33,13 +32,13 @@ await consumer.run({
 );
 
 describe('init --entry', () => {
-  it('writes nothing for a service that cannot start, and says why', async () => {
-    const { code, stderr } = await captured('init', project, '--entry', 'src/main.mjs');
+  it('writes a scenario without a flow for a service that cannot start, and says why', async () => {
+    const flags = ['--entry', 'src/main.mjs', '--env', "A='\n"];
+    const { code, stdout } = await captured('init', project, ...flags);
     expect(code).toBe(64);
-    expect(stderr).toMatch(
-      /used no topic: pay failed at start-up 3 times: TypeError.*--env NAME=value/,
-    );
-    expect(() => read('AGENTS.md')).toThrow('ENOENT');
+    expect(stdout).toMatch(/pay: It fails at start-up: TypeError.*\n.*--env NAME=value/);
+    expect(read('scenarios/pay.ts')).toContain("  //     to: 'your-output-topic',");
+    expect(read('scenarios/pay.ts')).toContain("A: '\\'\\n',");
   });
 
   it('writes a scenario that finds a lost record, with its story, logs and page', async () => {
@@ -54,7 +53,7 @@ describe('init --entry', () => {
     expect(init.stdout).toMatch(/^reads: +carts\nwrites: bills\n/);
     const written = read('scenarios/pay.ts');
     expect(written).toContain(
-      "to: { topic: 'bills', id: (record) => JSON.parse(record.value).cart }",
+      "to: { topic: 'bills', id: (record) => JSON.parse(record.value).cart ?? null }",
     );
     expect(read('test/pay.test.ts')).toContain("from '../scenarios/pay.ts'");
 
@@ -78,15 +77,5 @@ describe('init --entry', () => {
     expect(github.stdout).toMatch(
       /^::error file=\S*src\/main\.mjs,line=11,title=flow-at-least-once/m,
     );
-  });
-
-  it('comments the flow out if no output matches an input', () => {
-    const found = { inputs: ['in'], outputs: [{ topic: 'out', idField: null }], others: [] };
-    const text = scenarioText(
-      { name: 'a', entry: '../a.ts', env: { A: "'\n" } },
-      { ...found, needs: [] },
-    );
-    expect(text).toContain("  //     to: 'out',");
-    expect(text).toContain("env: { 'A': '\\'\\n' }");
   });
 });

@@ -137,6 +137,7 @@ grep -q 'ordeal run --runs' $workflow || fail 'the workflow skips the regression
 ! grep -E 'actions/((checkout|setup-node|cache)@v[1-4]|upload-artifact@v[1-5])$' $workflow ||
   fail 'the workflow uses deprecated actions'
 
+bash "$root/test/runtimes/repository.sh" "$project/$package"
 bash "$root/test/runtimes/installers.sh" "$project/$package"
 bash "$root/test/runtimes/peers.sh" "$project/$package"
 echo 'the package runs on Node, Deno and Bun, with equal digests'

@@ -1,20 +1,24 @@
 /**
  * `ordeal init [folder]`: writes a scenario, a test, a workflow and a section for agents into a
- * project. The scenario is for a small example service or, with `--entry`, for the project's own.
+ * project. The scenario is for the project's own services, or for an example if it has none.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { isReservedName } from '../../kafka-suite/services/own-machines.ts';
-import { printable } from '../../report/printable.ts';
+import { hashOfText } from '../../base/digest.ts';
+import { packageAround } from '../../node-runtime/loader/resolve.ts';
+import type { Project } from '../../services/discover/project.ts';
+import { readProject } from '../../services/discover/read-project.ts';
+import { addObstacle, type Draft, draftOf, usableName } from '../../sweep/discover/draft.ts';
+import { signs } from '../../sweep/discover/signs.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { commandWords, runtime } from '../../sweep/self.ts';
-import type { Discovered, ServiceToRun } from '../../sweep/workers/discover.ts';
-import type { Need } from '../../sweep/workers/needs.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import { obstaclesOf, summaryOf } from '../init/findings.ts';
 import { templateFiles, writeFiles } from '../init/project-files.ts';
-import { matchedOutputs, scenarioText } from '../init/scenario-text.ts';
+import { scenarioText } from '../init/scenario-text.ts';
 
 export interface InitFlags {
+  readonly example?: boolean;
   readonly entry?: string;
   readonly sql?: string;
   /** `NAME=value`. */
@@ -36,72 +40,100 @@ export function init(project: string): string {
   return `${writeFiles(project, templateFiles(project))}${nextSteps(steps)}`;
 }
 
-/** Throws a UsageError, and writes nothing, if the service uses no topic. */
-export async function initService(project: string, flags: InitFlags): Promise<string> {
-  const manifest = manifestOf(project);
-  if (flags.entry === undefined) {
-    throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
-  }
-  const located = (path: string): string =>
-    [resolve(path), resolve(project, path)].find(existsSync) ?? resolve(path);
-  const urlOf = (path: string): string =>
-    relative(resolve(project, 'scenarios'), path)
-      .split(/[\\/]/)
-      .map((part) => part.replace(/[%#?]/g, encodeURIComponent))
-      .join('/');
-  const entry = located(flags.entry);
-  const sql = flags.sql === undefined ? undefined : located(flags.sql);
-  const [name, env] = [nameOf(manifest), variablesOf(flags.env ?? [])];
-  const found = await topicsOf({ name, env, entry, sql });
-  const written = { name, env, entry: urlOf(entry), sql: sql && urlOf(sql) };
-  const files = new Map([[`scenarios/${name}.ts`, scenarioText(written, found)]]);
-  for (const [file, text] of templateFiles(project)) {
+/** Prints with `say`. If no service runs, it writes the scenario and then throws a UsageError. */
+export async function initCommand(
+  folder: string,
+  flags: InitFlags,
+  say: (text: string) => void,
+): Promise<void> {
+  const project = flags.example ? null : projectOf(folder, flags);
+  if (project === null) return say(init(folder));
+  const draft = await completed(draftOf(project));
+  const name = usableName(project.name);
+  const files = new Map([[`scenarios/${name}.ts`, signed(scenarioText(name, draft))]]);
+  const packages = project.services
+    .filter((one) => !one.isSetup)
+    .flatMap(({ entry }) => packageAround(entry)?.directory ?? []);
+  const folders = [...new Set(packages.map((one) => relative(project.root, one)))].filter(Boolean);
+  for (const [file, text] of templateFiles(folder, folders)) {
     if (file.startsWith('service/') || file.startsWith('scenarios/')) continue;
     const renamed = text
       .replaceAll('orders.ts', `${name}.ts`)
       .replace(/\borders\b(?= from|,)/g, 'service');
     files.set(file.replace('orders', name), renamed);
   }
+  removeUnedited(join(folder, `scenarios/${name}.ts`));
   const steps = [
-    ...(found.inputs.length === 0
-      ? []
-      : [`# edit scenarios/${name}.ts: give load records as your service expects them`]),
-    `${ordeal} run scenarios/${name}.ts --runs 20`,
-    ...testSteps(manifest, name),
+    `# read scenarios/${name}.ts, and complete the lines that it marks`,
+    `${ordeal} run`,
+    `${ordeal} docs simulate-your-service`,
   ];
-  return `${summaryOf(found)}\n${writeFiles(project, files)}${nextSteps(steps)}`;
+  say(`${summaryOf(draft)}\n${writeFiles(folder, files)}${obstaclesOf(draft)}${nextSteps(steps)}`);
+  if (draft.reads.length + draft.writes.length + draft.loads.length === 0)
+    throw new UsageError('init: the services used no topic, so the scenario cannot run yet');
 }
 
-async function topicsOf(service: ServiceToRun): Promise<Discovered> {
+/** Null for a project without a service that uses Kafka. */
+function projectOf(folder: string, flags: InitFlags): Project | null {
+  const located = (flag: 'entry' | 'sql'): string | undefined => {
+    const path = flags[flag];
+    if (path === undefined) return undefined;
+    const found = [resolve(path), resolve(folder, path)].find(existsSync);
+    if (found === undefined) throw new UsageError(`--${flag}: ${resolve(path)} is not a file`);
+    return found;
+  };
+  const env = variablesOf(flags.env ?? []);
+  const entry = located('entry');
+  const project = readProject(folder, signs, entry);
+  if (!project.services.some(({ uses }) => entry !== undefined || uses?.includes('kafka'))) {
+    if (entry !== undefined) throw new UsageError(`--entry: ${entry} is not a file`);
+    if (project.obstacles.length > 0 && project.servers.some(({ kind }) => kind === 'kafka'))
+      return project;
+    if ((flags.env ?? flags.sql) === undefined) return null;
+    throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
+  }
+  const database = project.servers.find(({ kind }) => kind === 'postgres');
+  if (flags.sql !== undefined && database === undefined)
+    throw new UsageError('--sql: the service imports no PostgreSQL client: remove the option');
+  const path = located('sql');
+  const name = entry === undefined ? project.name : nameOf(manifestOf(folder));
+  return {
+    ...project,
+    name,
+    services: project.services.map((one) => ({
+      ...one,
+      name: entry === undefined || one.isSetup ? one.name : name,
+      env: { ...one.env, ...env },
+      guessed: one.guessed?.filter((variable) => !(variable in env)) ?? [],
+    })),
+    servers: project.servers.map((one) => ({
+      ...one,
+      name: one.name === name ? `${name}-server` : one.name,
+      migrations: one === database && path ? [{ path, database: null }] : one.migrations,
+    })),
+  };
+}
+
+async function completed(draft: Draft): Promise<Draft> {
   const workers = new Workers(1);
-  const found = await workers.ask(0, 'discover', service).finally(() => workers.end());
-  if (found.inputs.length + found.outputs.length + found.others.length > 0) return found;
-  throw new UsageError(
-    `--entry: the service used no topic${found.problem === null ? '' : `: ${printable(found.problem)}`}. ` +
-      'It finds the brokers b1:9092, b2:9092 and b3:9092 in KAFKA_BROKERS' +
-      found.needs.map((need) => `, and ${addressOf(need)}`).join('') +
-      '; set other variables with --env NAME=value' +
-      (found.needs.some(({ kind }) => kind === 'postgres')
-        ? ', and create its tables with --sql <path>'
-        : ''),
-  );
+  try {
+    return await workers.ask(0, 'discover', draft);
+  } catch (error) {
+    const problem = `The services could not be run: ${(error as Error).message}`;
+    addObstacle(draft, null, problem, 'Complete the scenario by hand, or try one with --entry.');
+    return draft;
+  } finally {
+    await workers.end();
+  }
 }
 
-const addressOf = ({ env }: Need): string => Object.entries(env)[0]!.reverse().join(' in ');
+const signed = (text: string): string =>
+  `// \`ordeal init\` replaces this file only while it is unedited (${(hashOfText(text) >>> 0).toString(16)}).\n${text}`;
 
-function summaryOf(found: Discovered): string {
-  const { inputs, outputs, problem } = found;
-  const lines = [
-    `reads:  ${inputs.join(', ') || 'no topic'}`,
-    `writes: ${outputs.map(({ topic }) => topic).join(', ') || 'no topic that the sample records led to'}`,
-    ...found.needs.map(
-      (need) => `needs:  ${need.kind}() for ${need.client}, with ${addressOf(need)}`,
-    ),
-    ...(problem === null ? [] : [`with sample records: ${printable(problem)}`]),
-  ];
-  if (inputs.length > 0 && matchedOutputs(found).length === 0)
-    lines.push('No flow could be derived, so lost records go unnoticed until you declare one.');
-  return lines.map((line) => `${line}\n`).join('');
+/** So that `init` can be run again when an obstacle is gone. */
+function removeUnedited(path: string): void {
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  if (text === signed(text.slice(text.indexOf('\n') + 1))) rmSync(path);
 }
 
 function manifestOf(project: string): string {
@@ -120,8 +152,7 @@ function nameOf(manifest: string): string {
     .replace(/[^a-z0-9]+/g, '-')
     .replace(/^[^a-z]+/, '')
     .slice(0, 30);
-  const isTaken = [name, `${name}1`].some(isReservedName) || ['', 'latest', 'load'].includes(name);
-  return isTaken ? 'service' : name;
+  return name === '' || usableName(name) !== name ? 'service' : name;
 }
 
 function variablesOf(pairs: readonly string[]): Record<string, string> {

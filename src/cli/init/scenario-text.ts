@@ -1,102 +1,165 @@
-/** The source of a scenario for a service whose topics are known. */
-import type { Discovered, Output } from '../../sweep/workers/discover.ts';
+/** The source of the scenario that `init` has drafted. */
+import { relative, resolve } from 'node:path';
+import { packageAround } from '../../node-runtime/loader/resolve.ts';
+import {
+  type Draft,
+  type DraftFlow,
+  type DraftLoad,
+  type DraftServer,
+  type DraftService,
+  databaseOptions,
+} from '../../sweep/discover/draft.ts';
+import { keyOf, quoted, Slot, written } from '../../sweep/discover/template.ts';
 
-export interface Written {
-  readonly name: string;
-  /** From the folder of the scenario, with forward slashes. */
-  readonly entry: string;
-  /** The SQL for `postgres()`, in the same form. */
-  readonly sql?: string | undefined;
-  readonly env: Readonly<Record<string, string>>;
-}
+type FileOf = (path: string) => Slot;
 
-/** A string literal in single quotes. */
-export const quoted = (text: string): string =>
-  `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
+const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+const commented = (lines: readonly string[]): string[] => lines.map((line) => `// ${line}`);
+const todo = (text: string): string => `// TODO: ${text}`;
 
-const keyOf = (name: string): string => (name.includes('-') ? quoted(name) : name);
+/** Nothing if there are no lines. */
+const block = (open: string, lines: readonly string[], close: string): string[] =>
+  lines.length === 0 ? [] : [open, ...indented(lines), close];
 
-const listOf = (items: readonly string[]): string =>
-  items.length === 1 ? items[0]! : `[${items.join(', ')}]`;
+/** Undefined values and empty lists are left out. */
+const fields = (values: object): string[] =>
+  Object.entries(values)
+    .filter(([, value]) => value !== undefined && written(value) !== '[]')
+    .map(([name, value]) => `${keyOf(name)}: ${written(value)},`);
 
-const idOf = (field: string): string =>
-  `(record) => JSON.parse(record.value)${/^[a-z_]\w*$/i.test(field) ? `.${field}` : `[${quoted(field)}]`}`;
-
-export const matchedOutputs = ({ outputs }: Discovered): Output[] =>
-  outputs.filter(({ idField }) => idField !== null);
-
-export function scenarioText({ name, entry, sql, env }: Written, found: Discovered): string {
-  const { inputs, outputs, others, needs } = found;
-  const topics = [...inputs, ...outputs.map(({ topic }) => topic), ...others];
-  const variables = Object.entries(env).map(([key, value]) => `${quoted(key)}: ${quoted(value)}`);
-  const hasFlow = matchedOutputs(found).length > 0;
-  const init = sql === undefined ? '' : `{ init: new URL(${quoted(sql)}, import.meta.url) }`;
+export function scenarioText(name: string, draft: Draft): string {
+  const { servers, services, loads, flows, setUp } = draft;
+  const file: FileOf = (path) => {
+    const parts = relative(resolve(draft.project.root, 'scenarios'), path).split(/[\\/]/);
+    const url = parts.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
+    return new Slot(`new URL(${quoted(url)}, import.meta.url)`);
+  };
+  const imports = [
+    ...(flows.length > 0 ? ['flow'] : []),
+    'scenario',
+    ...(setUp.length > 0 ? ['type SetUp'] : []),
+  ];
+  const settings = { 'auto.create.topics.enable': true, 'default.replication.factor': 3 };
+  const topics = draft.topics.map((topic) => ({ ...topic, partitions: topic.partitions ?? 3 }));
+  const machines = [
+    ...servers.flatMap((server) => serverLines(server, file)),
+    ...services.flatMap((service) => serviceLines(draft, service, file)),
+  ];
+  const stubs = draft.stubs.map(
+    (url) => `${quoted(url)}: { status: 200, body: {} }, ${todo('Check this response.')}`,
+  );
+  const body = [
+    ...fields({
+      name,
+      description: `The services of ${name} keep working while machines and networks fail.`,
+      cluster: draft.createsTopics ? { settings } : undefined,
+    }),
+    ...block(
+      'topics: [',
+      topics.map((topic) => `${written(topic)},`),
+      '],',
+    ),
+    ...block('machines: {', machines, '},'),
+    ...block('addresses: {', fields(draft.addresses), '},'),
+    ...block('stubs: {', stubs, '},'),
+    ...(loads.length === 0 ? withoutLoad : block('load: [', loads.flatMap(loadLines), '],')),
+    ...(flows.length === 0
+      ? withoutFlow(draft)
+      : block('expect: [', flows.flatMap(flowLines), '],')),
+  ];
   const lines = [
-    `import { ${hasFlow ? 'flow, ' : ''}scenario } from 'ordeal';`,
-    ...needs.map(({ kind, module }) => `import { ${kind} } from ${quoted(module)};`),
+    `import { ${imports.join(', ')} } from 'ordeal';`,
+    ...new Set(
+      servers.map(
+        ({ kind }) =>
+          `import { ${kind} } from 'ordeal/${kind.replace(/[A-Z]/g, '-$&').toLowerCase()}';`,
+      ),
+    ),
     '',
-    'export default scenario({',
-    `  name: ${quoted(name)},`,
-    `  description: ${quoted(`The ${name} service keeps working while machines and networks fail.`)},`,
-    `  topics: [${topics.map((topic) => `{ name: ${quoted(topic)} }`).join(', ')}],`,
-    '  machines: {',
-    ...needs.flatMap(({ machine, kind, env, todo }) => [
-      `    // The service finds it in ${Object.keys(env)[0]}.`,
-      ...(todo === undefined ? [] : [`    // ${todo}`]),
-      `    ${keyOf(machine)}: ${kind}(${kind === 'postgres' ? init : ''}),`,
-    ]),
-    `    ${keyOf(name)}: {`,
-    `      entry: new URL(${quoted(entry)}, import.meta.url),`,
-    '      count: 2,',
-    ...(variables.length === 0 ? [] : [`      env: { ${variables.join(', ')} },`]),
-    '    },',
-    '  },',
-    ...(inputs.length === 0 ? withoutLoad : [...loadLines(inputs), ...flowLines(found)]),
-    '});',
+    ...block('const setUp: SetUp = async (send) => {', setUp, '};\n'),
+    ...block('export default scenario({', body, '});'),
   ];
   return `${lines.join('\n')}\n`;
 }
 
-const withoutLoad = [
-  '  // The service reads no topic, so there is no load.',
-  '  workload: { producers: 0, consumers: 0 },',
-  '  faults: { service: {} },',
-];
-
-function loadLines(inputs: readonly string[]): string[] {
-  const entries = inputs.flatMap((topic) => {
-    const prefix = inputs.length === 1 ? 'o' : `${topic}-`;
-    const value = `JSON.stringify({ id: \`${prefix}\${n}\` })`;
-    return [
-      '    {',
-      `      topic: ${quoted(topic)},`,
-      '      perSecond: 10,',
-      '      // Replace this with a record as your service expects it.',
-      `      record: (n) => ({ key: \`a\${n % 8}\`, value: ${value} }),`,
-      '    },',
-    ];
-  });
-  return ['  load: [', ...entries, '  ],'];
+function serverLines(server: DraftServer, file: FileOf): string[] {
+  const options = written(databaseOptions(server, file));
+  return [
+    ...(server.kind === 'schemaRegistry'
+      ? [todo('Declare the expected schemas in `schemas`, and encode the load with them.')]
+      : []),
+    `${keyOf(server.name)}: ${server.kind}(${options === '{}' ? '' : options}),`,
+  ];
 }
 
-function flowLines(found: Discovered): string[] {
-  const matched = matchedOutputs(found);
-  const destinations = matched.map(({ topic, idField }) =>
-    idField === 'id' ? quoted(topic) : `{ topic: ${quoted(topic)}, id: ${idOf(idField!)} }`,
+/** A service that cannot run is left out only where a flow works without it. */
+export const isLeftOut = ({ flows }: Draft, { problem }: DraftService): boolean =>
+  problem !== undefined && flows.length > 0;
+
+function serviceLines(draft: Draft, service: DraftService, file: FileOf): string[] {
+  const { name, entry, cwd, args, env, guessed = [], replicas, startUpMs, problem } = service;
+  // A server may keep state in memory, so only a lone consumer gets a second instance.
+  const isLoneConsumer =
+    draft.services.length === 1 &&
+    draft.loads.length > 0 &&
+    draft.loads.every(({ kind }) => kind === 'topic');
+  const variables = Object.entries(env).map(
+    ([key, value]) =>
+      `${keyOf(key)}: ${quoted(value)},${guessed.includes(key) ? ' // Guessed from its name.' : ''}`,
   );
-  const guess = quoted(found.outputs[0]?.topic ?? 'your-output-topic');
-  const lines = [
-    'expect: [',
-    '  flow({',
-    `    from: ${listOf(found.inputs.map(quoted))},`,
-    `    to: ${matched.length === 0 ? guess : listOf(destinations)},`,
-    `    id: ${idOf('id')},`,
-    "    delivery: 'at-least-once',",
-    ...(matched.every(({ keepsKey }) => keepsKey) ? ["    order: 'per-key',"] : []),
-    '  }),',
-    '],',
+  const settings = [
+    ...fields({
+      entry: file(entry),
+      cwd: packageAround(entry)?.directory === cwd ? undefined : file(cwd),
+      args,
+      setUp: service.isSetup || undefined,
+      count: replicas ? Math.min(replicas, 3) : isLoneConsumer ? 2 : undefined,
+      startUpMs,
+      envFiles: service.envFiles.map(file),
+    }),
+    ...block('env: {', variables, '},'),
+    ...(service.mayIdle
+      ? [`mayIdle: true, ${todo('No load makes this service use a topic.')}`]
+      : []),
   ];
-  if (matched.length > 0) return lines.map((line) => `  ${line}`);
-  const why = 'No output had the id of its input. Import `flow`, and say what matches the two:';
-  return [why, ...lines].map((line) => `  // ${line}`);
+  const lines = block(`${keyOf(name)}: {`, settings, '},');
+  if (problem === undefined) return lines;
+  // The error is the service's own text, which may hold a secret.
+  return [
+    todo('This did not run. `ordeal init` prints why.'),
+    ...(isLeftOut(draft, service) ? commented(lines) : lines),
+  ];
+}
+
+const withoutLoad = [
+  todo('No input was found. Add a `load`, unless a service creates the input itself.'),
+  'workload: { producers: 0, consumers: 0 },',
+  'faults: { service: {} },',
+];
+
+function loadLines(load: DraftLoad): string[] {
+  const { kind, target, method, perSecond, source } = load;
+  const parameters = /\bstate\./.test(source) ? 'n, { state }' : 'n';
+  const lines = [
+    ...fields({ [kind]: target, method: method === 'POST' ? undefined : method, perSecond }),
+    ...(load.needsSetUp ? ['setUp,'] : []),
+    ...(load.todo === null ? [] : [todo(load.todo)]),
+    `${kind === 'http' ? 'request' : 'record'}: (${parameters}) => (${source}),`,
+  ];
+  return block('{', lines, '},');
+}
+
+function flowLines({ from, to, id, isOrdered, isShared }: Omit<DraftFlow, 'name'>): string[] {
+  const options = { order: isOrdered ? 'per-key' : undefined, sharedOutput: isShared || undefined };
+  return block('flow({', [`from: ${from},`, `to: ${to},`, `id: ${id},`, ...fields(options)], '}),');
+}
+
+function withoutFlow({ loads: [load], writes: [to = 'your-output-topic'] }: Draft): string[] {
+  const from = load?.kind === 'http' ? { http: load.target } : (load?.target ?? 'your-input-topic');
+  const id = '(record) => JSON.parse(record.value).id';
+  const flow = { from: written(from), to: quoted(to), id, isOrdered: false, isShared: false };
+  return [
+    todo('No output had the id of its input. Import `flow`, and say what matches the two:'),
+    ...commented(block('expect: [', flowLines(flow), '],')),
+  ];
 }

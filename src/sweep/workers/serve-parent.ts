@@ -6,7 +6,6 @@ import { probe } from '../explain/probe.ts';
 import { attempt, examine } from '../shrink/attempt.ts';
 import { debugTrial } from './debug-trial.ts';
 import { describeScenario } from './described.ts';
-import { discover } from './discover.ts';
 import { endWithParent } from './end-with-parent.ts';
 import { replayJob, runJob, searchJob } from './job.ts';
 import { play } from './play-session.ts';
@@ -23,7 +22,8 @@ const tasks: Tasks = {
   probe,
   audit: auditJob,
   play,
-  discover,
+  discover: async (draft, watch) =>
+    (await import('../discover/discover.ts')).discover(draft, watch),
   repeat,
   debug: debugTrial,
 };

@@ -3,11 +3,11 @@
 import type { Outcome } from '../../harness/search/explain/needs.ts';
 import type { Difference } from '../../report/reporter.ts';
 import type { AuditJob, AuditTrial } from '../audit/trial-job.ts';
+import type { Draft } from '../discover/draft.ts';
 import type { Probe } from '../explain/probe.ts';
 import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
 import type { DebugJob } from './debug-trial.ts';
 import type { DescribedScenario } from './described.ts';
-import type { Discovered, ServiceToRun } from './discover.ts';
 import type { Job, JobResult, ReplayJob, SearchJob, SearchResult } from './job.ts';
 import type { PlayMove, PlayNews } from './play-session.ts';
 import type { Watch } from './timed-trial.ts';
@@ -29,8 +29,8 @@ export interface Tasks {
   audit(job: AuditJob, watch: Watch): Promise<AuditTrial>;
   /** Goes on with the trial that somebody plays. */
   play(move: PlayMove): Promise<PlayNews>;
-  /** Runs a service to find its topics. */
-  discover(service: ServiceToRun, watch: Watch): Promise<Discovered>;
+  /** Runs the services of a project for `init`. */
+  discover(draft: Draft, watch: Watch): Promise<Draft>;
   /** The second run of `--verify`. */
   repeat(repetition: Repetition, watch: Watch): Promise<Difference | null>;
   /** The run of `replay --debug`. */

@@ -1,0 +1,100 @@
+/** Watches the services start, and creates each topic that they ask for. */
+import { microsToMs, secondsToMicros } from '../../base/time.ts';
+import { KafkaClient } from '../../kafka/client/client.ts';
+import { mostTopics } from '../../kafka-suite/config/size.ts';
+import type { ServiceProcess } from '../../kafka-suite/services/observe/processes.ts';
+import { codeOf, userFiles } from '../../node-runtime/runtimes/user-files.ts';
+import type { DraftService } from './draft.ts';
+import type { Session } from './session.ts';
+
+const startsWithinUs = secondsToMicros(130);
+/** For a service that does something, but not yet all that its code suggests. */
+const completesWithinUs = secondsToMicros(35);
+/** The load of a trial waits this long without being told. */
+const usualStartMs = 5_000;
+const mostFailures = 3;
+const mostStarts = 30;
+
+export const sourceOf = ({ entry }: DraftService): string =>
+  userFiles(entry).map(codeOf).join('\n');
+
+const isActive = (one: ServiceProcess): boolean =>
+  one.ports.size > 0 || one.isConsumer || one.workedUs >= 0;
+
+export async function awaitStartUp(session: Session): Promise<void> {
+  const { observer, cluster } = session.experiment;
+  const consumers = session.running.filter((one) =>
+    /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(sourceOf(one)),
+  );
+  /** How many topics each service had missed when it was last restarted, and when that was. */
+  const restarts = new Map<DraftService, { topics: number; atUs: number }>();
+  const isStarting = (service: DraftService): boolean => {
+    const all = session.processesOf(service);
+    const last = all.at(-1)!;
+    const { topics: before = 0, atUs = 0 } = restarts.get(service) ?? {};
+    const topics = observer.unknownTopics.get(service.name)?.size ?? 0;
+    // It may have caught the error and given up.
+    if (topics > before && all.length < mostStarts) {
+      restarts.set(service, { topics, atUs: session.now });
+      session.restart(service);
+      return true;
+    }
+    const failed = all.filter((one) => one.hasFailed && one.startedUs >= atUs);
+    if (failed.length >= mostFailures)
+      session.giveUp(service, `It fails at start-up: ${failed.at(-1)!.error}`);
+    if (last.end !== null) return last.hasFailed;
+    const ageUs = session.now - last.startedUs;
+    const isConnected = cluster.roster.brokers.some((broker) => last.peers.has(broker));
+    const isUp =
+      consumers.includes(service) || last.isConsumer
+        ? last.positions.size > 0 && !last.isJoining
+        : isActive(last) && (last.ports.size > 0 || isConnected);
+    if (isUp) service.startUpMs ??= microsToMs(ageUs);
+    else delete service.startUpMs;
+    if (isUp) return microsToMs(ageUs) < service.startUpMs! + 2_000;
+    return ageUs < (isActive(last) && !last.isJoining ? completesWithinUs : startsWithinUs);
+  };
+  do {
+    await session.wait(1);
+    await createTopics(session);
+  } while (session.running.filter(isStarting).length > 0);
+  for (const service of session.running) {
+    const all = session.processesOf(service);
+    const { startUpMs = 0 } = service;
+    if (startUpMs > usualStartMs) service.startUpMs = Math.ceil(startUpMs / 1000) * 1000;
+    else delete service.startUpMs;
+    if (all.some(isActive)) continue;
+    const { loggedError, output } = all.at(-1)!;
+    const words = (loggedError ?? output.at(-1))?.text;
+    session.giveUp(
+      service,
+      `It neither listens nor uses a topic.${words ? ` It logged: ${words}` : ''}`,
+    );
+  }
+}
+
+/** Adds the topics that services have named so far to the draft and to the cluster. */
+export async function createTopics(session: Session): Promise<void> {
+  const { draft, experiment } = session;
+  const { observer, history, cluster } = experiment;
+  const add = (name: string, partitions: number | null): void => {
+    const isNew = !draft.topics.some((one) => one.name === name);
+    if (isNew && /^(?!__)[\w.-]{1,249}$/.test(name) && draft.topics.length < mostTopics - 1)
+      draft.topics.push({ name, partitions });
+  };
+  for (const { change } of history.observed.of('admin'))
+    if (change.does === 'create')
+      add(change.topic, change.partitions > 1 ? change.partitions : null);
+  for (const names of observer.unknownTopics.values()) for (const name of names) add(name, null);
+  for (const { name, partitions } of draft.topics) {
+    if (observer.topics.partitionsOf(name).length > 0) continue;
+    await session.run((host) => {
+      const client = new KafkaClient({ host, clientId: 'init', bootstrap: cluster.bootstrap });
+      const topic = { name, partitions: partitions ?? 1, replicationFactor: 3 };
+      return client
+        .admin()
+        .createTopics([topic])
+        .finally(() => client.close());
+    });
+  }
+}

@@ -1,0 +1,98 @@
+/** Inputs that `init` can both send and write as source: JSON in which some values are slots. */
+
+export class Slot {
+  /** An expression, which may use `n` and `state`. */
+  readonly source: string;
+  readonly at: (n: number) => unknown;
+
+  constructor(source: string, at: (n: number) => unknown = () => null) {
+    this.source = source;
+    this.at = at;
+  }
+}
+
+/** A string literal in single quotes. */
+export const quoted = (text: string): string =>
+  `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
+
+const isIdentifier = (name: string): boolean => /^[a-z_$][\w$]*$/i.test(name);
+
+export const keyOf = (name: string): string => (isIdentifier(name) ? name : quoted(name));
+
+/** `.data?.id` */
+export const accessOf = (path: readonly string[]): string =>
+  path
+    .map((name, at) =>
+      isIdentifier(name)
+        ? `${at > 0 ? '?' : ''}.${name}`
+        : `${at > 0 ? '?.' : ''}[${quoted(name)}]`,
+    )
+    .join('');
+
+export function written(value: unknown): string {
+  if (value instanceof Slot) return value.source;
+  if (typeof value === 'string') return quoted(value);
+  if (Array.isArray(value)) return `[${value.map(written).join(', ')}]`;
+  if (typeof value !== 'object' || value === null) return String(value);
+  const fields = Object.entries(value).filter(([, one]) => one !== undefined);
+  const text = fields.map(([name, one]) => `${keyOf(name)}: ${written(one)}`).join(', ');
+  return text === '' ? '{}' : `{ ${text} }`;
+}
+
+export function mapLeaves(
+  value: unknown,
+  change: (leaf: unknown, path: readonly string[]) => unknown,
+  path: readonly string[] = [],
+): unknown {
+  if (typeof value !== 'object' || value === null || value instanceof Slot)
+    return change(value, path);
+  if (Array.isArray(value))
+    return value.map((one, at) => mapLeaves(one, change, [...path, `${at}`]));
+  const fields = Object.entries(value);
+  return Object.fromEntries(
+    fields.map(([name, one]) => [name, mapLeaves(one, change, [...path, name])]),
+  );
+}
+
+export const filled = <T>(template: unknown, n: number): T =>
+  mapLeaves(template, (leaf) => (leaf instanceof Slot ? leaf.at(n) : leaf)) as T;
+
+/** The strings and numbers of a JSON text, the shallow ones first. Null if it is not JSON. */
+export function leavesOf(text: string): [path: readonly string[], value: string | number][] | null {
+  const leaves: [readonly string[], string | number][] = [];
+  try {
+    mapLeaves(JSON.parse(text), (leaf, path) => {
+      if (typeof leaf === 'string' || typeof leaf === 'number') leaves.push([path, leaf]);
+    });
+  } catch {
+    return null;
+  }
+  return leaves.sort(([a], [b]) => a.length - b.length).slice(0, 200);
+}
+
+/** What `marked` writes into text. */
+export const markPattern = /ordeal\d{7}/;
+
+/** The fields to mark, from those that are usually free to those that a service may look up. */
+export const markings: readonly RegExp[] = [
+  /^(id|uuid|sku|slug|key|item|product)$|(name|e?mail|title|message|msg|text|content|description|subject)$/i,
+  /^id$|(name|e?mail|title|sku)$|(order|event|transaction|payment|request|message)_?id$/i,
+  /(id|name|e?mail)$/i,
+  /(amount|price|total|value|data)$/i,
+];
+
+/** Gives the matching fields a value that differs for each `n`, and from that of any other series. */
+export function marked(body: unknown, fields: RegExp, series: number): unknown {
+  const base = 1_000_000 + (series % 89) * 100_000;
+  const text = (before: string, after = ''): Slot =>
+    new Slot(`\`${before}\${${base} + n}${after}\``, (n) => `${before}${base + n}${after}`);
+  return mapLeaves(body, (leaf, path) => {
+    if (path.length > 2 || !fields.test(path.at(-1) ?? '')) return leaf;
+    if (typeof leaf === 'number') return new Slot(`${base} + n`, (n) => base + n);
+    if (typeof leaf !== 'string') return leaf;
+    if (/^[\da-f-]{36}$/i.test(leaf)) return text('00000000-0000-4000-8000-00000');
+    if (/^\d+$/.test(leaf)) return text('');
+    if (leaf.includes('@')) return text('ordeal', '@example.com');
+    return text(leaf.length > 20 ? 'A sample text for ordeal' : 'ordeal');
+  });
+}
