@@ -9,7 +9,13 @@ import {
   MessageParser,
 } from '../../node-runtime/modules/http/parse.ts';
 import { addressName } from '../../services/machines/router.ts';
-import { addressOfUrl, type HttpCall, type HttpResponse, headersSchema } from './message.ts';
+import {
+  addressOfUrl,
+  type HttpCall,
+  type HttpResponse,
+  headersSchema,
+  parseResult,
+} from './message.ts';
 
 /** The default is status 200 with the body `{}`. A body that is not a string is sent as JSON. */
 export interface StubResponse {
@@ -21,14 +27,22 @@ export interface StubResponse {
 /** Only a call with a 2xx status is an output of a flow. */
 export type Respond = (call: HttpCall) => StubResponse;
 
+const responseSchema = z.strictObject({
+  status: z.int().min(200).max(599).optional(),
+  headers: headersSchema.optional(),
+  body: z.unknown().optional(),
+});
+
 export const stubSchema = z.union([
-  z.strictObject({
-    status: z.int().min(200).max(599).optional(),
-    headers: headersSchema.optional(),
-    body: z.unknown().optional(),
-  }),
+  responseSchema,
   z.custom<Respond>((given) => typeof given === 'function', 'expected a function'),
 ]);
+
+/** The function that it returns throws if the stub gives anything but a response. */
+export function respondOf(stub: StubResponse | Respond): Respond {
+  if (typeof stub !== 'function') return () => stub;
+  return (call) => parseResult(responseSchema, stub(call) ?? {}, '{ status, headers, body }');
+}
 
 export interface Endpoint {
   /** Its URL. */

@@ -63,13 +63,18 @@ export function addressOfUrl(url: string): Address {
   return { host: hostname, port: Number(port || (protocol === 'https:' ? 443 : 80)) };
 }
 
+/** Checks what a callback of the scenario returned. The Error names the expected `shape`. */
+export function parseResult<T>(schema: z.ZodType<T>, given: unknown, shape: string): T {
+  if (given instanceof Promise) throw new Error(`expected ${shape}: it is a promise`);
+  const { data, error } = schema.safeParse(given);
+  if (error !== undefined) throw new Error(`expected ${shape}: ${explain(error, given)}`);
+  return data;
+}
+
 /** `given` overrides `defaults`. Throws an Error that says what is wrong with it. */
 export function encodeRequest(base: string, defaults: HttpRequest, given: unknown): EncodedRequest {
-  const { data, error } = requestSchema.safeParse(given);
-  if (error !== undefined || given instanceof Promise) {
-    const wrong = error === undefined ? 'it is a promise' : explain(error, given);
-    throw new Error(`expected { body } with an optional method, path, headers and key: ${wrong}`);
-  }
+  const shape = '{ body } with an optional method, path, headers and key';
+  const data = parseResult(requestSchema, given, shape);
   const url = new URL(data.path ?? defaults.path ?? '', base);
   const method = (data.method ?? defaults.method ?? 'POST').toUpperCase();
   const [type, body] = contentOf(data.body);

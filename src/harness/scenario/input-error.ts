@@ -33,6 +33,7 @@ export const issueInWords = (issue: Issue): string =>
 
 /** Of several shapes that a field may have zod itself names none. */
 function wrongOf(issue: Issue): string {
+  if (issue.code === 'invalid_key') return issue.issues[0]?.message ?? issue.message;
   if (issue.code !== 'invalid_union' || issue.errors.length === 0) return issue.message;
   const shapes = issue.errors.flatMap(([first]) => {
     if (first === undefined) return [];

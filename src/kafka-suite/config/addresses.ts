@@ -1,5 +1,5 @@
 /** Where the `addresses`, `stubs` and URLs of a scenario lead, and what they must agree with. */
-import type { Endpoint } from '../../dependencies/http/endpoint.ts';
+import { type Endpoint, respondOf } from '../../dependencies/http/endpoint.ts';
 import { addressOfUrl } from '../../dependencies/http/message.ts';
 import type { Address } from '../../host/network.ts';
 import { addressName, parseAddress } from '../../services/machines/router.ts';
@@ -52,7 +52,7 @@ export function endpointsOf(scenario: Scenario): Map<string, Endpoint[]> {
   // The first match responds, so the longest URL comes first.
   const stubs = Object.entries(scenario.stubs ?? {})
     .sort(([a], [b]) => b.length - a.length)
-    .map(([name, stub]) => ({ name, respond: typeof stub === 'function' ? stub : () => stub }));
+    .map(([name, stub]) => ({ name, respond: respondOf(stub) }));
   const hosts = new Map<string, Endpoint[]>();
   for (const end of [...ends, ...stubs]) {
     const { host } = parseAddress(addressName(addressOfUrl(end.name)));
@@ -71,6 +71,8 @@ function* routeProblems(scenario: Scenario): Iterable<string> {
   for (const { key, address, target } of routesOf(scenario)) {
     const [field, name] = [`addresses.${key}`, addressName(address)];
     if (!names.includes(target.host)) yield `${field}: use one of ${names.join(', ')}`;
+    if ([address, target].some(({ port }) => port < 1 || port > 65_535))
+      yield `${field}: a port is from 1 to 65535`;
     if (target.host === clusterKey && key !== clusterKey) yield `${field}: remove the port`;
     if (key === clusterKey && clusterKey in scenario.machines)
       yield `${field}: it means the brokers: rename machines.${clusterKey}`;

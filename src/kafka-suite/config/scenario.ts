@@ -147,7 +147,10 @@ export const scenarioSchema = z.strictObject({
    * machine and its port, such as `api:3000`.
    */
   addresses: z
-    .record(z.string().regex(/^[^:]+(:\d+)?$/), z.array(addressSchema).max(100))
+    .record(
+      z.string().regex(/^[^:]+(:\d+)?$/, 'expected a name such as api or api:3000'),
+      z.array(addressSchema).max(100),
+    )
     .optional(),
   /** Outside HTTP services by URL: `{ status, headers, body }`, or a function that returns that. */
   stubs: z.record(urlSchema, stubSchema).optional(),

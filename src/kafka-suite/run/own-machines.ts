@@ -9,6 +9,7 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { Program } from '../../host/host.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
+import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/services/assertions.ts';
 import { onForeignExit } from '../checks/services/exits.ts';
@@ -29,12 +30,18 @@ import { dependencyEnv } from './dependencies.ts';
 import type { Experiment } from './experiment.ts';
 import { withFaultPoints } from './fault-points.ts';
 
-/** Throws InvalidInputError where a machine has an entry or an import that cannot load. */
+/** Throws InvalidInputError where a machine has an entry, import or env file that cannot load. */
 export function checkEntries({ machines }: Pick<Scenario, 'machines'>): void {
-  for (const [name, { entry, runtime, modules, dependency }] of Object.entries(machines)) {
+  for (const [name, machine] of Object.entries(machines)) {
+    const { entry, runtime, modules, envFiles = [], dependency } = machine;
     const missing = dependency && missingPackages(dependency.kind, dependency.packages);
     if (missing) throw new InvalidInputError(`machines.${name}: ${missing}`);
     if (entry === undefined) continue;
+    try {
+      readEnvFiles(envFiles);
+    } catch (error) {
+      throw new InvalidInputError(`machines.${name}.${(error as Error).message}`);
+    }
     try {
       checkImports(entry, { provided: ['ordeal/process', 'ordeal/streams'], runtime, modules });
     } catch (error) {
