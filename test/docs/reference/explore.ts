@@ -4,7 +4,7 @@ import { glossary, page } from './markdown.ts';
 export const explorePage = (): string =>
   page(
     'Fault points',
-    'A fault point is a line of a service with one effect: a produce, an offset commit, a transaction call, a SQL statement or commit, a Redis command, an HTTP/1.1 request, or a file write or sync. [`ordeal explore`](../guides/search.md#explore-your-code) finds the points and injects faults there.',
+    'A fault point is a line of a service with one effect: a produce, an offset commit, a transaction call, a SQL statement or commit, a Redis command, an HTTP/1.1 request or response, or a file write or sync. [`ordeal explore`](../guides/search.md#explore-your-code) finds the points and injects faults there.',
     'A plan names a point by its file, the text of its line and its operation, such as `INSERT outbox`. It survives edits to other lines. If none of its points is reached, the trial is inconclusive. A request that a library sends on its own belongs to the line that started the library, or to no line.',
     '## Faults',
     glossary('action', [
@@ -14,7 +14,7 @@ export const explorePage = (): string =>
         'An ordinary fault. At a produce, up to three brokers are isolated in turn, each until another leader is elected. At a SQL write, the database loses power.',
       ],
     ]),
-    'Files get only the two crashes and `fatal-error`. In an [`at-point` fault](faults.md), `hit` selects the visit and `forMs` sets how long the action lasts. With `follows`, visits count only after the previous `at-point` fault has acted. A fault that still waits excuses nothing.',
+    'Files get only the two crashes and `fatal-error`. An `http-response` gets the two crashes, `lost-response` and `sigterm`. In an [`at-point` fault](faults.md), `hit` selects the visit and `forMs` sets how long the action lasts. With `follows`, visits count only after the previous `at-point` fault has acted. A fault that still waits excuses nothing.',
     '## Order of trials',
     [
       "1. One trial without faults finds the points. The scenario's own `faults` are not used.",

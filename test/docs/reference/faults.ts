@@ -21,10 +21,8 @@ const aliasFields = ['answers', 'when.seen', 'byHand'];
 export function faultsPage(sources: Sources): string {
   const input = sources.exportedType('src/kafka-suite/faults/registry.ts', 'FaultInput');
   const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
-  const events = (['partitions', 'nodes', 'groups', 'transactions'] as const).map((subject) => [
-    subject,
-    sightsOf(subject).map(code).join(', '),
-  ]);
+  const subjects = ['partitions', 'nodes', 'groups', 'transactions', 'services'] as const;
+  const events = subjects.map((subject) => [subject, sightsOf(subject).map(code).join(', ')]);
   return page(
     'Faults',
     'Every fault has a `kind` and these fields. The report says which machines it affected and what it did there.',
@@ -62,7 +60,7 @@ export function faultsPage(sources: Sources): string {
       targetKinds.map(({ form, means }) => [form, means]),
     ),
     '## Trigger events',
-    'A `*-response` event fires after the broker writes the response and before the client receives it, whether or not it is an error. Its `of` can also name the client. An event of the metadata log counts once, however many nodes read it.',
+    'A `*-response` event fires after the broker writes the response and before the client receives it, whether or not it is an error. Its `of` can also name the client. `http-response` fires when a service begins an HTTP response, and its `of` names that service. An event of the metadata log counts once, however many nodes read it.',
     table(['subject', 'events'], events),
     '## Delay points',
     "A delay point is a place where Kafka's broker hands work to another thread. A plan's `points` delay `perMille` of the passes by up to `longestMs`, on one `machine` or on all.",

@@ -10,6 +10,7 @@ const links: Readonly<Record<string, string>> = {
   'cluster.settings': '[Node settings](#node-settings)',
   'faults.script': '[Faults](faults.md)',
   'activities.script': '[Activities](#activities)',
+  stubs: '[Stubs](../guides/simulate-your-service.md#stubs)',
   expect: '[Flow](api.md#flow)',
   sometimes: '[Coverage](../guides/search.md#coverage)',
 };

@@ -21,6 +21,13 @@ These anomalies of [a service](../guides/simulate-your-service.md) fail no trial
 | \`group-replaced\` | A group stayed behind, and a later process of its machine reads its topics in a new group. |
 | \`offset-set-by-tool\` | A service committed an offset of a partition that it never fetched. |
 | \`spoiled-input\` | A [bad record](faults.md#faults-of-content) needs no output. |
+| \`request-not-accepted\` | A request of the load got no 2xx response, so it needs no output. |
+| \`unidentified-request\` | An output has an unknown id, and an earlier request failed before the client learned its id. Each such request excuses one id. |
+| \`shared-output\` | An output has no input, and the flow has \`sharedOutput\`. |
+| \`not-reached\` | Nothing listens at an address in the machine's \`mayNotReach\`. |
+| \`statement-failed\` | A kind of SQL statement never succeeded, but [may be a probe](../guides/simulate-your-service.md#a-service-that-does-not-work). |
+| \`refused-call\` | A service called an API that the runtime [rejects](../node-runtime.md#rejected-modules), whether or not it caught the error. |
+| \`loss-not-checked\` | The scenario has services and no \`expect\`. |
 | \`input-after-cutoff\` | A producer wrote inputs while the services were stopping. |
 | \`possibly-late\`, \`window-possibly-open\`, \`table-update-race\`, \`partitions-interleaved\` | The result of an aggregate or a join depends on the order of processing, and some order gives it. |
 | \`unexplained-exit\`, \`error-at-shutdown\` | One or two exits without a fault, or an exception after SIGTERM. |
