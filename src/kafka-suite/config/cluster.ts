@@ -73,8 +73,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
     moreLogDirectories: moreLogDirectories(logDirectories),
     settings: nodeSettings(settings),
   });
-  const { workload } = scenario;
-  const members = membersOf(workload);
+  const members = membersOf(scenario.workload);
   const own = instancesOf(scenario);
   const loadTopics = (scenario.load ?? []).flatMap(({ topic }) => topic || []);
   const ids = [...new Set([...brokers.map((_, i) => i + 1), ...separateIds])];
@@ -95,10 +94,10 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       ...(loadTopics.length > 0 ? { loadTopics } : {}),
       databases: new Set(databasesOf(scenario)),
       dependencies: new Set(dependenciesOf(scenario).keys()),
-      transactional: transactionalOf(workload, members),
+      transactional: transactionalOf(scenario.workload, members),
       clients: [
-        ...numbered('p', workload.producers),
-        ...numbered('c', workload.consumers),
+        ...numbered('p', scenario.workload.producers),
+        ...numbered('c', scenario.workload.consumers),
         ...members.map(({ machine }) => machine),
         ...[...own.values()].flat(),
         ...(hasActivities(scenario) ? [administratorName] : []),

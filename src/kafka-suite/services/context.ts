@@ -12,7 +12,6 @@ import type { EventOrigin } from '../history/observed.ts';
 import type { Facts } from '../history/operations.ts';
 import type { Disturbance } from './disturbance.ts';
 import type { WatchedQuery } from './flow/watched-query.ts';
-import type { Load } from './load/load.ts';
 import type { SpoiledRecord } from './load/spoil.ts';
 import type { Observer } from './observe/observer.ts';
 import type { OwnMachines } from './own-machines.ts';
@@ -32,7 +31,8 @@ export interface ServiceContext {
   readonly machines: OwnMachines;
   /** Those that have been started, by machine name. */
   readonly dependencies: Map<string, RunningDependency>;
-  readonly loads: readonly Load[];
+  /** Where each entry of `load` goes. `topic` is empty for requests. */
+  readonly loads: readonly { readonly topic: string; readonly http?: string | undefined }[];
   readonly router: Router;
   /** Whether a dependency serves at this address when it is up. */
   isDependency(address: Address): boolean;

@@ -48,7 +48,7 @@ describe('a service that catches its errors', () => {
     [2_500, 'exit code 1'],
   ])('has its exit explained only by a recent error: %i ms', async (ms, error) => {
     const { about } = await runApp(steps(['log TOKEN is missing', `sleep ${ms}`, 'exit 1']));
-    expect(about).toMatchObject({ cause: expect.stringMatching(/exit code 1$/), error });
+    expect(about).toMatchObject({ cause: 'start-up exit code 1', error });
   });
 });
 
