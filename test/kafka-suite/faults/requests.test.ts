@@ -126,7 +126,23 @@ describe('the steps of groups and transactions', () => {
       drawPlan(swarm, String(seed), new SimRandom(`swarm/${seed}`, 'plan/')),
     );
     const drawn = plans.flatMap(({ faults }) => faults.flatMap(({ when }) => when?.seen ?? []));
-    expect(new Set(drawn.map(currentName))).toEqual(new Set(sightNames));
+    // A swarm has no services.
+    const expected = sightNames.filter((name) => !sightsOf('services').includes(name));
+    expect(new Set(drawn.map(currentName))).toEqual(new Set(expected));
     expect(plans.filter((plan) => !survivesAll(swarm, plan))).toEqual([]);
   });
+});
+
+it('generates each trigger event of services for a service with an HTTP load', () => {
+  const given = scenario({
+    name: 'api',
+    description: 'A service gets requests.',
+    topics: [{ name: 'orders', partitions: 1 }],
+    machines: { api: { program: () => ({ stop() {} }) } },
+    load: [{ http: 'http://api:3000/orders' }],
+  });
+  const events = Array.from({ length: 20 }, (_, seed) =>
+    drawPlan(given, String(seed), new SimRandom(`api/${seed}`, 'plan/')),
+  ).flatMap(({ faults }) => faults.flatMap(({ when }) => when?.seen ?? []));
+  expect(events).toEqual(expect.arrayContaining(sightsOf('services')));
 });
