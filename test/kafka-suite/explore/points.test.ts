@@ -42,10 +42,13 @@ it('finds the points of SQL, Redis, HTTP and files, and fails each effect in its
     "COMMIT: await client.query('commit",
     "INCR: redis: [() => cache.incr('",
     'POST app/counts: const response = await fet',
+    'respond 200: createServer((_, response)',
     'write: file: [() => appendFileSyn',
     'sync: file: [() => appendFileSyn',
   ]);
   const faults = writes
+    // A response cannot fail with an error.
+    .filter(({ effect }) => effect !== 'http-response')
     .flatMap((point) =>
       [
         'fatal-error',
@@ -107,7 +110,10 @@ describe('a fault at a produce', () => {
   it('excuses no exit while it only waits', async () => {
     const service = billing(({ n }) => n === 40 && Promise.reject(new Error('bad')));
     const { found, warned } = await run(service, script(at(produce, 'delay', { hit: 1_000 })));
-    expect([found, warned]).toEqual([['service-runs crash-loop exit code 1'], []]);
+    expect([found, warned]).toEqual([
+      ['service-runs crash-loop exit code 1'],
+      ['loss-not-checked'],
+    ]);
   });
 });
 

@@ -106,7 +106,7 @@ describe('a wait that only the single backend causes', () => {
     const { result } = await trial(input, { seed: 1 });
     expect(result).toMatchObject({
       verdict: 'pass',
-      warnings: [{ rule: 'blocking-transaction-ended' }],
+      warnings: [{ rule: 'blocking-transaction-ended' }, { rule: 'loss-not-checked' }],
     });
   });
 });
@@ -197,6 +197,9 @@ describe('errors', () => {
     const input = given('writer.mjs', [insert]);
     input.machines.spare = postgres();
     const { result } = await trial(input, { seed: 1 });
-    expect(result.warnings).toMatchObject([{ rule: 'unused-dependency', subject: 'spare' }]);
+    expect(result.warnings).toMatchObject([
+      { rule: 'unused-dependency', subject: 'spare' },
+      { rule: 'loss-not-checked' },
+    ]);
   });
 });

@@ -69,7 +69,7 @@ describe('service-makes-progress', () => {
     const random = (host, told) => billing(undefined, { groupId: `g${starts++}` })(host, told);
     expect(await run(random, crashAfter('commit'))).toMatchObject({
       ...passes,
-      warned: ['group-replaced'],
+      warned: ['group-replaced', 'loss-not-checked'],
     });
   });
 
@@ -116,7 +116,7 @@ describe('service-makes-progress', () => {
     it('covers a consumer that reads a topic once at start-up', async () => {
       expect(await run(withState(0), { phases })).toMatchObject({
         ...passes,
-        warned: ['finished-reader'],
+        warned: ['finished-reader', 'loss-not-checked'],
       });
     });
 
@@ -151,7 +151,10 @@ describe('service-makes-progress', () => {
       );
 
     it('covers a process that reads its own changelog', async () => {
-      expect(await restoring({})).toMatchObject({ ...passes, warned: ['state-restored'] });
+      expect(await restoring({})).toMatchObject({
+        ...passes,
+        warned: ['state-restored', 'loss-not-checked'],
+      });
     });
 
     it.each([

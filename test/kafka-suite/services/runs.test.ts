@@ -30,7 +30,10 @@ describe('service-runs', () => {
   });
 
   it('only warns of a single exit', async () => {
-    expect(await run(exitsAt(5))).toMatchObject({ ...passes, warned: ['unexplained-exit'] });
+    expect(await run(exitsAt(5))).toMatchObject({
+      ...passes,
+      warned: ['unexplained-exit', 'loss-not-checked'],
+    });
   });
 
   describe('the excuse exit-during-fault', () => {
@@ -44,7 +47,7 @@ describe('service-runs', () => {
       const outcome = await run(exitsAt(10, 25, 40), pause('b1', 40_000));
       expect(outcome).toMatchObject({
         ...passes,
-        warnings: [{ rule: 'exit-during-fault', count: 3 }],
+        warnings: [{ rule: 'exit-during-fault', count: 3 }, { rule: 'loss-not-checked' }],
       });
     });
 
@@ -100,14 +103,17 @@ describe('service-runs', () => {
   it('names a topic that the scenario lacks', async () => {
     const { warnings, verdict } = await run(billing(undefined, { topic: 'ordres' }));
     expect(verdict).toBe('inconclusive');
-    expect(warnings).toMatchObject([{ rule: 'unknown-topic', detail: 'ordres' }]);
+    expect(warnings).toMatchObject([
+      { rule: 'unknown-topic', detail: 'ordres' },
+      { rule: 'loss-not-checked' },
+    ]);
   });
 
   it('can be relaxed for one machine, or for all', async () => {
     const one = await run(billing(), {
       machines: { dead: { program: dead, mayBreak: ['service-runs'], catchUpWithinMs: 1_000 } },
     });
-    expect(one).toMatchObject({ ...passes, warned: ['relaxed-for-machine'] });
+    expect(one).toMatchObject({ ...passes, warned: ['relaxed-for-machine', 'loss-not-checked'] });
     const other = await run(dead, {
       machines: { fine: { program: billing(), mayBreak: ['service-runs'] } },
     });
@@ -160,6 +166,9 @@ describe('service-stops', () => {
       machine,
       ...script(restart, { kind: 'pause', target: 'b1' }),
     });
-    expect(outcome).toMatchObject({ ...passes, warned: ['killed-during-fault'] });
+    expect(outcome).toMatchObject({
+      ...passes,
+      warned: ['killed-during-fault', 'loss-not-checked'],
+    });
   });
 });

@@ -37,14 +37,17 @@ describe('service-ends-transactions', () => {
       ...long,
       ...script({ kind: 'crash', target: 'billing' }),
     });
-    expect(outcome).toMatchObject({ ...passes, warned: ['transaction-interrupted'] });
+    expect(outcome).toMatchObject({
+      ...passes,
+      warned: ['transaction-interrupted', 'loss-not-checked'],
+    });
   });
 
   it('excuses a timeout during a fault, and not one before it', async () => {
     const pause = (atMs) => ({ ...long, ...script({ kind: 'pause', target: 'billing', atMs }) });
     expect(await run(writer(8_000), pause(0))).toMatchObject({
       ...passes,
-      warned: ['transaction-interrupted'],
+      warned: ['transaction-interrupted', 'loss-not-checked'],
     });
     expect((await run(writer(8_000), pause(23_000))).found).toEqual([
       'service-ends-transactions timeout',
@@ -76,12 +79,15 @@ describe('service-writes-survive', () => {
     const outcome = await run(withAcks(1), isolated);
     expect(outcome).toMatchObject({
       ...passes,
-      warnings: [{ rule: 'lost-by-setting', detail: 'acks=1' }],
+      warnings: [{ rule: 'lost-by-setting', detail: 'acks=1' }, { rule: 'loss-not-checked' }],
     });
   });
 
   it('finds no loss under acks=all and the same fault', async () => {
-    expect(await run(withAcks('all'), isolated)).toMatchObject({ ...passes, warned: [] });
+    expect(await run(withAcks('all'), isolated)).toMatchObject({
+      ...passes,
+      warned: ['loss-not-checked'],
+    });
   });
 
   it('fails a loss under acks=all', async () => {
