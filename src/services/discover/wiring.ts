@@ -76,7 +76,10 @@ function clientsOf(
   );
   if (imported.length > 0) return imported;
   const listed = [...code.listed, ...withinPackages(code.listed)];
-  return table.filter(({ packages }) => packages.some((one) => listed.includes(one)));
+  const forTypes: string[] = code.text.match(/(?<=\bimport type [^'"]{1,500}['"])[^'"]+/g) ?? [];
+  return table.filter(({ packages }) =>
+    packages.some((one) => listed.includes(one) && !forTypes.includes(one)),
+  );
 }
 
 function databaseIn(text: string, { schemes = [] }: Signs): string | undefined {

@@ -26,7 +26,7 @@ interface Candidate extends Series {
 const seriesLength = 24;
 const mostSeries = 8;
 const mostRequestLoads = 3;
-const mostPerSecond = 5;
+const mostPerSecond = { http: 5, topic: 10 };
 /** Longer than the usual polling interval of an outbox. */
 const quietSeconds = 11;
 const isInternal = /\.reply$|dlq|dlt|dead|retry/i;
@@ -56,8 +56,11 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
   await createTopics(session);
   const chosen = await choose(session, candidates);
   // A third of the rate at which the slowest consumer worked.
-  const rate = Math.min(mostPerSecond, seriesLength / busySeconds / 3) / chosen.length;
-  draft.loads = chosen.map(({ load }) => ({ ...load, perSecond: Number(rate.toPrecision(1)) }));
+  const sustained = seriesLength / busySeconds / 3;
+  draft.loads = chosen.map(({ load }) => {
+    const rate = Math.min(mostPerSecond[load.kind], sustained) / chosen.length;
+    return { ...load, perSecond: Number(rate.toPrecision(1)) };
+  });
   const steps = Math.max(0, ...chosen.map((one) => one.steps));
   if (chosen.some(({ load }) => load.needsSetUp)) draft.setUp = requests.setUp(steps);
   if (chosen.some(({ load }) => load.kind === 'http')) return;
@@ -79,7 +82,7 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
       method,
       source,
       needsSetUp: false,
-      perSecond: mostPerSecond,
+      perSecond: mostPerSecond.http,
       todo,
     });
   }

@@ -1,23 +1,16 @@
 /** Files of variables, and references to variables. The real environment is never read. */
+
 import { basename, dirname, join } from 'node:path';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
+import { assignmentsIn } from '../../../node-runtime/process/env-files.ts';
 
 export type Env = Record<string, string>;
 
 const maxValueLength = 65_536;
-const assignment =
-  /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*(?:=|: )[ \t]*(?:"((?:\\.|[^"\\])*)"|'([^']*)'|(.*))/gm;
 const reference = /\$(?:\$|([A-Za-z_]\w*)|\{(\w+)(?:(:?)([-+?])((?:[^{}]|\{[^{}]*\})*))?\})/g;
 const examples = ['example', 'sample', 'template', 'dist', 'defaults'];
 
-export function parseEnvFile(text: string): Env {
-  return Object.fromEntries(
-    [...text.matchAll(assignment)].map(([, name, double, single, bare = '']) => [
-      name,
-      double?.replaceAll('\\n', '\n') ?? single ?? bare.replace(/(^|\s)#.*/, '').trim(),
-    ]),
-  );
-}
+export const parseEnvFile = (text: string): Env => Object.fromEntries(assignmentsIn(text));
 
 /** Replaces `$NAME`, `${NAME}`, `${NAME:-default}` and `${NAME:+other}` as Compose does. */
 export function interpolate(text: string, env: Env): string {
