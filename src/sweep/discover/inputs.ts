@@ -204,7 +204,7 @@ async function sendRecords(session: Session, topic: string, template: object): P
   };
 }
 
-/** Waits until the services are quiet. Returns for how many seconds a consumer was still working. */
+/** Waits until the services are quiet. Returns how many seconds a consumer kept working. */
 async function settle(session: Session): Promise<number> {
   const { services } = session;
   let busySeconds = 0;

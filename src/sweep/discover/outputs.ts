@@ -1,4 +1,4 @@
-/** Everything that the services have written to topics and tables, with the values that may be ids. */
+/** What the services have written to topics and tables, with the values that may be ids. */
 import { joinBytes } from '../../base/bytes.ts';
 import type { Host } from '../../host/host.ts';
 import * as wire from '../../kafka-suite/dependencies/postgres/wire.ts';

@@ -1,4 +1,4 @@
-/** Finds a request that each HTTP route accepts, with the log-in and the resources that it needs. */
+/** Finds a request that each HTTP route accepts, with the log-in and resources that it needs. */
 
 import { secondsToMicros } from '../../base/time.ts';
 import { exchange, type Outcome } from '../../dependencies/http/client.ts';

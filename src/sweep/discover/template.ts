@@ -73,15 +73,17 @@ export function leavesOf(text: string): [path: readonly string[], value: string 
 /** What `marked` writes into text. */
 export const markPattern = /ordeal\d{7}/;
 
+const freeText = 'name|e?mail|title|message|msg|text|content|description|subject';
+
 /** The fields to mark, from those that are usually free to those that a service may look up. */
 export const markings: readonly RegExp[] = [
-  /^(id|uuid|sku|slug|key|item|product)$|(name|e?mail|title|message|msg|text|content|description|subject)$/i,
+  new RegExp(`^(id|uuid|sku|slug|key|item|product)$|(${freeText})$`, 'i'),
   /^id$|(name|e?mail|title|sku)$|(order|event|transaction|payment|request|message)_?id$/i,
   /(id|name|e?mail)$/i,
   /(amount|price|total|value|data)$/i,
 ];
 
-/** Gives the matching fields a value that differs for each `n`, and from that of any other series. */
+/** Gives the matching fields a value that differs for each `n` and for each series. */
 export function marked(body: unknown, fields: RegExp, series: number): unknown {
   const base = 1_000_000 + (series % 89) * 100_000;
   const text = (before: string, after = ''): Slot =>
