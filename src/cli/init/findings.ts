@@ -1,7 +1,6 @@
 /** What `init` prints about a project. */
 import { printableLines } from '../../report/printable.ts';
 import type { Draft } from '../../sweep/discover/draft.ts';
-import { isLeftOut } from './scenario-text.ts';
 
 export function summaryOf({ reads, writes, services, servers, loads, flows }: Draft): string {
   const running = services.filter(({ problem }) => problem === undefined);
@@ -20,7 +19,8 @@ export function summaryOf({ reads, writes, services, servers, loads, flows }: Dr
 
 export function obstaclesOf(draft: Draft): string {
   const failed = draft.services.flatMap((one) => {
-    const remedy = `Fix that, and run init again. Set a variable with --env NAME=value.${isLeftOut(draft, one) ? ' Until then the scenario leaves it out.' : ''}`;
+    const remedy =
+      'Fix that and run init again, or remove it from machines. Set a variable with --env NAME=value.';
     return one.problem === undefined ? [] : [{ service: one.name, problem: one.problem, remedy }];
   });
   const entries = [...draft.obstacles, ...failed].map(({ service, problem, remedy }) =>

@@ -92,10 +92,6 @@ function serverLines(server: DraftServer, file: FileOf): string[] {
   ];
 }
 
-/** A service that cannot run is left out only where a flow works without it. */
-export const isLeftOut = ({ flows }: Draft, { problem }: DraftService): boolean =>
-  problem !== undefined && flows.length > 0;
-
 function serviceLines(draft: Draft, service: DraftService, file: FileOf): string[] {
   const { name, entry, cwd, args, env, guessed = [], replicas, startUpMs, problem } = service;
   // A server may keep state in memory, so only a lone consumer gets a second instance.
@@ -125,10 +121,7 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
   const lines = block(`${keyOf(name)}: {`, settings, '},');
   if (problem === undefined) return lines;
   // The error is the service's own text, which may hold a secret.
-  return [
-    todo('This did not run. `ordeal init` prints why.'),
-    ...(isLeftOut(draft, service) ? commented(lines) : lines),
-  ];
+  return [todo('This did not run. `ordeal init` prints why.'), ...lines];
 }
 
 const withoutLoad = [

@@ -9,7 +9,7 @@ import { learnAddresses } from './connections.ts';
 import { addAddress, addObstacle, type Draft, type DraftService } from './draft.ts';
 import { proposeInputs, topicsReadBy } from './inputs.ts';
 import { Session, serverMachine } from './session.ts';
-import { awaitStartUp, sourceOf } from './start-up.ts';
+import { awaitStartUp, consumes, sourceOf } from './start-up.ts';
 
 const mostSessions = 8;
 
@@ -133,7 +133,12 @@ function conclude(session: Session): void {
     const usesKafka =
       all.some(({ deliveredUs }) => deliveredUs >= 0) ||
       writes.some(({ machine }) => machine === name);
-    if (!isLoaded && !usesKafka && draft.flows.length > 0) service.mayIdle = true;
+    // A consumer that has failed to subscribe is idle too, and that must not pass.
+    const isCutOff = consumes(service) && topicsReadBy(session, name).length === 0;
+    if (isCutOff) {
+      const problem = `It has a consumer, but reads no topic. ${all.at(-1)?.loggedError?.text ?? ''}`;
+      addObstacle(draft, name, problem.trim(), 'If it never starts that consumer, set mayIdle.');
+    } else if (!isLoaded && !usesKafka && draft.flows.length > 0) service.mayIdle = true;
     const failed = all.findLast(({ hasFailed, deliveredUs }) => hasFailed && deliveredUs >= 0);
     const { loggedError, deliveredUs = -1 } = all.at(-1) ?? {};
     const error =

@@ -18,14 +18,15 @@ const mostStarts = 30;
 export const sourceOf = ({ entry }: DraftService): string =>
   userFiles(entry).map(codeOf).join('\n');
 
+export const consumes = (service: DraftService): boolean =>
+  /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(sourceOf(service));
+
 const isActive = (one: ServiceProcess): boolean =>
   one.ports.size > 0 || one.isConsumer || one.workedUs >= 0;
 
 export async function awaitStartUp(session: Session): Promise<void> {
   const { observer, cluster } = session.experiment;
-  const consumers = session.running.filter((one) =>
-    /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(sourceOf(one)),
-  );
+  const consumers = session.running.filter(consumes);
   /** How many topics each service had missed when it was last restarted, and when that was. */
   const restarts = new Map<DraftService, { topics: number; atUs: number }>();
   const isStarting = (service: DraftService): boolean => {

@@ -50,7 +50,7 @@ export function makeHttpServerClass(
       server.served.add(new ServedConnection(context, server, classes, socket));
     });
     server.on('listening', () => {
-      context.realm.onListen?.(server.address()!.port, server);
+      if (server.listening) context.realm.onListen?.(server.address()!.port, server);
       const check = (): void => {
         if (server.listening) for (const connection of server.served) connection.checkDeadline();
       };
