@@ -44,7 +44,7 @@ for manager in ${*:-npm pnpm yarn bun deno}; do
   found=$(node -p "require('./reports/latest/results.json').runs[0].digest")
   quietly test "$found" = "${digest:=$found}"
   quietly node -e "assert.equal(require('ioredis/package.json').version, '4.28.5');
-    for (const name of ['@electric-sql/pglite', 'bullmq', 'protobufjs'])
+    for (const name of ['bullmq', 'protobufjs'])
       assert.throws(() => require.resolve(name));
     import('ordeal/fast-check').then(({ plans }) => assert.throws(plans, /needs fast-check 3.0/));"
 done

@@ -8,8 +8,8 @@ import {
 import { readBytes } from '../../../../node-runtime/loader/package-files.ts';
 import { peerDirectory } from '../../packages.ts';
 
-/** An alias of @electric-sql/pglite at an exact version, so that the user's copy is separate. */
-export const pglitePackage = 'ordeal-pglite';
+/** A dependency at an exact version. Not an alias, which Deno cannot read from npm's lock file. */
+export const pglitePackage = '@electric-sql/pglite';
 export const dataPath = '/pglite/data';
 
 /** By relative path, parents first. Null is a directory. */
