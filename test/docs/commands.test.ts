@@ -36,6 +36,7 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const scaled: readonly (readonly [RegExp, string])[] = [
   [/\$\{\{.*?\}\}/g, '1'],
   [/scenarios\/(regressions\/)?\*\.ts/, 'scenarios/orders.ts'],
+  [/^run --/, 'run scenarios/orders.ts --'],
   [/--runs \d+/, '--runs 1'],
   [/^((?:run|hunt) .*--budget) \w+/, '$1 1t'],
   [/^((?:shrink|explain) .*--budget) \w+/, '$1 1s'],
