@@ -11,6 +11,8 @@ trap 'rm -rf "$projects"' EXIT
 export npm_config_audit=false npm_config_fund=false npm_config_prefer_offline=true
 YARN_REGISTRY=$(npm config get registry)
 export YARN_REGISTRY
+# Yarn 1 caches a tarball by its relative path, and would install that of an earlier run.
+export YARN_CACHE_FOLDER=$projects/yarn-cache
 
 quietly() {
   "$@" >"$projects/output.txt" 2>&1 && return
