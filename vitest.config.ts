@@ -65,7 +65,7 @@ export default defineConfig({
     // One more than CI has cores: clusters on real sockets wait for their time-outs a third of the time.
     maxWorkers: 3,
     // Ends what hangs; no test is decided by its time.
-    testTimeout: 300_000,
+    testTimeout: 600_000,
     hookTimeout: 300_000,
     expect: { poll: { timeout: 120_000 } },
     projects: [
