@@ -1,5 +1,5 @@
 /**
- * Data directories of both releases open with everything they held. The fixtures were written by
+ * Data directories of every release open with everything they held. The fixtures were written by
  * each release's own `serve`: see `write-released-data.ts`.
  */
 import { describe, expect, it } from 'vitest';
@@ -76,38 +76,43 @@ describe.each(endings)('a data directory (%s)', (ending) => {
     ]);
   });
 
-  it('of 2ca0dccc opens whole, with its group and its transactions', async () => {
-    const topics = ['__consumer_offsets', '__transaction_state', 'orders', 'payments', 'single'];
-    const cluster = await opened(released('2ca0dccc', ending), topics);
-    const offsets: number[] = [];
-    const states: string[] = [];
-    for (const node of cluster.brokers) {
-      const group = await cluster.call(node, offsetFetchApi, 7, {
-        groupId: 'billing',
-        topics: null,
+  it.each(['2ca0dccc', 'c3e5548e'])(
+    'of %s opens with its group and transactions',
+    async (commit) => {
+      const topics = ['__consumer_offsets', '__transaction_state', 'orders', 'payments', 'single'];
+      const cluster = await opened(released(commit, ending), topics);
+      const offsets: number[] = [];
+      const states: string[] = [];
+      for (const node of cluster.brokers) {
+        const group = await cluster.call(node, offsetFetchApi, 7, {
+          groupId: 'billing',
+          topics: null,
+        });
+        offsets.push(
+          ...group.topics.flatMap((one) => one.partitions.map((p) => p.committedOffset)),
+        );
+        const listed = await cluster.call(node, listTransactionsApi, 0, {
+          stateFilters: [],
+          producerIdFilters: [],
+        });
+        states.push(...listed.transactionStates.map((one) => one.transactionState));
+      }
+      expect(offsets).toEqual([4]);
+      expect(states).toEqual(['Ongoing']);
+      const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }];
+      const fetched = await cluster.call(await cluster.leaderOf('payments', 0), fetchApi, 12, {
+        maxWaitMs: 0,
+        minBytes: 1,
+        isolationLevel: 1,
+        topics: [{ topic: 'payments', partitions }],
       });
-      offsets.push(...group.topics.flatMap((one) => one.partitions.map((p) => p.committedOffset)));
-      const listed = await cluster.call(node, listTransactionsApi, 0, {
-        stateFilters: [],
-        producerIdFilters: [],
+      expect(fetched.responses[0]?.partitions[0]).toMatchObject({
+        highWatermark: 7,
+        lastStableOffset: 6,
+        abortedTransactions: [{ firstOffset: 2 }],
       });
-      states.push(...listed.transactionStates.map((one) => one.transactionState));
-    }
-    expect(offsets).toEqual([4]);
-    expect(states).toEqual(['Ongoing']);
-    const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }];
-    const fetched = await cluster.call(await cluster.leaderOf('payments', 0), fetchApi, 12, {
-      maxWaitMs: 0,
-      minBytes: 1,
-      isolationLevel: 1,
-      topics: [{ topic: 'payments', partitions }],
-    });
-    expect(fetched.responses[0]?.partitions[0]).toMatchObject({
-      highWatermark: 7,
-      lastStableOffset: 6,
-      abortedTransactions: [{ firstOffset: 2 }],
-    });
-  });
+    },
+  );
 });
 
 describe.each(['2ca8315d', '2ca0dccc'])('a data directory of %s', (commit) => {

@@ -52,8 +52,8 @@ function renamed(commit: string, name: string): string {
     .replace('.evidence[]', '.evidenceText[]');
 }
 
-it('covers both releases so far', () => {
-  expect(commits).toEqual(expect.arrayContaining(['2ca8315d', '2ca0dccc']));
+it('covers every release so far', () => {
+  expect(commits).toEqual(expect.arrayContaining(['2ca8315d', '2ca0dccc', 'c3e5548e']));
 });
 
 describe.each(commits)('release %s', (commit) => {
