@@ -48,6 +48,7 @@ export function scenarioText(name: string, draft: Draft): string {
   const stubs = draft.stubs.map(
     (url) => `${quoted(url)}: { status: 200, body: {} }, ${todo('Check this response.')}`,
   );
+  const failed = draft.failedLoads.flatMap(loadLines);
   const body = [
     ...fields({
       name,
@@ -62,7 +63,8 @@ export function scenarioText(name: string, draft: Draft): string {
     ...block('machines: {', machines, '},'),
     ...block('addresses: {', fields(draft.addresses), '},'),
     ...block('stubs: {', stubs, '},'),
-    ...(loads.length === 0 ? withoutLoad : block('load: [', loads.flatMap(loadLines), '],')),
+    ...block('load: [', [...loads.flatMap(loadLines), ...commented(failed)], '],'),
+    ...(loads.length === 0 ? withoutLoad : []),
     ...(flows.length === 0
       ? withoutFlow(draft)
       : block('expect: [', flows.flatMap(flowLines), '],')),

@@ -67,5 +67,8 @@ export const clusterFacts: Readonly<Record<string, unknown>> = {
   worker: undefined,
   workers: {},
   settings: {},
+  // They only configure `fork`, which is refused.
+  setupPrimary() {},
+  setupMaster() {},
   on() {},
 };

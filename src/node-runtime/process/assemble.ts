@@ -175,7 +175,11 @@ function completeProcess({ process, module, realm }: ModuleContext): void {
     emit: (event, ...values) => void process.emit(event, ...values),
     exitCode: () => process.exitCode,
   };
+  const { binding } = process as unknown as { binding(): never };
   Object.assign(process, {
+    // lodash looks for the functions of `util.types` here.
+    binding: (name: string) =>
+      name === 'util' ? (module('util') as { types: unknown }).types : binding(),
     getBuiltinModule: (id: string) =>
       isBuiltin(id) ? module(id.replace(/^node:/, '')) : undefined,
     loadEnvFile(path = '.env'): void {

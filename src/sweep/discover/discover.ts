@@ -38,7 +38,7 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
     }
     if (layoutOf(session) !== before) {
       for (const service of runnable) delete service.problem;
-      Object.assign(draft, { loads: [], flows: [], setUp: [] });
+      Object.assign(draft, { loads: [], failedLoads: [], flows: [], setUp: [] });
     } else if (isDone) {
       conclude(session);
       break;
@@ -123,9 +123,9 @@ function conclude(session: Session): void {
       if (isDecisive)
         addObstacle(draft, name, message, 'Check the migrations in init, and the input in load.');
   }
-  for (const { rule, subject, message } of context.findings.warnings.all)
+  for (const { rule, message } of context.findings.warnings.all)
     if (rule === 'refused-call')
-      addObstacle(draft, subject, message, 'A package can be replaced in modules.');
+      addObstacle(draft, null, message, 'A package can be replaced in modules.');
   for (const service of session.running) {
     const { name } = service;
     const all = session.processesOf(service);

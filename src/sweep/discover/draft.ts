@@ -59,6 +59,8 @@ export interface Draft {
   /** The statements of the set-up step. */
   setUp: string[];
   loads: DraftLoad[];
+  /** Guesses that a service failed on. They would fail every run, so they are not sent. */
+  failedLoads: DraftLoad[];
   flows: DraftFlow[];
   readonly obstacles: Obstacle[];
 }
@@ -95,6 +97,7 @@ export function draftOf(project: Project): Draft {
     writes: [],
     setUp: [],
     loads: [],
+    failedLoads: [],
     flows: [],
     obstacles: [...project.obstacles],
   };

@@ -1,34 +1,36 @@
-/** Sends marked requests and records to the services, and keeps those that make a useful load. */
+/** Chooses the requests and records that make a useful load, and the flows that they show. */
 import { describeOutcome } from '../../dependencies/http/client.ts';
 import { isAccepted } from '../../dependencies/http/message.ts';
-import { KafkaClient } from '../../kafka/client/client.ts';
 import { behindOf } from '../../kafka-suite/checks/services/progress.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
-import { encodeRecord } from '../../kafka-suite/services/load/load.ts';
+import type { LoggedRecord } from '../../kafka-suite/services/observe/topic-logs.ts';
 import type { Samples } from '../../services/discover/samples/samples.ts';
-import { addObstacle, type DraftLoad } from './draft.ts';
-import { flowsOf, type Input, type Series } from './flows.ts';
-import { placesOf, valuesOf } from './outputs.ts';
-import { logsIn, Requests, type Tried } from './requests.ts';
+import { addObstacle } from './draft.ts';
+import { flowsOf } from './flows.ts';
+import { placesOf } from './outputs.ts';
+import { Requests, type Tried } from './requests.ts';
+import { logsIn, signsUp } from './routes.ts';
+import {
+  type Candidate,
+  findMarking,
+  type Marked,
+  recordFor,
+  sendRecords,
+  sendRequests,
+  seriesLength,
+} from './series.ts';
 import type { Session } from './session.ts';
 import { createTopics } from './start-up.ts';
-import { filled, marked, markings, Slot, written } from './template.ts';
+import { filled, written } from './template.ts';
 
-interface Candidate extends Series {
-  readonly load: Omit<DraftLoad, 'perSecond'>;
-  /** The number of accepted requests that its set-up repeats. */
-  readonly steps: number;
-  /** Records were written while it was sent. */
-  readonly reachesKafka: boolean;
-}
-
-/** Enough to see an outcome that one input in ten has. */
-const seriesLength = 24;
 const mostSeries = 8;
 const mostRequestLoads = 3;
 const mostPerSecond = { http: 5, topic: 10 };
+/** A password hash takes about 0.2 s of real time. */
+const mostSignUpsPerSecond = 0.5;
 /** Longer than the usual polling interval of an outbox. */
 const quietSeconds = 11;
+const failedGuess = 'The service did not get past this guessed record. Correct it, and enable it.';
 const isInternal = /\.reply$|dlq|dlt|dead|retry/i;
 
 export function topicsReadBy({ experiment }: Session, service: string): string[] {
@@ -42,30 +44,39 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
   const { draft } = session;
   const requests = new Requests(session);
   await requests.explore(samples);
-  const candidates: Candidate[] = [];
   const usable = requests.tried.filter(({ request }) => !logsIn.test(request.path));
-  for (const tried of usable
-    .filter(({ outcome }) => isAccepted(outcome.response))
-    .slice(0, mostSeries))
-    candidates.push(...(await sendRequests(session, requests, tried)));
+  const accepted = usable.filter(({ outcome }) => isAccepted(outcome.response));
+  const candidates = await sendToRoutes(session, requests, accepted);
   let busySeconds = candidates.length === 0 ? 0 : await settle(session);
   const topics = unfedTopics(session);
   for (const [index, [topic, service]] of topics.entries())
     candidates.push(await sendRecords(session, topic, recordFor(samples, topic, service, index)));
   if (topics.length > 0) busySeconds = Math.max(busySeconds, await settle(session));
   await createTopics(session);
-  const chosen = await choose(session, candidates);
+  // A slow consumer has got past the first record.
+  const stuck = pendingRecords(session).flatMap(({ offset, write }) =>
+    offset === 0 ? [write.topic] : [],
+  );
+  const failed = candidates.filter(({ load }) => stuck.includes(load.target));
+  draft.failedLoads = failed.map(({ load }) => ({ ...load, perSecond: 5, todo: failedGuess }));
+  const chosen = await choose(
+    session,
+    candidates.filter((one) => !failed.includes(one)),
+  );
   // A third of the rate at which the slowest consumer worked.
   const sustained = seriesLength / busySeconds / 3;
   draft.loads = chosen.map(({ load }) => {
     const rate = Math.min(mostPerSecond[load.kind], sustained) / chosen.length;
-    return { ...load, perSecond: Number(rate.toPrecision(1)) };
+    const isHashed = signsUp.test(load.target) && /password/i.test(load.source);
+    const perSecond = Math.min(rate, isHashed ? mostSignUpsPerSecond : rate);
+    return { ...load, perSecond: Number(perSecond.toPrecision(1)) };
   });
   const steps = Math.max(0, ...chosen.map((one) => one.steps));
   if (chosen.some(({ load }) => load.needsSetUp)) draft.setUp = requests.setUp(steps);
   if (chosen.some(({ load }) => load.kind === 'http')) return;
   const rejected = usable.filter(
-    ({ outcome }) => outcome.response?.status !== 404 && !isAccepted(outcome.response),
+    ({ request, outcome: { response } }) =>
+      request.method !== 'GET' && response?.status !== 404 && !isAccepted(response),
   );
   for (const { request, outcome } of rejected.slice(0, 3)) {
     const problem = `${request.method} ${request.path} accepted no sample: ${describeOutcome(outcome)}`;
@@ -117,105 +128,59 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
   return chosen;
 }
 
-/** The first marking of the body that the route accepts every time; none if there is none. */
-async function sendRequests(
+/** Sends a series to the routes that lead to Kafka, and to others that may do so later. */
+async function sendToRoutes(
   session: Session,
   requests: Requests,
-  tried: Tried,
+  accepted: readonly Tried[],
 ): Promise<Candidate[]> {
-  const { request, needsSetUp } = tried;
-  const { method, path, headers } = request;
-  const index = requests.tried.indexOf(tried);
-  const bodies = markings
-    .map((fields, at) => marked(request.body, fields, index * markings.length + at))
-    .filter((body) => written(body) !== written(request.body));
-  const produced = (): number => session.experiment.history.observed.of('produce').length;
-  for (const body of [...bodies, request.body]) {
-    const [before, inputs] = [produced(), [] as Input[]];
-    for (let n = 0; n < seriesLength; n++) {
-      const { response } = await requests.send({ ...request, body }, n);
-      if (!isAccepted(response)) break;
-      inputs.push(requests.sent.at(-1)!);
-    }
-    if (inputs.length < seriesLength) continue;
-    await session.wait(0.5);
-    const source = written({ headers, body });
-    return [
-      {
-        name: `${method} ${path}`,
-        end: { http: path },
-        inputs,
-        all: requests.sent.filter(({ url }) => url === path),
-        load: { kind: 'http', target: path, method, source, needsSetUp, todo: null },
-        steps: needsSetUp ? index : 0,
-        reachesKafka: produced() - before >= seriesLength,
-      },
-    ];
+  // A producer waits for a topic that is being created.
+  await createTopics(session);
+  await session.wait(3);
+  const all: Marked[] = [];
+  for (const tried of accepted) {
+    const found = await findMarking(session, requests, tried);
+    if (found && (found.leadsTo !== 'nothing' || tried.request.method !== 'GET')) all.push(found);
   }
-  return [];
+  const rank = ({ leadsTo }: Marked): number => ['mark', 'record', 'nothing'].indexOf(leadsTo);
+  const candidates: Candidate[] = [];
+  for (const one of all.sort((a, b) => rank(a) - rank(b)).slice(0, mostSeries)) {
+    const candidate = await sendRequests(session, requests, one);
+    if (candidate !== undefined) candidates.push(candidate);
+  }
+  return candidates;
 }
 
 /** The topics of the consumers that have had no record yet, each with such a consumer. */
 function unfedTopics(session: Session): [topic: string, service: string][] {
-  const isFed = session.experiment.history.observed.of('delivery').length > 0;
   // A guessed record can stop a consumer, so none is added to what the services write themselves.
-  if (isFed) return [];
-  const pairs = session.running.flatMap(({ name }) =>
-    topicsReadBy(session, name).map((topic): [string, string] => [topic, name]),
-  );
+  const produced = session.experiment.history.observed.of('produce').map(({ topic }) => topic);
+  const pairs = session.running
+    .filter((one) => session.processesOf(one).every(({ deliveredUs }) => deliveredUs < 0))
+    .flatMap(({ name }) =>
+      topicsReadBy(session, name).map((topic): [string, string] => [topic, name]),
+    )
+    .filter(([topic]) => !produced.includes(topic));
   return [...new Map(pairs)].filter(([topic]) => !isInternal.test(topic)).slice(0, mostSeries);
 }
 
-function recordFor({ shapes }: Samples, topic: string, service: string, index: number): object {
-  const shape =
-    shapes.find(({ name }) => name === topic) ?? shapes.find((one) => one.service === service);
-  const fields = marked(shape?.body ?? {}, markings[2]!, 80 + index) as Record<string, unknown>;
-  const prefix = index === 0 ? 'o' : `o${index}-`;
-  const id = new Slot(`\`${prefix}\${n}\``, (n) => `${prefix}${n}`);
-  return {
-    key: new Slot(`\`a\${n % 8}\``, (n) => `a${n % 8}`),
-    value: Object.keys(fields).some((name) => name !== 'id') ? { id, ...fields } : { id },
-  };
-}
-
-async function sendRecords(session: Session, topic: string, template: object): Promise<Candidate> {
-  const records = Array.from({ length: seriesLength }, (_, n) =>
-    filled<{ key: string; value: object }>(template, n),
-  );
-  await session.run((host) => {
-    const { bootstrap } = session.experiment.cluster;
-    const producer = new KafkaClient({ host, clientId: 'init', bootstrap }).producer({});
-    return Promise.all(records.map((one) => producer.sendAsync({ topic, ...encodeRecord(one) })));
-  });
-  const inputs = records.map(({ key, value }) => ({
-    key,
-    values: valuesOf(JSON.stringify(value)),
-    respondedUs: 0,
-  }));
-  const todo = 'This record is a guess. Make it one that your service expects.';
-  return {
-    name: topic,
-    end: { topic },
-    inputs,
-    all: inputs,
-    load: { kind: 'topic', target: topic, source: written(template), needsSetUp: false, todo },
-    steps: 0,
-    reachesKafka: true,
-  };
-}
-
-/** Waits until the services are quiet. Returns how many seconds a consumer kept working. */
+/** Waits until the services are quiet. Returns for how many seconds a consumer made progress. */
 async function settle(session: Session): Promise<number> {
-  const { services } = session;
-  let busySeconds = 0;
-  for (let seconds = 0, quiet = 0; quiet < quietSeconds && seconds < 80; seconds++) {
+  let [busySeconds, before] = [0, ''];
+  for (let seconds = 1, quiet = 0; quiet < quietSeconds && seconds <= 80; seconds++) {
     await session.wait(1);
-    const logs = services.snapshot();
-    const isBehind = services.readers.some(
-      (one) => behindOf(services.context, one, logs).length > 0,
-    );
-    quiet = isBehind ? 0 : quiet + 1;
-    if (isBehind) busySeconds++;
+    const next = pendingRecords(session).map(({ write, offset }) => `${write.partition} ${offset}`);
+    quiet = next.length > 0 ? 0 : quiet + 1;
+    if (String(next) !== before) busySeconds = seconds;
+    before = String(next);
   }
   return busySeconds;
+}
+
+/** The next record of each partition whose consumer has not reached the end. */
+function pendingRecords({ services }: Session): LoggedRecord[] {
+  const logs = services.snapshot();
+  return services.readers
+    .flatMap((one) => behindOf(services.context, one, logs))
+    .map(({ record }) => record);
 }

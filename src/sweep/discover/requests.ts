@@ -3,22 +3,32 @@
 import { secondsToMicros } from '../../base/time.ts';
 import { exchange, type Outcome } from '../../dependencies/http/client.ts';
 import { addressOfUrl, encodeRequest, isAccepted } from '../../dependencies/http/message.ts';
-import { type HttpRoute, routesOfServer } from '../../dependencies/http/routes.ts';
 import type { Samples } from '../../services/discover/samples/samples.ts';
-import { formats, valueFor } from '../../services/discover/samples/values.ts';
-import { parseAddress } from '../../services/machines/router.ts';
+import { valueFor } from '../../services/discover/samples/values.ts';
 import type { Input } from './flows.ts';
 import { valuesOf } from './outputs.ts';
+import { repaired } from './repair.ts';
+import { logsIn, type Route, routesOf, signsUp } from './routes.ts';
 import type { Session } from './session.ts';
-import { sourceOf } from './start-up.ts';
-import { accessOf, filled, leavesOf, mapLeaves, Slot, written } from './template.ts';
+import {
+  accessOf,
+  filled,
+  joinedText,
+  leavesOf,
+  mapLeaves,
+  markOrNumber,
+  Slot,
+  written,
+} from './template.ts';
 
-/** A template. `path` is a whole URL. */
+/** A template. `path` is a whole URL, in which a parameter is written `:name`. */
 export interface Request {
   readonly method: string;
   readonly path: string;
   readonly headers?: object | undefined;
   readonly body: unknown;
+  /** Of the path. The others make up the query. */
+  readonly parameters: Readonly<Record<string, unknown>>;
 }
 
 export interface Tried {
@@ -28,16 +38,31 @@ export interface Tried {
   readonly needsSetUp: boolean;
 }
 
-interface Route extends HttpRoute {
-  readonly bodies: readonly unknown[];
+const timeoutUs = secondsToMicros(12);
+const parameter = /(?<=\/):(\w+)\??/g;
+
+/** The URL with the values of its parameters. */
+export function urlOf({ path, parameters }: Request): string | Slot {
+  const parts = path.split(parameter);
+  const query = Object.keys(parameters).filter((name) => !parts.includes(name));
+  return joinedText([
+    ...parts.map((part, at) => (at % 2 === 0 ? part : parameters[part])),
+    ...query.flatMap((name, at) => [`${at === 0 ? '?' : '&'}${name}=`, parameters[name]]),
+  ]);
 }
 
-const timeoutUs = secondsToMicros(12);
-const mostRoutes = 40;
-const signsUp = /register|sign-?up|users?$/i;
-export const logsIn = /log-?in|sign-?in|auth$|token$/i;
-const harmful =
-  /log-?out|sign-?out|reset|clear|delete|stop|pause|shutdown|crash|fail|chaos|refresh|:[a-z]/i;
+/** As `send` of a scenario takes it. */
+function sendable(request: Request): object {
+  const { method, headers, body } = request;
+  return { method, path: urlOf(request), headers, body };
+}
+
+/** What a route creates or lists: `product` for `/api/products/create`. */
+function nounOf(path: string): string {
+  const words = new URL(path).pathname.match(/[a-z]+/gi) ?? [];
+  const last = words.findLast((word) => !/^(create|add|new|all|list)$/.test(word)) ?? 'item';
+  return signsUp.test(path) ? 'user' : last.replace(/ies$/, 'y').replace(/s$/, '');
+}
 
 export class Requests {
   /** In the order in which they were accepted, followed by those that were not. */
@@ -54,12 +79,14 @@ export class Requests {
 
   async send(request: Request, n: number): Promise<Outcome> {
     const headers = this.#cookies.length === 0 ? {} : { cookie: this.#cookies.join('; ') };
-    const encoded = encodeRequest(request.path, { headers }, filled(request, n));
+    const encoded = encodeRequest(request.path, { headers }, filled(sendable(request), n));
     const target = addressOfUrl(request.path);
     const session = this.#session;
     const outcome = (await session.run((host) => exchange(host, target, encoded, timeoutUs)))!;
     const returned = valuesOf(outcome.response?.body ?? '', 'record.response!.body');
     const values = new Map([...valuesOf(encoded.call.body), ...returned]);
+    const mark = markOrNumber.exec(encoded.call.url)?.[0];
+    if (mark !== undefined) values.set(`record.topic.match(${markOrNumber})?.[0]`, mark);
     this.sent.push({ url: request.path, values, key: null, respondedUs: session.now });
     return outcome;
   }
@@ -88,9 +115,9 @@ export class Requests {
   /** The statements that repeat the first `count` accepted requests, and return their state. */
   setUp(count: number): string[] {
     const steps = this.tried.slice(0, count).flatMap(({ request }, step) => {
-      const call = `await send(${written(request)})`;
+      const call = `await send(${written(sendable(request))})`;
       const kept = [...this.#state].filter(([, one]) => one.step === step);
-      if (kept.length === 0) return [`${call};`];
+      if (kept.length === 0) return request.method === 'GET' ? [] : [`${call};`];
       const body = `body${step + 1}`;
       const lines = kept.map(([name, { access }]) => `state.${name} = ${body}${access};`);
       return [`const ${body} = JSON.parse((${call}).body);`, ...lines];
@@ -98,7 +125,9 @@ export class Requests {
     return ['const state: Record<string, unknown> = {};', ...steps, 'return state;'];
   }
 
-  async #try({ method, path, bodies }: Route, isLate: boolean): Promise<Tried> {
+  async #try(route: Route, isLate: boolean): Promise<Tried> {
+    const { method, path, bodies } = route;
+    const parameters = this.#parametersOf(route);
     const token = this.#state.get('token');
     const headers = token && {
       authorization: new Slot(`\`Bearer \${state.token}\``, () => `Bearer ${token.value}`),
@@ -114,14 +143,14 @@ export class Requests {
       );
       for (let repairs = 0, last = ''; repairs < 6 && written(body) !== last; repairs++) {
         last = written(body);
-        const request = { method, path, headers, body };
+        const request = { method, path, headers, body, parameters };
         const outcome = await this.send(request, 0);
         const needsSetUp = isLate || this.#cookies.length > 0 || /\bstate\./.test(written(request));
         const tried = { request, outcome, needsSetUp };
         if (isAccepted(outcome.response)) return tried;
         if (given === bodies[0]) best = tried;
         const { response } = outcome as Outcome;
-        if (response === null) return best!;
+        if (response === null || body === undefined) return best!;
         body = repaired(
           body,
           response.body,
@@ -130,6 +159,14 @@ export class Requests {
       }
     }
     return best!;
+  }
+
+  #parametersOf({ path, query }: Route): Request['parameters'] {
+    const inPath = [...path.matchAll(parameter)].map(({ 1: name, index }) => {
+      const field = name === 'id' ? `${nounOf(path.slice(0, index - 1))}Id` : name!;
+      return [name, this.#known(field, undefined) ?? valueFor(field)];
+    });
+    return Object.fromEntries([...query.map((name) => [name, valueFor(name)]), ...inPath]);
   }
 
   /** The value of a field that an earlier request determines. */
@@ -153,73 +190,7 @@ export class Requests {
         this.#state.set(name, { step, access: accessOf(path), value });
     };
     keep('token', /^(access_?)?token$|^jwt$/i);
-    const words = new URL(request.path).pathname.match(/[a-z]+/gi) ?? [];
-    const last = words.findLast((word) => !/^(create|add|new)$/.test(word)) ?? 'item';
-    const noun = signsUp.test(request.path) ? 'user' : last.replace(/ies$/, 'y').replace(/s$/, '');
+    const noun = nounOf(request.path);
     keep(`${noun}Id`, new RegExp(`^(${noun})?_?id$`, 'i'));
   }
-}
-
-/** With whole URLs. Routes that create accounts come first, and those that refer to others last. */
-function routesOf(session: Session, { requests, shapes }: Samples): Route[] {
-  const all = [...session.httpServers].flatMap(([address, server]) => {
-    const service = session.running.find(({ name }) => name === parseAddress(address).host);
-    if (service === undefined) return [];
-    const isOwn = (one: { service: string | null }): boolean =>
-      (one.service ?? service.name) === service.name;
-    const own = requests.filter(isOwn);
-    let routes = routesOfServer(server);
-    if (routes.length === 0) {
-      const literals = [...new Set(sourceOf(service).match(/(?<=['"`])\/[\w/-]+(?=['"`])/g))];
-      const prefixed = own.flatMap((one) =>
-        literals.map((prefix) => ({ ...one, path: prefix + one.path })),
-      );
-      routes = [...own, ...literals.map((path) => ({ method: 'POST', path })), ...prefixed];
-    }
-    const usable = routes.filter(
-      ({ method, path }) => /POST|PUT/.test(method) && !harmful.test(path),
-    );
-    return usable.slice(0, mostRoutes).map(({ method, path }): Route => {
-      const noun = /([a-z]{3,}?)s?$/i.exec(path)?.[1]?.toLowerCase() ?? '';
-      const isNamed = ({ source }: { source: string }): boolean =>
-        source.split('/').at(-1)!.toLowerCase().includes(noun);
-      const atRoot = own.filter((one) => one.path === '/' && one.method === method);
-      const fitting = [
-        ...[...own, ...requests].filter((one) => one.method === method && path.endsWith(one.path)),
-        ...atRoot.filter(isNamed),
-        ...atRoot,
-        ...shapes.filter(({ name }) => name.toLowerCase().includes(noun)),
-        ...shapes,
-      ];
-      const bodies = [...new Set(fitting.map(({ body }) => body))].slice(0, 3);
-      return { method, path: `http://${address}${path}`, bodies: [...bodies, { id: 'sample' }] };
-    });
-  });
-  const rank = ({ path, bodies }: Route): number => {
-    if (signsUp.test(path) || logsIn.test(path)) return signsUp.test(path) ? -2 : -1;
-    return written(bodies[0]).match(/(Id|_id):/g)?.length ?? 0;
-  };
-  const distinct = new Map(all.map((one) => [one.method + one.path, one]));
-  return [...distinct.values()].sort((a, b) => rank(a) - rank(b));
-}
-
-/** Applies what the usual validators say about the top-level fields of a body. */
-function repaired(body: unknown, error: string, sampleFor: (field: string) => unknown): unknown {
-  if (Array.isArray(body)) return body;
-  const fields: Record<string, unknown> = { ...(body as object) };
-  const text = error.slice(0, 4_000).replace(/[\\"']|&quot;|&#39;/g, '');
-  const each = (pattern: RegExp, change: (name: string, more: string) => unknown): void => {
-    for (const [, name, more = ''] of text.matchAll(pattern)) fields[name!] = change(name!, more);
-  };
-  const present = (name: string): unknown => fields[name] ?? sampleFor(name);
-  each(/\b([a-z]\w*) (?:is required|should not be empty|must be)/g, present);
-  each(/(?:required property |path:\[?|null value in column )(\w+)/g, present);
-  each(/(\w+) must be an? (?:number|integer|positive)/g, () => 1);
-  each(/(\w+) must be a string/g, (name) =>
-    typeof fields[name] === 'number' ? String(fields[name]) : present(name),
-  );
-  each(/(\w+) must be a (?:valid )?[GU]UID/g, () => formats.uuid);
-  each(/(\w+) must be one of(?: the following values)?:? \[?([\w-]+)/g, (_, first) => first);
-  each(/(\w+) (?:should not exist|is not allowed)/g, () => undefined);
-  return fields;
 }

@@ -62,7 +62,8 @@ export class Session {
       mayBreak: ['service-runs'],
     });
     this.draft = draft;
-    this.#running = new Trial(kafka, given, '1', { watch }).running as KafkaRunning;
+    const options = { watch, sourceRoot: draft.project.root };
+    this.#running = new Trial(kafka, given, '1', options).running as KafkaRunning;
     this.experiment = this.#running.experiment;
     this.services = this.experiment.services!;
     this.services.onListen = (machine, port, server) =>

@@ -39,6 +39,16 @@ export function written(value: unknown): string {
   return text === '' ? '{}' : `{ ${text} }`;
 }
 
+/** The parts as one string. It is a slot if a part is. */
+export function joinedText(parts: readonly unknown[]): string | Slot {
+  if (!parts.some((part) => part instanceof Slot)) return parts.join('');
+  const sources = parts.map((part) => {
+    if (!(part instanceof Slot)) return String(part).replace(/[`$\\]/g, '\\$&');
+    return part.source.startsWith('`') ? part.source.slice(1, -1) : `\${${part.source}}`;
+  });
+  return new Slot(`\`${sources.join('')}\``, (n) => filled<unknown[]>(parts, n).join(''));
+}
+
 export function mapLeaves(
   value: unknown,
   change: (leaf: unknown, path: readonly string[]) => unknown,
@@ -72,6 +82,7 @@ export function leavesOf(text: string): [path: readonly string[], value: string 
 
 /** What `marked` writes into text. */
 export const markPattern = /ordeal\d{7}/;
+export const markOrNumber = /(?:ordeal|\b)\d{7}\b/;
 
 const freeText = 'name|e?mail|title|message|msg|text|content|description|subject';
 
@@ -83,9 +94,13 @@ export const markings: readonly RegExp[] = [
   /(amount|price|total|value|data)$/i,
 ];
 
+/** The number in the mark of input `n` of a series. */
+export const markNumber = (series: number, n: number): number =>
+  1_000_000 + (series % 899) * 10_000 + n;
+
 /** Gives the matching fields a value that differs for each `n` and for each series. */
-export function marked(body: unknown, fields: RegExp, series: number): unknown {
-  const base = 1_000_000 + (series % 89) * 100_000;
+export function marked(body: unknown, fields: Pick<RegExp, 'test'>, series: number): unknown {
+  const base = markNumber(series, 0);
   const text = (before: string, after = ''): Slot =>
     new Slot(`\`${before}\${${base} + n}${after}\``, (n) => `${before}${base + n}${after}`);
   return mapLeaves(body, (leaf, path) => {

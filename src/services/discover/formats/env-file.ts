@@ -45,5 +45,5 @@ export const isExample = (path: string): boolean =>
 
 /** Whether the reader is meant to replace the value. */
 export const isPlaceholder = (value: string): boolean =>
-  /<[\w -]+>|\{\{|\byour[-_ ]|:port\b/i.test(value) ||
+  /<[\w -]+>|\{\{|\byour[-_ ]|[-_ ]here\b|:port\b/i.test(value) ||
   /^(|\[[a-z_ -]+\]|x{3,}|\*+|\.{3}|todo|change[-_]?me)$/i.test(value);
