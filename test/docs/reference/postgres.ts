@@ -103,8 +103,7 @@ Other differences:
 - There is no WAL writer, checkpointer or autovacuum. With \`synchronous_commit = off\`, a crash loses
   all commits since the last synchronous one.
 - \`pg_locks\` and \`pg_stat_activity\` do not show the connections.
-- \`current_database()\` is the name that the client used. \`current_catalog\` and three-part table names
-  know only \`postgres\`. A template database is not copied.
+- A template database is not copied.
 - A role or database that a service or a \`DO\` block creates is not visible in other listed databases.
 - A custom setting that one connection has set reads as empty on the others,
   instead of being unknown.

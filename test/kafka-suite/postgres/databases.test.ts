@@ -32,6 +32,8 @@ it('leads any name to the default database, also one that a service creates', as
     {
       "app@shop insert into t values ('a') returning current_user || current_database()": 'appshop',
       "app@postgres select 1 from pg_database where datname = 'new'": null,
+      'app@shop select id || current_catalog from shop.public.t': 'ashop',
+      'app@postgres select id from shop.public.t': '0A000',
       'app@postgres create database new': null,
       'other@postgres create database new': '42P04',
       'app@new delete from t returning id': 'a',

@@ -198,7 +198,7 @@ export class Database implements RunningDependency {
     const last = context.history.observed
       .of('sql')
       .findLast(({ database, machine }) => database === name && machine === holder.machine);
-    const transaction = `a transaction of ${holder.machine} (last statement: ${last?.text.slice(0, 80)})`;
+    const transaction = `a transaction of ${holder.machine} (last statement: ${last?.text.replace(/\s+/g, ' ').trim().slice(0, 80)})`;
     const problem =
       waiter === null
         ? `${transaction} waits for an advisory lock of another connection`

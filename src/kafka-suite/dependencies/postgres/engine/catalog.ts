@@ -2,6 +2,7 @@
  * Lets an engine stand for any database and user. Its tables are always in the database `postgres`.
  * The other rows of `pg_database` hold only a name, privileges and settings.
  */
+import { assert } from '../../../../base/assert.ts';
 import { identifier, literal } from '../wire.ts';
 import type { Engine } from './engine.ts';
 import { replaceFunctions } from './hooks.ts';
@@ -36,13 +37,27 @@ export function logIn(engine: Engine, user: string, database: string): [string, 
   ) as [string, string][];
 }
 
+/** `DATABASEOID` of PostgreSQL's `SysCacheIdentifier`. */
+const databaseCache = 21;
+
+/**
+ * `current_database()` writes the name into the cached row of `pg_database`, against which
+ * PostgreSQL also checks a name such as `shop.public.orders`.
+ */
 export function replaceCurrentDatabase(engine: Engine, name: () => string): void {
   replaceFunctions(engine, {
     current_database(call) {
-      const address = Number(call.original());
-      const result = engine.module.HEAPU8.subarray(address, address + nameBytes - 1);
-      new TextEncoder().encodeInto(name(), result.fill(0));
-      return BigInt(address);
+      const { c, memory } = engine;
+      const id = memory.getUint32(engine.addressOf('MyDatabaseId'), true);
+      const tuple = c.SearchSysCache1!(databaseCache, BigInt(id) as never);
+      // `t_data` of the tuple, and `t_hoff` of its header. The row starts with its OID and name.
+      const header = engine.memory.getUint32(tuple + 16, true);
+      const row = header + engine.memory.getUint8(header + 22);
+      assert(engine.memory.getUint32(row, true) === id, 'the cache has the row of the database');
+      const cached = engine.module.HEAPU8.subarray(row + 4, row + 3 + nameBytes);
+      new TextEncoder().encodeInto(name(), cached.fill(0));
+      c.ReleaseSysCache!(tuple);
+      return call.original();
     },
   });
 }

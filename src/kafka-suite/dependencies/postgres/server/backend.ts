@@ -41,6 +41,8 @@ export class Backend {
   #atCommit: (() => void)[] = [];
   #wasDiscarded = false;
   #sleptMs = 0;
+  /** The name that the last session connected with. */
+  #database: string | null = null;
   /** The last session whose transaction wrote. */
   #lastWriter: Session | null = null;
 
@@ -54,7 +56,7 @@ export class Backend {
       return [name, chosen];
     });
     replaceFunctions(engine, Object.fromEntries(ofSessions));
-    replaceCurrentDatabase(engine, () => this.owner?.database ?? database);
+    replaceCurrentDatabase(engine, () => this.#database ?? database);
     interceptUtilities(engine, (statement, run) =>
       this.owner === null ? run() : this.#utility(this.owner, statement, run),
     );
@@ -74,6 +76,7 @@ export class Backend {
   execute(session: Session, messages: readonly Message[]): Executed {
     if (this.owner === null) {
       if (!session.isLoggedIn) this.#logIn(session);
+      this.#enter(session.database);
       this.settings.apply(session.settings);
       // Any query of ours drops the unnamed statement.
       this.#statements.loaded.delete('');
@@ -114,6 +117,12 @@ export class Backend {
   inspect(sql: string): string | null {
     this.settings.apply(new Map());
     return this.engine.query(`set transaction read only; ${sql}`)[0]![0]!;
+  }
+
+  #enter(database: string): void {
+    if (database === this.#database) return;
+    this.#database = database;
+    this.engine.query('select current_database()');
   }
 
   #logIn(session: Session): void {
