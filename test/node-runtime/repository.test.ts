@@ -76,6 +76,21 @@ it.each([
   expect(await linesOf('', { entry: workspace(manifest, source, options) })).toEqual(['7']);
 });
 
+it('runs the source of a file that is required from the build folder', async () => {
+  const root = writePackage({
+    'package.json': '{}',
+    'main.cjs': "console.log(require(__dirname + '/dist/config/env').n)",
+    'src/config/env.ts': 'export const n: number = 7;',
+  });
+  expect(await linesOf('', { entry: join(root, 'main.cjs') })).toEqual(['7']);
+});
+
+it('lets packages prepare a cluster, and find the types of util as lodash does', async () => {
+  const source = `require('cluster').setupMaster({ exec: 'a.js' });
+    console.log(process.binding('util').isTypedArray(new Uint8Array()))`;
+  expect(await linesOf(source)).toEqual(['true']);
+});
+
 it('asks for a build where it finds no source', () => {
   expect(() => checkImports(workspace({ main: 'dist/bundle.js' }, 'src/a.ts'))).toThrow(
     'Build the package',

@@ -94,7 +94,8 @@ function look(specifier: string, from: string, way: Way): Resolved | null {
     return found && { ...found, suffix: url.search + url.hash };
   }
   if (relative.test(specifier)) {
-    return asFile(resolvePath(dirname(from), specifier), way, folderName.test(specifier));
+    const path = resolvePath(dirname(from), specifier);
+    return asFile(path, way, folderName.test(specifier)) ?? unbuiltAt(path);
   }
   if (specifier.startsWith('#')) return ownImport(specifier, from, way);
   return inPackages(specifier, from, way);
@@ -102,7 +103,8 @@ function look(specifier: string, from: string, way: Way): Resolved | null {
 
 function lookFromTypeScript(specifier: string, from: string, way: Way): Resolved | null {
   if (relative.test(specifier)) {
-    return asSource(resolvePath(dirname(from), specifier), folderName.test(specifier));
+    const path = resolvePath(dirname(from), specifier);
+    return asSource(path, folderName.test(specifier)) ?? unbuiltAt(path);
   }
   if (specifier.startsWith('node:') || builtinNames.has(specifier))
     return look(specifier, from, way);
@@ -198,6 +200,15 @@ function unbuilt(directory: string, output: string): ResolvedFile | null {
   return firstFile(
     sourceCandidates(real, output).flatMap((path) => extensions.map((one) => path + one)),
   );
+}
+
+/** The source of a path in a build folder, as module-alias or a launcher script names it. */
+function unbuiltAt(path: string): ResolvedFile | null {
+  const directory = packageAround(path)?.directory;
+  const output = path.slice(`${directory}/`.length);
+  return directory !== undefined && /^(dist|build|out)\//.test(output)
+    ? unbuilt(directory, output)
+    : null;
 }
 
 /** The remedy if the specifier names a workspace package without the file or its source. */
