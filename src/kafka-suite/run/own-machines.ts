@@ -282,7 +282,7 @@ class Instance {
         if (this.#current.wasKilled) return { ok() {}, fail() {}, info() {} };
         const from = { kind, by, about: plain(about), change: null, invokedUs: world.now };
         const operation = operations.invoke(from);
-        this.#current.workedUs = world.now;
+        Object.assign(this.#current, { workedUs: world.now, hasEffect: true });
         const complete = (
           outcome: 'ok' | 'fail' | 'info',
           more: { result?: Facts; error?: string },
@@ -300,7 +300,7 @@ class Instance {
         if (this.#current.wasKilled) return;
         const { incarnation, code } = this.#current;
         const fact = { kind, atUs: world.now, facts: plain(given) };
-        this.#current.workedUs = world.now;
+        Object.assign(this.#current, { workedUs: world.now, hasEffect: true });
         processes.report({ by, ...fact });
         const site = code.lastCall === null ? {} : { site: code.lastCall.site };
         services.context.reports.push({ machine: by, incarnation, ...fact, ...site });

@@ -87,6 +87,12 @@ describe('a fault after a response', () => {
     expect(causeOf(result.violations[0].evidence).site.text).toContain(early);
   });
 
+  it('shows the send, not a call around the handler, if a framework responds', async () => {
+    const { found, result } = await post({ ...crash, mode: 'framework' });
+    expect(found).toEqual(lost);
+    expect(causeOf(result.violations[0].evidence).site.text).toContain('producer.send');
+  });
+
   it('passes a service that sends first', async () => {
     expect(await post(crash)).toMatchObject({
       ...passes,

@@ -37,6 +37,17 @@ describe('a service that catches its errors', () => {
     expect(await runApp(app, { machines })).toMatchObject(expected);
   });
 
+  it('gets no pass for start-up traffic if nothing ever calls it', async () => {
+    const app = steps(['listen 80', 'quiet select 1']);
+    const given = {
+      machines: { db: postgres() },
+      load: [],
+      expect: [],
+      workload: { consumers: 0 },
+    };
+    expect((await runApp(app, given)).reason).toContain('app got no request');
+  });
+
   it('is warned of a refused call', async () => {
     const { warnings } = await runApp(steps(['exec true']));
     expect(warnings).toMatchObject([{ rule: 'refused-call' }]);

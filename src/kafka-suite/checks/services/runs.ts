@@ -83,12 +83,15 @@ export class RunsCheck {
       if (idle !== undefined) {
         const why = `${this.#hint(observer.processes.on(idle).at(-1))}${lastWords(all, idle)}`;
         findings.inconclusive.push(`${idle} never did anything${why}. ${remedy}`);
-      } else if (all.every(({ workedUs, deliveredUs }) => workedUs < 0 && deliveredUs < 0)) {
+      } else if (this.#hadNoInput(all)) {
         const topics = all.flatMap(({ groups }) =>
           [...groups.values()].flatMap((m) => [...m.topics]),
         );
         const from = topics.length === 0 ? '' : ` from ${[...new Set(topics)].join(', ')}`;
-        findings.inconclusive.push(`${service} was never delivered a record${from}. ${remedy}`);
+        const what = all.some(({ isConsumer }) => isConsumer)
+          ? `was never delivered a record${from}`
+          : 'got no request, and wrote no record: add a load';
+        findings.inconclusive.push(`${service} ${what}. ${remedy}`);
       }
     }
     for (const { service, machine, error } of this.#unexplained) {
@@ -99,6 +102,13 @@ export class RunsCheck {
         `${machine} exited with no fault: ${error}`,
       );
     }
+  }
+
+  /** Traffic with a database does not count for a service that waits for records or requests. */
+  #hadNoInput(all: readonly ServiceProcess[]): boolean {
+    if (all.some(({ deliveredUs, hasEffect }) => deliveredUs >= 0 || hasEffect)) return false;
+    const isUnloaded = this.#context.loads.length + this.#context.queries.length === 0;
+    return all.some(({ isConsumer, ports }) => isConsumer || (isUnloaded && ports.size > 0));
   }
 
   #report(exits: readonly ServiceProcess[]): boolean {

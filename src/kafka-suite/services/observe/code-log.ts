@@ -128,8 +128,11 @@ export function probeOf(
       current().handles = handles;
     },
     wrote({ localPort, remoteHost, remotePort }, bytes, site) {
-      if (statusOf(bytes) !== null)
-        current().responseSites.set(`${remoteHost}:${remotePort}`, site);
+      if (statusOf(bytes) !== null) {
+        // If a framework responds for a handler, `site` is only a call around it, such as `next()`.
+        const isOwnCall = current().lastCall?.site === site;
+        current().responseSites.set(`${remoteHost}:${remotePort}`, isOwnCall ? site : null);
+      }
       current().wrote(localPort, bytes, site, isBroker(remoteHost));
     },
     called(site) {

@@ -69,6 +69,8 @@ export class ServiceProcess {
   output: { readonly atUs: Micros; readonly text: string }[] = [];
   /** When it last produced, reported, administered or served something; -1 if it never did. */
   workedUs: Micros = -1;
+  /** It has produced, reported, or been sent something on a port of its own. */
+  hasEffect = false;
   /** When it was last delivered a record; -1 if it never was. */
   deliveredUs: Micros = -1;
 
@@ -101,7 +103,8 @@ export class ServiceProcess {
 
   /** Why it exited, in a few words. */
   get error(): string {
-    if (this.crash !== null) return `${this.crash.name}: ${this.crash.message}`;
+    if (this.crash !== null)
+      return `${this.crash.name}: ${this.crash.message}`.replace(/\s*\n\s*/g, ' ');
     const { end, loggedError } = this;
     const isLastWord = loggedError !== null && (end?.atUs ?? 0) - loggedError.atUs < exitsWithinUs;
     return `exit code ${end?.code}${isLastWord ? `, after it logged: ${loggedError.text}` : ''}`;

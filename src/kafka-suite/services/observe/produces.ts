@@ -44,7 +44,7 @@ export function observeProduces(
       }
     }
     awaitingResponse.set(body, events);
-    if (service !== undefined) service.workedUs = origin.atUs;
+    if (service !== undefined) Object.assign(service, { workedUs: origin.atUs, hasEffect: true });
   }
 
   function onResponse(request: ClientRequest<ProduceRequest>, response: ProduceResponse): void {

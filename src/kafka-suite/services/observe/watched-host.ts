@@ -46,6 +46,7 @@ function watchedNetwork(network: Network, watch: HostWatch): Network {
     ...(handler.onEnd === undefined ? {} : { onEnd: () => handler.onEnd!() }),
     onData(bytes) {
       watched.workedUs = now();
+      if (address === null) watched.hasEffect = true;
       handler.onData(bytes);
     },
     onClose(reason) {

@@ -69,7 +69,7 @@ function lostStory(given: FlowCase, id: string): Told {
   const fate = sent && given.logs(sent.partition).fateOf(sent);
   const told = (cause: string): Told => ({ story, service, cause });
   if (place === null && isRequest(input.origin) && fate !== 'lost')
-    return requestStory(given, story, input, first);
+    return requestStory(given, story, input, [first, missing]);
   if (place === null) {
     const trail = new RecordTrail(context, service, '', -1);
     if (sent !== undefined)
@@ -103,7 +103,7 @@ function lostStory(given: FlowCase, id: string): Told {
 }
 
 /** An accepted request whose id is in no topic that a service reads. */
-function requestStory(given: FlowCase, story: Story, input: Item, response: ServiceStep): Told {
+function requestStory(given: FlowCase, story: Story, input: Item, suspects: ServiceStep[]): Told {
   const { context } = given;
   const service = serviceOf(given, input);
   // Its absence says where it was lost only if an id that arrived can be followed all the way.
@@ -121,7 +121,7 @@ function requestStory(given: FlowCase, story: Story, input: Item, response: Serv
   if (fault !== undefined) story.fault(fault);
   const holder = trail.processOf(sent)!;
   if ((holder.end?.atUs ?? Infinity) <= atUs + interruptedWithinUs) story.end(holder);
-  story.blame(response);
+  story.blame(...suspects);
   return { story, service, cause: 'accepted-without-output' };
 }
 
