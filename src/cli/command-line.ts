@@ -82,7 +82,7 @@ function addTrials(ordeal: Command, done: Done): void {
     )
     .option(
       '--seed <seed>',
-      'run this seed; can be repeated (default: 1; if no scenario is named, those in scenarios/ run seeds 1 to 10, each until it fails)',
+      'run this seed; can be repeated (default: 1; if no scenario is named, those in scenarios/ run seeds 1 to 10, each until it fails or its first three trials are inconclusive)',
       collect,
     )
     .addOption(single('--seeds <first..last>', 'run a range of seeds, such as 1..100'))

@@ -37,6 +37,12 @@ it('runs only the built-in scenarios with --built-in', async () => {
   expect(await ordeal('run', '--built-in', 'steady')).toMatchObject({ code: 64 });
 });
 
+it('stops a scenario whose first three trials are inconclusive', async () => {
+  renameSync(folder.file('undecided.ts'), folder.file('scenarios/undecided.ts'));
+  await ordeal('run');
+  expect(ran().filter((name) => name === 'undecided')).toHaveLength(3);
+});
+
 it('does not take a broken scenario for a helper', async () => {
   folder.write('scenarios/broken.ts', "export default scenario({ name: 'other' ");
   expect(await ordeal('run')).toMatchObject({

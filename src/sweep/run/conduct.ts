@@ -134,6 +134,12 @@ class Sum {
     if (record.verdict === 'fail' || difference !== null || internal !== null) this.failed++;
   }
 
+  /** Whether its first trials were all inconclusive, which other seeds will not change. */
+  isFruitless(scenario: string): boolean {
+    const own = this.records.filter((one) => one.scenario === scenario);
+    return own.length >= 3 && own.every(({ verdict }) => verdict === 'inconclusive');
+  }
+
   isKept({ scenario, seed }: RunRecord): boolean {
     return this.#kept.has(idOfJob(scenario, seed));
   }
@@ -167,7 +173,8 @@ async function runAll(
         const result = keeps === 'all' ? whole : brief(whole);
         sum.add(result);
         const { scenario, verdict } = result.record;
-        if (bailsEach && verdict === 'fail') sum.bailed.add(scenario);
+        if (bailsEach && (verdict === 'fail' || sum.isFruitless(scenario)))
+          sum.bailed.add(scenario);
         sum.checked.addTrial(whole.record);
         journal.add(result);
         progress.clear();
