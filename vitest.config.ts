@@ -25,7 +25,7 @@ const long = testFiles(
 const slowest = testFiles(
   'node-runtime/spinning',
   '{third-party,kafkats-group-by,stream-bugs}',
-  'cli/{init-entry,explore,kills,replay,search,shrink,signals,sweep/left-running}',
+  'cli/{init-entry,init-inputs,explore,kills,replay,search,shrink,signals,sweep/left-running}',
   '{deno-and-bun,stand-in-examples}',
   '{docs/commands,golden/digests,node-runtime/clients/bugs,order-service,regressions/regressions}',
 );

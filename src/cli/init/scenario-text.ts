@@ -144,8 +144,15 @@ function loadLines(load: DraftLoad): string[] {
   return block('{', lines, '},');
 }
 
-function flowLines({ from, to, id, isOrdered, isShared }: Omit<DraftFlow, 'name'>): string[] {
-  const options = { order: isOrdered ? 'per-key' : undefined, sharedOutput: isShared || undefined };
+function flowLines(flow: Omit<DraftFlow, 'name' | 'consumer'>): string[] {
+  const { from, to, id, isOrdered, isShared, deadLetter } = flow;
+  // A dead letter may wrap its input in any way, so each of its words may be the id.
+  const words = new Slot('(record) => record.value.match(/[\\w@.-]+/g)');
+  const options = {
+    order: isOrdered ? 'per-key' : undefined,
+    deadLetter: deadLetter && { topic: deadLetter, id: words },
+    sharedOutput: isShared || deadLetter !== undefined || undefined,
+  };
   return block('flow({', [`from: ${from},`, `to: ${to},`, `id: ${id},`, ...fields(options)], '}),');
 }
 

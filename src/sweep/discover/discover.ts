@@ -6,10 +6,11 @@ import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import { readSamples } from '../../services/discover/samples/samples.ts';
 import { guarded, type Watch } from '../workers/timed-trial.ts';
 import { learnAddresses } from './connections.ts';
+import { addDeadLetters } from './dead-letters.ts';
 import { addAddress, addObstacle, type Draft, type DraftService } from './draft.ts';
-import { proposeInputs, topicsReadBy } from './inputs.ts';
+import { proposeInputs } from './inputs.ts';
 import { Session, serverMachine } from './session.ts';
-import { awaitStartUp, consumes, sourceOf } from './start-up.ts';
+import { awaitStartUp, consumes, errorAfterRecord, sourceOf } from './start-up.ts';
 
 const mostSessions = 8;
 
@@ -23,12 +24,18 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
     learnAddresses(session);
     const runnable = draft.services.filter(({ problem }) => problem === undefined);
     const before = layoutOf(session);
-    let isDone = false;
+    const knownTopics = draft.topics.length;
+    let [isDone, wasDelayed] = [false, false];
     try {
       await guarded(async () => {
         await session.start();
         await awaitStartUp(session);
-        if (layoutOf(session) === before) await proposeInputs(session, samples);
+        // After a restart for a missing topic, a group waits for its former member.
+        wasDelayed =
+          left > 1 &&
+          draft.topics.length > knownTopics &&
+          runnable.some(({ startUpMs }) => startUpMs !== undefined);
+        if (layoutOf(session) === before && !wasDelayed) await proposeInputs(session, samples);
       });
       isDone = true;
     } catch (error) {
@@ -36,8 +43,11 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
     } finally {
       session.dispose();
     }
-    if (layoutOf(session) !== before) {
-      for (const service of runnable) delete service.problem;
+    if (layoutOf(session) !== before || wasDelayed) {
+      for (const service of runnable) {
+        delete service.problem;
+        delete service.startUpMs;
+      }
       Object.assign(draft, { loads: [], failedLoads: [], flows: [], setUp: [] });
     } else if (isDone) {
       conclude(session);
@@ -108,7 +118,8 @@ function conclude(session: Session): void {
   const { context } = services;
   const writes = experiment.history.observed.of('produce');
   draft.writes = [...new Set(writes.map(({ topic }) => topic))].sort();
-  draft.reads = [...new Set(draft.services.flatMap(({ name }) => topicsReadBy(session, name)))];
+  draft.reads = session.topicsRead;
+  addDeadLetters(draft);
   for (const service of draft.services) {
     const { name } = service;
     addOtherBrokers(draft, service);
@@ -134,18 +145,12 @@ function conclude(session: Session): void {
       all.some(({ deliveredUs }) => deliveredUs >= 0) ||
       writes.some(({ machine }) => machine === name);
     // A consumer that has failed to subscribe is idle too, and that must not pass.
-    const isCutOff = consumes(service) && topicsReadBy(session, name).length === 0;
+    const isCutOff = consumes(service) && session.topicsReadBy(service).length === 0;
     if (isCutOff) {
       const problem = `It has a consumer, but reads no topic. ${all.at(-1)?.loggedError?.text ?? ''}`;
       addObstacle(draft, name, problem.trim(), 'If it never starts that consumer, set mayIdle.');
     } else if (!isLoaded && !usesKafka && draft.flows.length > 0) service.mayIdle = true;
-    const failed = all.findLast(({ hasFailed, deliveredUs }) => hasFailed && deliveredUs >= 0);
-    const { loggedError, deliveredUs = -1 } = all.at(-1) ?? {};
-    const error =
-      failed?.error ??
-      (deliveredUs >= 0 && loggedError && loggedError.atUs >= deliveredUs
-        ? loggedError.text
-        : null);
+    const error = all.map(errorAfterRecord).findLast((one) => one !== null) ?? null;
     if (error !== null)
       addObstacle(
         draft,

@@ -42,6 +42,9 @@ export interface DraftFlow {
   readonly id: string;
   readonly isOrdered: boolean;
   readonly isShared: boolean;
+  /** Null if the input is a request. */
+  readonly consumer: { readonly service: string; readonly topic: string } | null;
+  deadLetter?: string;
 }
 
 export interface Draft {

@@ -14,6 +14,8 @@ export interface Series {
   readonly inputs: readonly Input[];
   /** Every input that its end has had, also before the series. */
   readonly all: readonly Output[];
+  /** Set if services wrote the inputs. */
+  readonly writeOf?: Place['writeOf'];
 }
 
 /** One side of a flow, and the expression that reads its id. */
@@ -35,6 +37,18 @@ interface Match extends Side {
 const idsAt = ({ outputs, id }: Pick<Side, 'outputs' | 'id'>): string[] =>
   outputs.flatMap(({ values }) => values.get(id) ?? []);
 
+/** Fewer records cannot show that each has an output. */
+const leastRecords = 8;
+
+/** What services have written to each topic, without the last records, which may be on their way. */
+export const ownSeriesOf = (topics: readonly Place[]): Series[] =>
+  topics.flatMap(({ name, outputs: all, writeOf }) => {
+    const inputs = all.slice(0, -2).map((one) => ({ ...one, respondedUs: 0 }));
+    return inputs.length < leastRecords
+      ? []
+      : [{ name, end: { topic: name }, inputs, all, writeOf }];
+  });
+
 /** `reads` says whether a service consumes a topic. */
 export function flowsOf(
   series: Series,
@@ -48,7 +62,9 @@ export function flowsOf(
   return [...(inputs[0]?.values.keys() ?? [])].flatMap((id) => {
     const input: Side = { ...series, outputs: series.all, id };
     if (new Set(idsAt({ outputs: inputs, id })).size < inputs.length) return [];
-    const matches = others.flatMap((place) => matchOf(inputs, id, place) ?? []);
+    const isLater = ({ ids: [first], atUs }: Match): boolean =>
+      atUs > (series.writeOf?.(first!)?.atUs ?? 0);
+    const matches = others.flatMap((place) => matchOf(inputs, id, place) ?? []).filter(isLater);
     const whole = matches.filter(({ ids }) => ids.size === inputs.length);
     const parts = matches.filter((one) => !whole.includes(one));
     const alternatives = [...new Set(parts.map(({ writer }) => writer))]
@@ -95,7 +111,12 @@ function matchOf(inputs: readonly Input[], inputId: string, place: Place): Match
 }
 
 function flowOf(from: Side, to: readonly Match[]): DraftFlow {
-  const callbackOf = ({ id }: Side): string => `(record) => ${id} ?? null`;
+  // Without `?? null`, an input that lacks its id is reported instead of left out.
+  const isComplete = [from, ...to.filter(({ id }) => id === from.id)].every(({ outputs, id }) =>
+    outputs.every(({ values }) => values.has(id)),
+  );
+  const callbackOf = ({ id }: Side): string =>
+    `(record) => ${id}${id === from.id && isComplete && !id.includes('.match(') ? '' : ' ?? null'}`;
   const endOf = (side: Side): unknown => {
     if (side.id !== from.id) return { ...side.end, id: new Slot(callbackOf(side)) };
     return 'topic' in side.end ? side.end.topic : side.end;
@@ -109,6 +130,7 @@ function flowOf(from: Side, to: readonly Match[]): DraftFlow {
     to: written(to.length === 1 ? endOf(to[0]!) : { anyOf: to.map(endOf) }),
     id: callbackOf(from),
     isOrdered: new Set(keys.values()).size < keys.size / 2 && to.every(keepsKey),
+    consumer: 'topic' in from.end ? { service: to[0]!.writer, topic: from.end.topic } : null,
     isShared: to.flatMap(idsAt).some((id) => !keys.has(id)),
   };
 }

@@ -5,8 +5,8 @@ import { behindOf } from '../../kafka-suite/checks/services/progress.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { LoggedRecord } from '../../kafka-suite/services/observe/topic-logs.ts';
 import type { Samples } from '../../services/discover/samples/samples.ts';
-import { addObstacle } from './draft.ts';
-import { flowsOf } from './flows.ts';
+import { addObstacle, type DraftFlow } from './draft.ts';
+import { flowsOf, ownSeriesOf } from './flows.ts';
 import { placesOf } from './outputs.ts';
 import { Requests, type Tried } from './requests.ts';
 import { logsIn, signsUp } from './routes.ts';
@@ -20,7 +20,7 @@ import {
   seriesLength,
 } from './series.ts';
 import type { Session } from './session.ts';
-import { createTopics } from './start-up.ts';
+import { createTopics, errorAfterRecord } from './start-up.ts';
 import { filled, written } from './template.ts';
 
 const mostSeries = 8;
@@ -32,13 +32,6 @@ const mostSignUpsPerSecond = 0.5;
 const quietSeconds = 11;
 const failedGuess = 'The service did not get past this guessed record. Correct it, and enable it.';
 const isInternal = /\.reply$|dlq|dlt|dead|retry/i;
-
-export function topicsReadBy({ experiment }: Session, service: string): string[] {
-  const partitions = experiment.observer.processes
-    .on(service)
-    .flatMap(({ positions }) => [...positions.keys()]);
-  return [...new Set(partitions.map(topicOf))].sort();
-}
 
 export async function proposeInputs(session: Session, samples: Samples): Promise<void> {
   const { draft } = session;
@@ -52,12 +45,9 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
   for (const [index, [topic, service]] of topics.entries())
     candidates.push(await sendRecords(session, topic, recordFor(samples, topic, service, index)));
   if (topics.length > 0) busySeconds = Math.max(busySeconds, await settle(session));
+  if (candidates.length === 0) await awaitOwnRecords(session);
   await createTopics(session);
-  // A slow consumer has got past the first record.
-  const stuck = pendingRecords(session).flatMap(({ offset, write }) =>
-    offset === 0 ? [write.topic] : [],
-  );
-  const failed = candidates.filter(({ load }) => stuck.includes(load.target));
+  const failed = candidates.filter(({ load }) => hasFailedOn(session, load.target));
   draft.failedLoads = failed.map(({ load }) => ({ ...load, perSecond: 5, todo: failedGuess }));
   const chosen = await choose(
     session,
@@ -74,12 +64,17 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
   const steps = Math.max(0, ...chosen.map((one) => one.steps));
   if (chosen.some(({ load }) => load.needsSetUp)) draft.setUp = requests.setUp(steps);
   if (chosen.some(({ load }) => load.kind === 'http')) return;
-  const rejected = usable.filter(
-    ({ request, outcome: { response } }) =>
-      request.method !== 'GET' && response?.status !== 404 && !isAccepted(response),
-  );
+  // A route may accept a request only once, as when it uses up a stock.
+  const rejected = usable
+    .map((one) =>
+      accepted.includes(one) ? { ...one, outcome: requests.lastOutcomeOf(one.request) } : one,
+    )
+    .filter(
+      ({ request, outcome: { response } }) =>
+        request.method !== 'GET' && response?.status !== 404 && !isAccepted(response),
+    );
   for (const { request, outcome } of rejected.slice(0, 3)) {
-    const problem = `${request.method} ${request.path} accepted no sample: ${describeOutcome(outcome)}`;
+    const problem = `${request.method} ${request.path} accepted no series of samples: ${describeOutcome(outcome)}`;
     addObstacle(draft, null, problem, 'Put a request that it accepts into load.');
     if (draft.loads.length > 0) continue;
     const { path: target, method, body } = request;
@@ -104,7 +99,7 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
   const places = await placesOf(session);
   const writes = session.experiment.history.observed.of('produce');
   const reads = (service: string, topic: string): boolean =>
-    topicsReadBy(session, service).includes(topic);
+    session.topicsReadBy({ name: service }).includes(topic);
   const topics = places.filter(({ end }) => 'topic' in end);
   const ranked = candidates
     .map((one) => ({ one, flows: flowsOf(one, places, reads) }))
@@ -123,6 +118,11 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
       continue;
     chosen.push(one);
     session.draft.flows.push(...added);
+  }
+  // A service may make up the ids, or the whole input. Then only later steps can be followed.
+  for (const series of session.draft.flows.length === 0 ? ownSeriesOf(topics) : []) {
+    const isRead = (flow: DraftFlow): boolean => reads(flow.consumer!.service, series.name);
+    session.draft.flows.push(...flowsOf(series, places, reads).filter(isRead));
   }
   session.draft.flows.splice(20);
   return chosen;
@@ -158,10 +158,28 @@ function unfedTopics(session: Session): [topic: string, service: string][] {
   const pairs = session.running
     .filter((one) => session.processesOf(one).every(({ deliveredUs }) => deliveredUs < 0))
     .flatMap(({ name }) =>
-      topicsReadBy(session, name).map((topic): [string, string] => [topic, name]),
+      session.topicsReadBy({ name }).map((topic): [string, string] => [topic, name]),
     )
     .filter(([topic]) => !produced.includes(topic));
   return [...new Map(pairs)].filter(([topic]) => !isInternal.test(topic)).slice(0, mostSeries);
+}
+
+/** Whether a consumer reported an error after a record of this topic, and committed none. */
+function hasFailedOn({ experiment }: Session, topic: string): boolean {
+  const isCommitted = experiment.history.observed
+    .of('commit')
+    .some(({ partition, offset }) => topicOf(partition) === topic && offset > 0);
+  const readers = experiment.observer.processes.all.filter(({ positions }) =>
+    [...positions.keys()].some((partition) => topicOf(partition) === topic),
+  );
+  return !isCommitted && readers.some((one) => errorAfterRecord(one) !== null);
+}
+
+/** Gives a service that writes on a timer the time for a series of records. */
+async function awaitOwnRecords(session: Session): Promise<void> {
+  const count = (): number => session.experiment.history.observed.of('produce').length;
+  for (let seconds = 0; seconds < 60 && count() > 0 && count() < 2 * seriesLength; seconds++)
+    await session.wait(1);
 }
 
 /** Waits until the services are quiet. Returns for how many seconds a consumer made progress. */

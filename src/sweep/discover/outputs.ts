@@ -24,6 +24,8 @@ export interface Place {
   writeOf(value: string): { readonly machine: string; readonly atUs: number } | undefined;
 }
 
+const idsInText = [/[\da-f]{8}-[\da-f-]{27}/, /[\w.+-]{1,64}@[\w.-]+/];
+
 export function valuesOf(text: string, expression = 'record.value'): Map<string, string> {
   const leaves = leavesOf(text) ?? [];
   // A time can be equal by chance, and differs when an output is written again.
@@ -33,8 +35,10 @@ export function valuesOf(text: string, expression = 'record.value'): Map<string,
       `JSON.parse(${expression})${accessOf(path)}`,
       `${value}`,
     ]);
-  const mark = markPattern.exec(text)?.[0];
-  if (mark !== undefined) values.push([`${expression}.match(${markPattern})?.[0]`, mark]);
+  for (const pattern of leaves.length > 0 ? [markPattern] : [markPattern, ...idsInText]) {
+    const found = pattern.exec(text)?.[0];
+    if (found !== undefined) values.push([`${expression}.match(${pattern})?.[0]`, found]);
+  }
   return new Map(values);
 }
 

@@ -71,6 +71,7 @@ export class Requests {
   readonly #session: Session;
   /** What accepted requests returned, as members of `state`: `token`, `productId`. */
   readonly #state = new Map<string, { step: number; access: string; value: unknown }>();
+  readonly #outcomes = new Map<string, Outcome>();
   #cookies: readonly string[] = [];
 
   constructor(session: Session) {
@@ -88,7 +89,12 @@ export class Requests {
     const mark = markOrNumber.exec(encoded.call.url)?.[0];
     if (mark !== undefined) values.set(`record.topic.match(${markOrNumber})?.[0]`, mark);
     this.sent.push({ url: request.path, values, key: null, respondedUs: session.now });
+    this.#outcomes.set(request.method + request.path, outcome);
     return outcome;
+  }
+
+  lastOutcomeOf({ method, path }: Request): Outcome {
+    return this.#outcomes.get(method + path)!;
   }
 
   async explore(samples: Samples): Promise<void> {
@@ -173,6 +179,7 @@ export class Requests {
   #known(field: string, account: Tried | undefined): unknown {
     // A load must not use up what its set-up has created.
     if (/^(stock|balance|inventory)/i.test(field)) return 1_000_000;
+    if (/^topic(_?name)?$/i.test(field)) return this.#session.topicsRead[0];
     const name = field.replace(/_?id$/i, 'Id');
     const kept = this.#state.get(name);
     if (kept !== undefined) return new Slot(`state.${name}`, () => kept.value);

@@ -21,7 +21,7 @@ export interface Candidate extends Series {
 
 /** Enough to see an outcome that one input in ten has. */
 export const seriesLength = 24;
-const mostMarkings = 10;
+const mostMarkings = 12;
 
 /** A request with marks that its route accepts repeatedly. */
 export interface Marked {
@@ -53,45 +53,57 @@ export async function findMarking(
     const mark = String(markNumber(series, seriesLength));
     if (records.some(({ value }) => value?.includes(mark)))
       return { tried, request, leadsTo: 'mark' };
-    first ??= { tried, request, leadsTo: records.length > 0 ? 'record' : 'nothing' };
-    if (records.length === 0) break;
+    if (first === undefined || (first.leadsTo === 'nothing' && records.length > 0))
+      first = { tried, request, leadsTo: records.length > 0 ? 'record' : 'nothing' };
+    if (records.length === 0 && request.method === 'GET') break;
   }
   return first;
 }
 
-/** The usual fields marked together, then each field alone, then none. By their series. */
+/** The usual fields marked together, then with numbers as text, then each field alone, then none. */
 function variantsOf(request: Request, index: number): [series: number, request: Request][] {
   const names = new Set<string>();
   mapLeaves([request.body, request.parameters], (_, path) => names.add(path.at(-1)!));
-  const alone = [...names].map((name) => ({ test: (field: string) => field === name }));
-  const mark = (fields: Pick<RegExp, 'test'>, series: number): Request => ({
-    ...request,
-    body: marked(request.body, fields, series),
-    parameters: marked(request.parameters, fields, series) as Request['parameters'],
-  });
-  const distinct = new Map([...markings, ...alone].map((one) => [written(mark(one, 0)), one]));
+  // A client rejects a record whose key is a number.
+  const asText = mapLeaves(request.body, (leaf, path) =>
+    typeof leaf === 'number' && /id$|key$/i.test(path.at(-1) ?? '') ? String(leaf) : leaf,
+  );
+  const marking =
+    (fields: RegExp | string, body: unknown = request.body) =>
+    (series: number): Request => ({
+      ...request,
+      body: marked(body, fields, series),
+      parameters: marked(request.parameters, fields, series) as Request['parameters'],
+    });
+  const all = [
+    ...markings.map((fields) => marking(fields)),
+    marking(markings[0]!, asText),
+    ...[...names].map((name) => marking(name)),
+  ];
+  const distinct = new Map(all.map((mark) => [written(mark(0)), mark]));
   distinct.delete(written(request));
-  const all = [...[...distinct.values()].slice(0, mostMarkings - 1), { test: () => false }];
-  return all.map((fields, at) => [
-    index * mostMarkings + at,
-    mark(fields, index * mostMarkings + at),
-  ]);
+  return [...[...distinct.values()].slice(0, mostMarkings - 1), () => request].map((mark, at) => {
+    const series = index * mostMarkings + at;
+    return [series, mark(series)];
+  });
 }
 
 /** Undefined unless the route accepts the whole series. */
 export async function sendRequests(
   session: Session,
   requests: Requests,
-  { tried, request, leadsTo }: Marked,
+  { tried, request }: Marked,
 ): Promise<Candidate | undefined> {
   const { method, path, headers, body } = request;
   const { needsSetUp } = tried;
-  const inputs: Input[] = [];
+  const produced = (): number => session.experiment.history.observed.of('produce').length;
+  const [before, inputs] = [produced(), [] as Input[]];
   for (let n = 0; n < seriesLength; n++) {
     if (!isAccepted((await requests.send(request, n)).response)) return undefined;
     inputs.push(requests.sent.at(-1)!);
   }
   await createTopics(session);
+  await session.wait(2);
   const url = urlOf(request);
   const source = written({ path: url === path ? undefined : url, headers, body });
   return {
@@ -101,7 +113,7 @@ export async function sendRequests(
     all: requests.sent.filter((one) => one.url === path),
     load: { kind: 'http', target: path, method, source, needsSetUp, todo: null },
     steps: needsSetUp ? requests.tried.indexOf(tried) : 0,
-    reachesKafka: leadsTo !== 'nothing',
+    reachesKafka: produced() - before >= seriesLength,
   };
 }
 
@@ -117,7 +129,8 @@ export function recordFor(
   const prefix = index === 0 ? 'o' : `o${index}-`;
   const id = new Slot(`\`${prefix}\${n}\``, (n) => `${prefix}${n}`);
   return {
-    key: new Slot(`\`a\${n % 8}\``, (n) => `a${n % 8}`),
+    // Digits, because a key may be stored as a number.
+    key: new Slot('String(100 + (n % 8))', (n) => String(100 + (n % 8))),
     value: Object.keys(fields).some((name) => name !== 'id') ? { id, ...fields } : { id },
   };
 }

@@ -8,6 +8,7 @@ import { scenario } from '../../kafka-suite/config/validate.ts';
 import { postgres } from '../../kafka-suite/dependencies/postgres/postgres.ts';
 import { redis } from '../../kafka-suite/dependencies/redis.ts';
 import { schemaRegistry } from '../../kafka-suite/dependencies/schema-registry/schema-registry.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Experiment } from '../../kafka-suite/run/experiment.ts';
 import type { KafkaRunning } from '../../kafka-suite/run/running.ts';
 import type { ServiceProcess } from '../../kafka-suite/services/observe/processes.ts';
@@ -81,6 +82,17 @@ export class Session {
 
   processesOf({ name }: DraftService): ServiceProcess[] {
     return this.experiment.observer.processes.on(name);
+  }
+
+  topicsReadBy({ name }: Pick<DraftService, 'name'>): string[] {
+    const partitions = this.experiment.observer.processes
+      .on(name)
+      .flatMap(({ positions }) => [...positions.keys()]);
+    return [...new Set(partitions.map(topicOf))].sort();
+  }
+
+  get topicsRead(): string[] {
+    return [...new Set(this.draft.services.flatMap((one) => this.topicsReadBy(one)))];
   }
 
   /** Throws Inconclusive if a set-up program fails, and InvalidInputError if a migration does. */

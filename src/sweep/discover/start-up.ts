@@ -9,7 +9,7 @@ import type { Session } from './session.ts';
 
 const startsWithinUs = secondsToMicros(130);
 /** For a service that does something, but not yet all that its code suggests. */
-const completesWithinUs = secondsToMicros(35);
+const completesWithinUs = secondsToMicros(50);
 /** The load of a trial waits this long without being told. */
 const usualStartMs = 5_000;
 const mostFailures = 3;
@@ -21,12 +21,15 @@ export const sourceOf = ({ entry }: DraftService): string =>
 export const consumes = (service: DraftService): boolean =>
   /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(sourceOf(service));
 
+const listens = (service: DraftService): boolean => /\.listen\(\s*[^)\s]/.test(sourceOf(service));
+
 const isActive = (one: ServiceProcess): boolean =>
   one.ports.size > 0 || one.isConsumer || one.workedUs >= 0;
 
 export async function awaitStartUp(session: Session): Promise<void> {
   const { observer, cluster } = session.experiment;
   const consumers = session.running.filter(consumes);
+  const servers = session.running.filter(listens);
   /** How many topics each service had missed when it was last restarted, and when that was. */
   const restarts = new Map<DraftService, { topics: number; atUs: number }>();
   const isStarting = (service: DraftService): boolean => {
@@ -46,10 +49,12 @@ export async function awaitStartUp(session: Session): Promise<void> {
     if (last.end !== null) return last.hasFailed;
     const ageUs = session.now - last.startedUs;
     const isConnected = cluster.roster.brokers.some((broker) => last.peers.has(broker));
-    const isUp =
+    const isServing = last.ports.size > 0 || !servers.includes(service);
+    const isWorking =
       consumers.includes(service) || last.isConsumer
         ? last.positions.size > 0 && !last.isJoining
         : isActive(last) && (last.ports.size > 0 || isConnected);
+    const isUp = isServing && isWorking;
     if (isUp) service.startUpMs ??= microsToMs(ageUs);
     else delete service.startUpMs;
     if (isUp) return microsToMs(ageUs) < service.startUpMs! + 2_000;
@@ -98,4 +103,16 @@ export async function createTopics(session: Session): Promise<void> {
         .finally(() => client.close());
     });
   }
+}
+
+/** A client logs these while a topic is created, and then retries. */
+const whileCreating = /does not host this topic|no leader|leadership election/i;
+
+/** What a process logged or threw after its last record; null if nothing. */
+export function errorAfterRecord(one: ServiceProcess): string | null {
+  const { deliveredUs, loggedError } = one;
+  if (deliveredUs < 0) return null;
+  if (one.hasFailed) return one.error;
+  const isError = loggedError && loggedError.atUs >= deliveredUs;
+  return isError && !whileCreating.test(loggedError.text) ? loggedError.text : null;
 }

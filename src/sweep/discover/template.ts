@@ -98,13 +98,17 @@ export const markings: readonly RegExp[] = [
 export const markNumber = (series: number, n: number): number =>
   1_000_000 + (series % 899) * 10_000 + n;
 
-/** Gives the matching fields a value that differs for each `n` and for each series. */
-export function marked(body: unknown, fields: Pick<RegExp, 'test'>, series: number): unknown {
+/** Gives the matching fields, or the named one at any depth, a value for each `n` and series. */
+export function marked(body: unknown, fields: RegExp | string, series: number): unknown {
   const base = markNumber(series, 0);
   const text = (before: string, after = ''): Slot =>
     new Slot(`\`${before}\${${base} + n}${after}\``, (n) => `${before}${base + n}${after}`);
   return mapLeaves(body, (leaf, path) => {
-    if (path.length > 2 || !fields.test(path.at(-1) ?? '')) return leaf;
+    const name = path.at(-1) ?? '';
+    const isMarked =
+      typeof fields === 'string' ? name === fields : path.length <= 2 && fields.test(name);
+    // Each mark in the name of a topic would create one.
+    if (!isMarked || /topic/i.test(name)) return leaf;
     if (typeof leaf === 'number') return new Slot(`${base} + n`, (n) => base + n);
     if (typeof leaf !== 'string') return leaf;
     if (/^[\da-f-]{36}$/i.test(leaf)) return text('00000000-0000-4000-8000-00000');
