@@ -85,6 +85,15 @@ it('runs the source of a file that is required from the build folder', async () 
   expect(await linesOf('', { entry: join(root, 'main.cjs') })).toEqual(['7']);
 });
 
+it('compiles the JavaScript of a Babel project to CommonJS', async () => {
+  const root = writePackage({
+    'package.json': '{ "devDependencies": { "@babel/node": "7" } }',
+    'main.js': "import n from './utils';\nconsole.log(n, typeof require, typeof __dirname)",
+    'utils/index.js': 'export default 7;',
+  });
+  expect(await linesOf('', { entry: join(root, 'main.js') })).toEqual(['7 function string']);
+});
+
 it('lets packages prepare a cluster, and find the types of util as lodash does', async () => {
   const source = `require('cluster').setupMaster({ exec: 'a.js' });
     console.log(process.binding('util').isTypedArray(new Uint8Array()))`;

@@ -9,7 +9,7 @@ import type { RuntimeName } from '../runtimes/markers.ts';
 import { isUserFile } from '../source/sites.ts';
 import { readSource } from '../source/source.ts';
 import { siteOfSyntaxError } from '../source/syntax-error.ts';
-import { isTypeScript } from '../typescript/compiler.ts';
+import { isCompiled } from '../typescript/compiled-files.ts';
 import { addonOutput } from './addon-failure.ts';
 import { builtinNames } from './builtin-names.ts';
 import { type Import, type Links, linksOf } from './links.ts';
@@ -104,7 +104,7 @@ class ImportCheck {
     }
     if (isUserFile(path)) this.file(path);
     // TypeScript may import a type without saying so, which no file exports at run time.
-    const names = isTypeScript(from) ? link.usedNames : link.names;
+    const names = isCompiled(from) ? link.usedNames : link.names;
     const missing = names.find((name) => this.#exports(path, name, new Set()) === false);
     if (missing !== undefined) {
       fail(`it has no export named '${missing}'. Check the name, or the package's version.`);
@@ -180,7 +180,7 @@ function notFound({ specifier, way }: Pick<Import, 'specifier' | 'way'>, from: s
     (other) => tryToResolve({ specifier: other, way: 'require' }, from) !== null,
   );
   if (isInstalled) return `the package ${name} does not export it. Check the path and the version.`;
-  const alias = isTypeScript(from)
+  const alias = isCompiled(from)
     ? '. An alias needs "paths" in tsconfig.json; a package with only types needs `import type`'
     : '';
   return `the package is not installed. Run \`npm install ${name}\`${alias}.`;

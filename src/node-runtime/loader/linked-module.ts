@@ -1,7 +1,7 @@
 /**
  * An ECMAScript module as one process has it: linked to what it imports, then run once, after that.
  */
-import { isTypeScript } from '../typescript/compiler.ts';
+import { isCompiled } from '../typescript/compiled-files.ts';
 import type { CompiledModule } from './compile.ts';
 import { type Namespace, show } from './namespace.ts';
 
@@ -65,7 +65,7 @@ function exportsScripts(module: LinkedModule, seen = new Set<LinkedModule>()): b
 
 /** Throws if it imports a name that a module does not export. TypeScript may import a type. */
 export function checkImportedNames({ path, compiled, dependencies }: LinkedModule): void {
-  if (isTypeScript(path)) return;
+  if (isCompiled(path)) return;
   for (const [index, name] of compiled.importedNames) {
     const dependency = dependencies[index]!;
     if (dependency.is === 'other' || name in dependency.module.namespace) continue;

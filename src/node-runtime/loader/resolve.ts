@@ -7,7 +7,7 @@ import { dirname, extname, join, resolve as resolvePath } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { exports as exportsOf, imports as importsOf } from 'resolve.exports';
 import { isUserFile } from '../source/sites.ts';
-import { isTypeScript } from '../typescript/compiler.ts';
+import { isCompiled } from '../typescript/compiled-files.ts';
 import { aliasesOf } from '../typescript/tsconfig.ts';
 import { builtinNames } from './builtin-names.ts';
 import { isDirectory, isFile, readText, realPath } from './package-files.ts';
@@ -46,7 +46,7 @@ const resolutions = new Map<string, Resolved | null>();
 
 /** Throws an error with Node's code when there is no such module. */
 export function resolve(specifier: string, from: string, way: Way): Resolved {
-  const isTyped = isTypeScript(from);
+  const isTyped = isCompiled(from);
   const key = `${way}\n${isTyped ? from : dirname(from)}\n${specifier}`;
   let resolved = resolutions.get(key);
   if (resolved === undefined) {

@@ -13,7 +13,7 @@ import {
 import type MagicString from 'magic-string';
 import { isFile, readText } from '../loader/package-files.ts';
 import { type Format, formatOf, packageAround } from '../loader/resolve.ts';
-import { isTypeScript } from '../typescript/compiler.ts';
+import { isCompiled } from '../typescript/compiled-files.ts';
 import { transpile } from '../typescript/transpile.ts';
 import { isUserFile, rememberSource, sourceText } from './sites.ts';
 
@@ -86,7 +86,7 @@ const sources = new Map<string, ReadSource>();
 export function readSource(path: string): ReadSource {
   let read = sources.get(path);
   if (read === undefined) {
-    read = isTypeScript(path) ? readTypeScript(path) : readJavaScript(path);
+    read = isCompiled(path) ? readTypeScript(path) : readJavaScript(path);
     sources.set(path, read);
   }
   return read;

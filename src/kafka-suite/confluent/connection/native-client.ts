@@ -141,7 +141,10 @@ Object.setPrototypeOf(
           return Reflect.get(target, name, receiver);
         return function (this: NativeClient): never {
           const what = `the method ${name} of Confluent's addon`;
-          throw this[inner].bridge.refusal(what, 'use version 1.11 of the package');
+          throw this[inner].bridge.refusal(
+            what,
+            'use version 1.11 of its package, or version 3 of node-rdkafka',
+          );
         };
       },
     },

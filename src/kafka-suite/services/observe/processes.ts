@@ -113,7 +113,9 @@ export class ServiceProcess {
   printed(output: string, atUs: Micros): void {
     // Stories have the source line, and stack frames differ between runtimes.
     const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
-    const at = lines.findIndex((line) => /error|exception|fatal|fail|invalid|missing/i.test(line));
+    const at = lines.findIndex((line) =>
+      /error(?!_?code)|exception|fatal|fail|invalid|missing/i.test(line),
+    );
     if (at >= 0) {
       const text = lines
         .slice(at, at + 3)
