@@ -42,6 +42,7 @@ export function servicesOf(
     ...{ machines, history, observer, sourceRoot },
     loads: load,
     router: routerOf(experiment),
+    isBroker: (machine: string) => experiment.cluster.roster.brokers.includes(machine),
     isDependency({ host, port }: Address) {
       const dependency = scenario.machines[host]?.dependency;
       return dependency !== undefined && (dependency.port ?? port) === port;

@@ -34,6 +34,7 @@ export interface ServiceContext {
   /** Where each entry of `load` goes. `topic` is empty for requests. */
   readonly loads: readonly { readonly topic: string; readonly http?: string | undefined }[];
   readonly router: Router;
+  isBroker(machine: string): boolean;
   /** Whether a dependency serves at this address when it is up. */
   isDependency(address: Address): boolean;
   readonly history: History;

@@ -2,11 +2,13 @@
  * Verifies the `always` and `unreachable` calls of one machine. It does not verify that an
  * `always` is ever reached. A failed assertion does not throw: the process goes on as in production.
  */
+
 import { atRisk } from '../../../base/mark.ts';
 import { siteOfCaller } from '../../../node-runtime/source/stacks.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { ServiceProcess } from '../../services/observe/processes.ts';
 import type { Assertions, Told } from '../../services/process-trial.ts';
+import { faultsReaching } from '../../services/reach.ts';
 import { Story } from '../../services/story/story.ts';
 import { serviceAssertions } from './properties.ts';
 
@@ -23,7 +25,7 @@ export function assertionsOf(context: ServiceContext, current: () => ServiceProc
     if (failed.has(cause)) return;
     failed.add(cause);
     const [story, atUs] = [new Story(context), context.now()];
-    const fault = context.disturbances(startedUs - 1_000_000, atUs).at(-1);
+    const fault = faultsReaching(context, [machine], startedUs - 1_000_000, atUs).at(-1);
     if (fault !== undefined) story.fault(fault);
     story.blame(story.add({ machine, atUs, site: siteOfCaller() }, { did: 'assert', call: cause }));
     const facts = given === undefined ? '' : textOf(given);

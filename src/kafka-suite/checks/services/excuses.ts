@@ -3,21 +3,23 @@ import type { Excuse } from '../../../harness/check/excuse.ts';
 
 export const exitDuringFault: Excuse = {
   name: 'exit-during-fault',
-  reason: 'A service may exit with an error when a fault affects it or a broker.',
+  reason:
+    'A service may exit with an error when a fault affects it, or a machine that it depends on.',
   scope: 'Processes that started at most 15 s, and exited at most 90 s, after the fault ended.',
 };
 
 export const killedDuringFault: Excuse = {
   name: 'killed-during-fault',
   reason: 'A process that gets SIGTERM may still wait for a request that a fault left unanswered.',
-  scope: 'A SIGTERM during chaos, with another fault in its grace period or the 60 s before it.',
+  scope:
+    'A SIGTERM during chaos, with another fault that reaches it in its grace period or the 60 s before it.',
 };
 
 export const transactionInterrupted: Excuse = {
   name: 'transaction-interrupted',
   reason: 'A fault ended the process, or kept it from ending its transaction in time.',
   scope:
-    'Transactions whose process was stopped, or that timed out with a fault since 15 s before they began.',
+    'Transactions whose process was stopped, or that timed out with a fault that reaches it since 15 s before they began.',
 };
 
 export const finishedReader: Excuse = {

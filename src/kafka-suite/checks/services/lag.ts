@@ -3,12 +3,14 @@
  * rebalances. Lag is the age of a record when its offset is committed. It does not verify how large
  * a steady lag is, and it sees nothing of a group that does not commit.
  */
+
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
 import type { CommitEvent } from '../../history/observed.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { LoggedRecord, PartitionLog } from '../../services/observe/topic-logs.ts';
+import { faultsReaching } from '../../services/reach.ts';
 import { isStored } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import type { Targets } from './progress.ts';
@@ -60,7 +62,12 @@ export function checkLag(
   if (group === null) return;
   const { observed } = context.history;
   const rebalances = observed.of('assignment').filter((one) => one.group === group);
-  const faults = context.disturbances(0, context.now()).map(({ toUs }) => toUs + settleUs);
+  // A writer that catches up after a fault of its own raises the rate for a while.
+  const writers = observed.of('produce').filter((one) => reader.partitions.includes(one.partition));
+  const machines = new Set([...reader.processes, ...writers].map(({ machine }) => machine));
+  const faults = faultsReaching(context, [...machines], 0, context.now()).map(
+    ({ toUs }) => toUs + settleUs,
+  );
   const quietUs = Math.max(rebalances.at(-1)?.atUs ?? 0, ...faults);
   const commits = observed.of('commit').filter((one) => one.group === group && isStored(one));
   const growing = reader.partitions.flatMap((partition) => {

@@ -3,12 +3,14 @@
  * does not verify that a record was handled, least of all for a client that fetches ahead and
  * never commits: a `flow` does that.
  */
+
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { ServiceProcess } from '../../services/observe/processes.ts';
 import type { LoggedRecord, PartitionLog } from '../../services/observe/topic-logs.ts';
+import { isOfCluster } from '../../services/reach.ts';
 import { RecordTrail } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import { groupReplaced } from './excuses.ts';
@@ -68,7 +70,7 @@ export function isFinished(context: ServiceContext, reader: Reader, targets: Tar
       others.some((partition) => one.positionOf(partition)!.atUs > stoppedUs);
     // A fault on its own machine or in the cluster can keep its LeaveGroup request from arriving.
     const isOnPath = (machine: string): boolean =>
-      machine === one.machine || context.observer.processes.on(machine).length === 0;
+      machine === one.machine || isOfCluster(context, machine);
     const hasLeft =
       group === null ||
       one.groups.get(group)!.leftUs !== null ||

@@ -8,6 +8,7 @@ import { atRisk } from '../../../base/mark.ts';
 import { secondsToMicros } from '../../../base/time.ts';
 import type { Disturbance, ServiceContext } from '../../services/context.ts';
 import type { ServiceProcess } from '../../services/observe/processes.ts';
+import { faultsReaching } from '../../services/reach.ts';
 import { RecordTrail } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import { exitDuringFault } from './excuses.ts';
@@ -23,11 +24,11 @@ const exitsThatFail = 3;
 
 export function explainingFault(
   context: ServiceContext,
-  { startedUs, end }: ServiceProcess,
+  { machine, startedUs, end }: ServiceProcess,
 ): Disturbance | undefined {
   const exitUs = end?.atUs ?? context.now();
   const fromUs = Math.max(startedUs - recoveryUs, exitUs - noticedWithinUs);
-  return context.disturbances(fromUs, exitUs).at(-1);
+  return faultsReaching(context, [machine], fromUs, exitUs).at(-1);
 }
 
 const hasStarted = (one: ServiceProcess): boolean => one.workedUs >= 0 || one.isConsumer;

@@ -2,9 +2,11 @@
  * Verifies that a process exits within its grace period after SIGTERM. It does not verify the exit
  * code, or what the process finishes before it exits.
  */
+
 import { secondsToMicros } from '../../../base/time.ts';
 import type { Disturbance, ServiceContext } from '../../services/context.ts';
 import type { ServiceProcess } from '../../services/observe/processes.ts';
+import { faultsReaching } from '../../services/reach.ts';
 import { Story } from '../../services/story/story.ts';
 import { killedDuringFault } from './excuses.ts';
 import { serviceStops } from './properties.ts';
@@ -26,7 +28,7 @@ export function reportNotStopped(
     machines.includes(machine) &&
     fromUs <= sigtermUs &&
     toUs >= sigtermUs;
-  const faults = isFinal ? [] : context.disturbances(sigtermUs - aftermathUs, nowUs);
+  const faults = isFinal ? [] : faultsReaching(context, [machine], sigtermUs - aftermathUs, nowUs);
   const other = faults.find((one) => !sentIt(one));
   if (other !== undefined) {
     const cause = `${other.kind} of ${other.machines.join(', ')}`;

@@ -2,10 +2,12 @@
  * Verifies that a service ends the transactions that it begins. It does not verify what a
  * transaction contains.
  */
+
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { ObservedTransaction } from '../../services/observe/transactions.ts';
+import { faultsReaching } from '../../services/reach.ts';
 import { isSameProcess } from '../../services/story/record-trail.ts';
 import { labelOf, Story } from '../../services/story/story.ts';
 import { transactionInterrupted } from './excuses.ts';
@@ -31,7 +33,7 @@ export function checkUnended(context: ServiceContext, transaction: ObservedTrans
   const wasEnded = owner.end?.code === null || owner.sigtermUs !== null;
   const isExcused = hasEnded
     ? wasEnded || (owner.hasFailed && explainingFault(context, owner) !== undefined)
-    : end !== null && context.disturbances(begin.atUs - recoveryUs, endUs).length > 0;
+    : end !== null && faultsReaching(context, [machine], begin.atUs - recoveryUs, endUs).length > 0;
   if (isExcused) {
     const message =
       `${machine} was interrupted in transaction ${transactionalId}, which blocks read_committed ` +

@@ -1,10 +1,12 @@
 /** One PostgreSQL machine in one trial, through all of its processes. */
+
 import { secondsToMicros } from '../../../base/time.ts';
 import { defaultDatabase } from '../../../dependencies/postgres/init-scripts.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import { DiskError } from '../../../host/disk.ts';
 import type { Host, Program } from '../../../host/host.ts';
 import type { EventOrigin, SqlEvent } from '../../history/observed.ts';
+import { faultsReaching } from '../../services/reach.ts';
 import type { DependencyTrial, RunningDependency } from '../dependency.ts';
 import { DatabaseChecks } from './checks/database-checks.ts';
 import { DataDirectory } from './engine/data-directory.ts';
@@ -205,7 +207,7 @@ export class Database implements RunningDependency {
         : `${transaction} kept a query of ${waiter.machine} waiting for ${this.#settings.maxWaitMs} ms`;
     if (
       waiter !== null &&
-      context.disturbances(holder.atUs - aftermathUs, context.now()).length > 0
+      faultsReaching(context, [holder.machine], holder.atUs - aftermathUs, context.now()).length > 0
     ) {
       const message = `${problem} during a fault, so its connection was closed`;
       context.findings.warnings.add('blocking-transaction-ended', name, message);
