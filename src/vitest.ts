@@ -10,10 +10,10 @@ import { anyTrial } from './sweep/library.ts';
 import { checkLibraryVersion } from './sweep/library-version.ts';
 import { planText } from './sweep/results/plan-file.ts';
 import type { AnyOutcome, AnyScenarioInput } from './sweep/systems.ts';
-import { anyScenario } from './sweep/systems.ts';
+import { anyScenario, ownSeedOf } from './sweep/systems.ts';
 
 export interface TrialsOptions {
-  /** A count (seeds 1 to n) or a list of seeds. Default: 10. */
+  /** A count (seeds 1 to n) or a list of seeds. Default: 10, or the seed of a regression. */
   readonly seeds?: number | readonly (number | string)[];
   /** Wall-time limit of each trial. Default: 120,000. */
   readonly timeoutMs?: number;
@@ -25,11 +25,13 @@ export interface TrialsOptions {
  */
 export function trials(
   given: AnyScenarioInput,
-  { seeds = 10, timeoutMs = 120_000 }: TrialsOptions = {},
+  { seeds: asked, timeoutMs = 120_000 }: TrialsOptions = {},
 ): void {
   const { version } = createRequire(import.meta.url)('vitest/package.json');
   checkLibraryVersion('vitest', version, '3.2');
   const checked = anyScenario(given);
+  const own = ownSeedOf(checked);
+  const seeds = asked ?? (own === null ? 10 : [own]);
   const wanted = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : seeds;
   describe(checked.name, () => {
     for (const seed of wanted) {

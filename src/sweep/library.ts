@@ -23,8 +23,8 @@ import type { Found } from './hunt/search.ts';
 import { runSearch } from './hunt/search.ts';
 import { attempt, examine } from './shrink/attempt.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
-import type { AnyOutcome, AnyScenarioInput } from './systems.ts';
-import { anyScenario, schemaOfPlan } from './systems.ts';
+import type { AnyOutcome, AnyScenario, AnyScenarioInput } from './systems.ts';
+import { anyScenario, ownSeedOf, schemaOfPlan } from './systems.ts';
 import { runJob, searchJob } from './workers/job.ts';
 import { runSweep } from './workers/sweep.ts';
 import type { Load } from './workers/timed-trial.ts';
@@ -32,7 +32,7 @@ import { timedTrial } from './workers/timed-trial.ts';
 import type { Crew } from './workers/workers.ts';
 
 export interface TrialInput {
-  /** Determines all random choices. Default: 1. */
+  /** Determines all random choices. Default: the seed of the plan, or 1. */
   readonly seed?: string | number;
   /** A saved or edited plan to use instead of generating one from the seed. */
   readonly plan?: Plan | BasePlan;
@@ -52,7 +52,7 @@ export function trial(given: AnyScenarioInput, input?: TrialInput): Promise<AnyO
 
 export async function anyTrial(
   given: AnyScenarioInput,
-  { seed = 1, plan, signal }: TrialInput = {},
+  { seed, plan, signal }: TrialInput = {},
 ): Promise<AnyOutcome> {
   signal?.throwIfAborted();
   let end = (): void => {};
@@ -63,7 +63,8 @@ export async function anyTrial(
   signal?.addEventListener('abort', abort);
   try {
     const options = { plan: checkedPlan(plan), watch };
-    return (await timedTrial(anyScenario(given), String(seed), options, true)).outcome;
+    const scenario = anyScenario(given);
+    return (await timedTrial(scenario, seedOf(scenario, seed, plan), options, true)).outcome;
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
@@ -80,7 +81,7 @@ export interface HuntOptions {
 
 /**
  * Runs a coverage-guided search. Returns the first failing trial with its plan, or null. Rejects if
- * a check throws, because null would then claim too much.
+ * a check throws or no trial is conclusive, because null would then claim too much.
  */
 export function hunt(given: SystemScenarioInput, options: HuntOptions): Promise<AnyOutcome | null>;
 export function hunt(
@@ -93,12 +94,16 @@ export async function hunt(
 ): Promise<AnyOutcome | null> {
   const { workers, name, interrupted } = inProcess(given);
   const failed: Found[] = [];
+  let hasPassed = false;
+  let reason: string | null = null;
   await runSearch({
     ...{ workers, seed, interrupted, hunts: true, stopsAtFailure: true, corpus: [] },
     scenarios: [{ name, file: name }],
     budget: { trials, wallMs: Infinity },
     onRound(round) {
       failed.push(...round.filter(({ failure }) => failure !== null));
+      hasPassed ||= round.some(({ record }) => record.verdict === 'pass');
+      reason ??= round.find(({ record }) => record.reason !== null)?.record.reason ?? null;
       const { record } = round.find((one) => one.record.failedChecks !== undefined) ?? {};
       if (failed.length === 0 && record) throw new Error(`seed ${record.seed}: ${record.reason}`);
       return failed.length > 0;
@@ -108,6 +113,8 @@ export async function hunt(
     },
   });
   const [first] = failed;
+  if (first === undefined && !hasPassed)
+    throw new Error(`no trial of ${name} was conclusive: ${reason ?? 'none ran'}`);
   // A search stops a trial at its first violation.
   return first === undefined
     ? null
@@ -145,10 +152,11 @@ export interface ShrinkOptions extends Pick<TrialInput, 'seed' | 'plan'> {
  */
 export async function shrink(
   given: AnyScenarioInput,
-  { plan, seed = plan?.seed ?? 1, runs = 1_000 }: ShrinkOptions = {},
+  { plan, seed: asked, runs = 1_000 }: ShrinkOptions = {},
 ): Promise<AnyOutcome | null> {
   const { workers, name, interrupted } = inProcess(given);
-  const subject = { scenario: name, seed: String(seed), plan: checkedPlan(plan), bug: null };
+  const seed = seedOf(anyScenario(given), asked, plan);
+  const subject = { scenario: name, seed, plan: checkedPlan(plan), bug: null };
   const shrunk = await shrinkFailure(workers, subject, { runs, wallMs: Infinity, interrupted });
   return shrunk === null ? null : anyTrial(given, { seed, plan: shrunk.plan });
 }
@@ -222,6 +230,10 @@ function inProcess(given: AnyScenarioInput): {
     });
   return { workers: { count: 1, ask } as Crew, name, interrupted: new AbortController().signal };
 }
+
+/** As in the commands, a plan and a regression run under the seed with which they were found. */
+const seedOf = (scenario: AnyScenario, seed: TrialInput['seed'], plan?: BasePlan): string =>
+  String(seed ?? plan?.seed ?? ownSeedOf(scenario) ?? 1);
 
 const checkedPlan = (plan: BasePlan | undefined): BasePlan | null =>
   plan ? readPlanJson(schemaOfPlan, plan, 'option').plan : null;

@@ -9,6 +9,7 @@ import type { TrialOptions } from '../harness/run/options.ts';
 import { Trial } from '../harness/run/trial.ts';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { BasePlan, SchemaOfPlan } from '../harness/scenario/plan.ts';
+import { planOfScenario } from '../harness/scenario/regression.ts';
 import type { SearchRules } from '../harness/search/rules.ts';
 import type { System } from '../harness/system.ts';
 import type { Plan } from '../kafka-suite/config/plan.ts';
@@ -31,6 +32,10 @@ export const isKafka = (given: AnyScenario): given is Scenario => !namesSystem(g
 export const isKafkaPlan = (plan: BasePlan): plan is Plan => !namesSystem(plan);
 
 export const systemOf = (given: AnyScenario): System => (isKafka(given) ? kafka : given.system);
+
+/** The seed under which a regression failed; null for another scenario. */
+export const ownSeedOf = (given: AnyScenario): string | null =>
+  planOfScenario(given, systemOf(given).planSchema)?.seed ?? null;
 
 /** It needs no scenario, so the parent process never has to load a user's module. */
 export const searchRulesOf = (plan: BasePlan): SearchRules =>

@@ -1,10 +1,9 @@
 /** What the parent process learns about a scenario without loading it. */
 import { createHash } from 'node:crypto';
-import { planOfScenario } from '../../harness/scenario/regression.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';
-import { checkTrial, isKafka, systemOf } from '../systems.ts';
+import { checkTrial, isKafka, ownSeedOf } from '../systems.ts';
 import { checked } from './job.ts';
 
 export interface DescribedScenario {
@@ -33,7 +32,7 @@ export interface DescribedScenario {
 export async function describeScenario(asked: string): Promise<DescribedScenario> {
   const { file, scenario } = await loadScenario(asked);
   await checked(file, async () => checkTrial(scenario, '0'));
-  const seed = planOfScenario(scenario, systemOf(scenario).planSchema)?.seed ?? null;
+  const seed = ownSeedOf(scenario);
   const { name, breaks = null } = scenario;
   const summary = summaryOf(scenario);
   const configuration = configurationOf(scenario);
