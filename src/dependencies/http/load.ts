@@ -51,6 +51,8 @@ export interface Attempt extends HttpCall, Pick<Outcome, 'response' | 'error'> {
 export interface HttpLoadRole {
   readonly state: LoadState;
   readonly router: Router;
+  /** How long the load is planned to run. */
+  readonly seconds: number;
   now(): Micros;
   isPaused(): boolean;
   /** `peer` is how the machine `server` knows the connection. */
@@ -119,6 +121,8 @@ export class HttpLoads {
     const context = { random: () => contents.next(), nowMs: clock.wallMs(), state: session.state };
     const given = load.request === undefined ? {} : load.request(n, context);
     const request = encodeRequest(load.http, { ...load, headers: headersOf(load, session) }, given);
+    const planned = Math.min(load.count ?? Infinity, load.perSecond * this.#role.seconds);
+    state.count(index, request.bytes.length, planned);
     for (let left = load.retries ?? 0; !state.isFinished; left--) {
       const outcome = await this.#attempt(load, request, index, given.key ?? null);
       if (left === 0 || !isRetriable(outcome)) return;

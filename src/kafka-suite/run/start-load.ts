@@ -29,12 +29,14 @@ export async function startLoad(
   await pollWhile(experiment, () => true, msToMicros(startUpMs));
   await pollWhile(experiment, () => machines.length > 0 && !services.areListening, listenWithinUs);
   const isPaused = (): boolean => orders.producersIdle;
+  const seconds = (scenario.phases.warmUpMs + scenario.phases.chaosMs) / 1000;
   world.addMachine(loadMachine).start((host) => {
     writeRecords(host, {
       loads: scenario.load,
       topics: scenario.topics,
       bootstrap: cluster.bootstrap,
       state,
+      seconds,
       codec: observer.codec,
       spoiling: spoilingOf(experiment, services),
       isPaused,
@@ -42,6 +44,7 @@ export async function startLoad(
     const withFaults = withHttpFaults(host, arena.content.http, () => false);
     const requests = new HttpLoads(withFaults, {
       state,
+      seconds,
       router: context.router,
       now: context.now,
       isPaused,

@@ -2,6 +2,11 @@
 import { microsPerSecond } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 
+const gibibyte = 1_073_741_824;
+const mostBytes = 2 * gibibyte;
+/** Of fewer inputs, the mean size says too little. */
+const leastSample = 50;
+
 export class LoadState {
   /** Set by the runner: no further input is sent. */
   isFinished = false;
@@ -13,6 +18,25 @@ export class LoadState {
   readonly unsent = new Map<number, number>();
   /** Why the load is not what the scenario declares. */
   problem: string | null = null;
+  /** By entry of `load`, its inputs so far and the bytes of all their copies. */
+  readonly #sizes = new Map<number, { inputs: number; bytes: number; planned: number }>();
+
+  /**
+   * Counts an input of an entry that will send `planned` of them. A load that would pass the limit
+   * is stopped as soon as its first inputs show that.
+   */
+  count(index: number, bytes: number, planned: number): void {
+    const size = this.#sizes.get(index) ?? { inputs: 0, bytes: 0 };
+    this.#sizes.set(index, { inputs: size.inputs + 1, bytes: size.bytes + bytes, planned });
+    let [sent, expected] = [0, 0];
+    for (const one of this.#sizes.values()) {
+      sent += one.bytes;
+      expected +=
+        one.bytes * (one.inputs < leastSample ? 1 : Math.max(1, one.planned / one.inputs));
+    }
+    if (expected > mostBytes && sent > mostBytes / 64)
+      this.problem ??= `load: it would take ${(expected / gibibyte).toFixed(1)} GiB across all replicas, and the limit is 2 GiB. Lower count or perSecond, or send smaller inputs`;
+  }
 }
 
 export interface Pace {

@@ -15,7 +15,13 @@ import { type Spoiling, spoil } from './spoil.ts';
 
 export interface LoadRole {
   readonly loads: readonly Load[];
-  readonly topics: readonly { readonly name: string; readonly partitions: number }[];
+  readonly topics: readonly {
+    readonly name: string;
+    readonly partitions: number;
+    readonly replicationFactor: number;
+  }[];
+  /** How long the load is planned to run. */
+  readonly seconds: number;
   readonly bootstrap: readonly Address[];
   readonly state: LoadState;
   readonly codec: RecordCodec | undefined;
@@ -40,7 +46,7 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   const withSchema = schemasOf(role.loads[index]!, role.codec);
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);
-  const { partitions } = role.topics.find(({ name }) => name === topic)!;
+  const { partitions, replicationFactor } = role.topics.find(({ name }) => name === topic)!;
   const contents = host.random.stream(`contents/${index}`);
   const ranks = keys === undefined ? null : new Zipf(keys.count, keys.skew);
   const make = (n: number): EncodedRecord => {
@@ -60,6 +66,11 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       const made = make(n);
       if ((made.partition ?? 0) >= partitions)
         throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
+      state.count(
+        index,
+        sizeOf(made) * replicationFactor,
+        Math.min(total, perSecond * role.seconds),
+      );
       const spoiled = spoil(role.spoiling, topic, made);
       for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
         state.pending++;
@@ -75,3 +86,9 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
   };
   pace(host, { state, index, perSecond, total, isPaused: role.isPaused }, send);
 }
+
+const sizeOf = ({ key, value, headers }: EncodedRecord): number =>
+  [key, value, ...headers.map((one) => one.value)].reduce(
+    (sum, one) => sum + (one?.length ?? 0),
+    0,
+  );
