@@ -12,7 +12,7 @@ const testFiles = (...names: string[]): string[] => names.map((name) => `test/${
 /** `npm run test:long`: tests that start processes or run many trials. */
 const long = testFiles(
   'cli/{audit,codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
-  'cli/{bare-run,serve-settings,transactions,usage}',
+  'cli/{bare-run,credentials,memory,read-files,serve-settings,transactions,usage}',
   'cli/{museum/dissent,museum/shrunk,queue/*,sweep/false-pass}',
   'browser/{custom-system,play,trace-viewer}',
   'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',

@@ -108,6 +108,8 @@ export interface SweepEnd {
   readonly checked?: Checked | undefined;
   readonly wallMs: number;
   readonly outputDirectory: string;
+  /** Digests of the files that trials read and that no scenario's `code` covers, by path. */
+  readonly reads?: Readonly<Record<string, string>>;
   /** Why there are fewer records than the start promised; null when all ran. */
   readonly cut: 'interrupted' | 'enough failures' | 'out of time' | null;
   /** Errors and missing parts. `problemsOf` adds the problems that follow from the other fields. */

@@ -3,7 +3,7 @@
  * only, not on where the project is checked out.
  *
  * Sources are scanned as text: every quoted import specifier and every quoted name of an existing
- * file counts. A path that a program computes at run time is not found.
+ * file counts. A path that a program computes at run time is left to `read-files.ts`.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
@@ -24,6 +24,11 @@ const mostDataBytes = 64 * 1_048_576;
 /** A process keeps the modules that it has loaded, so it also keeps their digest. */
 const digests = new Map<string, string>();
 
+const covered = new Set<string>();
+
+/** Whether the digest of a scenario in this process covers the file. */
+export const isCovered = (path: string): boolean => covered.has(path);
+
 /** Covers the scenario's values, its file, its services, their imports and package versions. */
 export function scenarioDigest(file: string, scenario: AnyScenario): string {
   const known = digests.get(file);
@@ -32,7 +37,11 @@ export function scenarioDigest(file: string, scenario: AnyScenario): string {
   for (const value of Object.values(scenario)) walk.hash.update(portable(value));
   if (dirname(file) !== stockFolder) walk.file(file);
   const { machines = {}, load = [] } = isKafka(scenario) ? scenario : {};
-  const entries = Object.values(machines).map(({ entry }) => entry);
+  const entries = Object.values(machines).flatMap(({ entry, envFiles = [], modules = {} }) => [
+    entry,
+    ...envFiles,
+    ...Object.values(modules),
+  ]);
   const data = load.map((one) => one.file);
   for (const given of [...entries, ...data]) {
     const text = String(given ?? '');
@@ -74,6 +83,7 @@ class Walk {
     if (!isFile(given)) return;
     const path = realPath(given);
     if (ownFolders.some((folder) => path.startsWith(folder)) || !this.#isNew(path)) return;
+    covered.add(path);
     const directory = packageAround(path)?.directory;
     if (path.includes(`${sep}node_modules${sep}`)) {
       this.hash.update(readText(path));

@@ -36,7 +36,7 @@ async function init(source: string) {
 
 it('finds inputs in a path, in a query and in a nested number', async () => {
   const { stdout, code, output } = await init(`
-    const accept = (topic, valueOf) => async (req, res) => res.json(await send(topic, valueOf(req)));
+    const accept = (topic, read) => async (req, res) => res.json(await send(topic, read(req)));
     app.get('/say/:message', accept('said', (req) => req.params.message));
     app.get('/find', accept('found', (req) => JSON.stringify({ term: req.query.term })));
     app.get('/count', (req, res) => res.json(1));

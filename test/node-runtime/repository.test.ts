@@ -88,7 +88,7 @@ it('runs the source of a file that is required from the build folder', async () 
 it('compiles the JavaScript of a Babel project to CommonJS', async () => {
   const root = writePackage({
     'package.json': '{ "devDependencies": { "@babel/node": "7" } }',
-    'main.js': "import n from './utils';\nconsole.log(n, typeof require, typeof __dirname)",
+    'main.js': "import n from './utils'\nconsole.log(n, typeof require, typeof __dirname)",
     'utils/index.js': 'export default 7;',
   });
   expect(await linesOf('', { entry: join(root, 'main.js') })).toEqual(['7 function string']);

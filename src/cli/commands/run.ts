@@ -8,6 +8,7 @@ import {
 } from '../../sweep/default-scenarios.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { interruption } from '../../sweep/interruption.ts';
+import { changedOf } from '../../sweep/read-files.ts';
 import { claimFolder } from '../../sweep/results/folder-claim.ts';
 import { checkLatest } from '../../sweep/results/output.ts';
 import { conduct } from '../../sweep/run/conduct.ts';
@@ -156,7 +157,10 @@ function stillValid({ results, code }: Unfinished, extents: readonly Extent[]): 
     const own = results.filter(
       ({ record }) => record.scenario === scenario.name && (wanted?.has(record.seed) ?? true),
     );
-    if (own.length === 0 || code[scenario.name] === scenario.code)
+    const isSame =
+      code[scenario.name] === scenario.code &&
+      changedOf(Object.assign({}, ...own.map(({ reads }) => reads))) === undefined;
+    if (own.length === 0 || isSame)
       return [...new Map(own.map((one) => [one.record.seed, one])).values()];
     process.stderr.write(
       `ordeal: --resume: ${scenario.name} starts again, because its code or Ordeal has changed\n`,

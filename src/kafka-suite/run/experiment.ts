@@ -23,6 +23,7 @@ import type { Coverage } from '../search/coverage/coverage.ts';
 import type { RulesOnTrial } from '../search/coverage/decisions.ts';
 import type { Observer } from '../services/observe/observer.ts';
 import type { Services } from '../services/services.ts';
+import type { MemoryGauge } from './memory-gauge.ts';
 import type { Nodes } from './nodes.ts';
 import type { FaultReport } from './result.ts';
 
@@ -34,6 +35,7 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly findsPoints?: boolean;
   /** Source paths in results are relative to this folder, if they are below it. */
   readonly sourceRoot?: string;
+  readonly memory?: MemoryGauge;
 }
 
 /** The cluster and what is known about it. */

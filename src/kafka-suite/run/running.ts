@@ -39,6 +39,7 @@ import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
 import { chaosEndOf, hasPointFaults } from './fault-points.ts';
 import { ForeignClients } from './foreign-clients.ts';
 import { observerOf, servicesOf } from './make-services.ts';
+import { outOfMemory } from './memory.ts';
 import { awaitedApis, overhear, subscribeObservers } from './overhear.ts';
 import type { FaultReport } from './result.ts';
 import { finishServices, startServices, watchServices } from './service-phases.ts';
@@ -58,6 +59,7 @@ export class KafkaRunning implements Running {
   readonly areFaultsOver: Running['areFaultsOver'];
   readonly #options: KafkaOptions;
   readonly #calm: Calm;
+  #hasRunOutOfMemory = false;
   #reportBacklogs = (): void => {};
   readonly #orders: Orders = {
     producersFinished: false,
@@ -75,7 +77,8 @@ export class KafkaRunning implements Running {
     this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
     this.promises = promisesOf(experiment.guarantees, experiment.model);
     this.areFaultsOver = chaosEndOf(experiment);
-    this.isHopeless = services === null ? undefined : () => services.isHopeless;
+    this.isHopeless =
+      services === null ? undefined : () => services.isHopeless || this.#isOutOfMemory();
   }
 
   listen(): void {
@@ -165,7 +168,13 @@ export class KafkaRunning implements Running {
   }
 
   summarize(): Summary {
-    return summarize(this.experiment);
+    const summary = summarize(this.experiment);
+    return this.#hasRunOutOfMemory ? { ...summary, whyUnchecked: outOfMemory } : summary;
+  }
+
+  #isOutOfMemory(): boolean {
+    this.#hasRunOutOfMemory ||= this.#options.memory?.isExhausted() === true;
+    return this.#hasRunOutOfMemory;
   }
 
   whyUnhealthy(): string | null {

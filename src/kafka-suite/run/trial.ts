@@ -10,6 +10,7 @@ import type { History } from '../history/history.ts';
 import { kafka } from '../system.ts';
 import type { KafkaOptions } from './experiment.ts';
 import { surveyOf } from './fault-points.ts';
+import { outOfMemory, whyOutOfMemory } from './memory.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
 
@@ -35,9 +36,15 @@ export async function runTrial(
   const { experiment } = trial.running as KafkaRunning;
   const { history, services, findsCallSites, findsPoints } = experiment;
   const outcome = await execute(trial).finally(() => findsCallSites && stopTrackingSites());
+  const { result } = outcome;
+  const reason =
+    result.reason === outOfMemory
+      ? await whyOutOfMemory(experiment, options.memory!)
+      : result.reason;
   for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
   return {
     ...outcome,
+    result: { ...result, reason },
     history,
     ...(findsPoints && { survey: surveyOf(experiment) }),
   } as TrialOutcome;

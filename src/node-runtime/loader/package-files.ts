@@ -21,6 +21,10 @@ const realPaths = new Map<string, string>();
 export const isFile = (path: string): boolean => kindOf(path) === 'file';
 export const isDirectory = (path: string): boolean => kindOf(path) === 'directory';
 
+/** What this process has read so far, in that order. */
+export const filesRead = (): ReadonlyMap<string, Uint8Array> => contents;
+export const foldersListed = (): ReadonlyMap<string, readonly string[]> => listings;
+
 /** The bytes of a file; whoever gets them does not change them. */
 export function readBytes(path: string): Uint8Array {
   let bytes = contents.get(path);

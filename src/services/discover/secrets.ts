@@ -11,7 +11,7 @@ const settingName = anyOf(
   /_(TTL|TIME|TIMEOUT|LIFE|LIFETIME|DURATION|AGE|MS|SECONDS|MINUTES|HOURS|DAYS)$/,
   /_(LENGTH|ROUNDS|FILE|PATH|URL|URI|HOST|PORT|NAME|HEADER|PREFIX|TYPE|ALGORITHM|ISSUER|AUDIENCE)$/,
 );
-const knownLook = anyOf(
+export const knownLook = anyOf(
   /-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*/g,
   /\beyJ[\w-]{8,}\.[\w.-]{12,}/,
   /\b(?:[sr]k[-_]|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abp]-|AKIA|AIza|SG\.)[\w.-]{12,}/,

@@ -4,6 +4,7 @@ import { Inconclusive } from '../../harness/system.ts';
 import { failingStatements, unreachedBy } from '../../kafka-suite/checks/services/works.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import { readSamples } from '../../services/discover/samples/samples.ts';
+import { type Redact, redactFor } from '../credentials.ts';
 import { guarded, type Watch } from '../workers/timed-trial.ts';
 import { learnAddresses } from './connections.ts';
 import { addDeadLetters } from './dead-letters.ts';
@@ -18,6 +19,7 @@ const mostSessions = 8;
 export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
   const samples = readSamples({ ...draft.project, services: draft.services });
   checkFiles(draft);
+  let redact: Redact = (value) => value;
   for (let left = mostSessions; left > 0; left--) {
     if (draft.services.every(({ isSetup, problem }) => isSetup || problem !== undefined)) break;
     const session = new Session(draft, watch);
@@ -42,6 +44,7 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
       isDone = !explainFailure(session, error);
     } finally {
       session.dispose();
+      redact = redactFor(session.experiment.scenario);
     }
     if (layoutOf(session) !== before || wasDelayed) {
       for (const service of runnable) {
@@ -54,7 +57,9 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
       break;
     }
   }
-  return draft;
+  // These quote what the services logged.
+  for (const service of draft.services) service.problem &&= redact(service.problem);
+  return { ...draft, obstacles: redact(draft.obstacles) };
 }
 
 function checkFiles(draft: Draft): void {

@@ -40,7 +40,7 @@ const idsAt = ({ outputs, id }: Pick<Side, 'outputs' | 'id'>): string[] =>
 /** Fewer records cannot show that each has an output. */
 const leastRecords = 8;
 
-/** What services have written to each topic, without the last records, which may be on their way. */
+/** What services have written to each topic. The last two records may still be on their way. */
 export const ownSeriesOf = (topics: readonly Place[]): Series[] =>
   topics.flatMap(({ name, outputs: all, writeOf }) => {
     const inputs = all.slice(0, -2).map((one) => ({ ...one, respondedUs: 0 }));

@@ -60,7 +60,7 @@ export async function findMarking(
   return first;
 }
 
-/** The usual fields marked together, then with numbers as text, then each field alone, then none. */
+/** The usual fields marked together, also with ids as text, then each field alone, then none. */
 function variantsOf(request: Request, index: number): [series: number, request: Request][] {
   const names = new Set<string>();
   mapLeaves([request.body, request.parameters], (_, path) => names.add(path.at(-1)!));

@@ -5,6 +5,7 @@
 import type { Blob } from '../../report/blob.ts';
 import { counted } from '../../report/format.ts';
 import { groupByScenario, runKey } from '../../report/reporter.ts';
+import { conflictOf } from '../read-files.ts';
 import { isOfShard } from '../seeds.ts';
 import type { BlobFile } from './read-blobs.ts';
 
@@ -21,7 +22,28 @@ export function checkCompleteness(all: readonly BlobFile[]): Checked {
   const foreign = (others as BlobFile[][]).flat().map((one) => foreignMessage(one, own[0]!));
   const hasShards = own[0]!.blob.start.identity !== undefined;
   const { accepted, problems } = hasShards ? checkShards(own) : checkSeeds(own);
-  return { accepted, problems: [...problems, ...accepted.flatMap(unfinished), ...foreign] };
+  return {
+    accepted,
+    problems: [
+      ...problems,
+      ...accepted.flatMap(unfinished),
+      ...foreign,
+      ...withOtherFiles(accepted),
+    ],
+  };
+}
+
+function withOtherFiles(blobs: readonly BlobFile[]): string[] {
+  return blobs.flatMap(({ file, blob }, at) => {
+    for (const earlier of blobs.slice(0, at)) {
+      const path = conflictOf(blob.end.reads, earlier.blob.end.reads);
+      if (path !== undefined)
+        return [
+          `${file} and ${earlier.file} ran with different contents of ${path}. Run both again`,
+        ];
+    }
+    return [];
+  });
 }
 
 function groupBy<T>(items: readonly T[], keyOf: (item: T) => unknown): T[][] {

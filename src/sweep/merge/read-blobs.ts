@@ -44,6 +44,7 @@ const blobSchema = z.object({
     failures: z.array(z.object({ id: nameSchema, scenario: nameSchema, seeds: z.int() })),
     replayed: z.array(z.object({ id: nameSchema, scenario: nameSchema })),
     wallMs: z.number(),
+    reads: z.record(text, text).optional(),
     cut: z.enum(['interrupted', 'enough failures', 'out of time']).nullable(),
     problems: z.array(z.object({ kind: text, message: text })).optional(),
   }),

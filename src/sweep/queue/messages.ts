@@ -1,5 +1,6 @@
 /** What a sweep and its workers exchange, and how the sweep knows that a result is its own. */
 import * as z from 'zod';
+import { changedOf } from '../read-files.ts';
 import { recordSchema } from '../run/record-schema.ts';
 import type { Job, JobResult } from '../workers/job.ts';
 
@@ -50,6 +51,11 @@ export function checkReply(chunk: Chunk, reply: unknown): readonly JobResult[] |
       const { record, code: ran } = data.results[index]!;
       return record.scenario === name && record.seed === seed && ran === code;
     });
-  if (isOwn) return (reply as { results: readonly JobResult[] }).results;
-  return { worker: 'unknown', rejected: 'its results are not those of this sweep and this code' };
+  if (!isOwn)
+    return { worker: 'unknown', rejected: 'its results are not those of this sweep and this code' };
+  const { results } = reply as { results: readonly JobResult[] };
+  const changed = changedOf(results.at(-1)?.reads);
+  return changed === undefined
+    ? results
+    : { worker: 'unknown', rejected: `its ${changed} differs` };
 }

@@ -11,6 +11,7 @@ import { History } from '../../kafka-suite/history/history.ts';
 import { eventAsJson } from '../../kafka-suite/history/observed.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
+import type { Redact } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { plainName } from '../files/plain-name.ts';
 import { problemOf } from '../files/problem.ts';
@@ -53,10 +54,15 @@ export const filesOf = ({ file, record, plan, stoppedEarly }: KeptRun): Record<s
 });
 
 /** Returns why the files could not be kept; null when they are. */
-export function saveRun(folder: string, run: KeptRun, history?: History): string | null {
+export function saveRun(
+  folder: string,
+  run: KeptRun,
+  history?: History,
+  redact?: Redact,
+): string | null {
   return writeAside(folder, {
     ...filesOf(run),
-    'history.jsonl.gz': gzipSync(historyLines(history), { level: 1 }),
+    'history.jsonl.gz': gzipSync(historyLines(history, redact), { level: 1 }),
   });
 }
 
@@ -65,17 +71,17 @@ export function saveDigests(file: string, digests: DigestRecording): void {
 }
 
 /** One JSON value a line: a header, all sends, then all polls, then the final reads. */
-function historyLines(history: History = new History()): string {
+function historyLines(history: History = new History(), redact: Redact = (value) => value): string {
   const lines = [
     JSON.stringify({ type: 'history', version: historyVersion }),
     ...history.sends.map((send) => JSON.stringify({ type: 'send', ...send })),
     ...history.polls.map((poll) => JSON.stringify({ type: 'poll', ...poll })),
-    ...history.operations.all.map((one) => JSON.stringify({ type: 'operation', ...one })),
+    ...history.operations.all.map((one) => JSON.stringify(redact({ type: 'operation', ...one }))),
     ...history.views.map((view) => JSON.stringify({ type: 'broker-view', ...view })),
     ...history.finalReads.map((read) => JSON.stringify({ type: 'final-read', ...read })),
     // The built-in workload alone is already described by its sends and polls.
     ...(history.othersWrite ? history.observed.events : []).map((event) =>
-      JSON.stringify({ type: 'observed', ...eventAsJson(event) }),
+      JSON.stringify(redact({ type: 'observed', ...eventAsJson(event) })),
     ),
   ];
   return `${lines.join('\n')}\n`;

@@ -15,6 +15,7 @@ import {
 import { isTabSeparated, TabSeparatedTrace } from '../../harness/trace/tab-separated.ts';
 import { printable } from '../../report/printable.ts';
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
+import type { Redact } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { fileLines, type LineLimits, mebibyte } from '../files/file-lines.ts';
 import { problemOf } from '../files/problem.ts';
@@ -30,7 +31,11 @@ export interface TraceFile extends TraceSink {
  * Writes every entry as a line. Throws what the file system throws when it is opened; what goes
  * wrong later is told at the end, for a trial does not depend on who watches it.
  */
-export function openTraceFile(path: string, header: TraceHeader): TraceFile {
+export function openTraceFile(
+  path: string,
+  header: TraceHeader,
+  redact: Redact = (value) => value,
+): TraceFile {
   const handle = openSync(path, 'w');
   // Many at once cost half of what they cost one by one, between events of the trial.
   const waiting: TraceEntry[] = [];
@@ -45,7 +50,7 @@ export function openTraceFile(path: string, header: TraceHeader): TraceFile {
   };
   const flush = (): void => {
     let text = '';
-    for (const entry of waiting) text += withinLimit(lineOf(entry), entry);
+    for (const entry of waiting) text += withinLimit(lineOf(entry, redact), entry);
     waiting.length = 0;
     attempt(() => writeAll(handle, text));
   };
@@ -67,9 +72,12 @@ export function openTraceFile(path: string, header: TraceHeader): TraceFile {
 const mostWaiting = 250;
 
 /** Most of a trace is events of the kernel and requests: their lines are put together by hand. */
-function lineOf(entry: TraceEntry): string {
+function lineOf(entry: TraceEntry, redact: Redact): string {
   const fact = factOf(entry);
-  if (fact.is !== 'event' && fact.is !== 'rpc') return `${JSON.stringify(recordOf(entry))}\n`;
+  if (fact.is === 'observation' || fact.is === 'disk')
+    return `${JSON.stringify(recordOf(entry))}\n`;
+  if (fact.is !== 'event' && fact.is !== 'rpc')
+    return `${JSON.stringify(redact(recordOf(entry)))}\n`;
   const place = `{"event":${entry.event},"atUs":${entry.time},"machine":"${entry.machine}"`;
   if (fact.is === 'event')
     return `${place},"is":"event","kind":"${fact.kind}","what":${JSON.stringify(fact.what)}}\n`;

@@ -93,6 +93,7 @@ export async function conduct(prepared: Prepared): Promise<number> {
     checked: sum.checked.total,
     wallMs: performance.now() - begun,
     outputDirectory: directory,
+    ...(Object.keys(sum.reads).length > 0 && { reads: sum.reads }),
     cut: cutOf(prepared, sum),
     problems: [...troubles.problems, ...untested(prepared, sum)],
   };
@@ -116,6 +117,7 @@ class Sum {
   readonly #kept = new Set<string>();
   /** The scenarios that a failure has stopped. */
   readonly bailed = new Set<string>();
+  readonly reads: Record<string, string> = {};
   failed = 0;
 
   constructor(tally: Tally | null, results: readonly JobResult[]) {
@@ -128,6 +130,7 @@ class Sum {
     const { record, difference, internal, reached, isKept } = result;
     this.records.push(record);
     this.failures.add(result);
+    Object.assign(this.reads, result.reads);
     if (isKept) this.#kept.add(idOfJob(record.scenario, record.seed));
     if (reached !== null) this.tally?.add(reached);
     if (difference !== null) this.differences.push(difference);

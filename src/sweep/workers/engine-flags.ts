@@ -23,6 +23,14 @@ export function freeLargeTrials(): void {
   if (heapUsed + external >= largeBytes) collect();
 }
 
+/** Returns false where the runtime was not started with a way to do it. */
+export function collectGarbage(): boolean {
+  const given = globalThis as { [collector]?: () => void; Bun?: { gc(now: boolean): void } };
+  const collect = given[collector] ?? (given.Bun && (() => given.Bun!.gc(true)));
+  collect?.();
+  return collect !== undefined;
+}
+
 /** Options for `fork`. The user's own flags come last, so they win. */
 export function engineFlags(): { execArgv?: string[]; env?: Record<string, string | undefined> } {
   if (runtime === 'bun') return {};

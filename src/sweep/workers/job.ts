@@ -13,8 +13,10 @@ import { failureOf, signatureOf } from '../../kafka-suite/search/shrink/signatur
 import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
 import { Dissent } from '../bugs/dissent.ts';
+import { type Redact, redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { explorationPlan } from '../explore/plan.ts';
+import { type Reads, readsOf } from '../read-files.ts';
 import { runFolder, saveDigests, saveRun } from '../results/output.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import type { TraceFile } from '../results/trace-file.ts';
@@ -88,6 +90,8 @@ export interface JobResult {
    */
   readonly counts?: Checked | null;
   readonly record: RunRecord;
+  /** Only for a trial of a sweep with services. */
+  readonly reads?: Reads;
   /** Only for a trial of an exploration. */
   readonly survey?: Survey;
   /** What came of the second run of `--verify`, made in another process. */
@@ -115,6 +119,7 @@ export async function runJob(
   const { file, scenario } = await load(job.scenario);
   return checked(file, async () => {
     const coverage = job.counts ? systemOf(scenario).createCoverage() : null;
+    const hasMachines = isKafka(scenario) && Object.keys(scenario.machines).length > 0;
     const options = { recordDigests: job.digestsFile !== null, watch, coverage };
     const explores = job.explores && {
       plan: explorationPlan(scenario, job.seed, job.explores),
@@ -130,12 +135,12 @@ export async function runJob(
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
     const brokeSomething = record.verdict !== 'pass' || record.violations.length > 0;
     const isWanted = job.keeps === 'all' || (job.keeps === 'failed' && brokeSomething);
-    const unsaved = isWanted ? saveRun(folder, kept, outcome.history) : null;
+    const unsaved = isWanted ? saveRun(folder, kept, outcome.history, redactFor(scenario)) : null;
     if (job.digestsFile !== null) saveDigests(job.digestsFile, outcome.digests!);
     const reached = coverage?.reached ?? null;
     const isKept = isWanted && unsaved === null;
     const failure = failureIn(record, outcome.plan, scenario);
-    const rest = { difference: null, internal: null, thrown: stackOf(outcome) };
+    const rest = { difference: null, internal: null, thrown: stackOf(outcome, scenario) };
     return {
       record,
       reached,
@@ -144,6 +149,7 @@ export async function runJob(
       unsaved,
       ...rest,
       ...(explores && { survey: outcome.survey! }),
+      ...(hasMachines && load === loadScenario && { reads: readsOf(file, scenario) }),
     };
   });
 }
@@ -154,17 +160,22 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
   const plan = job.plan === null ? null : loadPlan(job.plan, scenario.name, job.seed);
   const blamed = job.plan === null ? file : `--plan: ${job.plan}`;
   await checked(blamed, async () => checkTrial(scenario, job.seed, { plan }));
-  const trace = openTrace(job.trace, scenario.name, job.seed);
+  const trace = openTrace(job.trace, scenario.name, job.seed, redactFor(scenario));
   try {
     const recordDigests = job.digestsFile !== null;
     const options = { plan, trace, watch, recordDigests, ...rulesOf(job.bug) };
     const { record, outcome } = await timedTrial(scenario, job.seed, options, true);
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
-    const unsaved = saveRun(job.folder, kept, outcome.history);
+    const unsaved = saveRun(job.folder, kept, outcome.history, redactFor(scenario));
     const unkept = trace.close() ?? unsaved;
     if (job.digestsFile !== null) saveDigests(job.digestsFile, outcome.digests!);
     const failure = failureIn(record, outcome.plan, scenario);
-    const rest = { difference: null, reached: null, internal: null, thrown: stackOf(outcome) };
+    const rest = {
+      difference: null,
+      reached: null,
+      internal: null,
+      thrown: stackOf(outcome, scenario),
+    };
     return { record, failure, isKept: unkept === null, unsaved: unkept, ...rest };
   } finally {
     trace.close();
@@ -183,8 +194,8 @@ function failureIn(
   return { signature: { property: record.expected!, shape: 'did not break' }, plan };
 }
 
-const stackOf = ({ thrown }: AnyOutcome): string | null =>
-  thrown === null ? null : (thrown.stack ?? thrown.message);
+const stackOf = ({ thrown }: AnyOutcome, scenario: AnyScenario): string | null =>
+  thrown === null ? null : redactFor(scenario)(thrown.stack ?? thrown.message);
 
 /** A trial that nobody keeps: what it reached, and whether it failed. */
 export async function searchJob(
@@ -218,9 +229,9 @@ export async function checked<T>(file: string, act: () => Promise<T>): Promise<T
   }
 }
 
-function openTrace(path: string, scenario: string, seed: string): TraceFile {
+function openTrace(path: string, scenario: string, seed: string, redact: Redact): TraceFile {
   try {
-    return openTraceFile(path, { is: 'trace', version: traceVersion, scenario, seed });
+    return openTraceFile(path, { is: 'trace', version: traceVersion, scenario, seed }, redact);
   } catch (error) {
     throw new UsageError(`--trace: ${(error as Error).message}`);
   }

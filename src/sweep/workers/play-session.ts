@@ -11,6 +11,7 @@ import { metadataPartition } from '../../kafka-suite/model/partition-logs.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { mostNodesInFull } from '../../report/format.ts';
 import { repeatFinder } from '../../report/repeats.ts';
+import { redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { filesOf } from '../results/output.ts';
@@ -67,11 +68,12 @@ class Session implements Hand {
     this.file = file;
     const isLarge = isKafka(scenario) && scenario.cluster.brokers > mostNodesInFull;
     const isNoise = isLarge ? noiseFinder() : () => false;
+    const redact = redactFor(scenario);
     const write = (entry: Parameters<typeof recordOf>[0]): void => {
       const { is } = entry.fact;
       if (is === 'event' || is === 'disk') return;
       const record = recordOf(entry);
-      if (!isNoise(record)) this.records.push(record);
+      if (!isNoise(record)) this.records.push(redact(record));
     };
     this.over = timedTrial(scenario, seed, { hand: this, trace: { write } }).then(
       ({ record, outcome: { plan } }) => ({ record, plan }),

@@ -108,6 +108,10 @@ function tale(error: unknown): Tale {
     const where = virtualUs < 0 ? 'before the trial began' : `at ${atSecond(virtualUs / 1000)}`;
     return { reason: `${message}, ${where}: the trial was stopped`, internal: null, virtualUs };
   }
+  if (error instanceof WorkerLost && /\((SIGABRT|SIGTRAP|code 13[34])\)/.test(error.message)) {
+    const reason = `${error.message}. The runtime aborts when its memory is used up: look for a service that allocates without end`;
+    return { reason, internal: null, virtualUs: -1 };
+  }
   if (error instanceof WorkerLost) {
     return { reason: error.message, internal: error.message, virtualUs: -1 };
   }

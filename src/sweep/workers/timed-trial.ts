@@ -7,11 +7,13 @@ import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { strikesOf } from '../../kafka-suite/run/result.ts';
 import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
 import { installGuard } from '../../sim/guard.ts';
+import { type Redact, redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import type { loadScenario } from '../scenarios.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { isKafka, runAnyTrial } from '../systems.ts';
 import { freeLargeTrials } from './engine-flags.ts';
+import { memoryGauge } from './memory-gauge.ts';
 
 /** Is given a way to ask for virtual time as soon as a trial has one. */
 export type Watch = (now: () => Micros) => void;
@@ -31,12 +33,21 @@ export async function timedTrial(
   if (isKafka(scenario) && Object.keys(scenario.machines).length > 0) freeLargeTrials();
   const begun = performance.now();
   const sourceRoot = process.cwd();
-  const outcome = await guarded(() =>
-    runAnyTrial(scenario, seed, { sourceRoot, ...options }, locates),
+  const raw = await guarded(() =>
+    runAnyTrial(scenario, seed, { sourceRoot, memory: memoryGauge, ...options }, locates),
   );
+  const outcome = withoutCredentials(raw, redactFor(scenario));
   const wallMs = Math.round(performance.now() - begun);
   const strikes = strikesOf(outcome.result.faults);
   return { record: { ...outcome.result, wallMs, strikes }, outcome };
+}
+
+function withoutCredentials(outcome: AnyOutcome, redact: Redact): AnyOutcome {
+  const { result, history, survey } = outcome;
+  // A token that a request carried is then known when a log line repeats it.
+  if (result.verdict !== 'pass' || result.warnings?.length)
+    for (const kind of ['http', 'request'] as const) redact(history?.observed.of(kind));
+  return { ...outcome, result: redact(result), ...(survey && { survey: redact(survey) }) };
 }
 
 export async function guarded<T>(run: () => Promise<T>): Promise<T> {
