@@ -26,7 +26,7 @@ folder.write(
   await consumer.run({ async eachMessage({ message }) {
     await fetch('http://bank/charges', { method: 'POST', headers, body: message.value });
     console.error('failed with', token, session);
-    process.exit(1);
+    await new Promise(() => setTimeout(() => { throw new Error('rejected ' + token); }));
   } });`,
 );
 folder.write(
@@ -59,11 +59,12 @@ it('redacts headers, URLs, variables, arguments, files, logs and SASL passwords'
   const reporters = ['default', 'html', 'blob', 'junit=reports/junit.xml'];
   const flags = ['-j', '1', '--no-shrink', ...reporters.flatMap((one) => ['--reporter', one])];
   const run = await folder.ordeal('run', 'leaky.ts', ...flags);
-  const replay = await folder.ordeal('replay', 'leaky.ts', '--seed', '1', '--logs');
+  const replay = await folder.ordeal('replay', 'leaky.ts', '--seed', '1', '--logs', '--verify');
   expect([run.code, replay.stdout], run.stdout).toEqual([
     1,
     expect.stringContaining('failed with [redacted] [redacted]'),
   ]);
+  expect(replay.stdout).toContain('verified');
   const files = readdirSync(folder.file('reports'), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));

@@ -73,18 +73,19 @@ export function saveDigests(file: string, digests: DigestRecording): void {
 /** One JSON value a line: a header, all sends, then all polls, then the final reads. */
 function historyLines(history: History = new History(), redact: Redact = (value) => value): string {
   const lines = [
-    JSON.stringify({ type: 'history', version: historyVersion }),
-    ...history.sends.map((send) => JSON.stringify({ type: 'send', ...send })),
-    ...history.polls.map((poll) => JSON.stringify({ type: 'poll', ...poll })),
-    ...history.operations.all.map((one) => JSON.stringify(redact({ type: 'operation', ...one }))),
-    ...history.views.map((view) => JSON.stringify({ type: 'broker-view', ...view })),
-    ...history.finalReads.map((read) => JSON.stringify({ type: 'final-read', ...read })),
+    { type: 'history', version: historyVersion },
+    ...history.sends.map((send) => ({ type: 'send', ...send })),
+    ...history.polls.map((poll) => ({ type: 'poll', ...poll })),
+    ...history.operations.all.map((one) => ({ type: 'operation', ...one })),
+    ...history.views.map((view) => ({ type: 'broker-view', ...view })),
+    ...history.finalReads.map((read) => ({ type: 'final-read', ...read })),
     // The built-in workload alone is already described by its sends and polls.
-    ...(history.othersWrite ? history.observed.events : []).map((event) =>
-      JSON.stringify(redact({ type: 'observed', ...eventAsJson(event) })),
-    ),
+    ...(history.othersWrite ? history.observed.events : []).map((event) => ({
+      type: 'observed',
+      ...eventAsJson(event),
+    })),
   ];
-  return `${lines.join('\n')}\n`;
+  return `${lines.map((line) => JSON.stringify(redact(line))).join('\n')}\n`;
 }
 
 /** The one name beside those of scenarios in the folder of results. */

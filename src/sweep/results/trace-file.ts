@@ -79,8 +79,11 @@ function lineOf(entry: TraceEntry, redact: Redact): string {
   if (fact.is !== 'event' && fact.is !== 'rpc')
     return `${JSON.stringify(redact(recordOf(entry)))}\n`;
   const place = `{"event":${entry.event},"atUs":${entry.time},"machine":"${entry.machine}"`;
-  if (fact.is === 'event')
-    return `${place},"is":"event","kind":"${fact.kind}","what":${JSON.stringify(fact.what)}}\n`;
+  if (fact.is === 'event') {
+    // Only an exit quotes text of a service.
+    const what = fact.what.startsWith('exits') ? redact(fact.what) : fact.what;
+    return `${place},"is":"event","kind":"${fact.kind}","what":${JSON.stringify(what)}}\n`;
+  }
   const { step, peer, api, version, correlationId, errors, failure } = fact;
   const wrong = errors.length === 0 ? '[]' : JSON.stringify(errors);
   const why = failure === null ? 'null' : `"${failure}"`;

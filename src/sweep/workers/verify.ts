@@ -11,12 +11,13 @@ import type { Difference } from '../../report/reporter.ts';
 import { traceLine } from '../../report/trace.ts';
 import type { TraceEntry } from '../../sim/trace.ts';
 import { DigestRecording } from '../../sim/trace.ts';
+import { redactFor } from '../credentials.ts';
 import { loadPlan } from '../results/plan-file.ts';
 import { loadScenario } from '../scenarios.ts';
 import type { AnyOutcome } from '../systems.ts';
 import { runAnyTrial } from '../systems.ts';
 import type { Watch } from './timed-trial.ts';
-import { guarded, rulesOf } from './timed-trial.ts';
+import { guarded, rulesOf, timedTrial } from './timed-trial.ts';
 
 /** The second run of a seed: what it needs to know of the first. */
 export interface Repetition {
@@ -39,9 +40,9 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
   const { seed } = first;
   const plan = repetition.plan === null ? null : loadPlan(repetition.plan, scenario.name, seed);
   const options = { plan, watch, ...rulesOf(repetition.bug) };
-  const again = await guarded(() =>
-    runAnyTrial(scenario, seed, { ...options, recordDigests: true }),
-  );
+  // As the first run, with its source lines and without credentials.
+  const recorded = { ...options, recordDigests: true };
+  const { outcome: again } = await timedTrial(scenario, seed, recorded, true);
   const digests = DigestRecording.fromBytes(readFileSync(digestsFile));
   const difference = compare({ result: first, digests }, again);
   if (difference === null) return null;
@@ -49,7 +50,7 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
   if (event === null) return { scenario: first.scenario, seed, message };
   const lines: string[] = [];
   const write = (entry: TraceEntry): void => {
-    if (entry.event === event) lines.push(traceLine(recordOf(entry)));
+    if (entry.event === event) lines.push(traceLine(redactFor(scenario)(recordOf(entry))));
   };
   await guarded(() => runAnyTrial(scenario, seed, { ...options, trace: { write } }));
   const told = lines.slice(0, mostLinesTold).join('\n    ') || 'missing: the run ends earlier';
