@@ -8,6 +8,10 @@ import { GivenSettings, settingsOfFlags } from '../../src/live/settings/given.ts
 const fixture = (name: string): string => join(import.meta.dirname, '../fixtures/tls', name);
 const sasl = ['listeners=SASL_PLAINTEXT://:9092', 'ordeal.users=alice:hunter2'];
 const ssl = ['listeners=SSL://:9092', `ssl.keystore.location=${fixture('broker.pem')}`];
+const oauth = ['sasl.enabled.mechanisms=OAUTHBEARER'];
+const keys = 'sasl.oauthbearer.jwks.endpoint.url=file:///keys.json';
+const validator =
+  'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler';
 
 function read(...flags: string[]) {
   const given = new GivenSettings(settingsOfFlags(flags));
@@ -39,7 +43,12 @@ it('reads a keystore in PKCS #12, and PEM without its line breaks', () => {
 });
 
 it.each([
-  [['ssl.client.auth=required'], 'ssl.client.auth has no effect with these listeners'],
+  [['ssl.client.auth=none'], 'ssl.client.auth has no effect with these listeners'],
+  [[...sasl, ...oauth, `listener.name.sasl_plaintext.${keys}`], 'CONTROLLER accepts no tokens'],
+  [
+    ['listener.security.protocol.map=OTHER:SSL', 'listener.name.other.ssl.client.auth=required'],
+    'has no effect with these listeners',
+  ],
   [[...sasl, 'sasl.enabled.mechanisms=OAUTHBEARER'], 'accepts unsigned tokens for any user'],
   [[...sasl, 'sasl.enabled.mechanisms=PLAIN,GSSAPI'], 'only these mechanisms are supported'],
   [[sasl[0]], 'has no configured users'],
@@ -65,9 +74,33 @@ it.each([
     [...sasl, 'controller.quorum.voters=1@a:9093,2@b:9093'],
     'ordeal.node.secret: nodes that start separately',
   ],
+  [['ssl.client.auth=required'], 'ssl.client.auth: no listener has TLS'],
+  [['ordeal.users=a:hunter2'], 'ordeal.users: no listener has SASL'],
+  [[...sasl, 'listener.name.sasl_plaintext.ssl.client.auth=required'], 'does not have TLS'],
+  [['listener.name.plaintext.plain.sasl.jaas.config=hunter2'], 'PLAINTEXT does not have SASL'],
+  [[...ssl, 'listener.name.SSL.ssl.client.auth=required'], 'it names no listener: use one of ssl'],
+  [['allow.everyone.if.no.acl.found=false'], 'set authorizer.class.name'],
+  [[...sasl, 'principal.builder.class=my.Builder'], 'principal.builder.class: Java classes'],
+  [[...sasl, 'sasl.server.callback.handler.class=my.Ldap'], 'handler.class: Java classes'],
+  [[...sasl, ...oauth, keys, 'sasl.server.callback.handler.class=my.Own'], 'Java classes'],
+  [[...sasl, ...oauth, `sasl.server.callback.handler.class=${validator}`], 'unsigned tokens'],
+  [[...sasl, ...oauth, `listener.name.controller.${keys}`], 'SASL_PLAINTEXT accepts unsigned'],
+  [[...ssl, 'ssl.enabled.protocols=TLSv1.3'], 'TLSv1.2 cannot be disabled'],
+  [[...ssl, 'ssl.cipher.suites=TLS_AES_256_GCM_SHA384'], 'cannot be restricted'],
+  [[...sasl, `ordeal.users=a:\${env:hunter2}`], 'config providers are not resolved'],
+  [
+    ['process.roles=controller', 'controller.quorum.voters=1@a:9093', 'ordeal.users=a:hunter2'],
+    'ordeal.node.secret: nodes that start separately',
+  ],
 ])('%j is an error without the secret', (flags, problem) => {
   expect(() => read(...flags)).toThrow(problem);
   expect(() => read(...flags)).not.toThrow('hunter2');
+});
+
+it('finds no PLAIN user in a comment or in the value of another option', () => {
+  const module = 'Plain required /* user_a="x" */ note="a user_b=x" user_c="//" // user_d="x"';
+  const { plainUsers } = read(...sasl, `sasl.jaas.config=${module}`).listeners[0].sasl;
+  expect(plainUsers.map(({ name }) => name)).toEqual(['c']);
 });
 
 it('maps a subject by the first rule that matches', () => {

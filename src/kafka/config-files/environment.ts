@@ -34,3 +34,6 @@ export function settingName(variable: string): string {
   const [, name = ''] = /^KAFKA_(?:CFG_)?(.+)$/.exec(variable) ?? [];
   return name.toLowerCase().replace(/_{1,3}/g, (found) => separators[found]!);
 }
+
+/** Whether a value refers to a variable or a config provider. */
+export const hasReference = (value: string): boolean => /\$\{[A-Za-z_][^${}]*\}/.test(value);

@@ -25,6 +25,15 @@ export interface StoredSasl extends Pick<SaslSettings, 'mechanisms' | 'maxReauth
 const usersSetting = 'ordeal.users';
 const enabled = 'sasl.enabled.mechanisms';
 const jaas = 'sasl.jaas.config';
+const keysSetting = 'sasl.oauthbearer.jwks.endpoint.url';
+const handler = 'sasl.server.callback.handler.class';
+const validator = 'OAuthBearerValidatorCallbackHandler';
+const kafkaHandlers = [
+  'PlainServerCallbackHandler',
+  'ScramServerCallbackHandler',
+  'OAuthBearerUnsecuredValidatorCallbackHandler',
+  validator,
+];
 const mostUsers = 1000;
 /** OAUTHBEARER accepts unsigned tokens by default, so it has to be asked for. */
 const withPasswords = saslMechanisms.filter((name) => name !== 'OAUTHBEARER');
@@ -70,32 +79,57 @@ export function readUsers(given: Source): StoredUser[] {
   });
 }
 
-/** `isForNodes`: SASL was not configured for this listener, so it adds no weaker mechanism. */
-export function readSasl(scoped: Scoped, isForNodes: boolean): StoredSasl {
-  const mechanisms = isForNodes ? withPasswords : readMechanisms(scoped);
+/** `implied`: the controller's listener, where its protocol has no SASL. Throws a SettingError. */
+export function readSasl(scoped: Scoped, use: 'client' | 'controller' | 'implied'): StoredSasl {
+  const mechanisms = (use === 'implied' ? withPasswords : readMechanisms(scoped)).filter(
+    (name) => name !== 'OAUTHBEARER' || use === 'client' || controllerTakesTokens(scoped.of(name)),
+  );
+  for (const name of mechanisms) {
+    scoped.of(name).checkClass(handler, ...kafkaHandlers);
+  }
   const limits = mechanisms.map((name) => [
     name,
     numberOf(scoped.of(name), 'connections.max.reauth.ms', 0, Number.MAX_SAFE_INTEGER) ?? 0,
   ]);
   const modules = mechanisms.map((name) => scoped.of(name).text(jaas));
-  const module = modules[mechanisms.indexOf('PLAIN')] ?? '';
-  const users = [
-    ...module.matchAll(
-      /(?:^|\s)user_([^\s=]{1,255})\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s;]+))/g,
-    ),
-  ];
+  const users = [...plainUsersOf(modules[mechanisms.indexOf('PLAIN')] ?? '')];
   if (users.length > mostUsers)
     throw scoped.of('PLAIN').error(jaas, `give at most ${mostUsers} users`);
   return {
     mechanisms,
     maxReauthMs: Object.fromEntries(limits),
-    plainUsers: users.map(([, name, quoted, single, bare]) =>
-      storedUser(name!, quoted?.replace(/\\(.)/g, '$1') ?? single ?? bare!, 1),
-    ),
+    plainUsers: users.map(([name, password]) => storedUser(name, password, 1)),
     tokens: mechanisms.includes('OAUTHBEARER')
       ? readTokens(scoped.of('OAUTHBEARER'))
       : { principalClaim: 'sub', clockSkewMs: 0 },
   };
+}
+
+/** Comments and other options are matched too, so that no user is found inside them. */
+const jaasPart =
+  /\/\*.*?(?:\*\/|$)|(?:\/\/|#)[^\n]*|([^\s=;]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s;]+)))?/gs;
+
+/** Passwords by user. Of two options with one name, the later one wins, as in Kafka. */
+function plainUsersOf(module: string): Map<string, string> {
+  const users = new Map<string, string>();
+  for (const [, option = '', quoted, single, bare] of module.matchAll(jaasPart)) {
+    const password = quoted?.replace(/\\(.)/g, '$1') ?? single ?? bare;
+    if (/^user_.{1,255}$/.test(option) && password) users.set(option.slice(5), password);
+  }
+  return users;
+}
+
+/**
+ * Nodes need no tokens. The controller takes them only where it checks them as strictly as the
+ * brokers: with keys of its own, or with common checks that no listener overrides.
+ */
+function controllerTakesTokens(scoped: Scoped): boolean {
+  if (scoped.nameOf(keysSetting) !== keysSetting) return true;
+  const isOverridden = scoped.isAnyGiven(/^listener\.name\..*\.sasl\.oauthbearer\./);
+  if (scoped.text(keysSetting) !== undefined && !isOverridden) return true;
+  const remedy = `set ${scoped.ownName(keysSetting)} if clients need them there`;
+  scoped.warn(enabled, `listener ${scoped.listener} accepts no tokens: ${remedy}`);
+  return false;
 }
 
 function readMechanisms(scoped: Scoped): readonly SaslMechanism[] {
@@ -113,16 +147,19 @@ function readMechanisms(scoped: Scoped): readonly SaslMechanism[] {
 
 function readTokens(scoped: Scoped): StoredSasl['tokens'] {
   const prefix = 'sasl.oauthbearer.';
-  const urlSetting = `${prefix}jwks.endpoint.url`;
-  const keysUrl = scoped.text(urlSetting);
+  const keysUrl = scoped.text(keysSetting);
+  scoped.checkClass(`${prefix}jwt.validator.class`, 'DefaultJwtValidator', 'BrokerJwtValidator');
   if (keysUrl === undefined) {
-    scoped.warn(
-      enabled,
-      `listener ${scoped.listener} accepts unsigned tokens for any user: set ${urlSetting} to verify signatures`,
-    );
+    const problem = `listener ${scoped.listener} accepts unsigned tokens for any user`;
+    const remedy = `set ${scoped.ownName(keysSetting)} to verify signatures`;
+    if (expectsSignatures(scoped)) {
+      const other = `leave OAUTHBEARER out of ${scoped.ownName(enabled)}`;
+      throw scoped.error(keysSetting, `without it, ${problem}: ${remedy}, or ${other}`);
+    }
+    scoped.warn(enabled, `${problem}: ${remedy}`);
   } else if (!/^(https?|file):/.test(keysUrl) || !URL.canParse(keysUrl)) {
-    throw scoped.error(urlSetting, 'expected an http, https or file URL');
-  } else scoped.text('sasl.server.callback.handler.class');
+    throw scoped.error(keysSetting, 'expected an http, https or file URL');
+  }
   const issuer = scoped.text(`${prefix}expected.issuer`);
   const audiences = listOf(scoped, `${prefix}expected.audience`);
   const skewSeconds =
@@ -134,4 +171,12 @@ function readTokens(scoped: Scoped): StoredSasl['tokens'] {
     ...(audiences && { audiences }),
     ...(keysUrl && { keysUrl }),
   };
+}
+
+/** Keys anywhere show that signatures matter, unless the listener names the unsecured handler. */
+function expectsSignatures(scoped: Scoped): boolean {
+  const named = scoped.text(handler);
+  if (named !== undefined) return named.endsWith(validator);
+  const module = scoped.text(jaas) ?? '';
+  return scoped.isAnyGiven(/jwks|jwt\.validator/) || /jwks|introspection/i.test(module);
 }

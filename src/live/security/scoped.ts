@@ -26,6 +26,24 @@ export class Scoped implements Source {
     return names.filter((one) => this.#given.text(one) !== undefined)[0] ?? name;
   }
 
+  /** The setting's name for this listener alone. */
+  ownName(name: string): string {
+    return this.#prefixes.at(-2)! + name;
+  }
+
+  /** Whether a setting whose name matches is given, for any listener. */
+  isAnyGiven(pattern: RegExp): boolean {
+    return this.#given.names.some((name) => pattern.test(name));
+  }
+
+  /** Throws a SettingError if the setting names a Java class other than one of Kafka's `known`. */
+  checkClass(name: string, ...known: readonly string[]): void {
+    const text = this.text(name);
+    if (text === undefined) return;
+    if (text.startsWith('org.apache.kafka.') && known.includes(text.split('.').at(-1)!)) return;
+    throw this.error(name, 'Java classes are not loaded, so its checks would not run: remove it');
+  }
+
   text(name: string): string | undefined {
     return this.#given.text(this.nameOf(name));
   }

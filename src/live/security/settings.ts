@@ -1,18 +1,19 @@
 /** A live cluster's security settings, as plain data that can be sent to a node's process. */
 import type { TlsOptions } from '../../host/network.ts';
+import type { NodeConfig } from '../../kafka/config.ts';
 import {
   type ListenerConfig,
   type NodeListeners,
   usesSasl,
   usesTls,
 } from '../../kafka/listeners.ts';
-import { isSecuritySetting } from '../../kafka/metadata/security-settings.ts';
 import type { AuthorizerSettings, QuotaWindow } from '../../kafka/security/config.ts';
 import type { GivenSettings } from '../settings/given.ts';
 import { parseRules, rulesSetting } from './principal-rules.ts';
 import { readSasl, readUsers, type StoredSasl, type StoredUser } from './sasl-settings.ts';
 import { flagOf, numberOf, Scoped } from './scoped.ts';
 import { readTls } from './tls-settings.ts';
+import { checkUnused, isCredentialSetting } from './unused-settings.ts';
 
 export interface ListenerSettings {
   readonly name: string;
@@ -38,25 +39,30 @@ const leastSecretLength = 16;
 export const authenticates = ({ sasl, tls }: ListenerSettings): boolean =>
   sasl !== undefined || tls?.clientAuth === 'required';
 
-/** `isMember`: the other nodes run elsewhere. Throws a SettingError. */
+/** `roles` is given if the other nodes run elsewhere. Throws a SettingError. */
 export function readSecurity(
   given: GivenSettings,
   { broker, controller }: NodeListeners,
-  isMember: boolean,
+  roles: NodeConfig['roles'] | undefined,
 ): SecuritySettings {
+  const isMember = roles !== undefined;
+  const hasSecret = isMember && given.names.includes(secretSetting);
   const authorizer = readAuthorizer(given);
-  const forClients = broker.map((listener) => readListener(given, listener));
-  const own = readListener(given, controller);
-  const isProtected = forClients.some(authenticates);
+  const forClients = broker.map((listener) => readListener(given, listener, 'client'));
+  const own = readListener(given, controller, 'controller');
+  // A controller-only node cannot see the brokers' listeners. If they authenticate, it has a secret.
+  const isProtected =
+    forClients.some(authenticates) ||
+    (roles?.broker === false && (hasSecret || given.names.some(isCredentialSetting)));
   // Otherwise the controller's listener would be a way around the others.
   const forNodes =
     isProtected && !authenticates(own)
-      ? { ...own, sasl: readSasl(new Scoped(given, own.name), true) }
+      ? { ...own, sasl: readSasl(new Scoped(given, own.name), 'implied') }
       : own;
   const listeners = [...forClients, forNodes];
   const hasSasl = listeners.some(({ sasl }) => sasl !== undefined);
   const users = hasSasl ? readUsers(given) : [];
-  const needsSecret = authorizer !== null || listeners.some(authenticates);
+  const needsSecret = hasSecret || authorizer !== null || listeners.some(authenticates);
   const nodeSecret = needsSecret ? readSecret(given, isMember) : undefined;
   const quotaWindow = {
     samples: numberOf(given, 'quota.window.num', 1, 1000) ?? 11,
@@ -67,12 +73,8 @@ export function readSecurity(
     if (hasUsers || sasl.mechanisms.includes('OAUTHBEARER')) continue;
     given.warn(null, `listener ${name} has no configured users: set ordeal.users=name:password`);
   }
-  for (const { name } of given.unread.filter(({ name }) => isSecuritySetting(name))) {
-    const why = /^sasl\.mechanism\./.test(name)
-      ? ': nodes authenticate with a secret of the cluster'
-      : ' with these listeners';
-    given.warn(name, `${name} has no effect${why}`);
-  }
+  const protections = new Map(listeners.map((one) => [one.name, authenticates(one)]));
+  checkUnused(given, protections, roles?.broker !== false);
   return {
     listeners,
     users,
@@ -83,8 +85,13 @@ export function readSecurity(
   };
 }
 
-function readListener(given: GivenSettings, { name, protocol }: ListenerConfig): ListenerSettings {
+function readListener(
+  given: GivenSettings,
+  { name, protocol }: ListenerConfig,
+  use: 'client' | 'controller',
+): ListenerSettings {
   const scoped = new Scoped(given, name);
+  scoped.checkClass('principal.builder.class', 'DefaultKafkaPrincipalBuilder');
   const tls = usesTls(protocol) ? readTls(scoped, usesSasl(protocol)) : undefined;
   const principalRules = tls === undefined ? undefined : scoped.text(rulesSetting);
   if (principalRules !== undefined && parseRules(principalRules) === null) {
@@ -97,7 +104,7 @@ function readListener(given: GivenSettings, { name, protocol }: ListenerConfig):
     name,
     ...(tls && { tls }),
     ...(principalRules && { principalRules }),
-    ...(usesSasl(protocol) && { sasl: readSasl(scoped, false) }),
+    ...(usesSasl(protocol) && { sasl: readSasl(scoped, use) }),
   };
 }
 

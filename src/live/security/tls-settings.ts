@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import type { TlsOptions } from '../../host/network.ts';
 import { contextOptions } from '../../real/tls.ts';
-import type { Scoped } from './scoped.ts';
+import { listOf, type Scoped } from './scoped.ts';
 
 /** Where the apache/kafka image looks for `*.filename` and `*.credentials`. */
 const secretsFolder = '/etc/kafka/secrets';
@@ -17,6 +17,7 @@ const keystore = 'ssl.keystore.location';
 export function readTls(scoped: Scoped, hasSasl: boolean): TlsOptions {
   // The content of a store shows its type.
   for (const name of ['ssl.keystore.type', 'ssl.truststore.type']) scoped.text(name);
+  checkFixedSettings(scoped);
   const clientAuth = readClientAuth(scoped, hasSasl);
   const passwords = ['ssl.key', 'ssl.keystore'].map(
     (name) =>
@@ -41,6 +42,17 @@ export function readTls(scoped: Scoped, hasSasl: boolean): TlsOptions {
   return tls;
 }
 
+/** A listener offers TLS 1.2 and 1.3 with the runtime's cipher suites, and cannot offer less. */
+function checkFixedSettings(scoped: Scoped): void {
+  scoped.checkClass('ssl.engine.factory.class', 'DefaultSslEngineFactory');
+  if (listOf(scoped, 'ssl.enabled.protocols')?.includes('TLSv1.2') === false) {
+    throw scoped.error('ssl.enabled.protocols', 'TLSv1.2 cannot be disabled: add it to the list');
+  }
+  if (scoped.text('ssl.cipher.suites') !== undefined) {
+    throw scoped.error('ssl.cipher.suites', 'cipher suites cannot be restricted: remove it');
+  }
+}
+
 /** As in Kafka, a SASL_SSL listener ignores the setting without its prefix. */
 function readClientAuth(scoped: Scoped, hasSasl: boolean): TlsOptions['clientAuth'] {
   const name = 'ssl.client.auth';
@@ -49,7 +61,7 @@ function readClientAuth(scoped: Scoped, hasSasl: boolean): TlsOptions['clientAut
     throw scoped.error(name, 'expected none, requested or required');
   }
   if (!hasSasl || text === 'none' || scoped.nameOf(name) !== name) return text;
-  const own = `listener.name.${scoped.listener.toLowerCase()}.${name}`;
+  const own = scoped.ownName(name);
   scoped.warn(name, `${name} does not apply to the SASL listener ${scoped.listener}: set ${own}`);
   return 'none';
 }

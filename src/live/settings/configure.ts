@@ -61,7 +61,7 @@ export function configure(
   const clusterId = readClusterId(given, member);
   const listeners = readListeners(given, { ...options, brokers: ids.length });
   const rack = given.text('broker.rack') ?? null;
-  const security = readSecurity(given, listeners, member !== undefined);
+  const security = readSecurity(given, listeners, member?.roles);
   const settings = readNodeSettings(given);
   const layout = { settings, security, listeners, rack, ...(member && { member }) };
   const whole = { ...layout, brokers: ids.length, port: options.port };

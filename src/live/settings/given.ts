@@ -2,7 +2,7 @@
  * Broker settings under Kafka's dotted names, as a user gives them. Any value may be a secret, so
  * messages name the setting and its source, and never its value.
  */
-import { settingName } from '../../kafka/config-files/environment.ts';
+import { hasReference, settingName } from '../../kafka/config-files/environment.ts';
 import { isComment, linesOf, parseSetting } from '../../kafka/config-files/lines.ts';
 
 export interface GivenSetting {
@@ -83,10 +83,18 @@ export class GivenSettings {
     return [...this.#byName.values()].filter(({ name }) => !this.#read.has(name));
   }
 
-  /** Undefined if the setting is absent or empty. */
+  /** The names of all settings that have a value. */
+  get names(): string[] {
+    return [...this.#byName.values()].filter(({ value }) => value !== '').map(({ name }) => name);
+  }
+
+  /** Undefined if the setting is absent or empty. Throws a SettingError. */
   text(name: string): string | undefined {
     this.#read.add(name);
-    return this.#byName.get(name)?.value || undefined;
+    const text = this.#byName.get(name)?.value;
+    // Taken literally, a reference would become a password or a path.
+    if (!hasReference(text ?? '')) return text || undefined;
+    throw this.error(name, 'variables and config providers are not resolved: give the value');
   }
 
   list(name: string): string[] {

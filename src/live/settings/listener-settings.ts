@@ -27,7 +27,8 @@ interface Endpoint extends Address {
 }
 
 export const mostListeners = 8;
-const protocolMap = 'listener.security.protocol.map';
+export const protocolMap = 'listener.security.protocol.map';
+const interBrokerSettings = ['inter.broker.listener.name', 'security.inter.broker.protocol'];
 
 /** Throws a SettingError. */
 export function readListeners(given: GivenSettings, options: ListenerOptions): NodeListeners {
@@ -75,10 +76,12 @@ export function readListeners(given: GivenSettings, options: ListenerOptions): N
   };
   const forClients = bound.slice(0, -1).map((endpoint) => listener(endpoint));
   const first = interBrokerListener(given, forClients);
+  // A controller-only node knows the inter-broker listener only by its name.
+  const [firstName = first.name] = interBrokerSettings.flatMap((name) => given.text(name) ?? []);
   return {
     broker: [first, ...forClients.filter((each) => each !== first)],
     // Unless the map says otherwise, the controller is protected as the brokers are.
-    controller: listener(bound.at(-1)!, first.protocol),
+    controller: listener(bound.at(-1)!, protocols.get(firstName.toUpperCase()) ?? first.protocol),
   };
 }
 
@@ -152,9 +155,7 @@ function readProtocols(given: GivenSettings): Map<string, SecurityProtocol> {
 }
 
 function interBrokerListener(given: GivenSettings, all: readonly ListenerConfig[]): ListenerConfig {
-  const [setting, other] = ['inter.broker.listener.name', 'security.inter.broker.protocol'].filter(
-    (name) => given.text(name) !== undefined,
-  );
+  const [setting, other] = interBrokerSettings.filter((name) => given.text(name) !== undefined);
   if (setting === undefined) return all.find(({ name }) => name === 'PLAINTEXT') ?? all[0]!;
   if (other !== undefined) throw given.error(setting, `remove either this setting or ${other}`);
   const found = all.find(({ name }) => name === given.text(setting)!.toUpperCase());
