@@ -176,16 +176,6 @@ export const explanations: readonly Explanation[] = [
   },
   {
     standing: 'better',
-    what: 'A fetch session with the id of a topic that was deleted and created again',
-    why:
-      'UNKNOWN_TOPIC_ID, as without a session. Apache’s session remembers the name and returns ' +
-      'INCONSISTENT_TOPIC_ID. Clients refresh their metadata after either.',
-    cases: /^Recreated topic: a fetch session by id$/,
-    path: /^step 5 .*\.(errorCode|abortedTransactions)$/,
-    ours: /^(100|an array)$/,
-  },
-  {
-    standing: 'better',
     what: 'CreatePartitions to more than 10,000',
     why:
       'POLICY_VIOLATION: a request adds at most 10,000 partitions, and a cluster holds at ' +

@@ -8,7 +8,7 @@
  * on without. Pure: time and chance are handed in.
  */
 
-import type { Micros } from '../../../base/ids.ts';
+import type { Micros, Uuid } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { FetchPartition, FetchResult, PartitionName } from '../../replication/contract.ts';
@@ -46,6 +46,8 @@ export interface SessionTurn {
   /** With an error nothing is read. */
   readonly errorCode: number;
   readonly partitions: readonly FetchPartition[];
+  /** The names that topic ids had when they were first fetched. Absent without a session. */
+  readonly topicNames?: Map<Uuid, string>;
   /** The results stand for `partitions`, in their order. Called once, now or later. */
   conclude(results: readonly FetchResult[]): SessionAnswer;
 }
@@ -62,6 +64,7 @@ interface Session {
   readonly usesTopicIds: boolean;
   readonly createdUs: Micros;
   readonly partitions: SessionPartitions;
+  readonly topicNames: Map<Uuid, string>;
   lastUsedUs: Micros;
   /** The how many-eth use of any session its last one was: of two at one time, one is older. */
   lastUse: number;
@@ -114,11 +117,13 @@ export class FetchSessions {
 
   #fullTurn(request: SessionRequest): SessionTurn {
     const { partitions } = request;
+    const topicNames = new Map<Uuid, string>();
     return {
       errorCode: errorCode.none,
       partitions,
+      topicNames,
       conclude: (results) => {
-        const sessionId = this.#create(request, results);
+        const sessionId = this.#create(request, results, topicNames);
         return { errorCode: errorCode.none, sessionId, results };
       },
     };
@@ -128,6 +133,9 @@ export class FetchSessions {
     const before = session.partitions.size;
     session.partitions.update(request.partitions, request.forgotten);
     this.#partitions += session.partitions.size - before;
+    for (const { topicId } of request.forgotten) {
+      if (!session.partitions.hasTopic(topicId)) session.topicNames.delete(topicId);
+    }
     if (session.partitions.size === 0) {
       this.#remove(session);
       return sessionless(request.partitions);
@@ -143,6 +151,7 @@ export class FetchSessions {
     return {
       errorCode: errorCode.none,
       partitions: session.partitions.asked(),
+      topicNames: session.topicNames,
       conclude: (results) => {
         // Another request of this session came while this one waited: it was sent twice.
         if (session.epoch !== epoch) {
@@ -157,7 +166,11 @@ export class FetchSessions {
   }
 
   /** Id of a new session in which all of this was told; 0 where there is no room. */
-  #create(request: SessionRequest, results: readonly FetchResult[]): number {
+  #create(
+    request: SessionRequest,
+    results: readonly FetchResult[],
+    topicNames: Map<Uuid, string>,
+  ): number {
     const { isFollower, partitions, usesTopicIds } = request;
     if (!this.#makeRoom(isFollower, partitions.length)) return noSession;
     const cached = new SessionPartitions(usesTopicIds, partitions, results);
@@ -170,6 +183,7 @@ export class FetchSessions {
       usesTopicIds,
       createdUs: nowUs,
       partitions: cached,
+      topicNames,
       lastUsedUs: nowUs,
       lastUse: this.#uses++,
       epoch: nextEpoch(initialEpoch),

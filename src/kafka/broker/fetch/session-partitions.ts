@@ -1,5 +1,5 @@
 /** The partitions of one fetch session: what is asked of each, and what was told of it last. */
-import type { Offset } from '../../../base/ids.ts';
+import type { Offset, Uuid } from '../../../base/ids.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { FetchPartition, FetchResult, PartitionName } from '../../replication/contract.ts';
 
@@ -33,6 +33,10 @@ export class SessionPartitions {
 
   get size(): number {
     return this.#inTurn.length;
+  }
+
+  hasTopic(topicId: Uuid): boolean {
+    return this.#topics.has(topicId);
   }
 
   /** All that is to be read, in order. */

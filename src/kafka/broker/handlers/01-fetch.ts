@@ -25,9 +25,9 @@ import type { Request } from '../../rpc/contract.ts';
 import { errorAnswer } from '../../rpc/error-answers.ts';
 import { serve } from '../../rpc/served-api.ts';
 import type { BrokerContext, BrokerHandler } from '../context.ts';
+import { resolveTopics } from '../fetch/deleted-topics.ts';
 import { authorizeFetch } from '../fetch/fetch-access.ts';
 import { askedPartitions, forgottenPartitions } from '../fetch/fetch-asked.ts';
-import type { SessionTurn } from '../fetch/fetch-sessions.ts';
 import { endpointsOf } from '../topic-view.ts';
 
 type Body = RequestOf<typeof fetchApi>;
@@ -57,8 +57,16 @@ const handleFetch: BrokerHandler<typeof fetchApi> = (context, request) => {
   const authorized =
     access && authorizeFetch(access, context.image, replicaId >= 0, turn.partitions);
   const partitions = authorized?.allowed ?? turn.partitions;
+  // Followers learn of a deletion from the metadata log.
+  const corrected =
+    version >= firstWithTopicIds && replicaId < 0 ? resolveTopics(context, turn, access) : null;
+  const respond = (read: readonly FetchResult[]): void => {
+    const results = authorized?.complete(read) ?? read;
+    const answer = turn.conclude(corrected === null ? results : results.map(corrected));
+    request.respond(answerOf(context, request, answer.errorCode, answer.sessionId, answer.results));
+  };
   if (partitions.length === 0) {
-    respond(context, request, turn, authorized?.complete([]) ?? []);
+    respond([]);
     return;
   }
   const isLevel = body.isolationLevel === 0 || body.isolationLevel === readCommittedLevel;
@@ -78,23 +86,8 @@ const handleFetch: BrokerHandler<typeof fetchApi> = (context, request) => {
     rack: body.rackId,
     partitions,
   };
-  context.replicas.fetch(
-    work,
-    request.guard((results) =>
-      respond(context, request, turn, authorized?.complete(results) ?? results),
-    ),
-  );
+  context.replicas.fetch(work, request.guard(respond));
 };
-
-function respond(
-  context: BrokerContext,
-  request: Request<typeof fetchApi>,
-  turn: SessionTurn,
-  results: readonly FetchResult[],
-): void {
-  const { errorCode: code, sessionId, results: told } = turn.conclude(results);
-  request.respond(answerOf(context, request, code, sessionId, told));
-}
 
 const replicaIdOf = (body: Body, version: number): NodeId =>
   version >= firstWithReplicaState ? body.replicaState.replicaId : body.replicaId;
