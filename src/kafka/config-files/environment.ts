@@ -1,7 +1,8 @@
-/** `KAFKA_*` variables, as in env files, shell scripts, Dockerfiles and Compose files. */
+/** `KAFKA_*` variables, as in env files, shell scripts and parts of Dockerfiles and Compose files. */
 import { logicalLine, type Parsed } from './properties.ts';
 
-const assignment = /^(?:export\s+|ENV\s+|-\s+(["']?))?([A-Z][A-Z0-9_]*)(?:\s*[=:]\s*|\s+)(.*)$/s;
+const assignment =
+  /^(?:export\s+|ENV\s+|\$env:|-\s+(["']?))?([A-Z][A-Z0-9_]*)(?:\s*[=:]\s*|\s+)(.*)$/s;
 
 /**
  * Null if the line assigns no variable. The name is empty for a variable that is not Kafka's. The
@@ -23,8 +24,53 @@ export function parseVariable(lines: readonly string[], at: number): Parsed | nu
     if (next === undefined) return { name, variable, value: '', length: Number.POSITIVE_INFINITY };
     parts.push(next);
   }
-  const value = parts.join('\n').split(closing)[0]!.trim();
+  const value = unquote(quote + parts.join('\n').split(closing)[0]! + quote).trim();
   return { name, variable, value, length: length + parts.length - 1 };
+}
+
+const word = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|\S)+/gs;
+
+/** Splits at white space outside quotes. The words keep their quotes. */
+export const wordsOf = (text: string): string[] => text.match(word) ?? [];
+
+/** Removes quotes and escapes as a shell does. `expand` gets each `$NAME` and `${...}`. */
+export function unquote(text: string, expand = (reference: string): string => reference): string {
+  const inner = (part: string): string =>
+    part.replace(
+      /\\(["\\$])|\$\w+|\$\{[^}]*\}/g,
+      (all, escaped?: string) => escaped ?? expand(all),
+    );
+  return text.replace(
+    /"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)|\$\w+|\$\{[^}]*\}/gs,
+    (all, double?: string, single?: string, escaped?: string) =>
+      double === undefined ? (single ?? escaped ?? expand(all)) : inner(double),
+  );
+}
+
+/**
+ * The variables of a command such as `export A=1 B=2` or `docker run -e A=1`. Null if the line is
+ * a single assignment or a property, whose value may contain spaces and `=`.
+ */
+export function parseCommand(lines: readonly string[], at: number): Parsed[] | null {
+  const { text, length } = logicalLine(lines, at);
+  if (/^[a-z]\w*\.[\w.-]+[\s=:]/.test(text)) return null;
+  const words = wordsOf(
+    lines
+      .slice(at, at + length)
+      .join('\n')
+      .replaceAll('\\\n', ''),
+  );
+  const comment = words.findIndex((one) => one.startsWith('#'));
+  const found = words.slice(0, comment < 0 ? undefined : comment).flatMap((one) => {
+    const [, variable, value = ''] =
+      /^(?:--env=|-e)?([A-Z][A-Z0-9_]*)=(.*)$/s.exec(unquote(one.replace(/[;,]$/, ''))) ?? [];
+    return variable ? [{ name: settingName(variable), variable, value: value.trim(), length }] : [];
+  });
+  const first = assignment.exec(text)?.[2];
+  const isKafkas = (variable = ''): boolean => /^(KAFKA_|CLUSTER_ID$)/.test(variable);
+  const hasOthers = found.some(({ variable }) => variable !== first && isKafkas(variable));
+  const isList = /^(export|ENV)\s+\w+=/.test(text) && found.length > 1;
+  return hasOthers || isList ? found : null;
 }
 
 const separators: Readonly<Record<string, string>> = { _: '.', __: '_', ___: '-' };

@@ -43,3 +43,13 @@ const unescaped = (text: string): string =>
   text.replace(/\\(?:u([0-9a-fA-F]{4})|(.))/g, (_, code: string | undefined, other: string) =>
     code === undefined ? (escapes[other] ?? other) : String.fromCharCode(Number.parseInt(code, 16)),
   );
+
+export interface FileSetting extends Omit<Parsed, 'length'> {
+  /** Starts at 1. */
+  readonly line: number;
+  /** The Compose service that it belongs to. */
+  readonly service?: string;
+}
+
+/** Throws the caller's error for a line of the file. `problem` contains no value. */
+export type Reject = (line: number, problem: string) => never;

@@ -2,14 +2,19 @@
  * Broker settings under Kafka's dotted names, as a user gives them. Any value may be a secret, so
  * messages name the setting and its source, and never its value.
  */
+
+import { isOfNode } from '../../kafka/config-files/compose.ts';
 import { hasReference, settingName } from '../../kafka/config-files/environment.ts';
-import { isComment, linesOf, parseSetting } from '../../kafka/config-files/lines.ts';
+import { settingsIn } from '../../kafka/config-files/file.ts';
+import { linesOf, looksLikeSetting } from '../../kafka/config-files/lines.ts';
+import type { Reject } from '../../kafka/config-files/properties.ts';
 
 export interface GivenSetting {
   readonly name: string;
   readonly value: string;
   /** `server.properties:12`, `KAFKA_NUM_PARTITIONS` or `--set`. */
   readonly source: string;
+  readonly variable?: string;
 }
 
 /** The message names the setting and the remedy. */
@@ -24,7 +29,9 @@ const notOfBroker =
 
 function ofVariable(variable: string, value: string, source: string): GivenSetting[] {
   const name = variable === 'CLUSTER_ID' ? clusterIdName : settingName(variable);
-  return name === '' || value === '' || notOfBroker.test(variable) ? [] : [{ name, value, source }];
+  return name === '' || value === '' || notOfBroker.test(variable)
+    ? []
+    : [{ name, value, source, variable }];
 }
 
 /** `KAFKA_*` and `CLUSTER_ID`, mapped as by the apache/kafka image. Empty variables are skipped. */
@@ -37,23 +44,22 @@ export const settingsOfEnvironment = (
 
 /** A properties file or a file of variables. Throws a SettingError. */
 export function settingsOfFile(path: string, text: string): GivenSetting[] {
-  const lines = linesOf(text);
-  const settings: GivenSetting[] = [];
-  for (let at = 0; at < lines.length; ) {
-    if (isComment(lines[at]!)) {
-      at++;
-      continue;
-    }
-    const source = `${path}:${at + 1}`;
-    const { name, variable, value, length } = parseSetting(lines, at);
-    if (!Number.isFinite(length)) {
-      throw new SettingError(`${source}: a quoted value never ends: add the closing quote`);
-    }
-    if (variable === undefined) settings.push({ name, value, source });
-    else settings.push(...ofVariable(variable, value, source));
-    at += length;
+  const reject: Reject = (line, problem) => {
+    throw new SettingError(`${path}:${line}: ${problem}`);
+  };
+  const all = settingsIn(linesOf(text), reject);
+  if (all.length > 0 && !all.some(({ name, variable }) => variable || looksLikeSetting(name))) {
+    reject(all[0]!.line, 'no settings found: give a properties file or KAFKA_* variables');
   }
-  return settings;
+  const node = all.find(isOfNode)?.service;
+  const second = all.find((setting) => isOfNode(setting) && setting.service !== node);
+  if (second) reject(second.line, 'a second service is a Kafka node: give each node its own file');
+  return all
+    .filter(({ service }) => node === undefined || service === node)
+    .flatMap(({ name, variable, value, line }) => {
+      const source = `${path}:${line}`;
+      return variable === undefined ? { name, value, source } : ofVariable(variable, value, source);
+    });
 }
 
 /** The values of `--set`, taken literally. Throws a SettingError. */
@@ -95,6 +101,10 @@ export class GivenSettings {
     // Taken literally, a reference would become a password or a path.
     if (!hasReference(text ?? '')) return text || undefined;
     throw this.error(name, 'variables and config providers are not resolved: give the value');
+  }
+
+  isVariable(name: string): boolean {
+    return this.#byName.get(name)?.variable !== undefined;
   }
 
   list(name: string): string[] {

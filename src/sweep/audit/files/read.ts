@@ -1,10 +1,6 @@
-/** Reads configuration files and `--set` flags. The format is recognized line by line. */
-import {
-  isComment,
-  linesOf,
-  looksLikeSetting,
-  parseSetting,
-} from '../../../kafka/config-files/lines.ts';
+/** Reads configuration files and `--set` flags. */
+import { settingsIn } from '../../../kafka/config-files/file.ts';
+import { linesOf, looksLikeSetting, parseSetting } from '../../../kafka/config-files/lines.ts';
 import { printable } from '../../../report/printable.ts';
 import { UsageError } from '../../exit.ts';
 import { mebibyte, readTextFile } from '../../files/text-file.ts';
@@ -34,22 +30,13 @@ export function readSettingsFile(path: string): string {
 
 export function parseInput(path: string, text: string): Input {
   const lines = linesOf(text);
-  const entries: Entry[] = [];
-  for (let at = 0; at < lines.length; ) {
-    const line = lines[at]!.trim();
-    const source = `${printable(path)}:${at + 1}`;
-    const ofTopic = isComment(line) ? [] : parseTopicLine(line, source);
-    if (ofTopic !== null) {
-      for (const entry of ofTopic) entries.push(entry);
-      at++;
-      continue;
-    }
-    const { name, value, length } = parseSetting(lines, at);
-    if (!Number.isFinite(length))
-      throw new UsageError(`${source}: a quoted value never ends: add the closing quote`);
-    entries.push({ name, value, source });
-    at += length;
-  }
+  const sourceOf = (line: number): string => `${printable(path)}:${line}`;
+  const entries = settingsIn(lines, (line, problem) => {
+    throw new UsageError(`${sourceOf(line)}: ${problem}`);
+  }).flatMap(({ name, value, line }): Entry[] => {
+    const source = sourceOf(line);
+    return parseTopicLine(lines[line - 1]!.trim(), source) ?? [{ name, value, source }];
+  });
   if (!entries.some(({ name }) => looksLikeSetting(name)))
     throw new UsageError(
       `${printable(path)}: no settings found: give a properties file, a file of KAFKA_* ` +

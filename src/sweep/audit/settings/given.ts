@@ -109,6 +109,7 @@ export class GivenSettings {
 
 const remedyFor = ({ source, value }: Entry): string => {
   if (source === '--set') return 'Correct the flag';
+  if (/\$[{\w]/.test(value)) return 'Variables are not resolved: give the value with --set';
   if (/^["']/.test(value)) return 'Remove the quotes';
   if (/\s[#;!]|\/\//.test(value)) return 'Move the comment to a line of its own';
   return 'Correct the line, or override it with --set';
