@@ -167,6 +167,19 @@ describe('listeners', () => {
 });
 
 describe('broker settings', () => {
+  const bootstrap = 'controller.quorum.bootstrap.servers';
+  const alone = ['node.id=1', 'listeners=PLAINTEXT://:9092,CONTROLLER://:9093'];
+
+  it.each([
+    [[`${bootstrap}=localhost:9093`]],
+    [[`${bootstrap}=kafka:9093`, 'advertised.listeners=PLAINTEXT://kafka:9092']],
+    [[`${bootstrap}=kafka:9093`, 'controller.quorum.voters=1@kafka:9093']],
+    [['zookeeper.connect=zk:2181', 'offsets.topic.replication.factor=1']],
+    [['delete.topic.enable=true', 'create.topic.policy.class.name=']],
+  ])('%j describe a cluster of one node', (flags) => {
+    expect(configured(set(...alone, ...flags)).node.voters).toMatchObject([{ nodeId: 1 }]);
+  });
+
   it('become node settings and topic defaults', () => {
     const { node, warnings } = configured(
       set(
@@ -229,6 +242,17 @@ describe('broker settings', () => {
       'not list node 3',
     ],
     [['controller.quorum.voters=1@a:1,2@b:1'], 'but 3 nodes are to start here'],
+    [[...alone, `${bootstrap}=localhost:9093,localhost:9095`], `${bootstrap}: entry 2 is not`],
+    [[...alone, `${bootstrap}=controller-1:9093`], `${bootstrap}: entry 1 is not this node`],
+    [['node.id=2', 'process.roles=broker', `${bootstrap}=a:1`], `${bootstrap}: dynamic quorums`],
+    [['broker.id=2', 'zookeeper.connect=zk:2181'], 'ZooKeeper is not supported'],
+    [['broker.id=1', 'zookeeper.connect=zk:2181', 'default.replication.factor=3'], 'ZooKeeper'],
+    [['cluster.id=mine'], 'cluster.id: expected 22 base64 characters'],
+    [['controller.quorum.auto.join.enable=true'], 'auto.join.enable: it is not supported'],
+    [['delete.topic.enable=false'], 'delete.topic.enable: it is not supported'],
+    [['remote.log.storage.system.enable=true'], 'there is no remote storage'],
+    [['create.topic.policy.class.name=my.Policy'], 'no classes are loaded'],
+    [['max.connections.per.ip=0'], 'max.connections.per.ip: it is not supported'],
   ])('%j are rejected', (flags, message) => {
     expect(() => configured(set(...flags))).toThrow(message);
   });
@@ -276,6 +300,16 @@ describe('serve', () => {
     expect((await prepare(own, { KAFKA_LOG_DIRS: flags.data })).cluster.directory).toBe(flags.data);
     writeFileSync(join(folder, 'meta.properties'), '');
     await expect(prepare(own, { KAFKA_LOG_DIRS: folder })).rejects.toThrow('another broker');
+  });
+
+  it('refuses a second place for data, unless the directory already holds a cluster', async () => {
+    const own = { port: flags.port! };
+    const two = { KAFKA_LOG_DIRS: `${flags.data},${join(folder, 'more')}` };
+    const apart = { KAFKA_LOG_DIRS: flags.data, KAFKA_METADATA_LOG_DIR: join(folder, 'meta') };
+    await expect(prepare(own, two)).rejects.toThrow('log.dirs: all data is kept in one directory');
+    await expect(prepare(own, apart)).rejects.toThrow('metadata.log.dir: all data is kept');
+    await prepare(flags, two);
+    expect((await prepare(own, two)).cluster.logDirectories).toBe(2);
   });
 
   it('stores nothing if a setting is wrong', async () => {

@@ -1,7 +1,7 @@
 /** From the flags, files and variables of `serve` to a cluster. A wrong one stores nothing. */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { NodeId } from '../../base/ids.ts';
 import { identityFileName } from '../../kafka/broker/lifecycle/identity.ts';
 import { allInterfaces, isHost } from '../../live/addresses.ts';
@@ -111,6 +111,14 @@ function storageOf(flags: ServeFlags, given: GivenSettings) {
     existsSync(join(directory, identityFileName))
   ) {
     throw given.error(name, 'it holds the data of another broker: use --data with a new directory');
+  }
+  // Earlier releases only warned, so the data that they stored still starts.
+  if (flags.data === undefined && storedCluster(directory) === null) {
+    const isElsewhere = (path: string): boolean => resolve(path) !== resolve(directory);
+    const remedy = `all data is kept in one directory: name only that one in ${name}, or use --data`;
+    if (paths.some(isElsewhere)) throw given.error(name, `${remedy} and --log-dirs`);
+    if (given.list('metadata.log.dir').some(isElsewhere))
+      throw given.error('metadata.log.dir', remedy);
   }
   if (paths.some((path) => path !== directory)) {
     given.warn(name, `${name} sets only the number of log directories: all are in ${directory}`);

@@ -4,12 +4,13 @@ import type { NodeId, Uuid } from '../../base/ids.ts';
 import type { ListenerConfig } from '../../kafka/listeners.ts';
 import { addressText, isBeyondLoopback, loopback } from '../addresses.ts';
 import type { ClusterFile } from '../data/cluster-file.ts';
-import { foundingIds, type Layout, openListeners } from '../layout.ts';
+import { foundingIds, type Layout, listenersOf, openListeners } from '../layout.ts';
 import { authenticates, readSecurity, type SecuritySettings } from '../security/settings.ts';
 import { type GivenSettings, SettingError } from './given.ts';
 import { mostNodeId, readClusterId, readMember, readNodeId } from './identity-settings.ts';
 import { type ListenerOptions, readListeners } from './listener-settings.ts';
 import { readNodeSettings } from './node-settings.ts';
+import { checkDiscovery } from './quorum-discovery.ts';
 
 export interface WantedNodes {
   readonly brokers?: number | undefined;
@@ -62,9 +63,15 @@ export function configure(
   const listeners = readListeners(given, { ...options, brokers: ids.length });
   const rack = given.text('broker.rack') ?? null;
   const security = readSecurity(given, listeners, member?.roles);
+  const ports = { listeners, brokers: ids.length, port: options.port };
+  checkDiscovery(
+    given,
+    ids,
+    ids.map((_, at) => listenersOf(ports, at + 1)),
+  );
   const settings = readNodeSettings(given);
   const layout = { settings, security, listeners, rack, ...(member && { member }) };
-  const whole = { ...layout, brokers: ids.length, port: options.port };
+  const whole = { ...layout, ...ports };
   const last = Math.max(...ids.flatMap((_, at) => openListeners(whole, at + 1).map(highestPort)));
   if (last > 65_535) throw given.error('listeners', `port ${last} does not exist: use lower ports`);
   for (const listener of openListeners(whole, 1)) {

@@ -4,6 +4,7 @@ import type { NodeConfig, Voter } from '../../kafka/config.ts';
 import { parseAddress } from '../addresses.ts';
 import type { Layout } from '../layout.ts';
 import { clusterIdName, type GivenSettings } from './given.ts';
+import { bootstrapServers, listVoters } from './quorum-discovery.ts';
 
 export const mostNodeId = 2 ** 31 - 1;
 const voters = 'controller.quorum.voters';
@@ -28,6 +29,12 @@ export function readClusterId(given: GivenSettings, member: Layout['member']): U
   const text = given.text(clusterIdName);
   if (text !== undefined && /^[\w-]{22}$/.test(text)) return text;
   if (text !== undefined) {
+    if (!given.isVariable(clusterIdName)) {
+      throw given.error(
+        clusterIdName,
+        'expected 22 base64 characters: use kafka-storage.sh random-uuid',
+      );
+    }
     given.warn(clusterIdName, 'the cluster id is ignored, because it is not 22 base64 characters');
   }
   return member === undefined ? undefined : sharedClusterId;
@@ -51,6 +58,9 @@ export function readMember(given: GivenSettings, ids: readonly NodeId[]): Layout
       `it describes one node of a cluster, but ${ids.length} nodes are to start here: remove ` +
         'the setting, or start one node',
     );
+  }
+  if (listed.length === 0 && given.names.includes(bootstrapServers)) {
+    throw given.error(bootstrapServers, `dynamic quorums are not supported: ${listVoters}`);
   }
   if (listed.length === 0) throw given.error(voters, 'list the controllers as id@host:port');
   if (roles !== undefined && roles.controller !== isVoter) {

@@ -26,6 +26,9 @@ export function readNodeSettings(given: GivenSettings): NonNullable<Layout['sett
         throw given.error(name, `expected ${expectedOf(config.kind)}`);
       }
       const warning = brokerSettingWarning(name, text);
+      if (warning !== null && isEssential(name, text)) {
+        throw given.error(name, `it is not supported (${config?.idle}): remove it`);
+      }
       if (warning !== null) given.warn(name, warning);
       continue;
     }
@@ -37,6 +40,22 @@ export function readNodeSettings(given: GivenSettings): NonNullable<Layout['sett
   }
   return { ...settings, topicDefaults };
 }
+
+/** They decide who is in the cluster, where data lives, what is kept and what is permitted. */
+const essential: ReadonlySet<string> = new Set([
+  'controller.quorum.auto.join.enable',
+  'cordoned.log.dirs',
+  'remote.log.storage.system.enable',
+  'log.cleaner.enable',
+  'delete.topic.enable',
+  'create.topic.policy.class.name',
+  'alter.config.policy.class.name',
+  'client.quota.callback.class',
+]);
+
+/** A limit of 0 connections turns `max.connections.per.ip.overrides` into an allow list. */
+const isEssential = (name: string, value: string): boolean =>
+  value !== '' && (essential.has(name) || (name === 'max.connections.per.ip' && value === '0'));
 
 type Field = keyof typeof changeableSchema.shape;
 
