@@ -7,8 +7,7 @@ import type { GivenSetting, GivenSettings } from '../settings/given.ts';
 import { protocolMap } from '../settings/listener-settings.ts';
 
 const prefix = 'listener.name.';
-const restriction =
-  /\.(ssl\.(client\.auth|truststore\.|principal\.)|sasl\.(enabled\.|oauthbearer\.expected\.)|max\.reauth\.)/;
+const restriction = /\.(client\.auth|truststore|principal|enabled|expected|reauth)(\.|$)/;
 
 /** Whether it lists the users or keys that a server accepts. */
 export const isCredentialSetting = (name: string): boolean =>

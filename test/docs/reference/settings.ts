@@ -27,7 +27,7 @@ function settings<Config extends ConfigDef>(
 export const settingsPage = (): string =>
   page(
     'Settings',
-    'These are the settings that `DescribeConfigs`, `CreateTopics` and the two `AlterConfigs` APIs accept. Names, types, bounds and defaults follow Apache Kafka 4.1. A setting with an entry in the last column is stored and reported but has no effect. Changes to all others apply immediately. Security settings are rejected.',
+    'These are the settings that `DescribeConfigs`, `CreateTopics` and the two `AlterConfigs` APIs accept. Names, types, bounds and defaults follow Apache Kafka 4.1. A setting with an entry in the last column is stored and reported but has no effect. Changes to all others apply immediately. Security settings are rejected. At start-up, `ordeal serve` [refuses some settings without effect](../guides/ci-service.md#settings).',
     '`auto.create.topics.enable` is on in `ordeal serve`. In a trial it is off unless the scenario sets `autoCreateTopicsEnable`.',
     '## Topics',
     settings(topicConfigs, { 'broker default': ({ broker }) => (broker ? code(broker) : '') }),
