@@ -22,6 +22,8 @@ export class Timeout {
   /** Counts how often it was set; entries of the heap with an older count are void. */
   setting = 0;
   isActive = false;
+  /** Final: `refresh` restarts a timer that has fired, but not one that was cleared. */
+  isCleared = false;
   isReferenced = true;
 
   constructor(
@@ -36,6 +38,10 @@ export class Timeout {
     this.delayMs = delayOf(delay);
     this.repeats = repeats;
     this.run = run;
+  }
+
+  get _destroyed(): boolean {
+    return !this.isActive;
   }
 
   ref(): this {
@@ -85,6 +91,10 @@ export class Immediate {
     this.run = run;
   }
 
+  get _destroyed(): boolean {
+    return this.run === null;
+  }
+
   ref(): this {
     if (!this.isReferenced && this.run !== null) this.#realm.retain(this, 'immediate');
     this.isReferenced = true;
@@ -98,7 +108,7 @@ export class Immediate {
   }
 
   hasRef(): boolean {
-    return this.isReferenced;
+    return this.isReferenced && this.run !== null;
   }
 
   take(): (() => void) | null {
@@ -172,7 +182,7 @@ export class ProcessTimers {
   }
 
   set(timeout: Timeout): void {
-    if (this.realm.hasEnded) return;
+    if (this.realm.hasEnded || timeout.isCleared) return;
     if (!timeout.isActive) {
       timeout.isActive = true;
       if (timeout.isReferenced) this.realm.retain(timeout, 'timer');
@@ -184,6 +194,11 @@ export class ProcessTimers {
   }
 
   clear(timeout: Timeout): void {
+    timeout.isCleared = true;
+    this.#stop(timeout);
+  }
+
+  #stop(timeout: Timeout): void {
     this.#byId.delete(timeout.id);
     if (!timeout.isActive) return;
     timeout.isActive = false;
@@ -222,7 +237,7 @@ export class ProcessTimers {
         } finally {
           const isUntouched = timeout.setting === setting && timeout.isActive;
           if (isUntouched && timeout.repeats) this.set(timeout);
-          else if (isUntouched) this.clear(timeout);
+          else if (isUntouched) this.#stop(timeout);
         }
       });
     }
