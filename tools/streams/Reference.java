@@ -85,6 +85,17 @@ public class Reference {
     cases.put("table-table-inner", b -> table(b, "l").join(table(b, "r"), pair).toStream());
     cases.put("table-table-left", b -> table(b, "l").leftJoin(table(b, "r"), pair).toStream());
     cases.put("table-table-outer", b -> table(b, "l").outerJoin(table(b, "r"), pair).toStream());
+    cases.put("view-inner", b -> { var t = table(b, "l"); return t.join(t.mapValues(v -> "x" + v), pair).toStream(); });
+    cases.put("view-self", b -> { var t = table(b, "l"); return t.outerJoin(t, pair).toStream(); });
+    cases.put("view-filters-inner", b -> { var t = table(b, "l"); return t.filter(Reference::even).join(t.filterNot(Reference::even), pair).toStream(); });
+    cases.put("view-filters-outer", b -> { var t = table(b, "l"); return t.filter(Reference::even).outerJoin(t.filterNot(Reference::even), pair).toStream(); });
+    cases.put("view-of-join", b -> { var t = table(b, "l"); return t.join(t.leftJoin(table(b, "r"), pair), pair).toStream(); });
+    cases.put("view-stream", b -> { var t = table(b, "l"); return t.toStream().mapValues(v -> v).join(t.mapValues(v -> "x" + v), pair); });
+    cases.put("view-count", b -> { var t = left(b).groupByKey().count(); return t.join(t.mapValues(v -> "x" + v), pair).toStream(); });
+    cases.put("two-tables-of-a-stream", b -> { var s = left(b); return s.toTable().join(s.groupByKey().count(), pair).toStream(); });
+    cases.put("stream-own-count", b -> { var s = left(b); return s.leftJoin(s.groupByKey().count(), pair); });
+    cases.put("repartition-left", b -> left(b).repartition().mapValues(v -> v).repartition().leftJoin(table(b, "r"), pair));
+    cases.put("repartition-inner", b -> left(b).repartition().selectKey(Reference::bucket).join(table(b, "r"), pair));
   }
 
   static List<Input> inputs(long seed, int count, int maxDelay, int nullPercent) {

@@ -23,7 +23,8 @@ that cannot run throws a \`TopologyError\` where it is defined.
 
 Null keys and values reach the callbacks of a stream, so include \`null\` in its types if they can
 occur. Aggregations and stream joins drop and count them, except that left and outer joins emit
-a record without a key as unmatched.
+a record without a key as unmatched. \`repartition\` drops a record without a key unless such a join
+follows it.
 
 ### Windows
 
@@ -80,6 +81,8 @@ of a join is \`{ name, key, value, otherValue }\`. Unnamed stores are numbered i
   before its final result is emitted, and a session expires 1 ms early.
 - An unmatched record of a stream-stream join is emitted exactly when its window closes. Java
   can emit it earlier or later.
+- A filtered table always emits a deletion for a rejected row. Java omits the deletion of an
+  absent row if the table is also joined.
 - Each join stores its own copy of its tables, so a join that is added later sees only new rows.
 - Sliding windows, \`suppress\`, \`cogroup\`, grouping a table, global tables, joins of windowed
   tables and the Processor API are not supported.

@@ -22,6 +22,7 @@ export interface Node {
 export class Graph {
   readonly #nodes: Node[] = [];
   readonly #names = new Set<string>();
+  readonly #beforeOuterJoin = new Set<Node>();
   #isBuilt = false;
 
   add(node: Node): Node {
@@ -48,6 +49,22 @@ export class Graph {
     }
     this.#names.add(name);
     return name;
+  }
+
+  /** Marks the inputs of a left or outer join, and all that precedes them, across topics. */
+  markOuterJoin(...inputs: Node[]): void {
+    for (const node of withAncestors(inputs)) {
+      if (this.#beforeOuterJoin.has(node)) continue;
+      this.#beforeOuterJoin.add(node);
+      const topic = node.source?.topic;
+      if (topic?.isInternal)
+        this.markOuterJoin(...this.#nodes.filter(({ sink }) => sameTopic(sink, topic)));
+    }
+  }
+
+  /** Such a join emits records without a key, so `repartition` must keep them (KIP-962). */
+  feedsOuterJoin(node: Node): boolean {
+    return this.#beforeOuterJoin.has(node);
   }
 
   build(): Topology {

@@ -7,7 +7,7 @@ import {
 import type { Flow } from './flow.ts';
 import { keyCodec } from './keys.ts';
 import { codecOf, type Serde } from './serdes.ts';
-import { KTable, type StreamFactory } from './table.ts';
+import { baseTable, KTable, type StreamFactory } from './table.ts';
 import { checkFunctions, checkOptions, TopologyError } from './validate.ts';
 import { SessionWindows, TimeWindows, type Windowed } from './windows.ts';
 
@@ -117,7 +117,7 @@ class Aggregations<K, V, R> {
         : aggregateSessions(spec, windows);
     const node = flow.graph.add({ parents: [flow.node], store, operator });
     const keys = windows ? { inner: flow.keys } : flow.keys;
-    return new KTable({ ...flow, node, keys, value }, stream);
+    return new KTable(baseTable({ ...flow, node, keys, value }), stream);
   }
 }
 

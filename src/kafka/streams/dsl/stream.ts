@@ -1,4 +1,5 @@
 import { type Join, type JoinType, joinStreams, joinStreamTable } from '../operators/join.ts';
+import { isNull } from '../operators/operator.ts';
 import {
   type Flow,
   flowOf,
@@ -12,7 +13,7 @@ import { KGroupedStream } from './grouped.ts';
 import { addJoin, type Joined, type Joiner, joinMethod } from './joins.ts';
 import { sameFormat } from './keys.ts';
 import type { Serde } from './serdes.ts';
-import { joinable, KTable, type StreamFactory } from './table.ts';
+import { baseTable, joinable, KTable, type StreamFactory } from './table.ts';
 import { checkName, checkOptions, synchronous, TopologyError } from './validate.ts';
 import { JoinWindows } from './windows.ts';
 
@@ -118,12 +119,19 @@ export class KStream<K, V> {
   /** Sends the records through an internal topic that is partitioned by key. */
   repartition(options: Grouped<K, V> = {}): KStream<K, V> {
     checkOptions('repartition', options, ['name', 'key', 'value']);
-    const flow = withoutNullKeys(withSerdes(this.#flow, options));
+    const flow: Flow = step(withSerdes(this.#flow, options), (emit, context) => {
+      const keepsNullKeys = flow.graph.feedsOuterJoin(flow.node);
+      return (key, value, timestamp, headers) =>
+        isNull(key) && !keepsNullKeys
+          ? context.dropped('null-key')
+          : emit(key, value, timestamp, headers);
+    });
     return new KStream(repartition(flow, 'stream', options.name));
   }
 
   toTable(options?: Grouped<K, V>): KTable<K, V> {
-    return new KTable(withoutNullKeys(this.#byKey('toTable', 'table', options), true), streamOf);
+    const flow = withoutNullKeys(this.#byKey('toTable', 'table', options), true);
+    return new KTable(baseTable(flow), streamOf);
   }
 
   groupByKey(options?: Grouped<K, V>): KGroupedStream<K, V> {
@@ -188,11 +196,14 @@ export class KStream<K, V> {
   ): KStream<K, R> {
     if (other instanceof KStream && third instanceof JoinWindows) {
       const create = (join: Join) => joinStreams(join, third);
+      if (type !== 'inner') this.#flow.graph.markOuterJoin(this.#flow.node, other.#flow.node);
       return new KStream(addJoin(type, [this.#flow, other.#flow], joiner, create, options));
     }
     if (other instanceof KTable && type !== 'outer' && !(third instanceof JoinWindows)) {
       const table = step(joinable(other[flowOf]), (emit) => emit, true);
-      return new KStream(addJoin(type, [this.#flow, table], joiner, joinStreamTable, third));
+      const create = (join: Join) => joinStreamTable(join, other[flowOf].pending);
+      if (type !== 'inner') this.#flow.graph.markOuterJoin(this.#flow.node);
+      return new KStream(addJoin(type, [this.#flow, table], joiner, create, third));
     }
     const orTable = type === 'outer' ? '' : ' or (table, joiner)';
     throw new TopologyError(

@@ -1,5 +1,6 @@
-import { type JoinType, joinTables } from '../operators/join.ts';
+import { type Join, type JoinType, joinTables, pendingOfJoin } from '../operators/join.ts';
 import { isNull } from '../operators/operator.ts';
+import type { Pending, Row } from '../operators/pending.ts';
 import { type Flow, flowOf, step } from './flow.ts';
 import { addJoin, type Joined, type Joiner, joinMethod } from './joins.ts';
 import type { KStream } from './stream.ts';
@@ -8,12 +9,36 @@ import { synchronous, TopologyError } from './validate.ts';
 /** Passed down from KStream, whose module imports this one. */
 export type StreamFactory = <K, V>(flow: Flow) => KStream<K, V>;
 
+export interface TableFlow extends Flow {
+  readonly pending: Pending;
+  readonly isFiltered: boolean;
+}
+
+/** For a table that is not derived from others: one that is read, or an aggregation. */
+export function baseTable(input: Flow): TableFlow {
+  // Operators are synchronous, so only one task at a time passes on an update.
+  let update: (Row & { readonly key: unknown }) | undefined;
+  const flow = step(input, (emit) => (key, value, timestamp, headers) => {
+    update = { key, value, timestamp };
+    try {
+      emit(key, value, timestamp, headers);
+    } finally {
+      update = undefined;
+    }
+  });
+  return {
+    ...flow,
+    isFiltered: false,
+    pending: (_, key) => (update?.key === key ? update : undefined),
+  };
+}
+
 /** The latest value of each key. A null value deletes its key. */
 export class KTable<K, V> {
-  readonly [flowOf]: Flow;
+  readonly [flowOf]: TableFlow;
   readonly #stream: StreamFactory;
 
-  constructor(flow: Flow, stream: StreamFactory) {
+  constructor(flow: TableFlow, stream: StreamFactory) {
     this[flowOf] = flow;
     this.#stream = stream;
   }
@@ -26,7 +51,7 @@ export class KTable<K, V> {
   filter(predicate: (key: K, value: V) => boolean): KTable<K, V> {
     const test = synchronous('filter', predicate);
     return new KTable(
-      this.#map((value, key) => (test(key, value) ? value : null)),
+      { ...this.#map((value, key) => (test(key, value) ? value : null)), isFiltered: true },
       this.#stream,
     );
   }
@@ -65,12 +90,18 @@ export class KTable<K, V> {
     return this.#join('outer', other, joiner, options);
   }
 
-  #map(mapper: (value: V, key: K) => unknown): Flow {
-    return step(
+  #map(mapper: (value: V, key: K) => unknown): TableFlow {
+    const map = (value: unknown, key: unknown) =>
+      isNull(value) ? null : mapper(value as V, key as K);
+    const flow = step(
       this[flowOf],
-      (emit) => (key, value, timestamp, headers) =>
-        emit(key, isNull(value) ? null : mapper(value as V, key as K), timestamp, headers),
+      (emit) => (key, value, timestamp, headers) => emit(key, map(value, key), timestamp, headers),
     );
+    const pending: Pending = (context, key) => {
+      const row = this[flowOf].pending(context, key);
+      return row && { ...row, value: map(row.value, key) };
+    };
+    return { ...flow, pending, isFiltered: this[flowOf].isFiltered };
   }
 
   #join<W, R>(
@@ -85,7 +116,14 @@ export class KTable<K, V> {
       );
     }
     const inputs = [joinable(this[flowOf]), joinable(other[flowOf])] as const;
-    return new KTable(addJoin(type, inputs, joiner, joinTables, options), this.#stream);
+    const both = [this[flowOf].pending, other[flowOf].pending] as const;
+    let pending!: Pending;
+    const create = (join: Join) => {
+      pending = pendingOfJoin(join, both);
+      return joinTables(join, both, [this[flowOf].isFiltered, other[flowOf].isFiltered]);
+    };
+    const flow = addJoin(type, inputs, joiner, create, options);
+    return new KTable({ ...flow, pending, isFiltered: false }, this.#stream);
   }
 }
 

@@ -1,3 +1,4 @@
+import type { TaskContext } from '../contract.ts';
 import {
   type Codec,
   dropIfNull,
@@ -8,6 +9,7 @@ import {
   textOf,
   timeOf,
 } from './operator.ts';
+import type { Pending, Row } from './pending.ts';
 import { StreamTime, Timeline } from './timeline.ts';
 
 export type JoinType = 'inner' | 'left' | 'outer';
@@ -32,15 +34,19 @@ const keepsUnmatched = ({ type }: Join, side: Side): boolean =>
 const combine = (join: Join, side: Side, key: unknown, own: unknown, other: unknown): unknown =>
   side === 0 ? join.joiner(own, other, key) : join.joiner(other, own, key);
 
-export function joinStreamTable({ type, store: name, keys, values, joiner }: Join): Operator {
+export function joinStreamTable(
+  { type, store: name, keys, values, joiner }: Join,
+  pending: Pending,
+): Operator {
   return (context, emit) => {
     const store = context.store(name);
     const lookUp: Emit = (key, value, timestamp, headers) => {
       if ((type === 'inner' || isNull(value)) && dropIfNull(context, key, value)) return;
       const text = isNull(key) ? undefined : store.get(keys.encode(key));
-      if (text === undefined && type === 'inner') return;
-      const row = text === undefined ? null : values[1].decode(text);
-      emit(key, joiner(value, row, key), timestamp, headers);
+      const update = pending(context, key);
+      const row = update ? update.value : text && values[1].decode(text);
+      if (isNull(row) && type === 'inner') return;
+      emit(key, joiner(value, row ?? null, key), timestamp, headers);
     };
     const update: Emit = (key, value) => {
       if (isNull(value)) store.delete(keys.encode(key));
@@ -50,24 +56,60 @@ export function joinStreamTable({ type, store: name, keys, values, joiner }: Joi
   };
 }
 
-export function joinTables(join: Join): Operator {
+type BothPending = readonly [Pending, Pending];
+
+/** Null if the table has no row. */
+function rowOf(
+  join: Join,
+  side: Side,
+  context: TaskContext,
+  key: unknown,
+  update: Row | undefined,
+): Row | null {
+  if (update) return isNull(update.value) ? null : update;
+  const text = context.store(join.store).get(`${names[side]} ${join.keys.encode(key)}`);
+  return text ? { value: join.values[side].decode(textOf(text)), timestamp: timeOf(text) } : null;
+}
+
+export function pendingOfJoin(join: Join, pending: BothPending): Pending {
+  return (context, key) => {
+    const updates = pending.map((each) => each(context, key));
+    if (!updates.some(Boolean)) return undefined;
+    const rows = sides.map((side) => rowOf(join, side, context, key, updates[side]));
+    const hasResult = sides.some(
+      (side) => rows[side] && (rows[opposite[side]] || keepsUnmatched(join, side)),
+    );
+    return {
+      value: hasResult ? join.joiner(rows[0]?.value ?? null, rows[1]?.value ?? null, key) : null,
+      timestamp: Math.max(...rows.map((row) => row?.timestamp ?? 0)),
+    };
+  };
+}
+
+/** As in Java, a filtered table does not pass on the deletion of a row that it did not have. */
+export function joinTables(
+  join: Join,
+  pending: BothPending,
+  isFiltered: readonly boolean[],
+): Operator {
   return (context, emit) => {
     const store = context.store(join.store);
     return sides.map(
       (side): Emit =>
         (key, value, timestamp, headers) => {
           const other = opposite[side];
-          const id = join.keys.encode(key);
-          const ownId = `${names[side]} ${id}`;
+          const ownId = `${names[side]} ${join.keys.encode(key)}`;
           const existed = store.get(ownId) !== undefined;
+          if (isNull(value) && !existed && isFiltered[side]) return;
           if (isNull(value)) store.delete(ownId);
           else store.set(ownId, stamp(timestamp, join.values[side].encode(value)));
-          const text = store.get(`${names[other]} ${id}`);
-          if (!text && (!keepsUnmatched(join, side) || (isNull(value) && !existed))) return;
-          const row = text ? join.values[other].decode(textOf(text)) : null;
-          const hasResult = !isNull(value) || (text && keepsUnmatched(join, other));
-          const result = hasResult ? combine(join, side, key, value ?? null, row) : null;
-          emit(key, result, text ? Math.max(timestamp, timeOf(text)) : timestamp, headers);
+          const row = rowOf(join, other, context, key, pending[other](context, key));
+          if (!row && (!keepsUnmatched(join, side) || (isNull(value) && !existed))) return;
+          const hasResult = !isNull(value) || (row && keepsUnmatched(join, other));
+          const result = hasResult
+            ? combine(join, side, key, value ?? null, row?.value ?? null)
+            : null;
+          emit(key, result, Math.max(timestamp, row?.timestamp ?? 0), headers);
         },
     );
   };

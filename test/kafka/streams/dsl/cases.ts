@@ -100,6 +100,65 @@ export const cases: Record<string, Case> = {
   'table-table-inner': (b) => table(b, 'l').join(table(b, 'r'), pair).toStream(),
   'table-table-left': (b) => table(b, 'l').leftJoin(table(b, 'r'), pair).toStream(),
   'table-table-outer': (b) => table(b, 'l').outerJoin(table(b, 'r'), pair).toStream(),
+  'view-inner': (b) => {
+    const t = table(b, 'l');
+    return t
+      .join(
+        t.mapValues((v) => `x${v}`),
+        pair,
+      )
+      .toStream();
+  },
+  'view-self': (b) => {
+    const t = table(b, 'l');
+    return t.outerJoin(t, pair).toStream();
+  },
+  'view-filters-inner': (b) => {
+    const t = table(b, 'l');
+    return t.filter(even).join(t.filterNot(even), pair).toStream();
+  },
+  'view-filters-outer': (b) => {
+    const t = table(b, 'l');
+    return t.filter(even).outerJoin(t.filterNot(even), pair).toStream();
+  },
+  'view-of-join': (b) => {
+    const t = table(b, 'l');
+    return t.join(t.leftJoin(table(b, 'r'), pair), pair).toStream();
+  },
+  'view-stream': (b) => {
+    const t = table(b, 'l');
+    return t
+      .toStream()
+      .mapValues((v) => v)
+      .join(
+        t.mapValues((v) => `x${v}`),
+        pair,
+      );
+  },
+  'view-count': (b) => {
+    const t = grouped(b).count();
+    return t
+      .join(
+        t.mapValues((v) => `x${v}`),
+        pair,
+      )
+      .toStream();
+  },
+  'two-tables-of-a-stream': (b) => {
+    const s = left(b);
+    return s.toTable().join(s.groupByKey().count(), pair).toStream();
+  },
+  'stream-own-count': (b) => {
+    const s = left(b);
+    return s.leftJoin(s.groupByKey().count(), pair);
+  },
+  'repartition-left': (b) =>
+    left(b)
+      .repartition()
+      .mapValues((v) => v)
+      .repartition()
+      .leftJoin(table(b, 'r'), pair),
+  'repartition-inner': (b) => left(b).repartition().selectKey(bucket).join(table(b, 'r'), pair),
 };
 
 function keyText(value: unknown): string {
