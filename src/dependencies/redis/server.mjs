@@ -1,7 +1,8 @@
 /** The program of a Redis machine. It accepts any user and password, and also none. */
 import { createRequire } from 'node:module';
 
-const core = createRequire(import.meta.url)('js-redis-server/core');
+const require = createRequire(import.meta.url);
+const core = require('js-redis-server/core');
 
 /** The registry takes no second command of a name, so this changes the process's own copy. */
 function replaceArguments(name, replace) {
@@ -18,9 +19,13 @@ replaceArguments('hello', (args) => {
   return args.map((word, index) => (at >= 0 && index === at + 1 ? user : word));
 });
 
+const executor = core.createRedisCommandExecutor();
+// redis() provides this module.
+require('ordeal-redis-numbers')(core, executor);
+
 const server = new core.Resp2Server({
   server: new core.RedisServerState({ databaseCount: 16 }),
-  executor: core.createRedisCommandExecutor(),
+  executor,
   logger: { info: console.log, error: console.error, debug() {} },
 });
 await server.listen(Number(process.argv[2]));

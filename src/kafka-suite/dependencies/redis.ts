@@ -1,7 +1,13 @@
 /** Redis as a machine: the server of the package js-redis-server, in a simulated Node process. */
+import { correctNumbers } from '../../dependencies/redis/numbers.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Host } from '../../host/host.ts';
-import type { Dependency, DependencyMachine, RunningDependency } from './dependency.ts';
+import type {
+  Dependency,
+  DependencyMachine,
+  DependencyTrial,
+  RunningDependency,
+} from './dependency.ts';
 
 const server = 'js-redis-server';
 const port = 6379;
@@ -26,10 +32,11 @@ export function redis(...options: readonly never[]): DependencyMachine {
   return { dependency };
 }
 
-async function create(): Promise<RunningDependency> {
+async function create(trial: DependencyTrial): Promise<RunningDependency> {
   const { nodeProgram } = await import('../../node-runtime/node-program.ts');
   const entry = new URL('../../dependencies/redis/server.mjs', import.meta.url);
-  const run = nodeProgram({ entry, args: [String(port)], runtime: 'node' });
+  const provide = { 'ordeal-redis-numbers': () => correctNumbers((why) => trial.giveUp(why)) };
+  const run = nodeProgram({ entry, args: [String(port)], runtime: 'node', provide });
   let isListening = false;
   return {
     program(host) {
