@@ -88,6 +88,7 @@ public class Reference {
     cases.put("view-inner", b -> { var t = table(b, "l"); return t.join(t.mapValues(v -> "x" + v), pair).toStream(); });
     cases.put("view-self", b -> { var t = table(b, "l"); return t.outerJoin(t, pair).toStream(); });
     cases.put("view-filters-inner", b -> { var t = table(b, "l"); return t.filter(Reference::even).join(t.filterNot(Reference::even), pair).toStream(); });
+    cases.put("view-filters-left", b -> { var t = table(b, "l"); return t.filter(Reference::even).leftJoin(t.filterNot(Reference::even), pair).toStream(); });
     cases.put("view-filters-outer", b -> { var t = table(b, "l"); return t.filter(Reference::even).outerJoin(t.filterNot(Reference::even), pair).toStream(); });
     cases.put("view-of-join", b -> { var t = table(b, "l"); return t.join(t.leftJoin(table(b, "r"), pair), pair).toStream(); });
     cases.put("view-stream", b -> { var t = table(b, "l"); return t.toStream().mapValues(v -> v).join(t.mapValues(v -> "x" + v), pair); });

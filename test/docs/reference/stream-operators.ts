@@ -82,7 +82,7 @@ of a join is \`{ name, key, value, otherValue }\`. Unnamed stores are numbered i
 - An unmatched record of a stream-stream join is emitted exactly when its window closes. Java
   can emit it earlier or later.
 - A filtered table always emits a deletion for a rejected row. Java omits the deletion of an
-  absent row if the table is also joined.
+  absent row if the table is also the outer side of a join.
 - Each join stores its own copy of its tables, so a join that is added later sees only new rows.
 - Sliding windows, \`suppress\`, \`cogroup\`, grouping a table, global tables, joins of windowed
   tables and the Processor API are not supported.

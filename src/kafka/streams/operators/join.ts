@@ -86,7 +86,7 @@ export function pendingOfJoin(join: Join, pending: BothPending): Pending {
   };
 }
 
-/** As in Java, a filtered table does not pass on the deletion of a row that it did not have. */
+/** As in Java, an outer side that is filtered ignores the deletion of a row that it lacks. */
 export function joinTables(
   join: Join,
   pending: BothPending,
@@ -100,7 +100,7 @@ export function joinTables(
           const other = opposite[side];
           const ownId = `${names[side]} ${join.keys.encode(key)}`;
           const existed = store.get(ownId) !== undefined;
-          if (isNull(value) && !existed && isFiltered[side]) return;
+          if (isNull(value) && !existed && isFiltered[side] && keepsUnmatched(join, side)) return;
           if (isNull(value)) store.delete(ownId);
           else store.set(ownId, stamp(timestamp, join.values[side].encode(value)));
           const row = rowOf(join, other, context, key, pending[other](context, key));

@@ -1,6 +1,6 @@
 /**
  * A join keeps its own copy of each table. While an update of a table is passed on, a copy that it
- * has not reached yet is out of date. Java reads the table itself, so joins ask for the update first.
+ * has not reached yet is out of date. Java reads the table itself, so joins ask for the update.
  */
 import type { TaskContext } from '../contract.ts';
 

@@ -117,6 +117,10 @@ export const cases: Record<string, Case> = {
     const t = table(b, 'l');
     return t.filter(even).join(t.filterNot(even), pair).toStream();
   },
+  'view-filters-left': (b) => {
+    const t = table(b, 'l');
+    return t.filter(even).leftJoin(t.filterNot(even), pair).toStream();
+  },
   'view-filters-outer': (b) => {
     const t = table(b, 'l');
     return t.filter(even).outerJoin(t.filterNot(even), pair).toStream();
