@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import { checkImports } from '../../src/node-runtime/loader/check-imports.ts';
 import { nodeProgram } from '../../src/node-runtime/node-program.ts';
-import { linesOf, writePackage } from './stage.ts';
+import { readEnvFiles } from '../../src/node-runtime/process/env-files.ts';
+import { linesOf, Stage, writePackage } from './stage.ts';
 
 it('replaces packages, and reports those that are used', async () => {
   const root = writePackage({
@@ -41,6 +42,32 @@ it('takes variables from defaultEnv, then envFiles, then env', async () => {
     await linesOf(source, { defaultEnv: { A: '0', B: '0' }, envFiles, env: { D: '3' } }),
   ).toEqual(['0123']);
   await expect(linesOf('', { envFiles: [join(root, 'none')] })).rejects.toThrow(/envFiles: .*none/);
+});
+
+it('reads env files as editors save them, or names the encoding', () => {
+  const text = '# é\nA="1\n2"\nB: 3\n';
+  const read = (content) => readEnvFiles([join(writePackage({ env: content }), 'env')]);
+  for (const content of [
+    text.replaceAll('\n', '\r\n'),
+    text.replaceAll('\n', '\r'),
+    Buffer.from(`\ufeff${text}`, 'utf16le'),
+    Buffer.from(text, 'latin1'),
+  ])
+    expect(read(content)).toEqual({ A: '1\n2', B: '3' });
+  expect(() => read(Buffer.from('A=é', 'latin1'))).toThrow(/A in .* is not valid UTF-8/);
+});
+
+it("expands references in Bun's env files after all are read", async () => {
+  const root = writePackage({
+    'package.json': '{}',
+    'main.mjs': 'console.log(process.env.A)',
+    '.env': '\ufeffA=$B$C\nB=1\nC=old\n',
+    '.env.local': 'C=2\n',
+  });
+  const stage = new Stage();
+  stage.startEntry('app', { entry: join(root, 'main.mjs'), runtime: 'bun' });
+  await stage.run(1);
+  expect(stage.lines.app).toEqual(['12']);
 });
 
 it('sleeps in Atomics.wait, and reports refusals that the service catches', async () => {

@@ -15,7 +15,7 @@ afterAll(() => {
 });
 
 /** Files of a package in a folder of their own, by their names; gives the folder. */
-export function writePackage(files: Readonly<Record<string, string>>): string {
+export function writePackage(files: Readonly<Record<string, string | Uint8Array>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-foreign-'));
   folders.push(folder);
   for (const [name, source] of Object.entries(files)) {

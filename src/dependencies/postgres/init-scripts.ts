@@ -1,5 +1,6 @@
 /** Reads the `init` options of a server, and assigns each statement to its database. */
 import { isDirectory, readDataFile } from '../../node-runtime/loader/package-files.ts';
+import { checkEncoding, decodeText } from '../../node-runtime/loader/text-encoding.ts';
 import { migrationFiles, withoutDownSections } from './migrations.ts';
 import { type ScriptStatement, splitScript } from './sql-script.ts';
 
@@ -51,6 +52,11 @@ function readScripts(given: string | URL, database: string): InitScript[] {
   return inField(field, () => textsOf(given)).map(([file, sql]) => {
     const name = file === null ? field : `${field} (${file})`;
     const statements = inField(name, () => splitScript(withoutDownSections(sql)));
+    for (const { sql, copyData, line } of statements)
+      checkEncoding(
+        sql.replace(/--.*/g, '') + (copyData ?? ''),
+        `${name}: the statement on line ${line}`,
+      );
     return {
       name,
       statements: statements.map((one) => ({
@@ -74,9 +80,11 @@ function textsOf(given: string | URL): [file: string | null, sql: string][] {
 }
 
 function readSql(file: string | URL): string {
-  const bytes = readDataFile(file, mostScriptBytes);
-  if (bytes.includes(0)) throw new Error(`${file} is not UTF-8 text: save it as UTF-8`);
-  return new TextDecoder().decode(bytes);
+  const sql = decodeText(readDataFile(file, mostScriptBytes));
+  if (sql.includes('\0'))
+    throw new Error(`${file} is not UTF-8 text: save it as UTF-8, or dump with --format=plain`);
+  // Without any line feed, a comment would hide the rest of the file.
+  return sql.includes('\n') ? sql : sql.replaceAll('\r', '\n');
 }
 
 function inField<T>(field: string, read: () => T): T {

@@ -1,8 +1,10 @@
 /** Rewrites the numbers of a command that js-redis-server would read differently from Redis. */
 
 /** Their arguments after the key are indexes or counts, unless they are scores. */
-const indexed =
-  /^(l(range|trim|index|pop)|[rs]pop|(get|zrev|z)range|substr|zrangestore|z(rev)?rangeby(score|lex)|zremrangebyrank|zpop(min|max)|[hsz]rand(field|member))$/;
+const indexed = [
+  /^(l(range|trim|index)|[lrs]pop|getrange|substr|[hsz]rand(field|member))$/,
+  /^z((rev)?range(byscore|bylex|store)?|remrangebyrank|popmin|popmax)$/,
+];
 const counted = /^(x(rev)?range|[hsz]?scan)$/;
 const float = /^[+-]?((\d+\.?\d*|\.\d+)(e[+-]?\d+)?|inf|0x[\da-f]+)$/i;
 
@@ -39,6 +41,6 @@ export function respelled(name: string, words: readonly string[]): string[] {
       return float.test(withShortInfinity(word)) ? withShortInfinity(word) : 'nan';
     if (hasBounds && at < keys + 2) return withShortInfinity(word);
     const isCount = counted.test(name) && at > 1 && /^count$/i.test(words[at - 1]!);
-    return isCount || indexed.test(name) ? clamped(word) : word;
+    return isCount || indexed.some((one) => one.test(name)) ? clamped(word) : word;
   });
 }

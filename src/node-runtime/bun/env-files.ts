@@ -11,13 +11,12 @@ export function loadEnvFiles({ module, process: { env } }: ModuleContext): void 
   const { existsSync, readFileSync } = module('fs') as typeof import('node:fs');
   const mode = /^(production|test)$/.exec(env.BUN_ENV ?? env.NODE_ENV ?? '')?.[0] ?? 'development';
   const local = mode === 'test' ? [] : ['.env.local'];
-  const given = { ...env };
-  for (const name of ['.env', `.env.${mode}`, ...local, `.env.${mode}.local`]) {
-    if (!existsSync(name)) continue;
-    for (const [key, value] of assignmentsIn(readFileSync(name, 'utf8'))) {
-      env[key] = given[key] ?? expanded(value, env);
-    }
-  }
+  const loaded = ['.env', `.env.${mode}`, ...local, `.env.${mode}.local`]
+    .flatMap((name) => (existsSync(name) ? assignmentsIn(readFileSync(name, 'utf8')) : []))
+    .filter(([key]) => env[key] === undefined);
+  // All files are read first, so a value may refer to a later line or file.
+  Object.assign(env, Object.fromEntries(loaded));
+  for (const [key, value] of new Map(loaded)) env[key] = expanded(value, env);
 }
 
 const expanded = (text: string, known: Variables): string =>

@@ -1,4 +1,5 @@
 /** Modules of the runtime that compute only, each as a copy for its process. */
+import { parseEnv } from '../process/env-files.ts';
 import type { Realm } from '../process/realm.ts';
 import { codedError, type MakeModule, type ModuleContext } from './context.ts';
 import { copyOf, runtimeModule } from './runtime.ts';
@@ -52,6 +53,7 @@ export const makeUtil: MakeModule = (context) => {
     debug: (section: string) => debugLog(context, section),
     deprecate: (run: unknown) => run,
     inherits: util.inherits,
+    parseEnv,
     parseArgs: (options: object = {}) =>
       parseArgs({ args: (process as unknown as { argv: string[] }).argv.slice(2), ...options }),
     aborted: (signal: AbortSignal) =>

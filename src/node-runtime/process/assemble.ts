@@ -3,7 +3,7 @@
  * modules see the globals, and some globals are made of modules, so those are made when they are
  * first used.
  */
-import { parseEnv } from 'node:util';
+
 import type { Host } from '../../host/host.ts';
 import { AddonLoader, type Addons } from '../addons.ts';
 import { isBuiltin } from '../loader/builtin-names.ts';
@@ -20,6 +20,7 @@ import { pinoModules } from '../stand-ins/pino.ts';
 import { Chance, simulatedMath } from './chance.ts';
 import { simulatedConsole } from './console.ts';
 import { simulatedDate } from './dates.ts';
+import { parseEnv } from './env-files.ts';
 import { globalsOfModules } from './global-names.ts';
 import { defineLazily, makeGlobals } from './globals.ts';
 import { type ForeignProcess, processMembers, sinceStartMs } from './process-object.ts';
@@ -185,7 +186,7 @@ function completeProcess({ process, module, realm }: ModuleContext): void {
     loadEnvFile(path = '.env'): void {
       const { readFileSync } = module('fs') as typeof import('node:fs');
       const values = Object.entries(parseEnv(readFileSync(path, 'utf8')));
-      for (const [name, value] of values) process.env[name] ??= String(value);
+      for (const [name, value] of values) process.env[name] ??= value;
     },
   });
   for (const stream of ['stdout', 'stderr'] as const) {

@@ -1,9 +1,10 @@
 /** Bounded access to the files of a project. A file that cannot be parsed becomes an obstacle. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
 import { parseDocument, visit } from 'yaml';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
+import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
 import { anyOf } from './patterns.ts';
 import type { Obstacle } from './project.ts';
 import { Secrets } from './secrets.ts';
@@ -68,8 +69,13 @@ export class Repository {
       );
       return '';
     }
-    const encoding = bytes[0] === 0xff ? 'utf-16le' : 'utf-8';
-    return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
+    const text = decodeText(bytes).replace(/\r\n?/g, '\n');
+    if (
+      /\benv\b|dockerfile|\.ya?ml$/i.test(basename(path)) &&
+      isMisencoded(text.replace(/#.*/g, ''))
+    )
+      this.report(`${this.relative(path)} is not valid UTF-8.`, 'Save it in that encoding.');
+    return text.replace(/\p{Cs}/gu, '\ufffd');
   }
 
   /** A JSON or YAML file. Empty if it is missing or invalid. */
@@ -136,7 +142,7 @@ function parseYaml(text: string): Parsed {
   visit(document, {
     Scalar(_, node) {
       // A long id or `007` would lose digits as a number.
-      if (typeof node.value === 'number' && /^(0\d+|\d{16,})$/.test(node.source ?? ''))
+      if (typeof node.value === 'number' && /^(0\d+|-?\d{16,})$/.test(node.source ?? ''))
         node.value = node.source;
     },
   });

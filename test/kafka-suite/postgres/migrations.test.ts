@@ -1,12 +1,15 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
+import { scriptsByDatabase } from '../../../src/dependencies/postgres/init-scripts.ts';
 import {
   migrationFiles,
   withoutDownSections,
 } from '../../../src/dependencies/postgres/migrations.ts';
 import { splitScript } from '../../../src/dependencies/postgres/sql-script.ts';
+import { writePackage } from '../../node-runtime/stage.ts';
 
 it.each([
   ['Prisma', '202601011200_a/migration.sql 20260102_b/migration.sql', 'migration_lock.toml x.sql'],
@@ -32,6 +35,18 @@ it.each([
 ])('keeps only the section %s', (up, down) => {
   for (const sql of [`${up}\r\nup;\r\n${down}\r\ndown;`, `${down}\ndown;\n${up}\nup;`])
     expect(splitScript(withoutDownSections(sql))).toMatchObject([{ sql: 'up' }]);
+});
+
+it('reads SQL as editors save it, or names the encoding', () => {
+  const read = (content) => {
+    const file = pathToFileURL(join(writePackage({ 'a.sql': content }), 'a.sql'));
+    return scriptsByDatabase(new Map([['', [file]]])).get('')[0].statements;
+  };
+  const sql = "-- é\nselect 'é';\n";
+  for (const content of [Buffer.from(`\ufeff${sql}`, 'utf16le'), sql.replaceAll('\n', '\r')])
+    expect(read(content)).toMatchObject([{ sql: "select 'é'" }]);
+  expect(read(Buffer.from('-- é\nselect 1;', 'latin1'))).toMatchObject([{ sql: 'select 1' }]);
+  expect(() => read(Buffer.from(sql, 'latin1'))).toThrow('line 2 is not valid UTF-8');
 });
 
 it('splits only at the end of a statement', () => {
