@@ -44,7 +44,7 @@ the schema that wrote it, so
 | type | values |
 |---|---|
 | Avro | As in avsc: only ambiguous unions are wrapped, and a logical type is its underlying type. A
-long must be a safe integer. |
+long beyond 2^53 is a \`bigint\` or a number in a load file, and is decoded with all its digits. |
 | JSON Schema | Any JSON. The load is not validated against the schema. |
 | Protobuf | Field names are camelCase. Decoding fills in defaults, and gives enums, 64-bit integers
 and bytes (base64) as strings. |
@@ -75,6 +75,9 @@ ${schemaRegistry().dependency.standIn} It has not been compared with a running C
 
 - A schema is returned as it was first registered, not reformatted or normalized. Whitespace is
 removed from JSON.
+- An Avro default must be valid by the rules of Avro 1.12, so it may match any branch of a
+union. Confluent can be set to accept any default.
+- Empty Avro unions and enums, and names with letters outside ASCII, are invalid.
 - The Protobuf options that count are \`default\`, \`packed\` and \`json_name\`. Files that differ only in others, or in \`reserved\`, share an id.
 - Schemas have no GUID, so a schema id cannot be sent in a record header. A request for associations
 gets a 404.

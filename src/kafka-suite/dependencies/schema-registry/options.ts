@@ -2,6 +2,7 @@
 import * as z from 'zod';
 import { explain, InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import { readDataFile } from '../../../node-runtime/loader/package-files.ts';
+import { checkEncoding, decodeText } from '../../../node-runtime/loader/text-encoding.ts';
 import type { FileAddress } from '../../services/own-machines.ts';
 import type { Submission } from './registry.ts';
 import {
@@ -82,6 +83,7 @@ export function settingsOf(options: SchemaRegistryOptions): Settings {
 function textOf(schema: unknown, file: string | URL | undefined): string {
   if ((schema === undefined) === (file === undefined))
     throw new Error('give either schema or file');
-  if (file !== undefined) return new TextDecoder().decode(readDataFile(file, mostFileBytes));
+  if (file !== undefined)
+    return checkEncoding(decodeText(readDataFile(file, mostFileBytes)), String(file));
   return typeof schema === 'string' ? schema : JSON.stringify(schema);
 }

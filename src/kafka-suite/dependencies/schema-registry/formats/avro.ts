@@ -1,46 +1,24 @@
-/** Avro, on the package avsc. Compatibility is the schema resolution of the Avro specification. */
+/** Avro. avsc parses the schemas. */
 import type { Type } from 'avsc';
-import { reasonOf } from '../errors.ts';
-import { checkBounds } from './avro-bounds.ts';
+import { avroProblems } from './avro-compatibility.ts';
+import { parseSchema, parseTypes } from './avro-types.ts';
+import { decodeAvro, encodeAvro } from './avro-values.ts';
 import type { Format, ParsedSchema } from './format.ts';
 import { compact, isObject, sortedJson } from './json-text.ts';
 
 export async function avroFormat(): Promise<Format> {
   const { default: avsc } = await import('avsc');
-  const long = avsc.Type.forSchema('long');
   return (text, imports): ParsedSchema<Type> => {
-    const options = { registry: {}, noAnonymousTypes: true };
-    for (const one of new Set(imports.values())) avsc.Type.forSchema(JSON.parse(one), options);
-    const type = avsc.Type.forSchema(JSON.parse(text), options);
+    const type = parseTypes(avsc, [...new Set(imports.values()), text]);
     return {
       model: type,
       text: compact(text),
-      identity: () => sortedJson(withFullNames(JSON.parse(text), '')),
-      problemsReading(writer) {
-        try {
-          type.createResolver(writer.model, { ignoreNamespaces: true });
-          return [];
-        } catch (error) {
-          return [reasonOf(error)];
-        }
-      },
-      encode(value) {
-        type.isValid(value, { errorHook: rejectField });
-        return type.toBuffer(value);
-      },
-      decode(bytes) {
-        const buffer = Buffer.from(bytes);
-        checkBounds(type, long, buffer);
-        return JSON.stringify(type.fromBuffer(buffer));
-      },
+      identity: () => sortedJson(withFullNames(parseSchema(text), '')),
+      problemsReading: (writer) => avroProblems(type, writer.model),
+      encode: (value) => Uint8Array.from(encodeAvro(type, value)),
+      decode: (bytes) => decodeAvro(type, Buffer.from(bytes)),
     };
   };
-}
-
-function rejectField(path: string[], value: unknown, type: Type): never {
-  throw new Error(
-    `${path.join('.') || 'the value'} must be ${type.toString()}, not ${JSON.stringify(value)}`,
-  );
 }
 
 const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];

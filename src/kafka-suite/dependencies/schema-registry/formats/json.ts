@@ -1,4 +1,5 @@
 /** JSON Schema. Values are not validated, which is also the default of Confluent's serializers. */
+import { stringifyExact } from '../../exact-json.ts';
 import type { Imports, ParsedSchema } from './format.ts';
 import { jsonProblems } from './json-compatibility.ts';
 import { type JsonNode, linkSchema } from './json-nodes.ts';
@@ -11,7 +12,7 @@ export function jsonFormat(text: string, imports: Imports): ParsedSchema<JsonNod
     text: compact(text),
     identity: (normalize) => (normalize ? sortedJson(JSON.parse(text)) : compact(text)),
     problemsReading: (writer) => jsonProblems(writer.model, model),
-    encode: (value) => new TextEncoder().encode(JSON.stringify(value)),
+    encode: (value) => new TextEncoder().encode(stringifyExact(value)),
     decode(bytes) {
       const json = new TextDecoder().decode(bytes);
       JSON.parse(json);

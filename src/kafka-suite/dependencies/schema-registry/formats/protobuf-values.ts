@@ -3,6 +3,7 @@
  * varints, or one zero for the first message. @kafkajs/confluent-schema-registry writes no path.
  */
 import type Protobuf from 'protobufjs';
+import { Digits } from '../../exact-json.ts';
 import { isObject } from './json-text.ts';
 import { isMessage, messagesIn } from './protobuf-descriptor.ts';
 
@@ -33,7 +34,7 @@ export function encodeMessage(
   checkMessage(type, value, type.name);
   const writer = library.Writer.create();
   for (const number of found === all[0] ? [0] : [path.length, ...path]) writer.sint32(number);
-  return type.encode(type.fromObject(value as object), writer).finish();
+  return type.encode(type.fromObject(withoutDigits(value) as object), writer).finish();
 }
 
 export function decodeMessage(
@@ -68,9 +69,17 @@ function readPath(reader: Protobuf.Reader, messages: Messages): Protobuf.Type | 
   return type;
 }
 
+/** `fromObject` reads each kind of number exactly from text. */
+function withoutDigits(value: unknown): unknown {
+  if (value instanceof Digits) return value.text;
+  if (Array.isArray(value)) return value.map(withoutDigits);
+  if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withoutDigits(one)]));
+}
+
 /** `fromObject` would drop an unknown field, and turn a value of the wrong type into zero. */
 function checkMessage(type: Protobuf.Type, value: unknown, path: string): void {
-  if (!isObject(value) || value instanceof Date)
+  if (!isObject(value) || value instanceof Date || value instanceof Digits)
     throw new Error(`${path} must be an object with the fields of ${type.name}`);
   const missing = type.fieldsArray.find(({ required, name }) => required && !(name in value));
   if (missing !== undefined) throw new Error(`${path}.${missing.name} is required`);
@@ -97,7 +106,8 @@ function fits({ type, resolvedType }: Protobuf.Field, value: unknown): boolean {
   if (type === 'string') return typeof value === 'string';
   if (type === 'bytes') return typeof value === 'string' || value instanceof Uint8Array;
   if (type === 'bool') return typeof value === 'boolean';
-  if (type === 'float' || type === 'double') return typeof value === 'number';
+  if (type === 'float' || type === 'double')
+    return typeof value === 'number' || value instanceof Digits;
   if (typeof value === 'bigint' || !/^-?\d+$/.test(String(value))) return false;
   const [bits, integer] = [Number(type.slice(-2)), BigInt(String(value))];
   return integer === (/^[uf]/.test(type) ? BigInt.asUintN : BigInt.asIntN)(bits, integer);
