@@ -4,6 +4,7 @@ import * as z from 'zod';
 import type { MakeRequest, SetUp } from '../../../dependencies/http/load.ts';
 import { headersSchema, methodSchema, urlSchema } from '../../../dependencies/http/message.ts';
 import { skewSchema } from '../../config/workload.ts';
+import { stringifyExact } from '../../dependencies/exact-json.ts';
 import { aFunction } from '../flow/flow.ts';
 import type { FileAddress } from '../own-machines.ts';
 import type { EncodedRecord } from './encoded-record.ts';
@@ -128,5 +129,5 @@ export function encodeRecord(given: unknown, withSchema?: WithSchema): EncodedRe
 function bytesOf(given: unknown): Uint8Array | null {
   if (given === null || given === undefined) return null;
   if (given instanceof Uint8Array) return Uint8Array.from(given);
-  return new TextEncoder().encode(typeof given === 'string' ? given : JSON.stringify(given));
+  return new TextEncoder().encode(typeof given === 'string' ? given : stringifyExact(given));
 }

@@ -1,0 +1,52 @@
+/** Recognizes a record as kcat -J, rpk or a Kafka UI exports it. */
+import type { LoadRecord } from './load.ts';
+
+type Fields = Record<string, unknown>;
+
+const content = ['value', 'payload', 'content'];
+/** The place of the record in the cluster that it came from. A load ignores it. */
+const metadata = [
+  /^(topic|partition(id)?|offset|ts(type)?|timestamp(_?type)?|broker)$/,
+  /^(key|value|headers)_?(size|schema_?id|serde|format|deserializeproperties)$/,
+  /^(compression|istransactional|exceededfields)$/,
+];
+
+const isFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
+
+/** Null for any other JSON. */
+export function exportedRecord(json: unknown): LoadRecord | null {
+  if (!isFields(json)) return null;
+  const fields = Object.fromEntries(
+    Object.entries(json).map(([name, one]) => [name.toLowerCase(), one]),
+  );
+  const names = Object.keys(fields).filter((name) => !metadata.some((one) => one.test(name)));
+  const hasPlace = 'offset' in fields && ('partition' in fields || 'partitionid' in fields);
+  if (
+    !hasPlace ||
+    names.length === 0 ||
+    names.some((name) => !['key', 'headers', ...content].includes(name))
+  )
+    return null;
+  // Redpanda Console describes each key and value.
+  const unwrap = (one: unknown): unknown =>
+    'partitionid' in fields && isFields(one) ? one.payload : one;
+  // rpk omits the value of a tombstone.
+  const value = unwrap(fields.value ?? fields.payload ?? fields.content) ?? null;
+  return { key: unwrap(fields.key), value, headers: fields.headers } as LoadRecord;
+}
+
+/** Headers may also be listed as `{ key, value }` or, as by kcat, as names and values in turn. */
+export function headersOf(given: unknown): LoadRecord['headers'] {
+  if (given === null || given === undefined) return {};
+  if (!isFields(given)) throw new Error('headers must be an object or a list');
+  if (!Array.isArray(given)) return given as LoadRecord['headers'];
+  const pairs: unknown[][] = isFields(given[0])
+    ? given.map((one) => [one?.key ?? one?.name, one?.value ?? one?.stringValue ?? null])
+    : given.flatMap((name, at) => (at % 2 === 0 ? [[name, given[at + 1]]] : []));
+  if (pairs.some(([name, value]) => typeof name !== 'string' || value === undefined))
+    throw new Error('each header needs a name and a value');
+  const headers = Object.fromEntries(pairs);
+  if (Object.keys(headers).length < pairs.length)
+    throw new Error('two headers have the same name: remove one');
+  return headers;
+}
