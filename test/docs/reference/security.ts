@@ -47,5 +47,5 @@ export const securitySettings = (): string[] => [
       ],
     ],
   ),
-  'The `ssl.*` and `sasl.*` settings accept the prefix `listener.name.<name>.`. The `*_FILENAME` and `*_CREDENTIALS` variables of the `apache/kafka` image work too. Any other security setting gets a warning, and none can be changed while the cluster runs.',
+  'The `ssl.*` and `sasl.*` settings accept the prefix `listener.name.<name>.`. The `*_FILENAME` and `*_CREDENTIALS` variables of the `apache/kafka` image work too. Any other security setting is refused or gets a warning, and none can be changed while the cluster runs.',
 ];
