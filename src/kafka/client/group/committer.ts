@@ -52,6 +52,7 @@ interface Waiting {
   readonly offsets: readonly OffsetToCommit[];
   readonly deadlineUs: Micros;
   readonly onCommitted: OnCommitted;
+  readonly retriesStaleEpoch: boolean;
   attempts: number;
   /** An attempt may have arrived. */
   maybeDone: boolean;
@@ -82,14 +83,26 @@ export class Committer {
     this.#parts = parts;
   }
 
-  commit(offsets: readonly OffsetToCommit[], timeoutUs: Micros, onCommitted: OnCommitted): void {
+  commit(
+    offsets: readonly OffsetToCommit[],
+    timeoutUs: Micros,
+    onCommitted: OnCommitted,
+    retriesStaleEpoch = true,
+  ): void {
     const deadlineUs = this.#nowUs() + timeoutUs;
     const told = offsets.length === 0 ? undefined : this.#parts.asked?.(offsets);
     const settled: OnCommitted = (error) => {
       told?.(error);
       onCommitted(error);
     };
-    this.#queue.push({ offsets, deadlineUs, onCommitted: settled, attempts: 0, maybeDone: false });
+    this.#queue.push({
+      offsets,
+      deadlineUs,
+      onCommitted: settled,
+      retriesStaleEpoch,
+      attempts: 0,
+      maybeDone: false,
+    });
     this.#next();
   }
 
@@ -226,7 +239,10 @@ export class Committer {
         this.#settle(first, error, () => this.#parts.refused(identity, code));
         return;
       }
-    } else if (!passesBy(code)) {
+    } else if (
+      !passesBy(code) ||
+      (code === errorCode.staleMemberEpoch && !first.retriesStaleEpoch)
+    ) {
       const outcome = first.maybeDone ? 'unknown' : 'failed';
       this.#settle(first, new ClientError('broker', 'the commit', outcome, code));
       return;

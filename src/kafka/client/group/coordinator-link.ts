@@ -93,6 +93,11 @@ export class CoordinatorLink {
     });
   }
 
+  /** Looks for the coordinator before a request needs it. */
+  lookUp(): void {
+    this.#find(() => {});
+  }
+
   /** The level of a feature of the cluster, by the coordinator; null while nobody is asked. */
   feature(name: string): number | null {
     if (this.#coordinator === null) return null;

@@ -59,6 +59,8 @@ export interface ProducerOptions {
   readonly retries?: number;
   /** Whether an attempt at a former leader counts against `retries`. Default: true. */
   readonly countsLeaderErrors?: boolean;
+  /** Whether a batch that is too large for its broker is split instead of failed. Default: true. */
+  readonly splitsBatches?: boolean;
   readonly retryBackoffMs?: number;
   readonly retryBackoffMaxMs?: number;
   readonly requestTimeoutMs?: number;
@@ -85,6 +87,7 @@ export interface ProducerSettings {
   readonly maxInFlight: number;
   readonly retries: number;
   readonly countsLeaderErrors: boolean;
+  readonly splitsBatches: boolean;
   readonly retryBackoff: { readonly initialUs: Micros; readonly maxUs: Micros };
   readonly requestTimeoutUs: Micros;
   readonly ackTimeoutMs: number;
@@ -126,6 +129,7 @@ export function resolveProducerSettings(options: ProducerOptions): ProducerSetti
     maxInFlight,
     retries: options.retries ?? Number.MAX_SAFE_INTEGER,
     countsLeaderErrors: options.countsLeaderErrors ?? true,
+    splitsBatches: options.splitsBatches ?? true,
     retryBackoff: {
       initialUs: msToMicros(options.retryBackoffMs ?? 100),
       maxUs: msToMicros(options.retryBackoffMaxMs ?? 1000),

@@ -175,6 +175,16 @@ export class Producer {
     this.#finishFlushes();
   }
 
+  /** Fails the batches that are in no request, of one topic or all. Callbacks run synchronously. */
+  purge(topic?: string): void {
+    this.#sender.abort(
+      'aborted',
+      'the record was purged',
+      ({ inRequest, queue }) => inRequest || (topic !== undefined && queue.topic !== topic),
+    );
+    this.#finishFlushes();
+  }
+
   /** Notifies the producer that its id, its epoch or the partitions it may write have changed. */
   identityChanged(): void {
     this.#sender.identityChanged();

@@ -92,9 +92,10 @@ export class Sender {
   }
 
   /** Gives up all that is not finished: what was never sent failed, the rest is unknown. */
-  abort(kind: ClientErrorKind, reason: string): void {
+  abort(kind: ClientErrorKind, reason: string, spares?: (batch: ProducerBatch) => boolean): void {
     for (const queue of [...this.#parts.accumulator.busy]) {
       for (const batch of [...queue.underWay, ...queue.fresh]) {
+        if (spares?.(batch)) continue;
         this.#fail(batch, new ClientError(kind, reason, outcomeOf(batch), batch.lastCode));
       }
     }
@@ -292,7 +293,7 @@ export class Sender {
     }
     if (batch.finished) return;
     // To give it up would leave a gap, which holds what is in doubt behind it until its deadline.
-    if (isTooLarge(code) && batch.records.length > 1) {
+    if (isTooLarge(code) && batch.records.length > 1 && settings.splitsBatches) {
       this.#parts.accumulator.split(batch);
       return;
     }

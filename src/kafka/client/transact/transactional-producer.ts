@@ -28,7 +28,7 @@ import { errorCode } from '../../protocol/errors.ts';
 import type { Api } from '../../protocol/schema.ts';
 import type { ClientParts } from '../client-parts.ts';
 import { ClientError } from '../errors.ts';
-import { CoordinatorLink } from '../group/coordinator-link.ts';
+import { CoordinatorLink, type OnRequest } from '../group/coordinator-link.ts';
 import type { MemberIdentity } from '../group/member/membership.ts';
 import { commitRequest, type OffsetToCommit } from '../group/offset-requests.ts';
 import { Producer } from '../produce/producer.ts';
@@ -45,7 +45,14 @@ export interface TransactionalProducerOptions
   readonly transactionTimeoutMs?: number;
   /** The newest protocol that it speaks, as an older client; 2, the default, is that of KIP-890. */
   readonly transactionProtocol?: 1 | 2;
+  /** Called with the first error after which a transaction cannot be committed. */
+  readonly onSpoiled?: (error: ClientError, cause: SpoilCause) => void;
+  /** Observes the requests to the coordinators. */
+  readonly onRequest?: OnRequest;
 }
+
+/** What failed: a record, the request to add its partition, or the commit of offsets. */
+export type SpoilCause = 'record' | 'partition' | 'offsets';
 
 /** The group whose offsets go with a transaction, and who reads for it. */
 export interface GroupMetadata {
@@ -98,10 +105,11 @@ export class TransactionalProducer {
     this.#client = client;
     this.#options = options;
     this.#link = new CoordinatorLink(client, transactionalId, 'transaction');
+    this.#link.onRequest = options.onRequest;
     this.#calls = new CoordinatorCalls(client.settings);
     this.#identity = new TransactionIdentity({
       add: (partition) => this.#add(partition),
-      failed: (error) => this.#spoil(error, isLeftToCoordinator(error.code)),
+      failed: (error) => this.#spoil(error, 'record', isLeftToCoordinator(error.code)),
     });
     const transaction = { id: transactionalId, addsImplicitly: () => this.#isSecond };
     this.#producer = new Producer(client, { ...producing, transaction }, this.#identity);
@@ -170,7 +178,7 @@ export class TransactionalProducer {
     try {
       await sent;
     } catch (error) {
-      if (isWanted()) this.#spoil(error as ClientError);
+      if (isWanted()) this.#spoil(error as ClientError, 'offsets');
       // A retry that was given up has only a retriable error, which is not the cause.
       throw (error as ClientError).kind === 'aborted' ? (this.#spoiled ?? error) : error;
     }
@@ -210,6 +218,11 @@ export class TransactionalProducer {
   /** Sends without lingering. `done` runs when every record sent so far has its outcome. */
   flush(done: () => void): void {
     this.#producer.flush(done);
+  }
+
+  /** As `Producer.purge`. A purged record spoils the transaction. */
+  purge(topic?: string): void {
+    this.#producer.purge(topic);
   }
 
   /**
@@ -359,12 +372,12 @@ export class TransactionalProducer {
         this.#producer.identityChanged();
       },
       (error: ClientError) => {
-        if (isWanted()) this.#spoil(error);
+        if (isWanted()) this.#spoil(error, 'partition');
       },
     );
   }
 
-  #spoil(error: ClientError, mayBeAborted = false): void {
+  #spoil(error: ClientError, cause: SpoilCause, mayBeAborted = false): void {
     if (this.#state !== 'open' || this.#spoiled !== null) return;
     this.#spoiled = error;
     const { judgeTransactionError } = this.#client.settings.rules;
@@ -373,6 +386,7 @@ export class TransactionalProducer {
     if (this.#whenSpoiled !== null) mark('send-failed-during-commit');
     this.#whenSpoiled?.(error);
     this.#whenSpoiled = null;
+    this.#options.onSpoiled?.(error, cause);
   }
 
   #ask<A extends Api>(
@@ -386,6 +400,7 @@ export class TransactionalProducer {
     let link = this.#groups.get(groupId);
     if (link === undefined) {
       link = new CoordinatorLink(this.#client, groupId);
+      link.onRequest = this.#options.onRequest;
       this.#groups.set(groupId, link);
     }
     return link;
