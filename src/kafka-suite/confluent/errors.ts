@@ -80,9 +80,15 @@ const brokerTexts: Readonly<Record<number, string>> = {
   27: 'Group rebalance in progress',
   37: 'Invalid number of partitions',
   40: 'Configuration is invalid',
+  45: 'Broker received an out of order sequence number',
   47: 'Producer attempted an operation with an old epoch',
+  48: 'Producer attempted a transactional operation in an invalid state',
+  50: "Transaction timeout is larger than the maximum value allowed by the broker's max.transaction.timeout.ms",
+  53: 'Transactional Id authorization failed',
   68: 'The group is not empty',
   69: 'The group id does not exist',
+  81: 'Consumer group has reached maximum size',
+  82: 'Static consumer fenced by other consumer with same group.instance.id',
   87: 'Broker failed to validate record',
 };
 

@@ -12,6 +12,7 @@ import {
   keyOf,
   type TopicPartition,
 } from '../../../kafka/client/group/topic-partition.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Site } from '../bridge.ts';
 import type { Session } from '../connection/session.ts';
 import { codes } from '../errors.ts';
@@ -30,6 +31,8 @@ export interface Assigned extends TopicPartition {
   committed: number;
   /** Where the end of the partition was last reported. */
   endReportedAt: number;
+  /** The position of the last denied fetch. A denial is reported once. */
+  deniedAt?: number | null;
 }
 
 export interface AssignmentParts {
@@ -79,6 +82,7 @@ export class Assignment {
       this.#everAssigned.add(one.topic);
       session.use(one.topic);
     }
+    this.#reportMissing(added);
     this.#updateReader();
     reader.pause(added.filter((one) => this.#paused.has(keyOf(one))));
     startingPoints.add(added);
@@ -166,6 +170,22 @@ export class Assignment {
     const highOffset = this.get({ topic, partition }) ? reader.highWatermark(topic, partition) : -1;
     if (highOffset < 0) return { lowOffset: noOffset, highOffset: noOffset };
     return { lowOffset: reader.bounds(topic, partition).start, highOffset };
+  }
+
+  /** A topic that is still missing after the time for metadata to propagate is an error event. */
+  #reportMissing(added: readonly Assigned[]): void {
+    const { session } = this.#parts;
+    const unknown = added.filter((one) => !this.#exists(one));
+    if (unknown.length === 0) return;
+    const missing = errorCode.unknownTopicOrPartition;
+    session.bridge.timeout(
+      session.settings.global.values['topic.metadata.propagation.max.ms'],
+      () => {
+        for (const one of unknown)
+          if (this.get(one) === one && session.parts.cache.topicError(one.topic) === missing)
+            session.reportError(missing);
+      },
+    );
   }
 
   #advance(assigned: Assigned, position: OffsetToCommit, site: Site): void {

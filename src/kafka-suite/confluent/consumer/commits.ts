@@ -5,7 +5,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { Timer } from '../../../host/timers.ts';
-import type { Committer } from '../../../kafka/client/group/committer.ts';
+import type { Committer, OnCommitted } from '../../../kafka/client/group/committer.ts';
 import type { OffsetToCommit } from '../../../kafka/client/group/offset-requests.ts';
 import { offsetCommitApi } from '../../../kafka/protocol/apis/08-offset-commit.ts';
 import type { Site } from '../bridge.ts';
@@ -22,6 +22,7 @@ export interface CommitsParts {
   /** Whether the application has an `offset_commit_cb`. */
   readonly isObserved: boolean;
   readonly isLost: () => boolean;
+  readonly isFatal: () => boolean;
   /** False during a rebalance. */
   readonly isSteady: () => boolean;
 }
@@ -45,7 +46,8 @@ export class Commits {
     const { assignment, isLost } = this.#parts;
     const all = offsets ?? assignment.all.map(uncommitted);
     if (offsets === null && isLost() && all.length > 0) this.#report(codes.assignmentLost, []);
-    else if (all.some(isValid)) this.#send(all, site);
+    else if (this.#parts.isFatal()) this.#report(codes.fatal, all);
+    else if (all.some(isValid)) this.#send(all, site, 'manual');
     else this.#report(codes.noOffset, all);
   }
 
@@ -70,21 +72,24 @@ export class Commits {
   /** The line behind an automatic commit is the one that stored the offset. */
   #automatic(partitions: readonly Assigned[], offsetOf: (one: Assigned) => OffsetToCommit): void {
     const first = partitions.find((one) => isValid(offsetOf(one)));
-    if (first && !this.#parts.isLost()) this.#send(partitions.map(offsetOf), first.storedAt);
+    if (first === undefined || this.#parts.isLost() || this.#parts.isFatal()) return;
+    this.#send(partitions.map(offsetOf), first.storedAt, 'automatic');
   }
 
-  #send(offsets: readonly OffsetToCommit[], site: Site): void {
+  /** Only an automatic commit is repeated after a stale member epoch. */
+  #send(offsets: readonly OffsetToCommit[], site: Site, kind: 'manual' | 'automatic'): void {
     const { committer, assignment, timeoutUs } = this.#parts;
     const valid = offsets.filter(isValid);
     this.#sites.push(site);
-    committer.commit(valid, timeoutUs, (error) => {
+    const settled: OnCommitted = (error) => {
       this.#sites.shift();
       for (const one of error === null ? valid : []) {
         const assigned = assignment.get(one);
         if (assigned !== undefined) assigned.committed = one.offset;
       }
       this.#report(error === null ? 0 : codeOf(error, codes.waitsForCoordinator), offsets);
-    });
+    };
+    committer.commit(valid, timeoutUs, settled, kind === 'automatic');
   }
 
   #report(code: number, offsets: readonly OffsetToCommit[]): void {

@@ -7,6 +7,7 @@ import { CoordinatorLink } from '../../../kafka/client/group/coordinator-link.ts
 import type { OffsetToCommit } from '../../../kafka/client/group/offset-requests.ts';
 import { StartingPoints } from '../../../kafka/client/group/starting-points.ts';
 import { keyOf, type TopicPartition } from '../../../kafka/client/group/topic-partition.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Inner } from '../connection/native-client.ts';
 import type { Session } from '../connection/session.ts';
 import { codeOf, codes, type PlainError, plainError } from '../errors.ts';
@@ -67,7 +68,7 @@ export class Connected {
     const startingPoints = new StartingPoints({
       ...{ settings: parts.settings, reset: options.autoOffsetReset!, committer, reader },
       apiTimeoutUs: member.requestTimeoutUs,
-      failed: (error) => error.kind !== 'timeout' && this.queue.addError(codeOf(error)),
+      failed: (error) => this.#notStarted(error),
       started: (partition, committed) =>
         Object.assign(this.assignment.get(partition)!, {
           hasStarted: true,
@@ -86,6 +87,7 @@ export class Connected {
       ...{ session, committer, assignment, timeoutUs: member.sessionTimeoutUs },
       isObserved: callbacks.has('offset_commit_cb'),
       isLost: () => rebalances.isLost,
+      isFatal: () => this.group.errors.isFatal,
       isSteady: () => !rebalances.isBusy && !this.group.isJoining,
     });
     this.queue = new ConsumerQueue({
@@ -181,11 +183,22 @@ export class Connected {
     return null;
   }
 
+  /** librdkafka does not ask again for a committed offset that it was denied. */
+  #notStarted(error: ClientError): void {
+    if (error.kind !== 'timeout') this.queue.addError(codeOf(error));
+    const isDenied = ({ topic }: Assigned): boolean =>
+      error.code === errorCode.groupAuthorizationFailed ||
+      this.session.parts.cache.topicError(topic) === errorCode.topicAuthorizationFailed;
+    this.#startingPoints.remove(this.assignment.all.filter(isDenied));
+  }
+
   /** Our reader stops a partition at any error. librdkafka goes on, unless it has no offset. */
   #stopped(error: ClientError, { topic, partition }: TopicPartition): void {
-    this.queue.addError(codeOf(error));
-    const assigned = this.assignment.get({ topic, partition });
+    const assigned = this.assignment.get({ topic, partition })!;
     const position = this.#reader.position(topic, partition);
+    const isDenied = error.code === errorCode.topicAuthorizationFailed;
+    if (!isDenied || assigned.deniedAt !== position) this.queue.addError(codeOf(error));
+    if (isDenied) assigned.deniedAt = position;
     const next = error instanceof BadBatchError ? error.nextOffset : position;
     if (next === null || !['broker', 'corrupt-records'].includes(error.kind)) return;
     this.session.bridge.host.timers.after(fetchBackoffUs, () => {

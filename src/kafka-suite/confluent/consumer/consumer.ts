@@ -1,14 +1,14 @@
 /** The addon's KafkaConsumer: its arguments, its return values and its errors. */
 import { msToMicros } from '../../../base/time.ts';
 import type { OffsetToCommit } from '../../../kafka/client/group/offset-requests.ts';
-import { keyOf } from '../../../kafka/client/group/topic-partition.ts';
 import type { GroupMetadata } from '../../../kafka/client/transact/transactional-producer.ts';
 import { lookUpOffsets } from '../admin/offsets.ts';
 import type { Callback } from '../bridge.ts';
 import { inner, NativeClient } from '../connection/native-client.ts';
 import { codes, Failure, plainError, textOfCode } from '../errors.ts';
-import { noOffset, partitionForJs, partitionFrom, partitionsFrom } from '../partitions.ts';
+import { partitionForJs, partitionFrom, partitionsFrom } from '../partitions.ts';
 import { int32 } from '../settings/kinds.ts';
+import { committedOffsets } from './committed.ts';
 import { type AssignMethod, Connected } from './connected.ts';
 import { consumeForever, consumeSome } from './polls.ts';
 import { Subscription } from './subscription.ts';
@@ -65,6 +65,7 @@ export class NativeConsumer extends NativeClient {
     const names = topics.map((one) => (one instanceof RegExp ? one.source : String(one)));
     const subscription = Subscription.of(session, names, (code) => queue.addError(code));
     if (subscription === null) return codes.invalidArgument;
+    if (group.errors.isFatal) return codes.fatal;
     group.subscribe(subscription);
     return 0;
   }
@@ -199,25 +200,9 @@ export class NativeConsumer extends NativeClient {
   committed(given: unknown, timeoutMs: number, callback: unknown): void {
     const partitions = partitionsFrom(given);
     const timeoutUs = msToMicros(timeoutMs < 0 ? int32 : timeoutMs | 0);
-    this[inner].bridge.work(callback, async () => {
-      const { committer } = this.#open();
-      const found = await new Promise<readonly OffsetToCommit[]>((resolve, reject) =>
-        // The response must not overtake a commit that was requested before.
-        committer.whenIdle(() =>
-          committer.fetch(partitions, timeoutUs, (offsets, error) =>
-            offsets === null ? reject(error) : resolve(offsets),
-          ),
-        ),
-      );
-      const byKey = new Map(
-        found.filter(({ offset }) => offset >= 0).map((one) => [keyOf(one), one]),
-      );
-      return partitions.map(({ topic, partition }) =>
-        partitionForJs(
-          byKey.get(keyOf({ topic, partition })) ?? { topic, partition, offset: noOffset },
-        ),
-      );
-    });
+    this[inner].bridge.work(callback, async () =>
+      committedOffsets(this.#open().committer, partitions, timeoutUs),
+    );
   }
 
   #open(): Connected {

@@ -21,6 +21,7 @@ import { joinGroupApi } from '../../../kafka/protocol/apis/11-join-group.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Session } from '../connection/session.ts';
 import { codeOf, codes } from '../errors.ts';
+import { GroupErrors } from './group-errors.ts';
 import type { Rebalances } from './rebalances.ts';
 import type { Subscription } from './subscription.ts';
 
@@ -35,23 +36,26 @@ export interface GroupParts {
   readonly onError: (code: number) => void;
 }
 
-const fatalCodes: readonly number[] = [errorCode.fencedInstanceId, errorCode.unsupportedAssignor];
 const rejoinUs = msToMicros(1000);
 
 export class Group {
   subscription: Subscription | null = null;
   /** From a JoinGroup request until the assignment arrives. */
   isJoining = false;
+  readonly errors: GroupErrors;
   readonly #parts: GroupParts;
   readonly #wake: WakeTimer;
   #membership: Membership;
   /** When `max.poll.interval.ms` runs out. Null during a poll, and once it has run out. */
   #pollByUs: Micros | null = null;
+  /** The last generation or member epoch; −1 before the first, and after an illegal generation. */
+  #lastEpoch = -1;
   #isPolling = false;
   #isLeaving = false;
 
   constructor(parts: GroupParts) {
     this.#parts = parts;
+    this.errors = new GroupErrors(parts.session, parts.link, parts.onError);
     this.#wake = new WakeTimer(parts.session.bridge.host, () => this.#woken());
     this.#membership = this.#newMembership();
     parts.session.parts.updater.listen(() => {
@@ -60,9 +64,13 @@ export class Group {
     });
   }
 
+  /** A former member does not commit as a non-member, so the coordinator rejects its commits. */
   get identity(): MemberIdentity {
     const { identity } = this.#membership;
-    return identity.epoch < 0 && this.subscription === null ? nobody : identity;
+    if (identity.epoch >= 0) return identity;
+    if (this.#lastEpoch < 0) return this.subscription === null ? nobody : identity;
+    if (this.#parts.assignors === null) return { ...identity, epoch: 0 };
+    return { ...identity, memberId: '', epoch: this.#lastEpoch };
   }
 
   subscribe(subscription: Subscription | null): void {
@@ -81,6 +89,11 @@ export class Group {
   }
 
   commitRefused(identity: MemberIdentity, code: number): void {
+    if (code === errorCode.fencedInstanceId) {
+      this.errors.fatal();
+      this.#select();
+    }
+    if (code === errorCode.illegalGeneration) this.#lastEpoch = -1;
     this.#membership.commitRefused(identity, code);
   }
 
@@ -100,7 +113,8 @@ export class Group {
 
   #select(): void {
     const selection = this.subscription === null ? null : this.subscription.selection();
-    if (selection !== undefined && !this.#isLeaving) this.#membership.subscribe(selection);
+    if (selection !== undefined && !this.#isLeaving)
+      this.#membership.subscribe(this.errors.isFatal ? null : selection);
   }
 
   #woken(): void {
@@ -115,16 +129,20 @@ export class Group {
     if (this.subscription === null || !this.#parts.rebalances.hasJoined) return;
     this.#parts.onError(codes.maxPollExceeded);
     // A static member sends no LeaveGroup, but librdkafka still drops its id and its partitions.
-    if (this.#parts.member.instanceId !== null && this.#parts.assignors !== null)
-      this.#membership.commitRefused(this.#membership.identity, errorCode.unknownMemberId);
+    if (this.#parts.member.instanceId === null || this.#parts.assignors === null) return;
+    // The membership must see the overdue poll first, or it would join again at once.
+    this.#membership.wake();
+    this.#membership.commitRefused(this.#membership.identity, errorCode.unknownMemberId);
   }
 
-  /** librdkafka reports most errors of a join and tries again. */
+  /** librdkafka reports most errors of a classic join and tries again. With KIP-848, they are fatal. */
   #failed(error: ClientError): void {
-    const { session, onError } = this.#parts;
-    const isFatal = fatalCodes.includes(error.code);
-    onError(isFatal ? codes.fatal : codeOf(error));
-    if (isFatal) return;
+    const { session, assignors, onError } = this.#parts;
+    if (assignors === null || error.code === errorCode.fencedInstanceId) {
+      this.errors.fatal();
+      return;
+    }
+    onError(codeOf(error));
     session.bridge.host.timers.after(rejoinUs, () => {
       if (this.#isLeaving) return;
       this.#membership = this.#newMembership();
@@ -152,9 +170,13 @@ export class Group {
       send: (api, body, { timeoutUs, mayWait }, onAnswer) => {
         const options = { timeoutUs, lane: mayWait ? 'rebalances' : 'heartbeats' } as const;
         const send = (): void =>
-          link.send(api, body, options, (response, failure) =>
-            onAnswer(response, failure === 'not-sent' ? 'no-answer' : failure),
-          );
+          link.send(api, body, options, (response, failure) => {
+            const code = this.errors.translate(api, Object(response).errorCode);
+            const translated = response && Object.assign(response, { errorCode: code });
+            onAnswer(translated, failure === 'not-sent' ? 'no-answer' : failure);
+            const { epoch } = this.#membership.identity;
+            if (epoch >= 0 || code === errorCode.illegalGeneration) this.#lastEpoch = epoch;
+          });
         const joins = api.key === joinGroupApi.key || Object(body).memberEpoch === 0;
         if (!joins) return send();
         this.isJoining = assignors !== null;

@@ -2,6 +2,7 @@
  * The topics that a consumer subscribes to. A name that starts with `^` is a pattern. With the
  * classic protocol, a member joins only with the topics that exist.
  */
+import type { Micros } from '../../../base/ids.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { TopicSelection } from '../../../kafka/client/group/member/membership.ts';
 import { errorCode, isRetriable } from '../../../kafka/protocol/errors.ts';
@@ -17,6 +18,8 @@ export class Subscription {
   readonly #onError: (code: number) => void;
   /** By name, the last error that was reported. */
   readonly #reported = new Map<string, number>();
+  /** Only a periodic refresh shows librdkafka's group that a topic has gone. */
+  #refreshAtUs: Micros = 0;
 
   /** Null if a name is empty or repeated, or a pattern is invalid. */
   static of(session: Session, names: string[], onError: (code: number) => void) {
@@ -58,7 +61,16 @@ export class Subscription {
     const isUnknown = (name: string): boolean => !cache.topic(name) && !cache.topicError(name);
     if (named.some(isUnknown)) return undefined;
     if (this.#patterns.length > 0 && cache.allTopics === null) return undefined;
-    for (const name of named) this.#note(name, cache.topicError(name));
+    const nowUs = this.#session.bridge.host.clock.monotonicUs();
+    const isRefresh = nowUs >= this.#refreshAtUs;
+    if (isRefresh) this.#refreshAtUs = nowUs + parts.settings.metadataMaxAgeUs;
+    for (const name of named) {
+      const code = cache.topicError(name);
+      if (code === errorCode.invalidTopicException)
+        this.#note(name, errorCode.unknownTopicOrPartition);
+      else if (code === 0 || isRefresh || !cache.topic(name)) this.#note(name, code);
+      else parts.updater.request();
+    }
     const matched = this.#patterns.flatMap((pattern) => {
       const found = cache.allTopics!.filter((name) => pattern.test(name));
       this.#note(pattern.source, found.length > 0 ? 0 : errorCode.unknownTopicOrPartition);

@@ -12,12 +12,13 @@ import type {
   RecordHeader,
 } from '../../../kafka/client/produce/producer-types.ts';
 import { WakeTimer } from '../../../kafka/client/wake-timer.ts';
-import { errorCode, isRetriable } from '../../../kafka/protocol/errors.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Site } from '../bridge.ts';
 import type { Session } from '../connection/session.ts';
 import { codeOf, codes } from '../errors.ts';
 import { noOffset } from '../partitions.ts';
 import { Partitioner } from './partitioners.ts';
+import { TopicStates } from './topic-states.ts';
 
 export interface Message {
   readonly topic: string;
@@ -43,16 +44,23 @@ export interface OutboxParts {
   readonly sender: {
     send(record: ProducerRecord, onSent: OnSent): void;
     flush(done: () => void): void;
+    purge(topic?: string): void;
   };
   readonly timeoutUs: Micros;
+  /** The code with which a record fails instead of being sent, or 0. */
+  readonly rejection: (message: Message) => number;
   /** Called as soon as a record has failed. */
-  readonly onFailed: (code: number) => void;
+  readonly onFailed: (message: Message, code: number) => void;
   /** Called when the application polls. */
   readonly onReport: (message: Message, delivery: Delivery) => void;
 }
 
 /** What librdkafka allows for the framing of a record. */
 const recordOverheadBytes = 36;
+const missing: readonly number[] = [
+  errorCode.unknownTopicOrPartition,
+  errorCode.invalidTopicException,
+];
 
 export class Outbox {
   /** Handed to the sender and without an outcome, oldest first. */
@@ -60,11 +68,15 @@ export class Outbox {
   readonly #parts: OutboxParts;
   readonly #partitioner: Partitioner;
   readonly #wake: WakeTimer;
-  readonly #firstUseUs = new Map<string, Micros>();
+  readonly #topics: TopicStates;
   #unplaced: { readonly message: Message; readonly deadlineUs: Micros }[] = [];
   readonly #flushes = new Set<() => void>();
   #count = 0;
   #bytes = 0;
+  /** During a purge, the code for its records. */
+  #purgeCode = 0;
+  /** An idempotent producer was denied its producer id. */
+  #isFatal = false;
   #isClosed = false;
 
   constructor(parts: OutboxParts) {
@@ -79,6 +91,7 @@ export class Outbox {
       msToMicros(stickyMs),
       bridge.host,
     );
+    this.#topics = new TopicStates(parts.session);
     this.#wake = new WakeTimer(bridge.host, () => this.#placeWaiting());
     client.updater.listen(() => this.#placeWaiting());
   }
@@ -89,6 +102,7 @@ export class Outbox {
 
   /** Returns librdkafka's error code, or 0. */
   add(message: Message): number {
+    if (this.#isFatal) return codes.fatal;
     const { session, timeoutUs } = this.#parts;
     const { values } = session.settings.global;
     const size = message.value?.length ?? 0;
@@ -101,12 +115,11 @@ export class Outbox {
       this.#count >= (values['queue.buffering.max.messages'] || Infinity) ||
       this.#bytes + size > values['queue.buffering.max.kbytes'] * 1024;
     if (isFull) return codes.queueFull;
-    if (!this.#firstUseUs.has(message.topic)) this.#firstUseUs.set(message.topic, this.#nowUs());
-    session.use(message.topic);
+    this.#topics.use(message.topic);
     const topic = this.#lookUp(message);
     if (typeof topic === 'number') {
       session.parts.updater.request();
-      return topic === errorCode.unknownTopicOrPartition ? codes.unknownTopic : topic;
+      return missing.includes(topic) ? codes.unknownTopic : topic;
     }
     this.#count++;
     this.#bytes += size;
@@ -130,15 +143,17 @@ export class Outbox {
     for (const done of [...this.#flushes]) if (this.#flushes.delete(done)) done();
   }
 
-  /** Fails the records that have no partition yet. */
+  /** Fails the records that are not in flight. */
   purge(): void {
     for (const { message } of this.#unplaced.splice(0)) this.#fail(message, codes.purgedInQueue);
+    this.#purgeSender(codes.purgedInQueue);
   }
 
   /** Records that are left get no report. */
   close(): void {
     this.#isClosed = true;
     this.#wake.close();
+    this.#topics.close();
   }
 
   #nowUs(): Micros {
@@ -147,14 +162,10 @@ export class Outbox {
 
   /** The topic, an error code, or null while the topic may still appear. */
   #lookUp({ topic: name, partition }: Message): TopicInfo | number | null {
-    const { parts, settings } = this.#parts.session;
-    const topic = parts.cache.topic(name);
-    if (topic !== undefined)
-      return partition < topic.partitions.length ? topic : codes.unknownPartition;
-    const code = parts.cache.topicError(name);
-    if (code !== errorCode.unknownTopicOrPartition) return code && !isRetriable(code) ? code : null;
-    const graceUs = msToMicros(settings.global.values['topic.metadata.propagation.max.ms']);
-    return this.#nowUs() < this.#firstUseUs.get(name)! + graceUs ? null : code;
+    const topic = this.#parts.session.parts.cache.topic(name);
+    const code = this.#topics.errorOf(name);
+    if (code !== 0 || topic === undefined) return code || null;
+    return partition < topic.partitions.length ? topic : codes.unknownPartition;
   }
 
   #wait(message: Message, deadlineUs: Micros): void {
@@ -163,7 +174,17 @@ export class Outbox {
     this.#parts.session.parts.updater.request();
   }
 
+  #purgeSender(code: number, topic?: string): void {
+    this.#purgeCode = code;
+    this.#parts.sender.purge(topic);
+    this.#purgeCode = 0;
+  }
+
   #placeWaiting(): void {
+    // A topic that has gone loses its partitions, and they lose their queues.
+    for (const topic of this.#topics.check())
+      if (missing.includes(this.#topics.errorOf(topic)))
+        this.#purgeSender(codes.unknownPartition, topic);
     for (const { message, deadlineUs } of this.#unplaced.splice(0)) {
       const topic = this.#lookUp(message);
       if (typeof topic === 'number') this.#fail(message, topic);
@@ -175,10 +196,15 @@ export class Outbox {
 
   #send(message: Message, topic: TopicInfo): void {
     if (message.partition < 0) message.partition = this.#partitioner.choose(topic, message.key);
+    const code = this.#parts.rejection(message);
+    if (code !== 0) {
+      this.#parts.session.bridge.host.timers.after(0, () => this.#fail(message, code));
+      return;
+    }
     this.sent.add(message);
     this.#parts.sender.send(message, (error, receipt) => {
       this.sent.delete(message);
-      if (receipt === null) this.#fail(message, codeOf(error, codes.messageTimedOut));
+      if (receipt === null) this.#fail(message, this.#codeOfSent(message, error));
       else {
         const offset = receipt.offset < 0 ? noOffset : receipt.offset;
         this.#report(message, { code: 0, offset, timestamp: receipt.timestamp });
@@ -187,8 +213,17 @@ export class Outbox {
     if (this.isFlushing) this.#parts.sender.flush(() => {});
   }
 
+  #codeOfSent({ topic }: Message, error: unknown): number {
+    const code = this.#purgeCode || codeOf(error, codes.messageTimedOut);
+    if (code === errorCode.topicAuthorizationFailed) this.#topics.deny(topic);
+    if (code !== errorCode.clusterAuthorizationFailed) return code;
+    if (!this.#isFatal) this.#parts.session.reportError(code);
+    this.#isFatal = true;
+    return codes.purgedInQueue;
+  }
+
   #fail(message: Message, code: number): void {
-    if (!this.#isClosed) this.#parts.onFailed(code);
+    if (!this.#isClosed) this.#parts.onFailed(message, code);
     this.#report(message, { code, offset: noOffset, timestamp: -1 });
   }
 

@@ -4,6 +4,7 @@ import { Producer } from '../../../kafka/client/produce/producer.ts';
 import { TransactionalProducer } from '../../../kafka/client/transact/transactional-producer.ts';
 import { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import { txnOffsetCommitApi } from '../../../kafka/protocol/apis/28-txn-offset-commit.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { inner, NativeClient } from '../connection/native-client.ts';
 import { groupOf, type NativeConsumer } from '../consumer/consumer.ts';
 import { codes, plainError, textOfCode } from '../errors.ts';
@@ -35,17 +36,23 @@ export class NativeProducer extends NativeClient {
     const { values } = settings.global;
     const options = producerOptions(settings);
     const session = this[inner].open('producer');
-    const sender = values['transactional.id']
+    const sender: Connected['sender'] = values['transactional.id']
       ? new TransactionalProducer(session.parts, {
           ...options,
           transactionalId: values['transactional.id'],
           transactionTimeoutMs: values['transaction.timeout.ms'],
           transactionProtocol: 1,
+          onSpoiled: (error, cause) => transactions?.spoiled(error, cause),
+          onRequest: (api) => transactions!.requested(api),
         })
       : new Producer(session.parts, options);
     const outbox: Outbox = new Outbox({
       ...{ session, sender, timeoutUs: msToMicros(options.deliveryTimeoutMs) },
-      onFailed: (code) => transactions?.recordFailed(code),
+      rejection: (message) =>
+        settings.topic.values['request.required.acks'] > 1
+          ? errorCode.invalidRequiredAcks
+          : (transactions?.rejection(message) ?? 0),
+      onFailed: (message, code) => transactions?.recordFailed(message, code),
       onReport(message, delivery) {
         const listener = callbacks.get('delivery_cb') as { dr_msg_cb?: boolean } | undefined;
         if (listener === undefined) return;
@@ -53,7 +60,7 @@ export class NativeProducer extends NativeClient {
         session.dispatch('delivery_cb', delivery.code || null, report);
       },
     });
-    const transactions =
+    const transactions: Transactions | null =
       sender instanceof TransactionalProducer ? new Transactions(session, sender, outbox) : null;
     session.onEvent = () => {
       if (this.#pollsInBackground || outbox.isFlushing) outbox.serve();

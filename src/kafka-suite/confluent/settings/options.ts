@@ -11,6 +11,7 @@ import type { MemberSettings } from '../../../kafka/client/group/member/membersh
 import type { ProducerOptions } from '../../../kafka/client/produce/producer-types.ts';
 import { clientRules } from '../../../kafka/client/rules.ts';
 import type { ClientOptions } from '../../../kafka/client/settings.ts';
+import type { TransactionVerdict } from '../../../kafka/client/transact/transaction-rules.ts';
 import { codes, Failure } from '../errors.ts';
 import { int32 } from './kinds.ts';
 import type { Settings } from './settings.ts';
@@ -34,6 +35,10 @@ function addressOf(entry: string): Address {
   const [, host = '', port = '9092'] = /^(?:\w+:\/\/)?\[?(.*?)\]?(?::(\d+))?\/?$/s.exec(entry)!;
   return { host: host || 'localhost', port: Number(port) };
 }
+
+/** The binding decides which errors are fatal, so our client must stay able to abort. */
+const judgeTransactionError = (code: number): TransactionVerdict =>
+  clientRules.judgeTransactionError(code) === 'passes' ? 'passes' : 'abortable';
 
 export function clientOptions(settings: Settings, role: Role): Omit<ClientOptions, 'host'> {
   const { global } = settings;
@@ -59,6 +64,7 @@ export function clientOptions(settings: Settings, role: Role): Omit<ClientOption
     allowAutoTopicCreation: global.isGiven('allow.auto.create.topics')
       ? values['allow.auto.create.topics']
       : role === 'producer',
+    rules: { ...clientRules, judgeTransactionError },
   };
 }
 
@@ -107,10 +113,9 @@ export function producerOptions(settings: Settings): FullProducerOptions {
   );
   const lingerMs = Math.min(Math.round(wantedLingerMs), deliveryTimeoutMs - 1);
   const acks = topic.values['request.required.acks'];
-  check(acks <= 1, `Kafka accepts only acks=0, 1 and all, not ${acks}`);
   const codec = topic.values['compression.codec'];
   return {
-    acks: acks === -1 ? 'all' : (acks as 0 | 1),
+    acks: acks === 0 || acks === 1 ? acks : 'all',
     idempotent,
     lingerMs,
     batchBytes: Math.min(values['batch.size'], values['message.max.bytes']),
@@ -122,6 +127,7 @@ export function producerOptions(settings: Settings): FullProducerOptions {
     maxInFlight: Math.min(values['max.in.flight.requests.per.connection'], idempotent ? 5 : int32),
     retries: values['message.send.max.retries'],
     countsLeaderErrors: false,
+    splitsBatches: false,
     retryBackoffMs: values['retry.backoff.ms'],
     retryBackoffMaxMs: values['retry.backoff.max.ms'],
     requestTimeoutMs: Math.min(socketTimeoutMs(settings), deliveryTimeoutMs - lingerMs),
