@@ -18,9 +18,19 @@ const programs = resolve(directory, 'programs');
 const file = join(tests, 'librdkafka.json');
 cpSync(join(tests, 'programs'), programs, { recursive: true });
 
-const live = await cluster({ brokers: 3, properties: { 'auto.create.topics.enable': 'false' } });
+const live = await cluster({
+  brokers: 3,
+  properties: {
+    'auto.create.topics.enable': 'false',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  },
+  settings: { groupMaxSize: 3, groupConsumerMaxSize: 3 },
+});
 async function linesOf(...args: string[]): Promise<string[]> {
-  const options = { env: { BROKERS: live.brokers.join(',') }, timeout: 120_000 };
+  // Each waiting call of the addon takes a thread, and the error tables run many at once.
+  const env = { BROKERS: live.brokers.join(','), UV_THREADPOOL_SIZE: '128' };
+  const options = { env, timeout: 120_000 };
   const main = join(programs, 'main.cjs');
   const { stdout } = await promisify(execFile)(process.execPath, [main, ...args], options);
   return stdout.trimEnd().split('\n');

@@ -6,6 +6,9 @@ const cases = {
   ...require('./groups.cjs'),
   ...require('./admin.cjs'),
   ...require('./promises.cjs'),
+  ...require('./errors/producer.cjs'),
+  ...require('./errors/transactions.cjs'),
+  ...require('./errors/consumer.cjs'),
 };
 
 const [name] = process.argv.slice(2);
