@@ -32,6 +32,10 @@ The service mix pauses and isolates the server, and drops its responses. To cras
 fault with the machine's name as its target. Its commands are not in the observed history.
 See [the example](../../examples/redis-receipts/README.md).
 
+Numbers that the stand-in cannot compute as Redis does make the trial inconclusive, with \`ERR_ORDEAL_REFUSED\`: an expiry time of more
+than 53 bits, a hexadecimal float increment, and some large integers in Lua's \`struct\`, \`string.format\` and \`tonumber\`. A fractional
+score is printed in its shortest form. The error of a command in a script of several lines has \`?\` as its line number.
+
 ## Confluent's client
 
 \`@confluentinc/kafka-javascript\` 1.11 runs unmodified, in both of its APIs. Ordeal replaces its native addon with a binding on its own client, which has the defaults and settings of librdkafka ${librdkafkaVersion}. **librdkafka itself is not under test.**

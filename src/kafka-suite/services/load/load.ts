@@ -52,7 +52,10 @@ export const loadSchema = z.strictObject({
   perSecond: z.number().min(0.001).max(10_000).default(10),
   /** Makes record number `n`. Give this or `file`. */
   record: aFunction<MakeRecord>().optional(),
-  /** A JSON Lines file. Each line is `{ key, value, headers, partition }`, or else is the value. */
+  /**
+   * A file of JSON Lines, or one JSON array. Each entry is `{ key, value, headers, partition }`, a
+   * record as `kcat -J`, rpk or a Kafka UI exports it, or else the value. Numbers keep their digits.
+   */
   file: z
     .union([z.custom<FileAddress>((given) => given instanceof URL), z.string().min(1)])
     .optional(),
