@@ -41,18 +41,20 @@ score is printed in its shortest form. The error of a command in a script of sev
 \`@confluentinc/kafka-javascript\` 1.11 runs unmodified, in both of its APIs. Ordeal replaces its native addon with a binding on its own client, which has the defaults and settings of librdkafka ${librdkafkaVersion}. **librdkafka itself is not under test.**
 See [the example](../../examples/confluent-invoices/README.md).
 
-The tests compare the binding with output that \`tools/confluent/record.ts\` recorded from the real addon (1.11.1, with librdkafka 2.16.0).
-The recording includes error situations of producers, transactions and consumers of both group protocols: the code, whether the error is
-fatal, retriable or needs an abort, and where it surfaces. It has no broker or network faults. These differ:
+The tests compare the binding with output that \`tools/confluent/record.ts\` recorded from the real addon
+(1.11.1, with librdkafka 2.16.0). The recording includes errors of producers, transactions and
+consumers of both group protocols: the code, whether the error is fatal, retriable or needs an
+abort, and where it surfaces. It has no broker or network faults. These differ:
 
 - \`commitSync\` throws \`ERR_ORDEAL_REFUSED\`.
 - No log or statistics events are emitted.
 - A consumer prefetches one fetch response per partition.
 - \`message.timeout.ms\` starts again when a topic's metadata arrives.
 - Metadata requests time out after 10 s by default.
-- The texts of some rare broker errors, and the messages of failed transactional calls, are not librdkafka's.
-- A producer does not recover from an expired transactional id. The error is fatal, and the result reports the refusal.
-- An idempotent producer that is denied a producer id fails at its first record, not when it connects.
+- The texts of some rare broker errors and of failed transactional calls are not librdkafka's.
+- A producer does not recover from an expired transactional id. The error is fatal,
+  and the result reports the refusal.
+- An idempotent producer that is denied a producer id fails only at its first record.
 - A transactional producer takes a new epoch after every abort that reaches the coordinator.
 
 ### node-rdkafka

@@ -135,7 +135,7 @@ export class Group {
     this.#membership.commitRefused(this.#membership.identity, errorCode.unknownMemberId);
   }
 
-  /** librdkafka reports most errors of a classic join and tries again. With KIP-848, they are fatal. */
+  /** librdkafka reports most errors of a join and tries again. With KIP-848, they are fatal. */
   #failed(error: ClientError): void {
     const { session, assignors, onError } = this.#parts;
     if (assignors === null || error.code === errorCode.fencedInstanceId) {

@@ -14,7 +14,7 @@ export class TopicStates {
   readonly #session: Session;
   readonly #scan: WakeTimer;
   readonly #firstUseUs = new Map<string, Micros>();
-  /** A Produce request was denied since the last scan. Metadata shows only the right to describe. */
+  /** A write was denied since the last scan. Metadata shows only the right to describe. */
   readonly #denied = new Set<string>();
 
   constructor(session: Session) {

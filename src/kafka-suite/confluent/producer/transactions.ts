@@ -199,6 +199,9 @@ export class Transactions {
   }
 
   #problemOf(name: string, needed: State): TransactionError | null {
+    // Offsets that have timed out hold up no other call.
+    if (this.#running?.name === sendOffsets && !this.#running.isAwaited && name !== sendOffsets)
+      this.#running = null;
     if (this.#running !== null) return conflict(this.#running, name);
     if (this.#error !== null || this.#state === needed) return this.#error;
     return transactionError(codes.state, `Operation not valid in state ${this.#state}`);
@@ -234,7 +237,7 @@ export class Transactions {
     running.isAwaited = true;
     let isLate = false;
     const timer = this.#session.bridge.timeout(timeoutMs, () => {
-      // The commit of offsets is the one request that no call resumes.
+      // A timeout at the group's coordinator cannot be resumed.
       if (running.offsetsCode !== undefined) return this.#requireAbort(running.offsetsCode);
       isLate = true;
       running.isAwaited = false;
