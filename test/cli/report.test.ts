@@ -33,6 +33,13 @@ describe('pages that tell why', () => {
     expect(existsSync(folder.file('reports/calm/7/replay'))).toBe(false);
   });
 
+  it('are written once for a failure that several seeds have', async () => {
+    const words = ['run', 'unhealed.ts', '--runs', '3', '--no-shrink', '--output-dir', 'same'];
+    const { stdout } = await folder.ordeal(...words, '-j', '1');
+    expect(stdout).toContain('0 passed, 3 did not');
+    expect(stdout.match(/^report: .*/gm)).toEqual(['report: same/unhealed/1/replay/report.html']);
+  });
+
   it('are written of results that are kept', async () => {
     const { code, stdout } = await captured('report', folder.file('reports'));
     expect(code).toBe(0);

@@ -25,6 +25,7 @@ import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { parseCount, parseShard, seedsOf } from '../../sweep/seeds.ts';
 import { Failures } from '../../sweep/triage/failures.ts';
 import { readStore, storeFolder } from '../../sweep/triage/store.ts';
+import { TimeBudget } from '../../sweep/triage/time-budget.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import type { JobResult } from '../../sweep/workers/job.ts';
@@ -89,7 +90,7 @@ class Session {
     const engine = flags.queue === undefined ? null : await openEngine(flags.queue, interrupted);
     const runs = Number.isFinite(budget.trials) ? budget.trials : null;
     const progress = progressLine({ runs, wallMs: budget.wallMs });
-    const begun = performance.now();
+    const time = new TimeBudget(budget.wallMs);
     let failed = 0;
     const explored = await runExploration({
       ...{ scenario, seed, budget, shard },
@@ -97,7 +98,10 @@ class Session {
         engine === null
           ? runSweep({ ...sweep, interrupted, workers, repeaters: null })
           : handOut(engine, { ...sweep, interrupted }, () => scenario.code),
-      stopped: () => interrupted.aborted || failed >= bail,
+      stopped: () =>
+        interrupted.aborted ||
+        failed >= bail ||
+        (failed > 0 && !time.allowsTrial(flags.shrink !== false)),
       onTrial: (number, experiment, result) => {
         if (result.failure !== null) failed++;
         progress.clear();
@@ -116,7 +120,7 @@ class Session {
       failures: this.#listed,
     });
     const scenarios = new Map([[scenario.name, scenario]]);
-    const settling = { workers, scenarios, interrupted, tookMs: performance.now() - begun };
+    const settling = { workers, scenarios, interrupted, time };
     process.stdout.write(await distinct({ found: this.#failures.all }, settling, flags));
     return code;
   }

@@ -32,8 +32,9 @@ import { filesOf, planName, runFolder } from '../../sweep/results/output.ts';
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
 import { type Alike, Failures } from '../../sweep/triage/failures.ts';
-import { type Settling, settle } from '../../sweep/triage/settle.ts';
+import { isUnshrunk, type Settling, settle } from '../../sweep/triage/settle.ts';
 import { readStore, storeFolder } from '../../sweep/triage/store.ts';
+import { TimeBudget } from '../../sweep/triage/time-budget.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
@@ -55,7 +56,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   const budget = parseBudget(flags.budget);
   const seed = huntSeed(flags.seed);
   // A store of a later release is refused before the search, not after it.
-  readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
+  const known = readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
   if (flags.corpus !== undefined) openCorpus(flags.corpus);
   const workers = new Workers(workersOf(flags.workers));
   const interrupt = interruption();
@@ -72,7 +73,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     quarry.known = new Map(scenarios.map(({ name, asked }) => [name, asked]));
     const { trials: most, wallMs } = budget;
     const progress = progressLine({ runs: Number.isFinite(most) ? most : null, wallMs });
-    const begun = performance.now();
+    const time = new TimeBudget(wallMs);
     const trials = await runSearch({
       workers,
       scenarios,
@@ -89,6 +90,9 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
           quarry.take(found, search);
           progress.add(found.record, quarry.failures);
         }
+        const willShrink =
+          flags.shrink !== false && quarry.found.some((one) => isUnshrunk(one, known));
+        if (!time.allowsTrial(willShrink)) return true;
         return flags.untilStable === true && quarry.stability.isStable;
       },
       onTrouble: ({ scenario, seed: of }, { message }) => {
@@ -99,8 +103,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     progress.clear();
     process.stdout.write(quarry.sum(trials, budget));
     if (flags.untilStable === true) process.stdout.write(stabilityLine(quarry.stability));
-    const tookMs = performance.now() - begun;
-    const settling = { workers, scenarios: byName, interrupted: interrupt.signal, tookMs };
+    const settling = { workers, scenarios: byName, interrupted: interrupt.signal, time };
     process.stdout.write(await distinct(quarry, settling, flags));
     if (flags.corpus !== undefined) keepCorpus(flags.corpus, quarry);
     if (tally !== null) reportCoverage(tally.sum(), checked, quarry, flags);
@@ -141,7 +144,7 @@ function reportCoverage(
 /** A line for each distinct failure, shrunk unless the store knows it. */
 export async function distinct(
   { found }: { readonly found: readonly Alike[] },
-  settling: Pick<Settling, 'workers' | 'scenarios' | 'interrupted' | 'tookMs'>,
+  settling: Pick<Settling, 'workers' | 'scenarios' | 'interrupted' | 'time'>,
   { outputDir = 'reports', shrink }: Pick<HuntFlags, 'outputDir' | 'shrink'>,
 ): Promise<string> {
   if (found.length === 0 || settling.interrupted.aborted) return '';

@@ -54,6 +54,7 @@ function told(error: unknown): number {
 }
 
 async function runOnce(names: readonly string[], asked: RunFlags): Promise<number> {
+  const begunMs = performance.now();
   const directory = asked.outputDir ?? 'reports';
   const isResumed = asked.resume === true;
   const journal = isResumed ? resumed(directory, names, asked) : null;
@@ -93,7 +94,7 @@ async function runOnce(names: readonly string[], asked: RunFlags): Promise<numbe
     const troubles = new Troubles(claim.problem);
     const { signal: interrupted } = interrupt;
     const parts = { extents, settings, workers, repeaters, interrupted, troubles, unfinished };
-    return await conduct({ ...parts, failedBefore: last?.failed ?? [] });
+    return await conduct({ ...parts, begunMs, failedBefore: last?.failed ?? [] });
   } catch (error) {
     if (interrupt.signal.aborted) return exitCode.interrupted;
     throw error;

@@ -24,3 +24,9 @@ export function resumeCommand(outputDirectory: string | null): string {
   const where = outputDirectory === null ? [] : ['--output-dir', outputDirectory];
   return [...commandWords[runtime], 'run', '--resume', ...where].map(shellWord).join(' ');
 }
+
+/** Writes the pages of the last sweep. */
+export function reportCommand(outputDirectory: string | null): string {
+  const where = outputDirectory === null ? [] : [outputDirectory];
+  return [...commandWords[runtime], 'report', ...where].map(shellWord).join(' ');
+}

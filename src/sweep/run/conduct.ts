@@ -19,14 +19,15 @@ import { progressLine } from '../progress.ts';
 import { openEngine } from '../queue/engine.ts';
 import { handOut } from '../queue/hand-out.ts';
 import { planName, runFolder } from '../results/output.ts';
-import { assetsFor, tellWhy } from '../results/pages/tell-why.ts';
+import { assetsFor, writeFailurePages } from '../results/pages/tell-why.ts';
 import { Reports } from '../results/reports.ts';
 import { reproduceCommand, resumeCommand } from '../results/reproduce.ts';
 import { compareSeeds } from '../seeds.ts';
 import { Failures } from '../triage/failures.ts';
 import { replayKnown } from '../triage/replay-known.ts';
-import { settle } from '../triage/settle.ts';
+import { isUnshrunk, settle } from '../triage/settle.ts';
 import { readStore, storeFolder } from '../triage/store.ts';
+import { TimeBudget } from '../triage/time-budget.ts';
 import type { DescribedScenario } from '../workers/described.ts';
 import type { JobResult } from '../workers/job.ts';
 import { runSweep } from '../workers/sweep.ts';
@@ -51,6 +52,8 @@ export interface Prepared {
   readonly unfinished: Unfinished;
   /** With `--last-failed`, what had failed. It stays on that list until it passes. */
   readonly failedBefore: readonly FailedRun[];
+  /** When the command began, by `performance.now()`. */
+  readonly begunMs: number;
 }
 
 export async function conduct(prepared: Prepared): Promise<number> {
@@ -78,11 +81,13 @@ export async function conduct(prepared: Prepared): Promise<number> {
   reports.replayed(replayed);
   // A muted failure must not keep the other seeds from running.
   const bailsEach = settings.bailsEach && known.every(({ muted }) => muted === null);
-  const begun = performance.now();
-  await runAll(prepared, { sum, reports, journal, bailsEach });
-  const tookMs = performance.now() - begun;
-  const failures = await settle(sum.failures.all, { ...triage, shrinks, tookMs });
+  const time = new TimeBudget(settings.budget.wallMs);
+  const hasTime = (): boolean =>
+    time.allowsTrial(shrinks && sum.failures.all.some((one) => isUnshrunk(one, known)));
+  await runAll(prepared, { sum, reports, journal, bailsEach, hasTime });
   const records = inOrder(sum.records, [...scenarios.keys()]);
+  const announcePages = await writeFailurePages(prepared, records, reproduce, time);
+  const failures = await settle(sum.failures.all, { ...triage, shrinks, time });
   const found: SweepEnd = {
     records,
     differences: settings.verifies ? sum.differences : null,
@@ -91,7 +96,7 @@ export async function conduct(prepared: Prepared): Promise<number> {
     idle: idleKinds(records),
     coverage: sum.tally?.sum() ?? null,
     checked: sum.checked.total,
-    wallMs: performance.now() - begun,
+    wallMs: performance.now() - prepared.begunMs,
     outputDirectory: directory,
     ...(Object.keys(sum.reads).length > 0 && { reads: sum.reads }),
     cut: cutOf(prepared, sum),
@@ -102,7 +107,7 @@ export async function conduct(prepared: Prepared): Promise<number> {
   // Not before all is told and written: a night's work could be lost in between.
   if (end.cut === null && problem === null) journal.end();
   else process.stderr.write(`to resume: ${resumeCommand(settings.outputDir)}\n`);
-  if (settings.keeps !== 'none') await tellWhy(prepared, end, reproduce);
+  announcePages();
   return exitCodeOf[outcomeOf(end)];
 }
 
@@ -153,15 +158,15 @@ interface Telling {
   readonly reports: Reports;
   readonly journal: Journal;
   readonly bailsEach: boolean;
+  hasTime(): boolean;
 }
 
 async function runAll(
   prepared: Prepared,
-  { sum, reports, journal, bailsEach }: Telling,
+  { sum, reports, journal, bailsEach, hasTime }: Telling,
 ): Promise<void> {
   const { extents, settings, workers, repeaters, interrupted, troubles } = prepared;
   const { bail, budget, keeps } = settings;
-  const untilMs = performance.now() + budget.wallMs;
   const done = new Set(sum.records.map(({ scenario, seed }) => idOfJob(scenario, seed)));
   const total = countOf(extents);
   const runs = total === null ? null : total - done.size;
@@ -171,7 +176,7 @@ async function runAll(
     const sweep = {
       jobs: jobsOf(extents, settings, done, sum.bailed),
       interrupted,
-      stopped: () => sum.failed >= bail || performance.now() > untilMs,
+      stopped: () => sum.failed >= bail || !hasTime(),
       onResult(whole: JobResult) {
         const result = keeps === 'all' ? whole : brief(whole);
         sum.add(result);
@@ -206,12 +211,12 @@ function cutOf({ extents, interrupted, settings }: Prepared, sum: Sum): SweepEnd
   return count === null || sum.records.length >= count ? null : 'out of time';
 }
 
-function startOf(made: About, { extents, settings }: Prepared): SweepStart {
+function startOf(made: About, { extents, settings, begunMs }: Prepared): SweepStart {
   const described = extents.map(({ scenario }) => scenario);
   return {
     ...made,
     scenarios: described.map(({ name }) => name),
-    startedMs: Date.now(),
+    startedMs: Math.round(Date.now() - (performance.now() - begunMs)),
     runs: countOf(extents),
     identity: identityOf(described, settings),
   };

@@ -15,7 +15,7 @@ import { addNote, mostPlanMiB, type Outcome, type Seen } from './store.ts';
 const mostReplayed = 50;
 
 export async function replayKnown(
-  settling: Omit<Settling, 'shrinks' | 'tookMs'>,
+  settling: Omit<Settling, 'shrinks' | 'time'>,
   onError: (problem: string) => void,
 ): Promise<Replayed[]> {
   const { workers, scenarios, folder, known, commit, interrupted, onTrouble } = settling;

@@ -18,6 +18,7 @@ import type { DescribedScenario } from '../workers/described.ts';
 import type { Workers } from '../workers/workers.ts';
 import { type Alike, keyOf } from './failures.ts';
 import { addNote, addPlan, type Known, type Seen } from './store.ts';
+import type { TimeBudget } from './time-budget.ts';
 
 export interface Settling {
   readonly workers: Workers;
@@ -29,22 +30,31 @@ export interface Settling {
   readonly commit: string;
   /** Whether what is new is shrunk. */
   readonly shrinks: boolean;
-  /** What the trials took: a tenth of it may go into shrinking. */
-  readonly tookMs: number;
+  readonly time: TimeBudget;
   readonly interrupted: AbortSignal;
   onTrouble(problem: string): void;
 }
 
-/** For all failures together; a night of trials is worth more than a minute. */
-const leastShrinkingMs = 60_000;
 const mostRuns = 400;
+/** The trials of a shrink that run in turn whatever its limit: the first, and two for the proof. */
+const fixedRuns = 3;
+
+/** Whether the store lacks a shrunk plan of this failure. */
+export const isUnshrunk = (alike: Alike, known: readonly Known[]): boolean =>
+  (storedAs(alike, known)?.smallest.story ?? null) === null;
+
+function storedAs({ scenario, signature }: Alike, known: readonly Known[]): Known | undefined {
+  const key = keyOf(scenario, signature);
+  const isIt = (seen: Seen): boolean => keyOf(seen.scenario, seen as unknown as Signature) === key;
+  return known.find(({ first, smallest, last }) => [first, smallest, last].some(isIt));
+}
 
 /** Those of most seeds first; none where it is interrupted. */
 export async function settle(
   failures: readonly Alike[],
   settling: Settling,
 ): Promise<DistinctFailure[]> {
-  const untilMs = performance.now() + Math.max(leastShrinkingMs, settling.tookMs / 10);
+  const untilMs = performance.now() + settling.time.shrinkingMs();
   const lines = new Map<string, DistinctFailure>();
   for (const [index, alike] of failures.entries()) {
     const shareMs = (untilMs - performance.now()) / (failures.length - index);
@@ -86,13 +96,10 @@ async function settleOne(
 ): Promise<DistinctFailure | null> {
   const { scenario, signature, record, seeds } = alike;
   const { folder, commit, known, interrupted } = settling;
-  const key = keyOf(scenario, signature);
-  const isIt = (seen: Seen): boolean => keyOf(seen.scenario, seen as unknown as Signature) === key;
-  const before = known.find(({ first, smallest, last }) => [first, smallest, last].some(isIt));
+  const before = storedAs(alike, known);
   const violated = [...new Set(seeds.flatMap((one) => one.violated))];
   const now = { at: new Date().toISOString(), commit, seeds: seeds.length, violated };
-  const isShrunk = before !== undefined && before.smallest.story !== null;
-  const found = isShrunk ? null : await smallestOf(alike, settling, wallMs);
+  const found = isUnshrunk(alike, known) ? await smallestOf(alike, settling, wallMs) : null;
   if (interrupted.aborted) return null;
   if (before !== undefined && !found?.isShrunk) {
     const seen: Seen = { ...before.smallest, ...now };
@@ -143,9 +150,10 @@ interface Smallest {
 /** As it failed, where there is no time to shrink it or that cannot be. */
 async function smallestOf(
   { scenario, plan, record }: Alike,
-  { workers, scenarios, shrinks, interrupted, onTrouble }: Settling,
-  wallMs: number,
+  { workers, scenarios, shrinks, time, interrupted, onTrouble }: Settling,
+  shareMs: number,
 ): Promise<Smallest> {
+  const wallMs = Math.min(shareMs, time.leftMs - fixedRuns * record.wallMs);
   const whole = { plan, record, isShrunk: false, atRisk: false, marks: [] };
   if (!shrinks || wallMs <= 0 || interrupted.aborted || record.violations.length === 0)
     return whole;

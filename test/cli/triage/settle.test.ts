@@ -7,6 +7,7 @@ import { outcomeOf } from '../../../src/report/outcome.ts';
 import { Failures } from '../../../src/sweep/triage/failures.ts';
 import { type Settling, settle } from '../../../src/sweep/triage/settle.ts';
 import { addNote, readStore } from '../../../src/sweep/triage/store.ts';
+import { TimeBudget } from '../../../src/sweep/triage/time-budget.ts';
 import { end, failed } from '../../report/records.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-settle-'));
@@ -29,7 +30,8 @@ async function sweep(folder: string, ...properties: string[]) {
   } as never);
   const messages: string[] = [];
   const failures = await settle(found.all, {
-    ...{ folder, known: readStore(folder, expect.fail), commit: 'abc', shrinks: false, tookMs: 0 },
+    ...{ folder, known: readStore(folder, expect.fail), commit: 'abc', shrinks: false },
+    time: new TimeBudget(Infinity),
     scenarios: new Map([['chaos', chaos]]),
     interrupted: new AbortController().signal,
     onTrouble: (message: string) => void messages.push(message),
@@ -72,4 +74,26 @@ describe('a failure in the store', () => {
     expect(readdirSync(join(root, 'paths'))).toEqual(['store']);
     expect(readdirSync(join(root, 'paths', 'store'))).toEqual([id]);
   });
+});
+
+it.each([
+  [failed.wallMs, 0],
+  [3_600_000, 1],
+])('with %d ms of the budget left, starts %d shrinks', async (leftMs, count) => {
+  const found = new Failures();
+  found.add({ record: failed, failure: { plan, signature: { property: 'p', shape: 'a' } } });
+  let asked = 0;
+  const ask = async () => ({ signature: null, asked: asked++ });
+  const failures = await settle(found.all, {
+    folder: join(root, `budget-${leftMs}`),
+    known: [],
+    commit: 'abc',
+    shrinks: true,
+    time: new TimeBudget(leftMs, () => 0),
+    workers: { ask },
+    scenarios: new Map([['chaos', chaos]]),
+    interrupted: new AbortController().signal,
+    onTrouble: expect.fail,
+  });
+  expect([failures.length, asked]).toEqual([1, count]);
 });
