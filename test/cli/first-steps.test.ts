@@ -56,6 +56,7 @@ describe('ordeal docs', () => {
     expect(docs(undefined)).toMatch(/^ordeal docs reference\/scenario +Scenario fields$/m);
     expect(docs('reference/scenario')).toMatch(/^# Scenario fields\n/);
     expect(docs('docs/reference/scenario.md')).toBe(docs('scenario'));
+    expect(docs('faults')).not.toMatch(/<!--|\n{3}/);
     expect(() => docs('../README')).toThrow('is not one of ');
   });
 

@@ -1,51 +1,54 @@
-/** Holds docs/reference to the code. `npm run docs` regenerates the pages. */
+/** Holds docs/reference to the code. `npm run docs` rewrites what is between markers. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { aliasesPage } from './reference/aliases.ts';
-import { apiPage } from './reference/api.ts';
+import { read } from './pages.ts';
+import { aliasesParts } from './reference/aliases.ts';
+import { apiParts } from './reference/api.ts';
 import { bugsPage } from './reference/bugs.ts';
-import { cliPage } from './reference/cli.ts';
-import { denoAndBunPage } from './reference/deno-and-bun.ts';
-import { explorePage } from './reference/explore.ts';
-import { faultsPage, livePage } from './reference/faults.ts';
-import { formatsPage } from './reference/formats.ts';
-import { guaranteesPage } from './reference/guarantees.ts';
-import { nodeModulesPage } from './reference/node-modules.ts';
-import { postgresPage } from './reference/postgres.ts';
-import { propertiesPage } from './reference/properties.ts';
-import { scenarioPage } from './reference/scenario.ts';
-import { schemaRegistryPage } from './reference/schema-registry.ts';
-import { settingsPage } from './reference/settings.ts';
-import { standInsPage } from './reference/stand-ins.ts';
-import { streamsPage } from './reference/streams.ts';
+import { cliParts } from './reference/cli.ts';
+import { denoAndBunParts } from './reference/deno-and-bun.ts';
+import { exploreParts } from './reference/explore.ts';
+import { faultsParts, liveParts } from './reference/faults.ts';
+import { formatsParts } from './reference/formats.ts';
+import { markersIn, type Parts, withParts } from './reference/markdown.ts';
+import { postgresParts } from './reference/postgres.ts';
+import { propertiesParts } from './reference/properties.ts';
+import { scenarioParts } from './reference/scenario.ts';
+import { schemaRegistryParts } from './reference/schema-registry.ts';
+import { settingsParts } from './reference/settings.ts';
+import { standInsParts } from './reference/stand-ins.ts';
 import { Sources } from './reference/types.ts';
-import { warningsPage } from './reference/warnings.ts';
 
 const fileOf = (name: string): string => `../../docs/reference/${name}.md`;
 const runsOnNode = !('Bun' in globalThis || 'Deno' in globalThis);
 
-describe('a page that is generated from registries', () => {
+async function expectParts(name: string, parts: Parts): Promise<void> {
+  const page = read(`docs/reference/${name}.md`);
+  expect(markersIn(page).sort()).toEqual(Object.keys(parts).sort());
+  await expect(withParts(page, parts)).toMatchFileSnapshot(fileOf(name));
+}
+
+it('has the bug catalogue that `ordeal bugs --page` writes', async () => {
+  await expect(bugsPage()).toMatchFileSnapshot(fileOf('bugs'));
+});
+
+describe('a page with tables from registries', () => {
   it.each([
-    ['aliases', aliasesPage],
-    ['bugs', bugsPage],
-    ['cli', cliPage],
-    ['deno-and-bun', denoAndBunPage],
-    ['explore', explorePage],
-    ['formats', formatsPage],
-    ['guarantees', guaranteesPage],
-    ['node-modules', nodeModulesPage],
-    ['postgres', postgresPage],
-    ['properties', propertiesPage],
-    ['settings', settingsPage],
-    ['schema-registry', schemaRegistryPage],
-    ['stand-ins', standInsPage],
-    ['streams', streamsPage],
-    ['warnings', warningsPage],
+    ['aliases', aliasesParts],
+    ['cli', cliParts],
+    ['deno-and-bun', denoAndBunParts],
+    ['explore', exploreParts],
+    ['formats', formatsParts],
+    ['postgres', postgresParts],
+    ['properties', propertiesParts],
+    ['settings', settingsParts],
+    ['schema-registry', schemaRegistryParts],
+    ['stand-ins', standInsParts],
   ])('is up to date: %s', async (name, generate) => {
-    await expect(generate()).toMatchFileSnapshot(fileOf(name));
+    await expectParts(name, generate());
   });
 });
 
-describe.runIf(runsOnNode)('a page that is generated from doc comments', () => {
+describe.runIf(runsOnNode)('a page with tables from doc comments', () => {
   let sources: Sources;
   beforeAll(() => {
     sources = new Sources();
@@ -53,11 +56,11 @@ describe.runIf(runsOnNode)('a page that is generated from doc comments', () => {
   afterAll(() => sources.close());
 
   it.each([
-    ['api', apiPage],
-    ['faults', faultsPage],
-    ['live', livePage],
-    ['scenario', scenarioPage],
+    ['api', apiParts],
+    ['faults', faultsParts],
+    ['live', liveParts],
+    ['scenario', scenarioParts],
   ])('is up to date: %s', async (name, generate) => {
-    await expect(generate(sources)).toMatchFileSnapshot(fileOf(name));
+    await expectParts(name, generate(sources));
   });
 });

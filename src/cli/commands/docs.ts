@@ -7,6 +7,8 @@ import { packageRoot } from '../../sweep/self.ts';
 
 const folder = join(packageRoot, 'docs');
 const ending = '.md';
+/** The comments around a generated table or phrase. */
+const markers = /\n\n<!-- \/?generated[^>]*>$|<!-- \/?generated[^>]*>/gm;
 
 /** The page that now has the content of each page of earlier versions. */
 export const formerPages: ReadonlyMap<string, string> = new Map([
@@ -38,7 +40,7 @@ export function docs(page: string | undefined): string {
     pages.find((one) => one === given) ??
     pages.find((one) => one.endsWith(`/${given}`));
   if (name === undefined) throw new UsageError(`docs: "${page}" is not one of ${pages.join(', ')}`);
-  return read(name);
+  return read(name).replaceAll(markers, '');
 }
 
 /** In reading order. */

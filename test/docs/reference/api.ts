@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Node, SyntaxKind } from 'typescript/unstable/ast';
 import { type Symbol as Name, SymbolFlags, type Type } from 'typescript/unstable/sync';
-import { page } from './markdown.ts';
+import type { Parts } from './markdown.ts';
 import { root, type Sources } from './types.ts';
 
 /** A declaration with its comment, without its implementation. */
@@ -125,7 +125,7 @@ const supporting: Readonly<Record<string, string>> = {
   ReceiptHandlers: 'src/kafka-suite/checks/requests.ts',
 };
 
-export function apiPage(sources: Sources): string {
+export function apiParts(sources: Sources): Parts {
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const sections = Object.entries(exports as Record<string, { default: string }>).flatMap(
     ([path, { default: built }]) => {
@@ -143,11 +143,5 @@ export function apiPage(sources: Sources): string {
   const others = Object.entries(supporting).map(([name, file]) =>
     section(sources, '', sources.exportsOf(file).find((one) => one.name === name)!),
   );
-  return page(
-    'API',
-    'The exports of each entry point of the package.',
-    ...sections,
-    '## Supporting types',
-    ...others,
-  );
+  return { entries: sections.join('\n\n'), supporting: others.join('\n\n') };
 }

@@ -2,7 +2,7 @@ import { excuses } from '../../../src/kafka-suite/checks/excuses.ts';
 import { propertyLabel } from '../../../src/kafka-suite/checks/names.ts';
 import { properties } from '../../../src/kafka-suite/checks/registry.ts';
 import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
-import { code, glossary, page, table } from './markdown.ts';
+import { code, glossary, type Parts, table } from './markdown.ts';
 
 const guarantees: Readonly<Record<Pledge, string>> = {
   always: 'Every configuration.',
@@ -20,26 +20,19 @@ const guarantees: Readonly<Record<Pledge, string>> = {
   'processes-once': 'The group commits before processing, and `groups-stay` applies.',
 };
 
-export const propertiesPage = (): string =>
-  page(
-    'Properties',
-    'Every trial checks every property. An anomaly is *allowed* if its [guarantee](#guarantees) does not apply, *excused* if an [excuse](#excuses) explains it, and otherwise a violation. A trial *exercises* a property when it reaches the precondition in the last column; `--coverage` lists the properties that no trial exercised while they were guaranteed. JSON output has the [old name](aliases.md#properties) of a renamed property.',
-    table(
-      ['property', 'a violation means', 'guarantee', 'exercised when'],
-      properties.map(({ name, sentence, pledge, risk }) => [
-        code(propertyLabel(name)),
-        sentence,
-        pledge === 'always' ? '' : code(pledge),
-        risk,
-      ]),
-    ),
-    '## Guarantees',
-    'A custom property selects one of these with `appliesWhen`. A property named in `breaks` is checked regardless.',
-    glossary('guarantee', Object.entries(guarantees)),
-    '## Excuses',
-    'An excuse rests on what had happened by the time of the anomaly. Results count the cases of each one, and `--coverage` lists them.',
-    table(
-      ['excuse', 'reason', 'scope'],
-      excuses.map(({ name, reason, scope }) => [code(name), reason, scope]),
-    ),
-  );
+export const propertiesParts = (): Parts => ({
+  properties: table(
+    ['property', 'a violation means', 'guarantee', 'exercised when'],
+    properties.map(({ name, sentence, pledge, risk }) => [
+      code(propertyLabel(name)),
+      sentence,
+      pledge === 'always' ? '' : code(pledge),
+      risk,
+    ]),
+  ),
+  guarantees: glossary('guarantee', Object.entries(guarantees)),
+  excuses: table(
+    ['excuse', 'reason', 'scope'],
+    excuses.map(({ name, reason, scope }) => [code(name), reason, scope]),
+  ),
+});

@@ -2,7 +2,7 @@ import { activityKinds, activitySchema } from '../../../src/kafka-suite/activiti
 import { scenarioSchema } from '../../../src/kafka-suite/config/scenario.ts';
 import { settingsSchema } from '../../../src/kafka-suite/config/settings.ts';
 import { type Field, fieldsOf, fieldTable, parametersOf } from './fields.ts';
-import { code, page, table } from './markdown.ts';
+import { code, type Parts, table } from './markdown.ts';
 import type { Sources } from './types.ts';
 
 /** Fields whose parts are documented elsewhere. */
@@ -26,7 +26,7 @@ export function scenarioFields(sources: Sources): (Field & { readonly comment: s
     .map((field) => ({ ...field, comment: sources.commentAt(input, field.path) }));
 }
 
-export function scenarioPage(sources: Sources): string {
+export function scenarioParts(sources: Sources): Parts {
   const fields = scenarioFields(sources);
   const describe = ({ name }: Field): string => {
     const { comment } = fields.find((field) => field.name === name)!;
@@ -37,14 +37,9 @@ export function scenarioPage(sources: Sources): string {
     const inner = fields.filter(({ path }) => path.length > 1 && path[0] === name);
     return inner.length === 0 ? [] : [`## ${name}`, fieldTable(inner, describe)];
   });
-  return page(
-    'Scenario fields',
-    'A scenario file is a module with `export default scenario({ … })`. `scenario()` validates every field and the relations between fields. Its error names the field, the value and the limit. Times are virtual.',
-    fieldTable(top, describe),
-    ...sections,
-    '## Activities',
-    'An activity is a scripted client operation. It has `kind`, `atMs` (milliseconds from the start of chaos) and `by`: `a1` is the admin client, `p1` a producer, `c1` a consumer and `m1` a group member. The history records its outcome as `ok`, `fail` or `info` (unknown).',
-    table(
+  return {
+    fields: [fieldTable(top, describe), ...sections].join('\n\n'),
+    activities: table(
       ['kind', 'description', 'fields'],
       activityKinds.map(({ name, does }, index) => [
         code(name),
@@ -52,11 +47,9 @@ export function scenarioPage(sources: Sources): string {
         parametersOf(activitySchema.options[index]!, ['atMs', 'by']),
       ]),
     ),
-    '## Node settings',
-    "`cluster.settings` uses Kafka's names, dotted or in camel case, and Kafka 4's defaults. [Settings](settings.md) describes them.",
-    table(
+    settings: table(
       ['field', 'values'],
       fieldsOf(settingsSchema).map(({ name, type }) => [code(name), type]),
     ),
-  );
+  };
 }
