@@ -1,14 +1,16 @@
 import { createServer } from 'node:http';
-import express from 'express';
-import express4 from 'express4';
+import { createRequire } from 'node:module';
 import { expect, it } from 'vitest';
 import { routesOfServer } from '../../../src/dependencies/http/routes.ts';
 import { repaired } from '../../../src/sweep/discover/repair.ts';
 
-it.each([
-  [4, express4],
-  [5, express],
-])('reads the routes of Express %i, with their mount paths', (_, make) => {
+// CI installs Express 4 apart, because Deno cannot read a package-lock.json that has an alias.
+it.for([
+  [4, process.env.EXPRESS_4],
+  [5, 'express'],
+])('reads the routes of Express %i, with their mount paths', ([, path], { skip }) => {
+  skip(path === undefined, 'set EXPRESS_4 to the folder of an installed Express 4');
+  const make = createRequire(import.meta.url)(path);
   const handle = () => {};
   const items = make.Router().post('/', handle).put('/:item', handle);
   const api = make.Router().use('/carts/:id/items', items);
