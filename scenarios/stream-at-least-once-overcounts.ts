@@ -7,6 +7,7 @@ export default scenario({
     'An at-least-once count crashes after it writes and before it commits its offsets. The ' +
     'records are delivered again and counted twice.',
   cluster,
+  brokerChecks: true,
   machines: {
     app: {
       entry: new URL('./streams/count.mjs', import.meta.url),

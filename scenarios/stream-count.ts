@@ -7,6 +7,7 @@ export default scenario({
     'Two instances regroup page views by page and count them. The counts stay exact while ' +
     'instances and brokers crash, pause, restart and lose power.',
   cluster,
+  brokerChecks: true,
   machines: { app: { entry: new URL('./streams/count.mjs', import.meta.url), count: 2 } },
   topics: topics(3, 'views', 'counts'),
   load: [

@@ -11,6 +11,7 @@ export default scenario({
     'Two instances run a stream-stream, a stream-table and a table-table join. No result is lost ' +
     'or repeated while instances and brokers crash, pause, restart and lose power.',
   cluster,
+  brokerChecks: true,
   machines: { app: { entry: new URL('./streams/joins.mjs', import.meta.url), count: 2 } },
   topics: [
     ...topics(3, 'orders', 'payments', 'customers', 'addresses'),

@@ -7,6 +7,7 @@ export default scenario({
     'Two instances average readings that arrive out of order, some too late. Each window gets ' +
     'one exact result while instances and brokers crash, pause, restart and lose power.',
   cluster,
+  brokerChecks: true,
   machines: { app: { entry: new URL('./streams/average.mjs', import.meta.url), count: 2 } },
   topics: topics(3, 'readings', 'averages'),
   load: [

@@ -19,6 +19,11 @@ export interface TrialOptions {
    */
   readonly until?: string | null;
   /**
+   * Stops waiting for a missing output once the services are silent. A service may only be slow, so
+   * a failure must be confirmed by a trial without this option.
+   */
+  readonly shortWait?: boolean;
+  /**
    * Another future: the same up to a moment, at which all faults end for good. From there on the
    * world's chance is that of this seed.
    */

@@ -61,6 +61,21 @@ const invariants: readonly CheckDefinition[] = [
   replication.throttles,
 ];
 
+/** The invariants that run even without `brokerChecks`. */
+const essential: readonly CheckDefinition[] = [
+  // What clients see.
+  groups.offsets,
+  groups.assignments,
+  groups.committers,
+  groups.fetchedOffsets,
+  delivery.producers,
+  // These also maintain the model of the committed log, which flows read.
+  replication.logs,
+  storage.retention,
+  storage.recovery,
+  storage.compaction,
+];
+
 const checkers: readonly CheckDefinition[] = [
   controller.atRest,
   admin.changes,
@@ -92,10 +107,11 @@ export function createChecks(
   context: CheckContext,
   custom: OwnJudging,
   timing: readonly CheckDefinition[],
+  checksBrokers = true,
 ): Check<KafkaEvents>[] {
   const { properties } = custom;
   return [
-    ...invariants,
+    ...invariants.filter((one) => checksBrokers || essential.includes(one)),
     ...custom.invariants.map((create, at) =>
       invariant(`checks.invariants.${at}`, properties, ({ report }) => create(report)),
     ),

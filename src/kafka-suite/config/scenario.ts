@@ -188,6 +188,11 @@ export const scenarioSchema = z.strictObject({
   requires: z.array(z.enum(['snapshot-fetched', 'voters-changed'])).optional(),
   /** Custom properties, checkers and invariants. They run in addition to the built-in ones. */
   checks: judgeSchema.optional(),
+  /**
+   * Whether every trial checks the brokers' internal state. Default: true, but with `load` or
+   * `expect` and no built-in client, only the replay of a failure does.
+   */
+  brokerChecks: z.boolean().optional(),
   /** Alias of `checks`. */
   judge: judgeSchema.prefault({}),
   /** For a regression test: every trial runs this plan, in the format of `plan.json`. */

@@ -7,6 +7,7 @@ import { databasesOf, ownMachinesOf } from '../services/own-machines.ts';
 import { isFlow, sourcesOf } from '../services/results/declare.ts';
 import { resultProblems } from '../services/results/schema.ts';
 import { addressProblems } from './addresses.ts';
+import { groupsOf } from './group.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
 
 /** Their contents are kept in memory. */
@@ -14,6 +15,23 @@ const mostLoadRecords = 500_000;
 
 export const hasServices = ({ machines, load, expect }: Scenario): boolean =>
   Object.keys(machines).length + load.length + expect.length > 0;
+
+/** Whether the cluster is only the environment of services, and has no built-in client. */
+function isForServices({ load, expect, workload }: Scenario): boolean {
+  const clients = workload.producers + workload.consumers + groupsOf(workload).length;
+  return clients === 0 && load.length + expect.length > 0;
+}
+
+export const testsBrokers = (scenario: Scenario): boolean =>
+  scenario.brokerChecks ?? !isForServices(scenario);
+
+/** Every replica fetch visits each partition, and Kafka's default is 50 for each internal topic. */
+export function withSmallInternalTopics(scenario: Scenario): Scenario {
+  if (!isForServices(scenario)) return scenario;
+  const { cluster } = scenario;
+  const sizes = { offsetsTopicNumPartitions: 3, transactionStateLogNumPartitions: 3 };
+  return { ...scenario, cluster: { ...cluster, settings: { ...sizes, ...cluster.settings } } };
+}
 
 /**
  * With `load` or `expect`, the built-in workload is off unless the scenario configures it. With

@@ -6,6 +6,7 @@ import type { Guarantees } from '../config/guarantees.ts';
 import { guaranteesOf } from '../config/guarantees-of.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
+import { withSmallInternalTopics } from '../config/service-fields.ts';
 import { drawActivities } from './activities.ts';
 import { withBrokerChanges } from './broker-changes.ts';
 import { drawChurn } from './churn.ts';
@@ -23,7 +24,7 @@ import { withDisruptions, withFailures, withTransactions } from './transactions.
 
 /** Draws all that the seed decides before the trial begins, from streams of their own. */
 export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
-  const shape = scenario.swarm ? swarmOf(scenario, random) : scenario;
+  const shape = scenario.swarm ? swarmOf(scenario, random) : withSmallInternalTopics(scenario);
   const script = [
     ...shape.activities.script,
     ...drawActivities(shape, random.stream('activities')),

@@ -8,15 +8,31 @@ import { caseOf, createChecks } from '../checks/all.ts';
 import type { CheckContext, Ending, NodeProbe } from '../checks/definition.ts';
 import type { Calm } from '../checks/liveness/calm.ts';
 import { whyUnhealthy } from '../checks/liveness/recovery.ts';
+import * as ofServices from '../checks/services/properties.ts';
 import type { Plan } from '../config/plan.ts';
+import type { Scenario } from '../config/scenario.ts';
+import { testsBrokers } from '../config/service-fields.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { longestHoldAt } from '../generate/points.ts';
 import type { KafkaEvents } from '../model/events.ts';
 import type { MomentOf } from '../model/node-time.ts';
-import type { Setting } from './experiment.ts';
+import type { KafkaOptions, Setting } from './experiment.ts';
 import type { FaultReport } from './result.ts';
 
-export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
+/** The checks only watch, so a replay that adds them has the same digest. */
+export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolean {
+  const { callSites, trace, rules, until } = options;
+  const isOfBrokers = (wanted: string | null | undefined): boolean =>
+    !!wanted &&
+    wanted !== 'anything' &&
+    !Object.values(ofServices)
+      .flat()
+      .some(({ name }) => name === wanted);
+  const isAskedFor = rules !== undefined || [scenario.breaks, until].some(isOfBrokers);
+  return testsBrokers(scenario) || isAskedFor || callSites === true || !!trace;
+}
+
+export function checksOf(trial: Setting, calm: Calm, checksBrokers: boolean): Check<KafkaEvents>[] {
   const { scenario, plan, cluster, nodes, model, history, guarantees, report, world } = trial;
   const settings = nodeSettings(scenario.cluster.settings);
   let ending: Ending | undefined;
@@ -37,7 +53,7 @@ export function checksOf(trial: Setting, calm: Calm): Check<KafkaEvents>[] {
     nodes: probeOf(trial),
     ending: () => (ending ??= endingOf(trial)),
   };
-  return createChecks(context, scenario.judge, calm.checks());
+  return createChecks(context, scenario.judge, calm.checks(), checksBrokers);
 }
 
 function momentsOf({ world, cluster }: Setting): MomentOf {

@@ -28,13 +28,14 @@ import { transactionsFinish } from '../checks/transactions/progress.ts';
 import type { Plan } from '../config/plan.ts';
 import { checkApplies, checkPlan } from '../config/relations/check-plan.ts';
 import type { Scenario } from '../config/scenario.ts';
+import { testsBrokers } from '../config/service-fields.ts';
 import { kafkaFaultRules } from '../faults/rules.ts';
 import type { KafkaEvents } from '../model/events.ts';
 import { administratorProgram } from '../workload/administrator.ts';
 import type { Orders } from './clients.ts';
 import { closeMembers, startClients } from './clients.ts';
 import { clusterParts } from './cluster-parts.ts';
-import { checksOf } from './create-checks.ts';
+import { checksBrokers, checksOf } from './create-checks.ts';
 import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
 import { chaosEndOf, hasPointFaults } from './fault-points.ts';
 import { ForeignClients } from './foreign-clients.ts';
@@ -73,7 +74,7 @@ export class KafkaRunning implements Running {
     this.experiment = experiment;
     this.#options = options;
     this.#calm = new Calm(experiment);
-    this.checks = checksOf(experiment, this.#calm);
+    this.checks = checksOf(experiment, this.#calm, checksBrokers(scenario, options));
     this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
     this.promises = promisesOf(experiment.guarantees, experiment.model);
     this.areFaultsOver = chaosEndOf(experiment);
@@ -150,7 +151,7 @@ export class KafkaRunning implements Running {
   async finish(): Promise<void> {
     const { experiment } = this;
     const { history, services, times, world } = experiment;
-    await finishServices(experiment, times.calmUs <= world.now);
+    await finishServices(experiment, times.calmUs <= world.now, this.#options.shortWait);
     const isHealthy = this.whyUnhealthy() === null;
     if (isHealthy && history.groups.stays.length > 0)
       await lookAround(experiment, 'operator', ofGroups);
@@ -161,9 +162,11 @@ export class KafkaRunning implements Running {
     this.#reportBacklogs();
     services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
     if (!isHealthy || !isRead) return;
-    await lookAround(experiment, 'auditor', ofAllElse);
-    await keepsHouse(experiment);
-    await staysQuiet(experiment);
+    if (testsBrokers(experiment.scenario)) {
+      await lookAround(experiment, 'auditor', ofAllElse);
+      await keepsHouse(experiment);
+      await staysQuiet(experiment);
+    }
     await transactionsFinish(experiment);
   }
 

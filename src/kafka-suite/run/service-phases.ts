@@ -75,7 +75,11 @@ export async function watchServices(experiment: Experiment): Promise<void> {
 }
 
 /** Progress is required only of services on a healthy cluster. */
-export async function finishServices(experiment: Experiment, isHealthy: boolean): Promise<void> {
+export async function finishServices(
+  experiment: Experiment,
+  isHealthy: boolean,
+  shortWait = false,
+): Promise<void> {
   const { services, scenario, world, history } = experiment;
   if (services === null) return;
   const { load, context } = services;
@@ -88,7 +92,7 @@ export async function finishServices(experiment: Experiment, isHealthy: boolean)
   // declares.
   await experiment.runUntil(world.now + msToMicros(scenario.phases.calmMs));
   if (isHealthy) {
-    await catchUp(experiment, services);
+    await catchUp(experiment, services, shortWait);
     services.checkPace(loadEndUs);
   }
   await stopOwnMachines(experiment, isHealthy);
@@ -99,7 +103,11 @@ export async function finishServices(experiment: Experiment, isHealthy: boolean)
   await finishDependencies(experiment, services);
 }
 
-async function catchUp(experiment: Experiment, services: Services): Promise<void> {
+async function catchUp(
+  experiment: Experiment,
+  services: Services,
+  shortWait: boolean,
+): Promise<void> {
   const settled = new Set<string>();
   let goal: string | null = null;
   for (let rounds = 0; rounds < mostRounds; rounds++) {
@@ -108,7 +116,7 @@ async function catchUp(experiment: Experiment, services: Services): Promise<void
     goal = round.goal;
     await pollWhile(experiment, () => {
       abort(experiment, services.takeOrphans());
-      return round.isWaiting();
+      return round.isWaiting(shortWait);
     });
     if (round.isOverdue) return;
   }

@@ -8,6 +8,7 @@ import type { Scenario } from '../config/scenario.ts';
 import type { Survey } from '../explore/experiments.ts';
 import type { History } from '../history/history.ts';
 import { kafka } from '../system.ts';
+import { checksBrokers } from './create-checks.ts';
 import type { KafkaOptions } from './experiment.ts';
 import { surveyOf } from './fault-points.ts';
 import { outOfMemory, whyOutOfMemory } from './memory.ts';
@@ -51,8 +52,8 @@ export async function runTrial(
 }
 
 /**
- * Like `runTrial`, but a violation of a service names the lines of its code. They come from a second
- * run with instrumented code, so a trial that passes costs nothing extra.
+ * Like `runTrial`, but a failure of a service is run again with instrumented code and the brokers'
+ * own checks. Its violations then name source lines, and a bug of a broker is reported as such.
  */
 export async function runLocated(
   scenario: Scenario,
@@ -63,12 +64,18 @@ export async function runLocated(
   const { result } = outcome;
   const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
   const isOfService = result.violations.some(({ evidence }) => evidence[0]?.is === 'service');
-  if (!hasCode || !isOfService || outcome.survey !== undefined) return outcome;
+  const lacksLines = hasCode && isOfService && outcome.survey === undefined;
+  const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
+  if (!lacksLines && !lacksChecks) return outcome;
   const again = { ...options, trace: null, coverage: null, recordDigests: false, callSites: true };
-  const { violations } = (await runTrial(scenario, seed, again)).result;
+  const { violations, verdict, reason } = (await runTrial(scenario, seed, again)).result;
   // A callback that keeps state, or a service that sends its stacks, can make it another run.
   const factsOf = (all: typeof violations): string =>
-    JSON.stringify(all.map(({ property, at, about }) => [property, at, about.cause]));
-  if (factsOf(violations) !== factsOf(result.violations)) return outcome;
-  return { ...outcome, result: { ...result, violations } };
+    JSON.stringify(
+      all
+        .filter(({ evidence }) => evidence[0]?.is === 'service')
+        .map(({ property, at, about }) => [property, at, about.cause]),
+    );
+  if (violations.length === 0 || factsOf(violations) !== factsOf(result.violations)) return outcome;
+  return { ...outcome, result: { ...result, violations, verdict, reason } };
 }

@@ -12,6 +12,7 @@ import type { Services } from './services.ts';
 
 /** After an exit with an error, the next process must run this long to show that it can. */
 const provenAfterUs = secondsToMicros(10);
+const silentAfterUs = secondsToMicros(5);
 
 export class CatchUp {
   /** Equal for two rounds if nothing was written between their starts. */
@@ -41,7 +42,7 @@ export class CatchUp {
   }
 
   /** Reports what is overdue. Returns true while something still has time to catch up. */
-  isWaiting(): boolean {
+  isWaiting(shortWait: boolean): boolean {
     const { context, flows, readers } = this.#services;
     const waiting = [
       ...readers.map((reader) => this.#waitsForReader(reader)),
@@ -58,7 +59,10 @@ export class CatchUp {
     if (isUnsettled) return true;
     const logs = this.#services.snapshot();
     if (!flows.some((flow) => flow.isWaiting(logs))) return false;
-    const hasTime = Object.keys(context.machines).some((service) => this.#hasTime(service));
+    const silentUs = context.now() - (context.history.observed.events.at(-1)?.atUs ?? 0);
+    const hasTime =
+      !(shortWait && silentUs >= silentAfterUs) &&
+      Object.keys(context.machines).some((service) => this.#hasTime(service));
     this.isOverdue ||= !hasTime;
     return hasTime;
   }

@@ -13,6 +13,7 @@ import {
 import type MagicString from 'magic-string';
 import { isFile, readText } from '../loader/package-files.ts';
 import { type Format, formatOf, packageAround } from '../loader/resolve.ts';
+import { withoutIdleTimer } from '../stand-ins/kafkajs-idle-timer.ts';
 import { isCompiled } from '../typescript/compiled-files.ts';
 import { transpile } from '../typescript/transpile.ts';
 import { isUserFile, rememberSource, sourceText } from './sites.ts';
@@ -99,7 +100,7 @@ function readTypeScript(path: string): ReadSource {
 }
 
 function readJavaScript(path: string): ReadSource {
-  const code = readText(path);
+  const code = withoutIdleTimer(readText(path));
   const format = formatOf(path);
   const map = isUserFile(path) && format !== 'json' ? shippedMap(path, code) : null;
   return { source: new Source(path, code, map !== null, map && (() => map)), format };
