@@ -25,6 +25,7 @@ import type { ShrinkFlags } from './commands/shrink.ts';
 import type { TraceFlags } from './commands/trace.ts';
 import type { TriageFlags } from './commands/triage.ts';
 import type { WorkerFlags } from './commands/worker.ts';
+import { arrangeHelp } from './help.ts';
 import type { ServeFlags } from './serve/flags.ts';
 
 /** The command tree. The CLI reference is generated from it. */
@@ -50,6 +51,7 @@ export function program(done: Done): Command {
   addCluster(ordeal, done);
   addControl(ordeal, done);
   addWorker(ordeal, done);
+  arrangeHelp(ordeal);
   return ordeal;
 }
 

@@ -17,7 +17,7 @@ const matches = (text: string, pattern: RegExp): string[] =>
 
 /** `run`, `run --seed <>`, `run -j`, `run --reporter json`. */
 export async function commandNames({ ordeal }: Release): Promise<string[]> {
-  const help = (await ordeal('--help')).stdout.split('Commands:')[1]!;
+  const help = (await ordeal('--help')).stdout;
   const names: string[] = [];
   for (const command of matches(help, /^ {2}(?!help)([a-z]+)/gm)) {
     const { stdout } = await ordeal(command, '--help');
