@@ -36,8 +36,11 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const scaled: readonly (readonly [RegExp, string])[] = [
   [/\$\{\{.*?\}\}/g, '1'],
   [/scenarios\/(regressions\/)?\*\.ts/, 'scenarios/orders.ts'],
+  [/coordinator-failover/, 'scenarios/orders.ts'],
+  [/^init$/, 'init --example'],
+  [/^run$/, 'run --runs 1'],
   [/^run --/, 'run scenarios/orders.ts --'],
-  [/--runs \d+/, '--runs 1'],
+  [/--runs \d+|(?<=^run \S+ )--seed 1$/, '--runs 1'],
   [/^((?:run|hunt) .*--budget) \w+/, '$1 1t'],
   [/^((?:shrink|explain) .*--budget) \w+/, '$1 1s'],
   [/^(?:run|hunt) .*/, '$& -j 1 --no-shrink'],
