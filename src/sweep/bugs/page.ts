@@ -58,7 +58,7 @@ These results come from \`ordeal bugs --hunt --trials ${trials} --seed ${seed} -
 guides them. A trial is rerun with each bug that would have changed a decision in it. Times are
 for one worker.
 
-Faults and checks were added after earlier searches had missed some of these bugs, including
+Some faults and checks are designed for bugs in this catalogue, including
 KAFKA-19446, Redpanda-31483 and KAFKA-15489. The rates therefore overstate the chance of finding
 an unknown bug. Mutation testing estimates that chance. KAFKA-19012 (a reused send buffer) is not
 in the catalogue, because Ordeal's client has no buffer pool.
