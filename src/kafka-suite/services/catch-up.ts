@@ -12,6 +12,7 @@ import type { Services } from './services.ts';
 
 /** After an exit with an error, the next process must run this long to show that it can. */
 const provenAfterUs = secondsToMicros(10);
+const committedWithinUs = secondsToMicros(1);
 const silentAfterUs = secondsToMicros(5);
 
 export class CatchUp {
@@ -25,6 +26,7 @@ export class CatchUp {
   readonly #open: readonly ObservedTransaction[];
   /** Readers that are excused or reported. The runner keeps the set across rounds. */
   readonly #settled: Set<string>;
+  #matchedUs: Micros = Number.NEGATIVE_INFINITY;
 
   constructor(services: Services, settled: Set<string>) {
     const { context, flows, readers } = services;
@@ -57,9 +59,14 @@ export class CatchUp {
           : one.hasFailed && context.now() - one.end.atUs < provenAfterUs),
     );
     if (isUnsettled) return true;
-    const logs = this.#services.snapshot();
-    if (!flows.some((flow) => flow.isWaiting(logs))) return false;
-    const silentUs = context.now() - (context.history.observed.events.at(-1)?.atUs ?? 0);
+    const last = [context.history.observed.events.at(-1), context.reports.at(-1)];
+    const silentUs = context.now() - Math.max(...last.map((one) => one?.atUs ?? 0));
+    // Matching reads every record, so it is rare while nothing happens.
+    if (silentUs < committedWithinUs || context.now() - this.#matchedUs >= silentAfterUs) {
+      this.#matchedUs = context.now();
+      const logs = this.#services.snapshot();
+      if (!flows.some((flow) => flow.isWaiting(logs))) return false;
+    }
     const hasTime =
       !(shortWait && silentUs >= silentAfterUs) &&
       Object.keys(context.machines).some((service) => this.#hasTime(service));

@@ -3,6 +3,7 @@
  * they compute; chance is the process's, and what would work off the thread is done at once and
  * told in a later event.
  */
+import { memoize } from '../../base/memoize.ts';
 import { codedError, type MakeModule, type ModuleContext } from './context.ts';
 import { refusedCall } from './refusals.ts';
 import { copyOf } from './runtime.ts';
@@ -18,6 +19,18 @@ const isSimulated = (key: string): boolean =>
   derivations.includes(key) ||
   /^(webcrypto|subtle|fips|Cipher|Decipher)$/.test(key);
 
+const slotOf = memoize((): { key?: Buffer } => ({}), 64);
+
+/** A SCRAM client derives the same key for each of its connections. */
+function derivedOnce(derive: (...values: unknown[]) => Buffer, values: unknown[]): Buffer {
+  const isPlain = (one: unknown): boolean =>
+    typeof one === 'string' || typeof one === 'number' || one instanceof Uint8Array;
+  if (!values.every(isPlain)) return derive(...values);
+  const slot = slotOf(JSON.stringify(values));
+  slot.key ??= derive(...values);
+  return Buffer.from(new Uint8Array(slot.key).buffer);
+}
+
 export const makeCrypto: MakeModule = (context) => {
   const members = copyOf('crypto', isSimulated);
   const refused = Object.keys(copyOf('crypto')).filter((key) => /^(generate|checkPrime)/.test(key));
@@ -27,7 +40,7 @@ export const makeCrypto: MakeModule = (context) => {
   Object.assign(members, chanceOf(context), { webcrypto: web, subtle: web.subtle, randomUUID });
   const pbkdf2 = members.pbkdf2Sync as (...values: unknown[]) => Buffer;
   members.pbkdf2Sync = (password: unknown, salt: unknown, ...rest: unknown[]) => {
-    const key = pbkdf2(password, salt, ...rest);
+    const key = derivedOnce(pbkdf2, [password, salt, ...rest]);
     if (salt instanceof Uint8Array) context.realm.onKeyDerived?.(salt, key);
     return key;
   };

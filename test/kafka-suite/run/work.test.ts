@@ -1,11 +1,15 @@
 /** Notices growing work without a clock. If a change is meant to alter it, update with `-u`. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import groupSteady from '../../../scenarios/group-steady.ts';
 import kafkajsChaos from '../../../scenarios/kafkajs-chaos.ts';
 import reference from '../../../scenarios/reference.ts';
+import { handlerOf } from '../../../src/harness/check/channel.ts';
+import { Judge } from '../../../src/harness/check/judge.ts';
 import { execute } from '../../../src/harness/run/execute.ts';
 import { Trial } from '../../../src/harness/run/trial.ts';
 import { kafka } from '../../../src/kafka-suite/system.ts';
+import { ProcessTimers } from '../../../src/node-runtime/process/timers.ts';
+import orders from '../../../templates/scenarios/orders.ts';
 
 async function workOf(scenario, seed) {
   const trial = new Trial(kafka, scenario, seed);
@@ -25,6 +29,31 @@ it('does the same amount of work for three fixed seeds', async () => {
     `"pass: 47235 events, 12797 requests, 33654 ms"`,
   );
   expect(await workOf(kafkajsChaos, '3')).toMatchInlineSnapshot(
-    `"pass: 322476 events, 3545 requests, 43367 ms"`,
+    `"pass: 25543 events, 3543 requests, 43363 ms"`,
+  );
+});
+
+it('does the same amount of work in the trial of a service', async ({ onTestFinished }) => {
+  const calls = { timers: 0, checks: 0 };
+  const counted = (what, act) =>
+    act &&
+    ((event) => {
+      calls[what]++;
+      act(event);
+    });
+  const [{ add }, { set }] = [Judge.prototype, ProcessTimers.prototype];
+  onTestFinished(() => vi.restoreAllMocks());
+  vi.spyOn(Judge.prototype, 'add').mockImplementation(function ({ on = {}, ...check }) {
+    add.call(this, { ...check, on: (kind) => counted('checks', handlerOf(on, kind)) });
+  });
+  vi.spyOn(ProcessTimers.prototype, 'set').mockImplementation(function (timeout) {
+    if (timeout.setting === 0) timeout.run = counted('timers', timeout.run);
+    set.call(this, timeout);
+  });
+  expect(await workOf(orders, '1')).toMatchInlineSnapshot(
+    `"pass: 20590 events, 4194 requests, 57888 ms"`,
+  );
+  expect(`${calls.timers} timer callbacks, ${calls.checks} calls of checks`).toMatchInlineSnapshot(
+    `"5194 timer callbacks, 8428 calls of checks"`,
   );
 });
