@@ -59,3 +59,8 @@ export function table(header: readonly string[], rows: readonly (readonly string
 /** `m2` of `m2-1334f348-afd7-46b3-a9c8-740feddb2a62`. */
 export const memberName = (memberId: string): string =>
   memberId.replace(/-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, '');
+
+/** Outside a git repository, results store the commit as `unknown`. */
+export const isCommit = (commit: string): boolean => commit !== 'unknown';
+
+export const atCommit = (commit: string): string => (isCommit(commit) ? ` @ ${commit}` : '');

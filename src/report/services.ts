@@ -68,6 +68,14 @@ export function serviceTable(records: readonly TrialResult[]): string {
   return rows.length === 0 ? '' : `${table(header, rows)}\n\n`;
 }
 
+const mostInExample = 200;
+
+/** An example can quote a service's log. The trial's result has all of it. */
+function excerpt(message: string): string {
+  const start = message.split('\n', 1)[0]!.slice(0, mostInExample);
+  return start === message ? message : `${start}…`;
+}
+
 /** A line for each rule and subject, with its number of cases and its first example. */
 export function warningLines(records: readonly TrialResult[]): string {
   const found = new Map<string, { first: Warning; where: string; cases: number; trials: number }>();
@@ -88,7 +96,7 @@ export function warningLines(records: readonly TrialResult[]): string {
       records.length === 1
         ? `${grouped(cases)}×`
         : `${grouped(cases)}× in ${trials} of the trials, first in ${where}`;
-    return `! ${first.kind}: ${first.rule} (${count}): ${printable(first.message)}\n`;
+    return `! ${first.kind}: ${first.rule} (${count}): ${printable(first.kind === 'excused' ? excerpt(first.message) : first.message)}\n`;
   });
   return lines.join('');
 }

@@ -10,7 +10,16 @@ import type {
 import { anomalyLine, lossNote } from './anomalies.ts';
 import { checkedOf } from './checked.ts';
 import { coverageTables } from './coverage.ts';
-import { atSecond, counted, duration, grouped, inShort, table } from './format.ts';
+import {
+  atCommit,
+  atSecond,
+  counted,
+  duration,
+  grouped,
+  inShort,
+  isCommit,
+  table,
+} from './format.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
 import { skewTable } from './partition-load.ts';
 import { printable } from './printable.ts';
@@ -47,7 +56,7 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       planned = sweep.runs;
       const scenarios = counted(sweep.scenarios.length, 'scenario');
       return (
-        `ordeal ${sweep.version} @ ${sweep.commit} on ${sweep.runtime}: ` +
+        `ordeal ${sweep.version}${atCommit(sweep.commit)} on ${sweep.runtime}: ` +
         `${scenarios}, ${planned === null ? 'as many runs as fit' : counted(planned, 'run')}\n`
       );
     },
@@ -169,14 +178,22 @@ function replayedLine({ outcome, muted, id, scenario, reproduce }: Replayed): st
 
 /** A line for each distinct failure, with the command that replays the smallest plan below it. */
 export function failureTable(failures: readonly DistinctFailure[]): string {
-  const header = ['failure', 'status', 'seeds', 'first seed', 'smallest plan', 'since'];
+  const hasCommits = failures.some(({ since }) => isCommit(since));
+  const header = [
+    'failure',
+    'status',
+    'seeds',
+    'first seed',
+    'smallest plan',
+    ...(hasCommits ? ['since'] : []),
+  ];
   const rows = failures.map((one) => [
     one.id,
     one.status,
     String(one.seeds),
     `${one.scenario} ${one.first}`,
     smallestInWords(one),
-    one.since,
+    ...(hasCommits ? [isCommit(one.since) ? one.since : ''] : []),
   ]);
   const [heading, rule, ...lines] = table(header, rows).split('\n');
   const told = lines.map((line, index) => `${line}\n  ${failures[index]!.reproduce}`);
@@ -270,7 +287,9 @@ function closing(end: SweepEnd, planned: number | null): string {
       : `each seed ran twice: ${counted(end.differences.length, 'difference')}\n`;
   const all = planned === null ? '' : ` of ${planned}`;
   const cut = end.cut === null ? '' : `${end.cut}: ${end.records.length}${all} runs done; `;
-  const problems = problemsOf(end).map(problemLine);
+  // The table of failures already lists those that a seed found again.
+  const replayed = end.replayed.filter(({ id }) => !end.failures.some((one) => one.id === id));
+  const problems = problemsOf({ ...end, replayed }).map(problemLine);
   const muted = end.records.filter(mutedIn(end)).length;
   const unchecked = end.records.filter((one) => one.verdict === 'pass' && lacksExpect(one)).length;
   const note = unchecked > 0 && unchecked === passed ? ' (loss was not checked)' : '';

@@ -1,5 +1,6 @@
 import type { RunRecord } from '../kafka-suite/run/result.ts';
 import { counted, duration } from '../report/format.ts';
+import { statusLine } from './status-line.ts';
 
 /** All of it is said between trials, or from the process that runs none. */
 export interface Progress {
@@ -13,34 +14,22 @@ export interface Goal {
   readonly wallMs: number;
 }
 
-/** Off a terminal, where no number of runs is known, a line is said so often. */
-const everyMs = 30_000;
-
-/**
- * A line on standard error that counts runs; on a terminal it is rewritten, elsewhere said every
- * tenth part.
- */
+/** A status line that counts runs. */
 export function progressLine(goal: Goal): Progress {
-  const terminal = process.stderr.isTTY === true;
+  const { show, clear } = statusLine();
   const begun = performance.now();
   let virtualMs = 0;
   let done = 0;
-  let said = 0;
-  if (terminal) process.stderr.write(goal.runs === null ? '0 runs' : `0/${goal.runs} runs`);
+  if (process.stderr.isTTY)
+    process.stderr.write(goal.runs === null ? '0 runs' : `0/${goal.runs} runs`);
   return {
     add(record, failures) {
       done++;
       virtualMs += record.virtualMs;
       const wallMs = Math.max(1, performance.now() - begun);
-      const text = progressInWords({ done, failures, virtualMs, wallMs }, goal);
-      const part = goal.runs === null ? wallMs / everyMs : (done * 10) / goal.runs;
-      if (terminal) process.stderr.write(`\r\u001b[K${text}`);
-      else if (Math.floor(part) > said) process.stderr.write(`${text}\n`);
-      said = Math.floor(part);
+      show(progressInWords({ done, failures, virtualMs, wallMs }, goal));
     },
-    clear() {
-      if (terminal) process.stderr.write('\r\u001b[K');
-    },
+    clear,
   };
 }
 

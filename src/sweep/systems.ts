@@ -64,6 +64,7 @@ export interface AnyOutcome extends BaseOutcome {
   readonly result: TrialResult;
   readonly history?: History;
   readonly survey?: Survey;
+  readonly replayDigest?: string;
 }
 
 export type AnyOptions = TrialOptions & Omit<KafkaOptions, 'coverage'>;

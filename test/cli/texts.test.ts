@@ -17,10 +17,12 @@ describe('progress', () => {
       said += String(text);
       return true;
     });
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0);
     const before = process.stderr.isTTY;
     process.stderr.isTTY = isTerminal;
     const progress = progressLine({ runs, wallMs: Number.POSITIVE_INFINITY });
     for (let i = 0; i < runs; i++) {
+      now.mockReturnValue(i * 1000);
       progress.clear();
       progress.add(passed, 0);
     }
@@ -36,11 +38,8 @@ describe('progress', () => {
     );
   });
 
-  it('is ten lines in a log, however many the runs', () => {
-    const lines = saidFor(95, false).trimEnd().split('\n');
-    expect(lines).toHaveLength(10);
-    expect(lines[0]).toBe(`10/95 runs, 0 failed, ${speed}`);
-    expect(lines[9]).toBe(`95/95 runs, 0 failed, ${speed}`);
+  it('is a few lines in a log, however many the runs', () => {
+    expect(saidFor(95, false).match(/^\d+/gm)).toEqual(['1', '16', '46']);
   });
 });
 

@@ -106,6 +106,23 @@ describe('the default reporter', () => {
     expect(told).toContain('\n  again chaos 7 smallest\n');
   });
 
+  it('names no commit outside a git repository', () => {
+    expect(reporter.begin({ ...start, commit: 'unknown' })).not.toMatch(/@|unknown/);
+    const failures = [{ ...distinct, since: 'unknown' }];
+    expect(reporter.end({ ...end, failures })).not.toMatch(/since|unknown/);
+  });
+
+  it('ends with a known failure once', () => {
+    const replayed = [{ ...distinct, outcome: 'still fails', muted: null }];
+    for (const failures of [[], [distinct]])
+      expect(reporter.end({ ...end, failures, replayed }).split(distinct.id)).toHaveLength(2);
+  });
+
+  it('shortens a log in the example of an excuse', () => {
+    const warnings = [{ kind: 'excused', rule: 'exit', count: 1, message: 'x'.repeat(900) }];
+    expect(reporter.end({ ...end, records: [{ ...passed, warnings }] })).toMatch(/: x{200}…$/m);
+  });
+
   it('tells which known failures are left', () => {
     const one = { id: 'x-1', scenario: 'chaos', property: 'x', muted: null, reproduce: 'again' };
     const known = [

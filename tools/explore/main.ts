@@ -27,7 +27,8 @@ async function explored(name: string, file: string): Promise<string> {
   let found = '';
   const { trials } = await runExploration({
     ...{ scenario: { name, file }, seed: '1', shard: { index: 1, count: 1 } },
-    budget: { trials: Infinity, wallMs: Infinity },
+    budget: { trials: Infinity },
+    hasTime: () => true,
     async runJobs({ jobs, stopped, onResult }) {
       for (const job of jobs) if (!stopped()) onResult(await runJob(job), job);
     },

@@ -52,7 +52,6 @@ const shrinkShare = 0.5;
 interface Session {
   readonly workers: Crew;
   readonly progress: ExplainProgress;
-  readonly beganMs: number;
   readonly budgetMs: number;
   readonly interrupted: AbortSignal;
   /** The failure as the first trial found it, for when time runs out before the replay ends. */
@@ -67,13 +66,15 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
   const interrupt = interruption();
   interrupt.signal.addEventListener('abort', () => workers.kill());
   const progress = new ExplainProgress(budgetMs);
-  const timed = new TimedWorkers(workers, budgetMs, () => progress.runs++);
-  const beganMs = performance.now();
+  const timed = new TimedWorkers(
+    workers,
+    Math.max(0, budgetMs - performance.now()),
+    () => progress.runs++,
+  );
   const interrupted = interrupt.signal;
   const session: Session = {
     workers: timed,
     progress,
-    beganMs,
     budgetMs,
     interrupted,
     known: null,
@@ -146,13 +147,13 @@ async function smallestPlan(
   { asked, file, name }: DescribedScenario,
   { seed, plan, folder, bug }: Given,
 ): Promise<Reduced | null> {
-  const { workers, progress, beganMs, budgetMs, interrupted } = session;
+  const { workers, progress, budgetMs, interrupted } = session;
   const smallest = join(folder, smallestName);
   if (existsSync(smallest)) return { plan: loadPlan(smallest, name, seed), isSmallest: true };
   const given = plan === null ? null : loadPlan(plan, name, seed);
   const subject = { scenario: file, seed, plan: given, bug };
   progress.step('shrinking the plan');
-  const untilMs = beganMs + budgetMs * shrinkShare;
+  const untilMs = budgetMs * shrinkShare;
   const reduced = await shrinkWithin(workers, subject, untilMs, interrupted, (record) => {
     session.known = describeFailure(record, reproduceCommand(asked, seed, plan, null, bug));
   });
@@ -165,7 +166,7 @@ interface Told extends Omit<Given, 'plan'>, Reduced {
 }
 
 async function tell(session: Session, described: DescribedScenario, told: Told): Promise<void> {
-  const { workers, progress, beganMs } = session;
+  const { workers, progress } = session;
   const { seed, plan, bug, futures } = told;
   const folder = join(told.folder, 'why');
   const trace = join(folder, 'trace.jsonl');
@@ -207,7 +208,7 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   const unwritten = await writeFailurePage({
     ...{ record, folder, trace, reproduce, summary, explanation },
   });
-  const runs = `${counted(progress.runs, 'trial')} in ${duration(performance.now() - beganMs)}`;
+  const runs = `${counted(progress.runs, 'trial')} in ${duration(performance.now())}`;
   const page = unwritten === null ? `report: ${join(folder, pageName)}` : `no report: ${unwritten}`;
   process.stdout.write(`${runs}; ${page}\n`);
 }

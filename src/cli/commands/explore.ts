@@ -98,12 +98,14 @@ class Session {
         engine === null
           ? runSweep({ ...sweep, interrupted, workers, repeaters: null })
           : handOut(engine, { ...sweep, interrupted }, () => scenario.code),
+      hasTime: () => time.allowsTrial(false),
       stopped: () =>
         interrupted.aborted ||
         failed >= bail ||
         (failed > 0 && !time.allowsTrial(flags.shrink !== false)),
       onTrial: (number, experiment, result) => {
         if (result.failure !== null) failed++;
+        time.addTrial(result.record);
         progress.clear();
         this.#take(number, experiment, result);
         progress.add(result.record, failed);

@@ -74,6 +74,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     const { trials: most, wallMs } = budget;
     const progress = progressLine({ runs: Number.isFinite(most) ? most : null, wallMs });
     const time = new TimeBudget(wallMs);
+    let willShrink = false;
     const trials = await runSearch({
       workers,
       scenarios,
@@ -82,6 +83,14 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
       hunts: true,
       corpus: readCorpus(flags.corpus ?? stockCorpus, [...quarry.known.keys()]),
       interrupted: interrupt.signal,
+      allowsTrialAfter({ record, failure }) {
+        time.addTrial(record);
+        willShrink ||=
+          flags.shrink !== false &&
+          failure !== null &&
+          isUnshrunk({ scenario: record.scenario, signature: failure.signature }, known);
+        return time.allowsTrial(willShrink);
+      },
       onRound(round, search) {
         for (const found of round) {
           tally?.add(found.reached);
@@ -90,9 +99,6 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
           quarry.take(found, search);
           progress.add(found.record, quarry.failures);
         }
-        const willShrink =
-          flags.shrink !== false && quarry.found.some((one) => isUnshrunk(one, known));
-        if (!time.allowsTrial(willShrink)) return true;
         return flags.untilStable === true && quarry.stability.isStable;
       },
       onTrouble: ({ scenario, seed: of }, { message }) => {

@@ -1,4 +1,6 @@
 /** `ordeal run`: scenarios over seeds, a verdict for each, files and reports. */
+
+import { isCommit } from '../../report/format.ts';
 import { about } from '../../sweep/about.ts';
 import {
   builtInScenarios,
@@ -35,13 +37,13 @@ import { workersOf } from './hunt.ts';
 /** Runs and returns the exit code. Throws a UsageError. */
 export async function run(names: readonly string[], flags: RunFlags): Promise<number> {
   checkBuiltIn(names, flags);
-  let code = await runOnce(names, flags);
+  let code = await runOnce(names, flags, 0);
   while (flags.watch === true && code !== exitCode.interrupted) {
     // In a checkout the change may be to Ordeal itself, which a spare has already loaded.
     if (!isCheckout) startSpares(workersOf(flags.workers));
     process.stderr.write('waiting for changes; press Ctrl-C to stop\n');
     if (!(await changeIn(process.cwd(), flags.outputDir ?? 'reports'))) return code;
-    code = await runOnce(names, flags).catch(told);
+    code = await runOnce(names, flags, performance.now()).catch(told);
   }
   return code;
 }
@@ -53,8 +55,11 @@ function told(error: unknown): number {
   return exitCode.usage;
 }
 
-async function runOnce(names: readonly string[], asked: RunFlags): Promise<number> {
-  const begunMs = performance.now();
+async function runOnce(
+  names: readonly string[],
+  asked: RunFlags,
+  begunMs: number,
+): Promise<number> {
   const directory = asked.outputDir ?? 'reports';
   const isResumed = asked.resume === true;
   const journal = isResumed ? resumed(directory, names, asked) : null;
@@ -184,7 +189,8 @@ function resumed(directory: string, names: readonly string[], flags: RunFlags): 
     );
   const { commit } = about();
   if (commit === unfinished.commit) return unfinished;
-  process.stderr.write(`ordeal: the earlier part of this run used commit ${unfinished.commit}\n`);
+  if (isCommit(unfinished.commit))
+    process.stderr.write(`ordeal: the earlier part of this run used commit ${unfinished.commit}\n`);
   // In a checkout this is the commit of Ordeal itself, so no earlier result counts.
   return isCheckout ? { ...unfinished, code: {} } : unfinished;
 }

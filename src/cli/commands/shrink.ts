@@ -47,8 +47,8 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const { file, name, bringsCode } = await describe(workers, scenario);
     const plan = planFile === null ? null : loadPlan(planFile, name, seed);
     const bug = flags.bug ?? null;
-    const subject = { scenario: file, seed, plan, bug, locates: true };
-    const limits = { runs, wallMs, interrupted: interrupt.signal };
+    const subject = { scenario: file, seed, plan, bug, locates: true, counts: false };
+    const limits = { runs, wallMs, endMs: wallMs, interrupted: interrupt.signal };
     const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
     progress.clear();
     if (shrunk === null) {
@@ -104,12 +104,12 @@ function keeping(file: string): string {
   );
 }
 
-function sum({ before, plan, runs, wallMs, cut }: Shrunk): string {
+function sum({ before, plan, runs, cut }: Shrunk): string {
   const faults = `${plan.faults.length} of ${counted(before.plan.faults.length, 'fault')}`;
   const scripted = scriptedRecordsOf(plan);
   const records = scripted === null ? 'all' : grouped(scripted);
   const hasProducers = isKafkaPlan(plan) && plan.workload.producers > 0;
   const left = hasProducers ? ` and ${records} of ${counted(before.records, 'record')}` : '';
   const early = cut ? '; a higher --runs or --budget may find a smaller plan' : '';
-  return `shrunk to ${faults}${left}, in ${counted(runs, 'run')} and ${duration(wallMs)}${early}\n`;
+  return `shrunk to ${faults}${left}, in ${counted(runs, 'run')} and ${duration(performance.now())}${early}\n`;
 }

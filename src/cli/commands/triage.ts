@@ -1,6 +1,6 @@
 /** `ordeal triage`: the failures that the store knows, and which of them nobody wants to hear of. */
 import { join } from 'node:path';
-import { counted, inShort, table } from '../../report/format.ts';
+import { atCommit, counted, inShort, table } from '../../report/format.ts';
 import { about } from '../../sweep/about.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
@@ -57,8 +57,8 @@ function listing(known: readonly Known[], folder: string): string {
   const rows = known.map(({ id, first, last, smallest, outcome, muted }) => [
     id,
     muted === null ? (outcome ?? 'fails') : `muted: ${muted}`,
-    `${first.at.slice(0, 10)} @ ${first.commit}`,
-    `${last.at.slice(0, 10)} @ ${last.commit}`,
+    `${first.at.slice(0, 10)}${atCommit(first.commit)}`,
+    `${last.at.slice(0, 10)}${atCommit(last.commit)}`,
     `${counted(smallest.faults, 'fault')}: ${smallest.story === null ? 'not shrunk' : inShort(smallest.story)}`,
   ]);
   const header = ['failure', 'now', 'first seen', 'last seen', 'smallest plan'];

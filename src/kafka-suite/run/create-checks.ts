@@ -21,7 +21,7 @@ import type { FaultReport } from './result.ts';
 
 /** The checks only watch, so a replay that adds them has the same digest. */
 export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolean {
-  const { callSites, trace, rules, until } = options;
+  const { callSites, trace, rules, until, brokerChecks = callSites === true || !!trace } = options;
   const isOfBrokers = (wanted: string | null | undefined): boolean =>
     !!wanted &&
     wanted !== 'anything' &&
@@ -29,7 +29,7 @@ export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolea
       .flat()
       .some(({ name }) => name === wanted);
   const isAskedFor = rules !== undefined || [scenario.breaks, until].some(isOfBrokers);
-  return testsBrokers(scenario) || isAskedFor || callSites === true || !!trace;
+  return testsBrokers(scenario) || isAskedFor || brokerChecks;
 }
 
 export function checksOf(trial: Setting, calm: Calm, checksBrokers: boolean): Check<KafkaEvents>[] {

@@ -25,12 +25,16 @@ import type { Observer } from '../services/observe/observer.ts';
 import type { Services } from '../services/services.ts';
 import type { MemoryGauge } from './memory-gauge.ts';
 import type { Nodes } from './nodes.ts';
-import type { FaultReport } from './result.ts';
+import type { FaultReport, TrialResult } from './result.ts';
 
 export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly coverage?: Coverage | null;
   /** Instruments the services' code, so that violations name its lines. The digest is the same. */
   readonly callSites?: boolean;
+  /** Whether a service's trial checks the brokers too. Default: with `callSites` or a trace. */
+  readonly brokerChecks?: boolean;
+  /** Called before `runLocated` replays a failure. Null skips the replay. */
+  readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
   /** Lists the fault points that the services reach. The digest is the same. */
   readonly findsPoints?: boolean;
   /** Source paths in results are relative to this folder, if they are below it. */

@@ -22,6 +22,8 @@ export interface TrialOutcome extends BaseOutcome {
   readonly history: History;
   /** The fault points that were reached, in a trial of an exploration. */
   readonly survey?: Survey;
+  /** The digest of the replay that `replayWith` asked for. */
+  readonly replayDigest?: string;
 }
 
 /**
@@ -67,8 +69,17 @@ export async function runLocated(
   const lacksLines = hasCode && isOfService && outcome.survey === undefined;
   const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
   if (!lacksLines && !lacksChecks) return outcome;
-  const again = { ...options, trace: null, coverage: null, recordDigests: false, callSites: true };
-  const { violations, verdict, reason } = (await runTrial(scenario, seed, again)).result;
+  const more = options.replayWith?.(result);
+  if (more === null) return outcome;
+  const again = {
+    ...options,
+    trace: more?.trace ?? null,
+    coverage: null,
+    recordDigests: false,
+    callSites: true,
+    brokerChecks: true,
+  };
+  const { violations, verdict, reason, digest } = (await runTrial(scenario, seed, again)).result;
   // A callback that keeps state, or a service that sends its stacks, can make it another run.
   const factsOf = (all: typeof violations): string =>
     JSON.stringify(
@@ -77,5 +88,9 @@ export async function runLocated(
         .map(({ property, at, about }) => [property, at, about.cause]),
     );
   if (violations.length === 0 || factsOf(violations) !== factsOf(result.violations)) return outcome;
-  return { ...outcome, result: { ...result, violations, verdict, reason } };
+  return {
+    ...outcome,
+    result: { ...result, violations, verdict, reason },
+    ...(more && { replayDigest: digest }),
+  };
 }

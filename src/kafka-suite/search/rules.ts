@@ -7,11 +7,13 @@ import { coarsePasses, fewer, finePasses, whole } from '../../harness/search/shr
 import { timesOf } from '../../harness/search/shrink/times.ts';
 import type { Plan } from '../config/plan.ts';
 import { saferSettings } from './safer-settings.ts';
-import { differencesOf, valuesOf } from './shrink/defaults.ts';
+import { fromCause } from './shrink/cause.ts';
+import { differencesOf, differencesOfService, valuesOf } from './shrink/defaults.ts';
 import { groupsOfPlan, topicsOf } from './shrink/lists.ts';
 import { numbersOf } from './shrink/numbers.ts';
 import { plainerFaultsOf } from './shrink/plainer.ts';
 import { fewerRecords } from './shrink/records.ts';
+import type { Signature } from './shrink/signature.ts';
 import { shapeOf, vary } from './vary.ts';
 
 /** All passes preserve the fields that they do not know, so each gets a plan for Kafka. */
@@ -38,3 +40,25 @@ export const kafkaSearch: SearchRules = {
     pass('values', whole(each(valuesOf))),
   ],
 };
+
+/** Unlike those above, they move no fault to a broker. The first ones already shorten the trial. */
+export function servicePasses(
+  signature: Signature,
+  mayCrash: boolean,
+  onlyFaults: boolean,
+): NamedPass[] {
+  const ofFaults = [
+    pass('from the cause', fromCause(signature, mayCrash)),
+    ...coarsePasses,
+    ...finePasses.filter(({ about }) => about !== 'time'),
+  ];
+  if (onlyFaults) return ofFaults;
+  return [
+    ...ofFaults,
+    pass('groups', fewer(groupsOfPlan)),
+    pass('records', fewerRecords),
+    pass('configuration', fewer(differencesOfService)),
+    pass('numbers', each(numbersOf)),
+    pass('values', whole(each(valuesOf))),
+  ];
+}

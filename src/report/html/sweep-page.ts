@@ -8,7 +8,7 @@ import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { lossNote } from '../anomalies.ts';
 import { checkedOf } from '../checked.ts';
 import { isOnlyInLcov, withLabels } from '../coverage.ts';
-import { counted, duration, grouped } from '../format.ts';
+import { atCommit, counted, duration, grouped } from '../format.ts';
 import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';
 import { loadSums } from '../partition-load.ts';
 import {
@@ -69,7 +69,7 @@ ${checkedSection(checkedOf(end))}
 ${faultMap(records)}
 ${coverage === null ? null : marks(coverage)}
 </main>
-<footer><p>ordeal ${version} @ ${commit} on ${runtime}</p></footer>`;
+<footer><p>ordeal ${version}${atCommit(commit)} on ${runtime}</p></footer>`;
   return documentOf(`${title} · Ordeal`, body, links.assets);
 }
 

@@ -1,12 +1,11 @@
 import { counted } from '../../report/format.ts';
 
 /** Off a terminal, a step that takes long is repeated at this interval. */
-const repeatMs = 5_000;
+const repeatMs = 30_000;
 
 /** A status line on standard error: the current step, the trials run and the time used. */
 export class ExplainProgress {
   readonly #budgetMs: number;
-  readonly #beganMs = performance.now();
   readonly #isTerminal = process.stderr.isTTY === true;
   readonly #timer = setInterval(() => this.#print(), this.#isTerminal ? 500 : repeatMs);
   #step = '';
@@ -35,7 +34,7 @@ export class ExplainProgress {
 
   #print(): void {
     if (this.#step === '') return;
-    const used = Math.floor((performance.now() - this.#beganMs) / 1000);
+    const used = Math.floor(performance.now() / 1000);
     const text = `${this.#step}: ${counted(this.runs, 'trial')}, ${used} of ${this.#budgetMs / 1000} s`;
     process.stderr.write(this.#isTerminal ? `\r\u001b[K${text}` : `${text}\n`);
   }

@@ -29,7 +29,7 @@ export async function shrinkWithin(
   let isFirst = true;
   let best: BasePlan | null = null;
   const ask: Crew['ask'] = (index, task, input) => {
-    // A shrink ends by running its result three more times. The replay that follows checks it too.
+    // A shrink ends by running its result again. The replay that follows checks it too.
     if (task === 'examine' && !isFirst) best = (input as Subject).plan;
     if (!isFirst && isLate()) return Promise.reject(new OutOfTime());
     const asked = workers.ask(index, task, input);

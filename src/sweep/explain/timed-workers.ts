@@ -2,7 +2,7 @@ import { OutOfTime } from '../../harness/search/explain/needs.ts';
 import type { Crew, Workers } from '../workers/workers.ts';
 
 /** The longest delay that a timer accepts. */
-const longestDelayMs = 2_147_483_647;
+export const longestDelayMs = 2_147_483_647;
 
 /** Workers that are killed when the time budget is used up. Every task then throws OutOfTime. */
 export class TimedWorkers implements Crew {

@@ -12,7 +12,8 @@ import type { Sweep } from '../workers/sweep.ts';
 export interface Exploring {
   readonly scenario: Pick<DescribedScenario, 'name' | 'file'>;
   readonly seed: string;
-  readonly budget: Budget;
+  readonly budget: Pick<Budget, 'trials'>;
+  hasTime(): boolean;
   readonly shard: Shard;
   /** Runs jobs on the workers of this machine, or through a queue. */
   runJobs(sweep: Pick<Sweep, 'jobs' | 'stopped' | 'onResult'>): Promise<void>;
@@ -74,16 +75,14 @@ export async function runExploration(exploring: Exploring): Promise<Explored> {
 class Rounds {
   trials = 0;
   readonly #exploring: Exploring;
-  readonly #untilMs: number;
 
   constructor(exploring: Exploring) {
     this.#exploring = exploring;
-    this.#untilMs = performance.now() + exploring.budget.wallMs;
   }
 
   /** An experiment that did not run has no result. */
   async run(round: readonly Experiment[]): Promise<(JobResult | undefined)[]> {
-    const { scenario, seed, budget, runJobs, stopped, onTrial } = this.#exploring;
+    const { scenario, seed, budget, runJobs, hasTime, stopped, onTrial } = this.#exploring;
     const before = this.trials;
     const jobs = round.slice(0, budget.trials - before).map(
       ({ faults }): Job => ({
@@ -95,7 +94,7 @@ class Rounds {
     if (jobs.length === 0) return results;
     await runJobs({
       jobs,
-      stopped: () => stopped() || performance.now() > this.#untilMs,
+      stopped: () => stopped() || !hasTime(),
       onResult: (result, job) => {
         const index = jobs.indexOf(job);
         results[index] = result;

@@ -7,13 +7,14 @@
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { type Candidate, Hunt, roundSize } from '../../harness/search/hunt/hunt.ts';
 import { UsageError } from '../exit.ts';
+import { Replays } from '../run/replays.ts';
 import { searchRulesOf } from '../systems.ts';
 import type { DescribedScenario } from '../workers/described.ts';
 import type { SearchJob, SearchResult } from '../workers/job.ts';
 import type { Crew } from '../workers/workers.ts';
 import { share } from '../workers/workers.ts';
 
-/** `10m`, `90s` or `500t`: a time, looked at between rounds, or a number of trials. */
+/** `10m`, `90s` or `500t`: a time or a number of trials. */
 export interface Budget {
   readonly trials: number;
   readonly wallMs: number;
@@ -49,6 +50,8 @@ export interface Search {
   /** If true, the rest of a round is skipped after a failure. */
   readonly stopsAtFailure?: boolean;
   readonly interrupted: AbortSignal;
+  /** Called after each trial. False ends the search, even in the middle of a round. */
+  allowsTrialAfter?(result: SearchResult): boolean;
   /** Told of the trials of each round, in order of their numbers; true ends the search. */
   onRound(round: readonly Found[], search: Hunt): boolean | Promise<boolean>;
   /** A trial that threw or whose process was lost. */
@@ -65,11 +68,12 @@ export async function runSearch(search: Search): Promise<number> {
     search.corpus,
   );
   const begun = performance.now();
+  const replays = new Replays();
   let done = 0;
   while (done < budget.trials && performance.now() - begun < budget.wallMs) {
     const size = Math.min(roundSize, budget.trials - done);
     const round = (hunts ? hunt.round() : hunt.seeds(roundSize)).slice(0, size);
-    const results = await runRound(search, round);
+    const { results, isLast } = await runRound(search, round, replays);
     if (interrupted.aborted) return done;
     if (hunts) {
       hunt.learn(
@@ -78,28 +82,39 @@ export async function runSearch(search: Search): Promise<number> {
         }),
       );
     }
-    done = round.at(-1)!.number;
-    if (await search.onRound(results, hunt)) break;
+    done = (isLast ? results.at(-1)!.candidate : round.at(-1)!).number;
+    if ((await search.onRound(results, hunt)) || isLast) break;
   }
   return done;
 }
 
 /** In the order of their numbers, whichever is ready first. */
-async function runRound(search: Search, round: readonly Candidate[]): Promise<Found[]> {
+async function runRound(
+  search: Search,
+  round: readonly Candidate[],
+  replays: Replays,
+): Promise<{ results: Found[]; isLast: boolean }> {
   const { workers, interrupted } = search;
   const beside = [...(search.beside ?? [])];
   const files = new Map(search.scenarios.map(({ name, file }) => [name, file]));
   const results = new Map<number, Found>();
+  let isLast = false;
   await share(workers, round, async (candidate, worker) => {
-    if (interrupted.aborted) return;
+    if (interrupted.aborted || isLast) return;
     if (search.stopsAtFailure && [...results.values()].some(({ failure }) => failure)) return;
     const { number, scenario: name, seed, plan } = candidate;
     const job: SearchJob = { scenario: files.get(name)!, name, seed, plan, bug: null, beside };
     try {
-      results.set(number, { ...(await workers.ask(worker, 'search', job)), candidate });
+      const result = await workers.ask(worker, 'search', {
+        ...job,
+        advice: replays.adviceFor(name),
+      });
+      replays.add(result);
+      results.set(number, { ...result, candidate });
+      isLast ||= search.allowsTrialAfter?.(result) === false;
     } catch (error) {
       if (!interrupted.aborted) search.onTrouble(candidate, error as Error);
     }
   });
-  return round.map(({ number }) => results.get(number)).filter((found) => found !== undefined);
+  return { results: round.flatMap(({ number }) => results.get(number) ?? []), isLast };
 }

@@ -36,7 +36,11 @@ export const planName = 'plan.json';
 /** Beside it, when it was shrunk. */
 export const smallestName = 'plan.min.json';
 
+/** The trace of a replay, until its page is written. */
+export const pageTraceName = '.trace.jsonl';
+
 export const resultName = 'result.json';
+export const historyName = 'history.jsonl.gz';
 
 /** What came of a trial, and the name or path by which its scenario is found again. */
 export interface KeptRun {
@@ -62,7 +66,7 @@ export function saveRun(
 ): string | null {
   return writeAside(folder, {
     ...filesOf(run),
-    'history.jsonl.gz': gzipSync(historyLines(history, redact), { level: 1 }),
+    [historyName]: gzipSync(historyLines(history, redact), { level: 1 }),
   });
 }
 

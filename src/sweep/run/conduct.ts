@@ -19,7 +19,7 @@ import { progressLine } from '../progress.ts';
 import { openEngine } from '../queue/engine.ts';
 import { handOut } from '../queue/hand-out.ts';
 import { planName, runFolder } from '../results/output.ts';
-import { assetsFor, writeFailurePages } from '../results/pages/tell-why.ts';
+import { assetsFor, FailurePages, mostPagesUnasked } from '../results/pages/tell-why.ts';
 import { Reports } from '../results/reports.ts';
 import { reproduceCommand, resumeCommand } from '../results/reproduce.ts';
 import { compareSeeds } from '../seeds.ts';
@@ -38,6 +38,7 @@ import { idleKinds } from './idle.ts';
 import { countOf, type Extent, idOfJob, jobsOf } from './jobs.ts';
 import { Journal, type Unfinished } from './journal.ts';
 import { type FailedRun, lastFailedFile } from './last-failed.ts';
+import { Replays } from './replays.ts';
 import type { Settings } from './settings.ts';
 import type { Troubles } from './troubles.ts';
 
@@ -76,18 +77,24 @@ export async function conduct(prepared: Prepared): Promise<number> {
   reports.begin(start);
   for (const result of unfinished.results) if (result.internal !== null) troubles.add(result);
   const { tell: onTrouble } = troubles;
-  const triage = { workers, scenarios, folder, known, commit, interrupted, onTrouble };
-  const replayed = await replayKnown(triage, troubles.error);
+  const usedMs = (): number => performance.now() - prepared.begunMs;
+  const time = new TimeBudget(settings.budget.wallMs, usedMs);
+  const triage = { workers, scenarios, folder, known, commit, interrupted, onTrouble, time };
+  const { replayed, problems } = await replayKnown(triage, troubles.error);
   reports.replayed(replayed);
   // A muted failure must not keep the other seeds from running.
   const bailsEach = settings.bailsEach && known.every(({ muted }) => muted === null);
-  const time = new TimeBudget(settings.budget.wallMs);
+  const replays = new Replays();
   const hasTime = (): boolean =>
     time.allowsTrial(shrinks && sum.failures.all.some((one) => isUnshrunk(one, known)));
-  await runAll(prepared, { sum, reports, journal, bailsEach, hasTime });
+  await runAll(prepared, { sum, reports, journal, bailsEach, replays, time, hasTime });
   const records = inOrder(sum.records, [...scenarios.keys()]);
-  const announcePages = await writeFailurePages(prepared, records, reproduce, time);
-  const failures = await settle(sum.failures.all, { ...triage, shrinks, time });
+  const pages = new FailurePages(prepared, { records, traces: replays.traces, reproduce, time });
+  await pages.replay();
+  const [failures] = await Promise.all([
+    settle(sum.failures.all, { ...triage, shrinks }),
+    pages.fromTraces().finally(() => replays.removeTraces()),
+  ]);
   const found: SweepEnd = {
     records,
     differences: settings.verifies ? sum.differences : null,
@@ -96,18 +103,18 @@ export async function conduct(prepared: Prepared): Promise<number> {
     idle: idleKinds(records),
     coverage: sum.tally?.sum() ?? null,
     checked: sum.checked.total,
-    wallMs: performance.now() - prepared.begunMs,
+    wallMs: usedMs(),
     outputDirectory: directory,
     ...(Object.keys(sum.reads).length > 0 && { reads: sum.reads }),
     cut: cutOf(prepared, sum),
-    problems: [...troubles.problems, ...untested(prepared, sum)],
+    problems: [...troubles.problems, ...problems, ...untested(prepared, sum)],
   };
   const { end, problem } = reports.end(found, lastFailedFile(start, found, prepared.failedBefore));
   troubles.notKept(problem);
   // Not before all is told and written: a night's work could be lost in between.
   if (end.cut === null && problem === null) journal.end();
   else process.stderr.write(`to resume: ${resumeCommand(settings.outputDir)}\n`);
-  announcePages();
+  pages.announce();
   return exitCodeOf[outcomeOf(end)];
 }
 
@@ -158,19 +165,21 @@ interface Telling {
   readonly reports: Reports;
   readonly journal: Journal;
   readonly bailsEach: boolean;
+  readonly replays: Replays;
+  readonly time: TimeBudget;
   hasTime(): boolean;
 }
 
 async function runAll(
   prepared: Prepared,
-  { sum, reports, journal, bailsEach, hasTime }: Telling,
+  { sum, reports, journal, bailsEach, replays, time, hasTime }: Telling,
 ): Promise<void> {
   const { extents, settings, workers, repeaters, interrupted, troubles } = prepared;
-  const { bail, budget, keeps } = settings;
+  const { bail, keeps } = settings;
   const done = new Set(sum.records.map(({ scenario, seed }) => idOfJob(scenario, seed)));
   const total = countOf(extents);
   const runs = total === null ? null : total - done.size;
-  const progress = progressLine({ runs, wallMs: budget.wallMs });
+  const progress = progressLine({ runs, wallMs: time.leftMs });
   const brief = shortener();
   try {
     const sweep = {
@@ -180,6 +189,8 @@ async function runAll(
       onResult(whole: JobResult) {
         const result = keeps === 'all' ? whole : brief(whole);
         sum.add(result);
+        replays.add(result);
+        time.addTrial(result.record);
         const { scenario, verdict } = result.record;
         if (bailsEach && (verdict === 'fail' || sum.isFruitless(scenario)))
           sum.bailed.add(scenario);
@@ -192,7 +203,13 @@ async function runAll(
       },
     };
     const codeOf = (name: string): string => prepared.unfinished.code[name]!;
-    if (settings.queue === null) await runSweep({ ...sweep, workers, repeaters });
+    if (settings.queue === null)
+      await runSweep({
+        ...sweep,
+        jobs: replays.advise(sweep.jobs, mostPagesUnasked),
+        workers,
+        repeaters,
+      });
     else await handOut(await openEngine(settings.queue, interrupted), sweep, codeOf);
   } finally {
     progress.clear();

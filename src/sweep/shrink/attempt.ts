@@ -18,9 +18,9 @@ import { breaks, failureOf, signatureOf } from '../../kafka-suite/search/shrink/
 import { fits } from '../../kafka-suite/search/shrink/sound.ts';
 import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
 import { loadScenario } from '../scenarios.ts';
-import type { AnyOutcome, AnyScenario } from '../systems.ts';
+import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { isKafka, systemOf } from '../systems.ts';
-import type { Load, Watch } from '../workers/timed-trial.ts';
+import type { Load, TimedTrial, Watch } from '../workers/timed-trial.ts';
 import { rulesOf, timedTrial } from '../workers/timed-trial.ts';
 
 /** A trial as it is to be shrunk. */
@@ -46,6 +46,7 @@ export interface Attempt extends Subject {
   readonly signature: Signature;
   /** The configuration must survive every fault: else what it breaks proves nothing. */
   readonly survives: boolean;
+  readonly options: Pick<AnyOptions, 'shortWait' | 'callSites' | 'brokerChecks'>;
 }
 
 export interface Attempted {
@@ -57,9 +58,15 @@ export interface Attempted {
   readonly survives: boolean;
 }
 
-export interface Examined extends Attempted {
+/** What a shrink must know about the trial that it starts from. */
+export interface Start extends Attempted {
   /** What it is recognised by; null where nothing broke. */
   readonly signature: Signature | null;
+  /** Whether the scenario generates crashes of its services. */
+  readonly mayCrash: boolean;
+}
+
+export interface Examined extends Start {
   /** Properties that it put at risk. */
   readonly atRisk: readonly string[];
   /** Rare branches of the cluster's code that it came through. */
@@ -75,21 +82,24 @@ export async function examine(
   const { scenario } = await load(subject.scenario);
   const { seed, plan, bug, until = null } = subject;
   const coverage = subject.counts === false ? null : systemOf(scenario).createCoverage();
-  const options = { plan, watch, coverage, until, ...rulesOf(bug) };
-  const { record, outcome } = await timedTrial(scenario, seed, options, subject.locates);
-  const failure = failureOf(record, scenario.mayBreak);
+  const options = { plan, watch, coverage, until, brokerChecks: true, ...rulesOf(bug) };
+  const trial = await timedTrial(scenario, seed, options, subject.locates);
   const reached = (wanted: string): string[] =>
     (coverage?.reached ?? []).flatMap(([sort, name, times]) =>
       sort === wanted && times > 0 ? [name] : [],
     );
+  return { ...startOf(scenario, trial), atRisk: reached('risk'), marks: reached('mark') };
+}
+
+export function startOf(scenario: AnyScenario, { record, outcome }: TimedTrial): Start {
+  const failure = failureOf(record, scenario.mayBreak);
   return {
     record,
     timing: timingOf(outcome, failure?.property),
     signature: failure === null ? null : signatureOf(failure),
-    atRisk: reached('risk'),
-    marks: reached('mark'),
+    mayCrash: isKafka(scenario) && scenario.faults.service !== undefined,
     ...(isKafka(scenario)
-      ? startOfShrink(scenario, outcome as TrialOutcome)
+      ? startOfKafka(scenario, outcome as TrialOutcome)
       : { plan: outcome.plan, sent: [], survives: false }),
   };
 }
@@ -105,9 +115,9 @@ export async function attempt(
   const until = endingWith(signature, scenario);
   // The passes of other systems keep a plan valid.
   if (isKafka(scenario) && !fits(scenario, plan as Plan, survives)) return null;
-  const options = { plan, watch, until, ...rulesOf(bug) };
+  const options = { plan, watch, until, ...given.options, ...rulesOf(bug) };
   const { record, outcome } = await timedTrial(scenario, seed, options);
-  if (!breaks(record, signature)) return null;
+  if (!breaks(record, signature, options.callSites)) return null;
   // They are asked for once: then the plan has them.
   const sent =
     isKafka(scenario) && scriptedRecordsOf(plan) === null ? sentIn(outcome as TrialOutcome) : [];
@@ -130,7 +140,7 @@ function endingWith({ property }: Signature, scenario: AnyScenario): string | nu
     : null;
 }
 
-function startOfShrink(
+function startOfKafka(
   scenario: Scenario,
   outcome: TrialOutcome,
 ): Pick<Attempted, 'plan' | 'sent' | 'survives'> {

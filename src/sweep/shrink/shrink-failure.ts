@@ -1,13 +1,19 @@
-/** Shrinks one failure: its trial, then smaller ones, then the smallest twice, to be sure of it. */
+/** Shrinks one failure: its trial, then smaller ones, then the smallest again, to confirm it. */
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Failing } from '../../harness/search/shrink/attempts.ts';
 import { shrink } from '../../harness/search/shrink/shrink.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import { breaks, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { servicePasses } from '../../kafka-suite/search/rules.ts';
+import {
+  breaks,
+  hasLine,
+  isOfService,
+  type Signature,
+} from '../../kafka-suite/search/shrink/signature.ts';
 import { searchRulesOf } from '../systems.ts';
 import type { Crew } from '../workers/workers.ts';
-import type { Examined, Subject } from './attempt.ts';
+import type { Examined, Start, Subject } from './attempt.ts';
 import { type Limits, WorkerAttempts } from './attempts.ts';
 
 export interface Shrunk {
@@ -30,58 +36,84 @@ export interface Shrunk {
 /** Is told what is looked at, after each run. */
 export type OnShrink = (about: string, runs: number, best: BasePlan) => void;
 
+export interface ShrinkLimits extends Limits {
+  /** When the whole shrink should have ended, by `performance.now()`. */
+  readonly endMs?: number;
+  /** For the failure of a service, whose trials are slow: leaves the configuration as it is. */
+  readonly onlyFaults?: boolean;
+}
+
+/** The trials that follow the time limit: an attempt that has started, and the confirmation. */
+export const closingRuns = 2;
+
 /**
- * Null where the trial breaks nothing. Throws a UsageError for a plan that does not fit, and the
- * reason of `limits.interrupted`.
+ * Null where the trial breaks nothing. `known` saves running that trial again. Throws a UsageError
+ * for a plan that does not fit, and the reason of `limits.interrupted`.
  */
 export async function shrinkFailure(
   workers: Crew,
   subject: Subject,
-  limits: Limits,
+  limits: ShrinkLimits,
   onRun: OnShrink = () => {},
+  known?: Start,
 ): Promise<Shrunk | null> {
   const begun = performance.now();
-  const first = await workers.ask(0, 'examine', { ...subject, locates: false, counts: false });
+  const first =
+    known ?? (await workers.ask(0, 'examine', { ...subject, locates: false, counts: false }));
   const { signature, survives, sent } = first;
   if (signature === null) return null;
-  let now = { about: '', best: first.plan };
-  const attempts = new WorkerAttempts(
-    workers,
-    { ...subject, signature, survives },
-    limits,
-    (runs) => onRun(now.about, runs, now.best),
+  const { endMs = Infinity, onlyFaults = false, interrupted } = limits;
+  const untilMs = Math.min(
+    performance.now() + limits.wallMs,
+    endMs - closingRuns * first.record.wallMs,
   );
+  const hasStory = isOfService(first.record, signature);
+  const passes = hasStory
+    ? servicePasses(signature, first.mayCrash, onlyFaults)
+    : searchRulesOf(first.plan).shrinkPasses;
   const failing: Failing = { plan: first.plan, result: first.record, sent, ...first.timing };
-  const smallest = await shrink(
-    searchRulesOf(first.plan).shrinkPasses,
-    failing,
-    attempts,
-    (about, { plan }) => {
-      now = { about, best: plan };
-    },
-  );
-  limits.interrupted.throwIfAborted();
-  const last = { ...subject, plan: smallest.plan };
-  const { record, atRisk } = await proven(workers, last, signature);
-  const { marks } = await workers.ask(0, 'examine', {
-    ...last,
-    locates: false,
-    until: signature.property,
-  });
-  return {
-    signature,
-    before: { plan: first.plan, records: sent.length },
-    plan: smallest.plan,
-    record,
-    atRisk: atRisk.includes(signature.property),
-    marks,
-    runs: attempts.runs,
-    wallMs: performance.now() - begun,
-    cut: attempts.isOver,
-  };
+  let runs = 0;
+  // If the full wait shows that the service was only slow, the shrink starts again with that wait.
+  for (const shortWait of hasStory ? [true, false] : [false]) {
+    const options = {
+      shortWait,
+      callSites: hasStory && hasLine(signature),
+      brokerChecks: !hasStory,
+    };
+    let now = { about: '', best: first.plan };
+    const attempts = new WorkerAttempts(
+      workers,
+      { ...subject, signature, survives, options },
+      { runs: limits.runs - runs, wallMs: untilMs - performance.now(), interrupted },
+      (more) => onRun(now.about, runs + more, now.best),
+    );
+    const { plan } = await shrink(passes, failing, attempts, (about, best) => {
+      now = { about, best: best.plan };
+    });
+    interrupted.throwIfAborted();
+    runs += attempts.runs;
+    const cut = attempts.isOver;
+    const last = { ...subject, plan };
+    const { record, atRisk, marks } = await (hasStory
+      ? workers.ask(0, 'examine', last)
+      : proven(workers, last, signature));
+    if (!breaks(record, signature)) continue;
+    return {
+      signature,
+      before: { plan: first.plan, records: sent.length },
+      plan,
+      record,
+      atRisk: atRisk.includes(signature.property),
+      marks,
+      runs,
+      wallMs: performance.now() - begun,
+      cut,
+    };
+  }
+  throw new Error('the smallest plan violates a different property');
 }
 
-/** Runs it twice to its end: the same must come of it both times, and the same must break. */
+/** Runs it twice to its end, with the same digest, and once to the violation for its marks. */
 async function proven(workers: Crew, subject: Subject, signature: Signature): Promise<Examined> {
   const last = workers.count - 1;
   const both = [workers.ask(0, 'examine', subject)];
@@ -94,7 +126,7 @@ async function proven(workers: Crew, subject: Subject, signature: Signature): Pr
       `the smallest plan is not deterministic: digest ${record.digest}, then ` +
         `${other!.record.digest}`,
     );
-  if (!breaks(record, signature))
-    throw new Error('the smallest plan violates a different property');
-  return one!;
+  const until = signature.property;
+  const { marks } = await workers.ask(0, 'examine', { ...subject, locates: false, until });
+  return { ...one!, marks };
 }

@@ -1,10 +1,9 @@
 /** The failures of a sweep, by what they are recognised by. */
 
-import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { compareSeeds } from '../seeds.ts';
-import type { JobResult } from '../workers/job.ts';
+import type { Failure, JobResult } from '../workers/job.ts';
 
 interface FailedSeed {
   readonly seed: string;
@@ -13,13 +12,13 @@ interface FailedSeed {
 }
 
 /** Seeds that fail alike. */
-export interface Alike {
+export interface Alike extends Failure {
   readonly scenario: string;
-  readonly signature: Signature;
   readonly seeds: readonly FailedSeed[];
-  /** Of the lowest seed. */
+  /** The lowest seed. */
+  readonly first: string;
+  /** The simplest trial, to which `plan` belongs. */
   readonly record: RunRecord;
-  readonly plan: BasePlan;
 }
 
 export class Failures {
@@ -29,16 +28,13 @@ export class Failures {
   add({ record, failure }: Pick<JobResult, 'record' | 'failure'>): boolean {
     if (failure === null) return false;
     const { scenario, seed } = record;
-    const { plan, signature } = failure;
-    const key = keyOf(scenario, signature);
+    const key = keyOf(scenario, failure.signature);
     const known = this.#kinds.get(key);
     const seeds = known?.seeds ?? [];
     seeds.push({ seed, violated: [...new Set(record.violations.map(({ property }) => property))] });
-    const isFirst = known === undefined || compareSeeds(seed, known.record.seed) < 0;
-    this.#kinds.set(
-      key,
-      isFirst ? { scenario, signature, seeds, record, plan } : { ...known, seeds },
-    );
+    const first = known && compareSeeds(known.first, seed) < 0 ? known.first : seed;
+    const simplest = known && !isSimpler(record, known.record) ? known : { ...failure, record };
+    this.#kinds.set(key, { ...simplest, scenario, seeds, first });
     return known === undefined;
   }
 
@@ -46,6 +42,13 @@ export class Failures {
     return [...this.#kinds.values()];
   }
 }
+
+const isSimpler = (one: RunRecord, other: RunRecord): boolean =>
+  (faultsBefore(one) - faultsBefore(other) || compareSeeds(one.seed, other.seed)) < 0;
+
+/** The number of faults that took effect before the first violation. */
+const faultsBefore = ({ faults, violations }: RunRecord): number =>
+  faults.filter(({ tookEffect, at }) => tookEffect && at <= (violations[0]?.at ?? 0)).length;
 
 export const keyOf = (scenario: string, { property, shape }: Signature): string =>
   JSON.stringify([scenario, property, shape]);

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { parsePlan } from '../../kafka-suite/config/plan.ts';
 import { breaks } from '../../kafka-suite/search/shrink/signature.ts';
-import type { Replayed } from '../../report/reporter.ts';
+import type { Replayed, SweepProblem } from '../../report/reporter.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
@@ -15,16 +15,16 @@ import { addNote, mostPlanMiB, type Outcome, type Seen } from './store.ts';
 const mostReplayed = 50;
 
 export async function replayKnown(
-  settling: Omit<Settling, 'shrinks' | 'time'>,
+  settling: Omit<Settling, 'shrinks'>,
   onError: (problem: string) => void,
-): Promise<Replayed[]> {
-  const { workers, scenarios, folder, known, commit, interrupted, onTrouble } = settling;
+): Promise<{ replayed: Replayed[]; problems: SweepProblem[] }> {
+  const { workers, scenarios, folder, known, commit, interrupted, onTrouble, time } = settling;
   const due = known.filter(({ smallest }) => scenarios.has(smallest.scenario)).slice(-mostReplayed);
   const results: Replayed[] = [];
   const queue = [...due.entries()];
   const drive = async (worker: number): Promise<void> => {
-    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-      const [index, { id, smallest, outcome: before, muted }] = next;
+    while (queue.length > 0 && time.leftMs > 0) {
+      const [index, { id, smallest, outcome: before, muted }] = queue.shift()!;
       const { seed, scenario, property, file } = smallest;
       const path = join(folder, id, smallest.plan);
       try {
@@ -50,7 +50,15 @@ export async function replayKnown(
     }
   };
   await Promise.all(Array.from({ length: workers.count }, (_, index) => drive(index)));
-  return results.filter((one) => one !== undefined);
+  const problems = queue
+    .filter(([, { muted }]) => muted === null && !interrupted.aborted)
+    .map(
+      ([, { id }]): SweepProblem => ({
+        kind: 'incomplete',
+        message: `the known failure ${id} was not replayed within the budget. Raise --budget`,
+      }),
+    );
+  return { replayed: results.filter((one) => one !== undefined), problems };
 }
 
 /**

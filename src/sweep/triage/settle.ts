@@ -13,7 +13,7 @@ import { type DistinctFailure, runKey } from '../../report/reporter.ts';
 import { propertyLabel } from '../../report/text/words.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
-import { shrinkFailure } from '../shrink/shrink-failure.ts';
+import { closingRuns, shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { DescribedScenario } from '../workers/described.ts';
 import type { Workers } from '../workers/workers.ts';
 import { type Alike, keyOf } from './failures.ts';
@@ -36,14 +36,14 @@ export interface Settling {
 }
 
 const mostRuns = 400;
-/** The trials of a shrink that run in turn whatever its limit: the first, and two for the proof. */
-const fixedRuns = 3;
+
+type Identity = Pick<Alike, 'scenario' | 'signature'>;
 
 /** Whether the store lacks a shrunk plan of this failure. */
-export const isUnshrunk = (alike: Alike, known: readonly Known[]): boolean =>
+export const isUnshrunk = (alike: Identity, known: readonly Known[]): boolean =>
   (storedAs(alike, known)?.smallest.story ?? null) === null;
 
-function storedAs({ scenario, signature }: Alike, known: readonly Known[]): Known | undefined {
+function storedAs({ scenario, signature }: Identity, known: readonly Known[]): Known | undefined {
   const key = keyOf(scenario, signature);
   const isIt = (seen: Seen): boolean => keyOf(seen.scenario, seen as unknown as Signature) === key;
   return known.find(({ first, smallest, last }) => [first, smallest, last].some(isIt));
@@ -104,10 +104,11 @@ async function settleOne(
   if (before !== undefined && !found?.isShrunk) {
     const seen: Seen = { ...before.smallest, ...now };
     keep(settling, before.id, seen);
-    return lineOf(before.id, { ...seen, scenario }, before, settling, record.seed);
+    return lineOf(before.id, { ...seen, scenario }, before, settling, alike.first);
   }
   const { plan, record: last, atRisk, marks, ...how } = found!;
-  const story = how.isShrunk ? storyOf(plan) : null;
+  const services = last.processes?.map(({ machine }) => machine);
+  const story = how.isShrunk ? storyOf(plan, services) : null;
   // Equal symptoms of two scenarios with their own code are two bugs, whatever faults show them.
   const { bringsCode } = settling.scenarios.get(scenario)!;
   const id = before?.id ?? idOf(signature, bringsCode ? scenario : (story ?? scenario));
@@ -131,7 +132,7 @@ async function settleOne(
   };
   keep(settling, id, seen);
   const same = known.find((one) => one.id === id);
-  return lineOf(id, seen, same, settling, record.seed);
+  return lineOf(id, seen, same, settling, alike.first);
 }
 
 function keep({ folder, onTrouble }: Settling, id: string, seen: Seen): void {
@@ -149,11 +150,11 @@ interface Smallest {
 
 /** As it failed, where there is no time to shrink it or that cannot be. */
 async function smallestOf(
-  { scenario, plan, record }: Alike,
+  { scenario, plan, record, signature, start }: Alike,
   { workers, scenarios, shrinks, time, interrupted, onTrouble }: Settling,
   shareMs: number,
 ): Promise<Smallest> {
-  const wallMs = Math.min(shareMs, time.leftMs - fixedRuns * record.wallMs);
+  const wallMs = Math.min(shareMs, time.leftMs - (closingRuns + (start ? 0 : 1)) * record.wallMs);
   const whole = { plan, record, isShrunk: false, atRisk: false, marks: [] };
   if (!shrinks || wallMs <= 0 || interrupted.aborted || record.violations.length === 0)
     return whole;
@@ -161,11 +162,15 @@ async function smallestOf(
   const { file } = scenarios.get(scenario)!;
   const subject = { scenario: file, seed: record.seed, plan, bug: null };
   try {
-    const limits = { runs: mostRuns, wallMs, interrupted };
-    const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
+    const limits = { runs: mostRuns, wallMs, interrupted, onlyFaults: true };
+    const known = start && { ...start, signature, plan, record, sent: [] };
+    const shrunk = await time.bound(
+      workers,
+      shrinkFailure(workers, subject, limits, progress.tell, known),
+    );
     return shrunk === null ? whole : { ...shrunk, isShrunk: true };
   } catch (error) {
-    if (!interrupted.aborted) {
+    if (!interrupted.aborted && time.leftMs > 0) {
       onTrouble(`could not shrink ${scenario} seed ${record.seed}: ${(error as Error).message}`);
     }
     return whole;

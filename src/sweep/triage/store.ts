@@ -32,7 +32,7 @@ const noteSchema = z.discriminatedUnion('is', [
     scenario: text,
     property: text,
     shape: text,
-    /** So many seeds of the sweep, and the first of them. */
+    /** So many seeds of the sweep, and the one that the plan comes from. */
     seeds: z.int().min(1),
     seed: text,
     /** Kinds and roles of the faults that matter; null where it was not shrunk. */

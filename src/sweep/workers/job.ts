@@ -9,7 +9,7 @@ import type { Survey } from '../../kafka-suite/explore/experiments.ts';
 import type { FaultInput } from '../../kafka-suite/faults/registry.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
-import { failureOf, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
+import { failureOf, isOfService, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
 import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
 import { Dissent } from '../bugs/dissent.ts';
@@ -22,8 +22,10 @@ import { loadPlan } from '../results/plan-file.ts';
 import type { TraceFile } from '../results/trace-file.ts';
 import { openTraceFile } from '../results/trace-file.ts';
 import { loadScenario, nameToGive } from '../scenarios.ts';
+import { type Start, startOf } from '../shrink/attempt.ts';
 import type { AnyOutcome, AnyScenario } from '../systems.ts';
 import { checkTrial, isKafka, systemOf } from '../systems.ts';
+import { type Advice, sweepTrial } from './sweep-trial.ts';
 import type { Load, Watch } from './timed-trial.ts';
 import { rulesOf, timedTrial } from './timed-trial.ts';
 
@@ -44,6 +46,7 @@ export interface Job {
   readonly keeps: Keeps;
   /** For a trial of an exploration: the faults that replace the scenario's. */
   readonly explores?: readonly FaultInput[];
+  readonly advice?: Advice;
 }
 
 export interface ReplayJob {
@@ -71,9 +74,10 @@ export interface SearchJob {
   readonly bug: string | null;
   /** Without a bug: exhibits of which it is to be told whether they would decide otherwise. */
   readonly beside?: readonly string[];
+  readonly advice?: Advice;
 }
 
-export interface SearchResult {
+export interface SearchResult extends Pick<JobResult, 'replay'> {
   /** Those of `beside` that would. */
   readonly dissenting: readonly string[];
   readonly record: RunRecord;
@@ -81,6 +85,13 @@ export interface SearchResult {
   readonly reached: Reached;
   readonly plan: BasePlan;
   readonly features: readonly (readonly [feature: string, count: number])[];
+}
+
+export interface Failure {
+  readonly signature: Signature;
+  readonly plan: BasePlan;
+  /** For the failure of a service, so that shrinking need not run the trial again. */
+  readonly start?: Pick<Start, 'timing' | 'survives' | 'mayCrash'>;
 }
 
 export interface JobResult {
@@ -99,7 +110,9 @@ export interface JobResult {
   /** What it reached; null where that was not counted, or the trial did not come to its end. */
   readonly reached: Reached | null;
   /** What a failure is recognised by, and the plan that led to it; null where nothing failed. */
-  readonly failure: { readonly signature: Signature; readonly plan: BasePlan } | null;
+  readonly failure: Failure | null;
+  /** Set if a replay with source lines had the same digest. `trace` is the path of its trace. */
+  readonly replay?: { readonly trace: string | null } | undefined;
   /** Whether its files are there. */
   readonly isKept: boolean;
   /** Why its files could not be kept; null when they are, or were not to be. */
@@ -125,12 +138,10 @@ export async function runJob(
       plan: explorationPlan(scenario, job.seed, job.explores),
       findsPoints: true,
     };
-    const { record, outcome } = await timedTrial(
-      scenario,
-      job.seed,
-      { ...options, ...explores },
-      true,
-    );
+    const { record, outcome, replay } = await sweepTrial(scenario, job, {
+      ...options,
+      ...explores,
+    });
     const folder = runFolder(job.outputDirectory, scenario.name, job.seed);
     const kept = { file: nameToGive(file), record, plan: outcome.plan };
     const brokeSomething = record.verdict !== 'pass' || record.violations.length > 0;
@@ -139,7 +150,7 @@ export async function runJob(
     if (job.digestsFile !== null) saveDigests(job.digestsFile, outcome.digests!);
     const reached = coverage?.reached ?? null;
     const isKept = isWanted && unsaved === null;
-    const failure = failureIn(record, outcome.plan, scenario);
+    const failure = failureIn(record, outcome, scenario);
     const rest = { difference: null, internal: null, thrown: stackOf(outcome, scenario) };
     return {
       record,
@@ -148,6 +159,7 @@ export async function runJob(
       isKept,
       unsaved,
       ...rest,
+      replay,
       ...(explores && { survey: outcome.survey! }),
       ...(hasMachines && load === loadScenario && { reads: readsOf(file, scenario) }),
     };
@@ -169,7 +181,7 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
     const unsaved = saveRun(job.folder, kept, outcome.history, redactFor(scenario));
     const unkept = trace.close() ?? unsaved;
     if (job.digestsFile !== null) saveDigests(job.digestsFile, outcome.digests!);
-    const failure = failureIn(record, outcome.plan, scenario);
+    const failure = failureIn(record, outcome, scenario);
     const rest = {
       difference: null,
       reached: null,
@@ -183,15 +195,16 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
 }
 
 /** What had to break and did not is a failure that nothing proves. */
-function failureIn(
-  record: RunRecord,
-  plan: BasePlan,
-  { mayBreak }: AnyScenario,
-): JobResult['failure'] {
+function failureIn(record: RunRecord, outcome: AnyOutcome, scenario: AnyScenario): Failure | null {
   if (record.verdict !== 'fail') return null;
-  const violation = failureOf(record, mayBreak);
-  if (violation !== null) return { signature: signatureOf(violation), plan };
-  return { signature: { property: record.expected!, shape: 'did not break' }, plan };
+  const violation = failureOf(record, scenario.mayBreak);
+  const signature =
+    violation === null
+      ? { property: record.expected!, shape: 'did not break' }
+      : signatureOf(violation);
+  if (!isOfService(record, signature)) return { signature, plan: outcome.plan };
+  const { plan, timing, survives, mayCrash } = startOf(scenario, { record, outcome });
+  return { signature, plan, start: { timing, survives, mayCrash } };
 }
 
 const stackOf = ({ thrown }: AnyOutcome, scenario: AnyScenario): string | null =>
@@ -205,17 +218,25 @@ export async function searchJob(
 ): Promise<SearchResult> {
   const { file, scenario } = await load(job.scenario);
   return checked(file, async () => {
-    const { plan, seed, bug, beside = [] } = job;
+    const { plan, bug, beside = [] } = job;
     const coverage = systemOf(scenario).createCoverage();
     const dissent = new Dissent(beside.map((id) => exhibitOf(id)!));
     // Nobody learns from what an exhibit reaches.
     const how = bug === null ? { coverage, ...(isKafka(scenario) && dissent.rules) } : rulesOf(bug);
     const options = { plan, watch, until: 'anything', ...how } as const;
-    const { record, outcome } = await timedTrial(scenario, seed, options, true);
+    const { record, outcome, replay } = await sweepTrial(scenario, job, options);
     const { features, reached } = coverage;
-    const failure = failureIn(record, outcome.plan, scenario);
+    const failure = failureIn(record, outcome, scenario);
     const dissenting = [...dissent.ids];
-    return { record, failure, plan: outcome.plan, features: [...features], reached, dissenting };
+    return {
+      record,
+      failure,
+      plan: outcome.plan,
+      features: [...features],
+      reached,
+      dissenting,
+      replay,
+    };
   });
 }
 

@@ -97,3 +97,13 @@ it.each([
   });
   expect([failures.length, asked]).toEqual([1, count]);
 });
+
+it('keeps the trial with the fewest faults before its failure, and names the lowest seed', () => {
+  const found = new Failures();
+  for (const [seed, count] of Object.entries({ 1: 3, 2: 1, 3: 2 })) {
+    const faults = Array(count).fill({ tookEffect: true, at: 0 });
+    const failure = { plan: { ...plan, seed }, signature: { property: 'p', shape: 'a' } };
+    found.add({ record: { ...failed, seed, faults }, failure });
+  }
+  expect(found.all).toMatchObject([{ first: '1', record: { seed: '2' }, plan: { seed: '2' } }]);
+});

@@ -34,6 +34,16 @@ export const differencesOf: ListOf<Path, Plan> = {
   },
 };
 
+const isTopicSize = (path: Path): boolean =>
+  ['offsetsTopicNumPartitions', 'transactionStateLogNumPartitions'].includes(String(path.at(-1)));
+
+/** The trial of a service has small internal topics, which stay as they are. */
+export const differencesOfService: ListOf<Path, Plan> = {
+  read: (plan) => differencesOf.read(plan).filter((path) => !isTopicSize(path)),
+  write: (plan, kept) =>
+    differencesOf.write(plan, [...kept, ...differencesOf.read(plan).filter(isTopicSize)]),
+};
+
 /** Values that cannot be at their default, each as near to it as it can be. */
 export const valuesOf: ChangesOf<Plan> = (plan) => {
   const defaults = defaultsOf(plan);

@@ -18,12 +18,13 @@ export const numbersOf: ChangesOf<Plan> = (plan) =>
   });
 
 function knobsOf({ topics = [], workload }: Plan): Knob[] {
+  const hasProducers = workload.producers > 0;
   return [
     ofWorkload('consumers', 0),
-    ofWorkload('producers', 1),
+    ...(hasProducers ? [ofWorkload('producers', 1)] : []),
     ...topics.map((_, index) => partitionsOf(index)),
     brokers,
-    ...(workload.script === undefined ? [ofWorkload('recordsPerSecond', 1)] : []),
+    ...(hasProducers && workload.script === undefined ? [ofWorkload('recordsPerSecond', 1)] : []),
     ...(workload.groups ?? []).map((_, index) => membersOf(index)),
   ];
 }

@@ -45,20 +45,31 @@ export function signatureOf({
   return { property, shape: shape.join('; ') };
 }
 
-/** Whether a trial broke just that. */
-export function breaks(
+/** Source lines are compared only if `byLine` is set, because most trials run without them. */
+export function violationWith(
   { violations }: Pick<TrialResult, 'violations'>,
   wanted: Signature,
-): boolean {
-  return violations.some((violation) => {
+  byLine = false,
+): ViolationReport | undefined {
+  return violations.find((violation) => {
     if (violation.property !== wanted.property) return false;
-    return withoutLine(signatureOf(violation)) === withoutLine(wanted);
+    const found = signatureOf(violation);
+    return byLine ? found.shape === wanted.shape : withoutLine(found) === withoutLine(wanted);
   });
 }
 
+/** Whether a trial broke just that. */
+export const breaks = (...given: Parameters<typeof violationWith>): boolean =>
+  violationWith(...given) !== undefined;
+
+/** Whether the violation with this signature is that of a service, and so has a story. */
+export const isOfService = (result: Pick<TrialResult, 'violations'>, wanted: Signature): boolean =>
+  violationWith(result, wanted)?.evidence[0]?.is === 'service';
+
+export const hasLine = ({ shape }: Signature): boolean => shape.includes(atLine);
+
 const atLine = ' @ ';
 
-/** Only a run with call sites knows the line, and shrinking runs without them. */
 const withoutLine = ({ shape }: Signature): string => shape.split(atLine)[0]!;
 
 /** Whether it is a text of several words: names and numbers have none. */

@@ -6,11 +6,15 @@ import { storedName } from '../../faults/aliases.ts';
 
 /**
  * The kinds and roles of a shrunk plan's faults: `crash leader of <partition>`. What is named by
- * number, a machine or a partition, differs from seed to seed.
+ * number, a machine or a partition, differs from seed to seed. The machines of `services` keep
+ * their names.
  */
-export function storyOf({ faults, activities = [], points = [], limp = [] }: BasePlan): string {
+export function storyOf(
+  { faults, activities = [], points = [], limp = [] }: BasePlan,
+  services: readonly string[] = [],
+): string {
   const parts = [
-    ...faults.map(faultInStory),
+    ...faults.map((fault) => faultInStory(fault, services)),
     ...activities.map(({ kind }) => kind),
     ...points.map(({ name }) => `${name} held`),
     ...(limp.length > 0 ? ['machines down'] : []),
@@ -18,9 +22,10 @@ export function storyOf({ faults, activities = [], points = [], limp = [] }: Bas
   return parts.length === 0 ? 'no fault' : [...new Set(parts)].sort().join(' + ');
 }
 
-function faultInStory(fault: BaseFault): string {
+function faultInStory(fault: BaseFault, services: readonly string[]): string {
   const { kind, target, action, point } = fault as BaseFault & PointFault;
   if (kind === 'at-point') return `${action} at ${point.operation}`;
+  if (services.includes(target)) return `${storedName(kind)} ${target}`;
   const role = storedName(target)
     .replace(/ of \S+$/, '')
     .replace(/^rack .*/, 'a rack')

@@ -7,6 +7,7 @@ import type { Explanation } from '../../../harness/search/explain/explanation.ts
 import type { TraceRecord } from '../../../harness/trace/record.ts';
 import type { Plan } from '../../../kafka-suite/config/plan.ts';
 import type { RunRecord, ViolationReport } from '../../../kafka-suite/run/result.ts';
+import { atCommit } from '../../../report/format.ts';
 import { failurePage, focusOf } from '../../../report/html/failure-page.ts';
 import type { PageOf } from '../../../report/html/sweep-page.ts';
 import { noStory, type Story } from '../../../report/story/moment.ts';
@@ -84,7 +85,7 @@ async function pageOf(replayed: Replayed, traceBytes: number): Promise<string> {
     summary,
     reproduce,
     explanation: explanation ?? null,
-    madeBy: `ordeal ${version} @ ${commit} on ${runtime}`,
+    madeBy: `ordeal ${version}${atCommit(commit)} on ${runtime}`,
     payload: await compressed(payloadOf(workload?.consumers ?? 0, lines, history)),
     ...(span === null ? {} : { window: { ...span, limit: sizeText(traceBytes) } }),
     assets: await pageAssets(),

@@ -2,7 +2,7 @@
  * Pages for the failures of a sweep. Its trials ran untraced; each that gets a page runs again with
  * a trace, which determinism makes the same trial.
  */
-import { rmSync } from 'node:fs';
+import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunRecord } from '../../../kafka-suite/run/result.ts';
 import { distinctFailures } from '../../../report/html/sweep-page.ts';
@@ -11,9 +11,16 @@ import { makeFolder } from '../../files/make-folder.ts';
 import { problemOf } from '../../files/problem.ts';
 import { describe } from '../../workers/describe.ts';
 import type { Workers } from '../../workers/workers.ts';
-import { replayFolder, runFolder } from '../output.ts';
+import {
+  historyName,
+  pageTraceName,
+  planName,
+  replayFolder,
+  resultName,
+  runFolder,
+} from '../output.ts';
 import { keptTrial } from '../result-folder.ts';
-import { pageName, writeFailurePage } from './failure-file.ts';
+import { pageName, type Replayed, writeFailurePage } from './failure-file.ts';
 
 export interface PagesWanted {
   readonly directory: string;
@@ -48,16 +55,30 @@ export async function* writePages(workers: Workers, wanted: PagesWanted): AsyncG
   }
 }
 
-async function pageFor(
+/** For a trial that the sweep has already replayed. Returns why there is no page, or null. */
+export async function pageFromTrace(replayed: Replayed): Promise<string | null> {
+  const { folder } = replayed;
+  try {
+    makeFolder(folder);
+    for (const file of [planName, resultName, historyName])
+      copyFileSync(join(folder, '..', file), join(folder, file));
+  } catch (error) {
+    return problemOf(error);
+  }
+  return writeFailurePage(replayed);
+}
+
+/** Returns why there is no page, or null. */
+export async function pageFor(
   workers: Workers,
-  { directory, reproduce }: PagesWanted,
+  { directory, reproduce }: Pick<PagesWanted, 'directory' | 'reproduce'>,
   record: RunRecord,
 ): Promise<string | null> {
   const { scenario: name, seed } = record;
   const kept = keptTrial(runFolder(directory, name, seed));
   if (kept === null) return `the results of seed ${seed} were not saved`;
   const folder = replayFolder(directory, name, seed);
-  const trace = join(folder, '.trace.jsonl');
+  const trace = join(folder, pageTraceName);
   try {
     makeFolder(folder);
     const asRun = { bug: null, digestsFile: null };

@@ -1,0 +1,54 @@
+/**
+ * Keeps a sweep from running each failure of a service twice. Only source lines tell two bugs with
+ * the same symptom apart, so a trial can skip its replay only if it has recorded them itself. That
+ * slows a trial a little, so it is asked for only while a scenario fails often.
+ */
+
+import { rmSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import type { Job, JobResult } from '../workers/job.ts';
+import type { Advice } from '../workers/sweep-trial.ts';
+
+/** Recording source lines costs about this share of a trial. */
+const leastFailingShare = 0.2;
+
+export class Replays {
+  /** The traces that replays have left for pages. */
+  readonly traces = new Map<RunRecord, string>();
+  readonly #scenarios = new Map<string, { trials: number; failed: number; known: Signature[] }>();
+
+  add({ record, failure, replay }: Pick<JobResult, 'record' | 'failure' | 'replay'>): void {
+    const seen = this.#scenarios.get(record.scenario) ?? { trials: 0, failed: 0, known: [] };
+    this.#scenarios.set(record.scenario, seen);
+    seen.trials++;
+    if (replay?.trace) this.traces.set(record, replay.trace);
+    if (failure === null) return;
+    seen.failed++;
+    const { signature } = failure;
+    if (replay && !seen.known.some((one) => isDeepStrictEqual(one, signature)))
+      seen.known.push(signature);
+  }
+
+  adviceFor(scenario: string): Advice {
+    const { trials = 0, failed = 0, known = [] } = this.#scenarios.get(scenario) ?? {};
+    const callSites = known.length > 0 && failed >= trials * leastFailingShare;
+    return { known, callSites, traceIn: null };
+  }
+
+  /** A trial of `--verify` gets no advice, because its two runs must be equal in every respect. */
+  *advise(jobs: Iterable<Job>, mostTraces: number): Generator<Job> {
+    for (const job of jobs) {
+      const traceIn =
+        job.keeps !== 'none' && this.traces.size < mostTraces ? job.outputDirectory : null;
+      yield job.digestsFile === null
+        ? { ...job, advice: { ...this.adviceFor(job.name), traceIn } }
+        : job;
+    }
+  }
+
+  removeTraces(): void {
+    for (const trace of this.traces.values()) rmSync(trace, { force: true });
+  }
+}

@@ -1,0 +1,70 @@
+/** A trial of a sweep. One replay of a service's failure gives its source lines and its trace. */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { traceVersion } from '../../harness/trace/record.ts';
+import type { TrialResult } from '../../kafka-suite/run/result.ts';
+import { breaks, failureOf, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { redactFor } from '../credentials.ts';
+import { makeFolder } from '../files/make-folder.ts';
+import { pageTraceName, runFolder } from '../results/output.ts';
+import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
+import type { AnyOptions, AnyScenario } from '../systems.ts';
+import type { Job, JobResult } from './job.ts';
+import { type TimedTrial, timedTrial } from './timed-trial.ts';
+
+export interface Advice {
+  /** The failures of the scenario that have been replayed. */
+  readonly known: readonly Signature[];
+  /** Records source lines in the first run, so that a known failure needs no replay. */
+  readonly callSites: boolean;
+  /** The results directory, if the replay of a new failure is to leave a trace for its page. */
+  readonly traceIn: string | null;
+}
+
+export async function sweepTrial(
+  scenario: AnyScenario,
+  { seed, advice }: Pick<Job, 'seed' | 'advice'>,
+  options: AnyOptions,
+): Promise<TimedTrial & Pick<JobResult, 'replay'>> {
+  if (advice === undefined) return timedTrial(scenario, seed, options, true);
+  const { known, callSites, traceIn } = advice;
+  const folder = runFolder(traceIn ?? '', scenario.name, seed);
+  let trace = null as TraceFile | null;
+  const replayWith = (result: TrialResult): { trace?: TraceFile | null } | null => {
+    const violations = [failureOf(result, scenario.mayBreak)!];
+    const isKnown = known.some((one) => breaks({ violations }, one, callSites));
+    if (isKnown) return callSites ? null : {};
+    if (traceIn !== null && result.verdict === 'fail') trace = tryTrace(folder, scenario, seed);
+    return { trace };
+  };
+  const path = join(folder, pageTraceName);
+  let isTraced = false;
+  try {
+    const trial = await timedTrial(
+      scenario,
+      seed,
+      { ...options, callSites, brokerChecks: false, replayWith },
+      true,
+    );
+    if (trial.outcome.replayDigest !== trial.record.digest) return trial;
+    isTraced = trace?.close() === null;
+    return { ...trial, replay: { trace: isTraced ? path : null } };
+  } finally {
+    if (trace !== null && !isTraced) {
+      trace.close();
+      rmSync(path, { force: true });
+    }
+  }
+}
+
+function tryTrace(folder: string, scenario: AnyScenario, seed: string): TraceFile | null {
+  try {
+    makeFolder(folder);
+    const header = { is: 'trace', version: traceVersion, scenario: scenario.name, seed } as const;
+    return openTraceFile(join(folder, pageTraceName), header, redactFor(scenario));
+  } catch {
+    // The verdict must not be lost. Writing the page reports the problem.
+    return null;
+  }
+}

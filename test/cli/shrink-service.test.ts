@@ -1,0 +1,98 @@
+import { expect, it } from 'vitest';
+import { numbersOf } from '../../src/kafka-suite/search/shrink/numbers.ts';
+import { signatureOf } from '../../src/kafka-suite/search/shrink/signature.ts';
+import { storyOf } from '../../src/kafka-suite/search/shrink/story.ts';
+import { shrinkFailure } from '../../src/sweep/shrink/shrink-failure.ts';
+
+const step = (did, atMs, more) => ({
+  is: 'service',
+  did,
+  atUs: atMs * 1000,
+  machine: 'app1',
+  ...more,
+});
+const faults = [
+  { kind: 'pause', target: 'b1', atMs: 3_000, durationMs: 10 },
+  { kind: 'crash', target: 'app1', atMs: 9_000, durationMs: 10 },
+  { kind: 'pause', target: 'b2', atMs: 20_000, durationMs: 10 },
+];
+const crashed = [step('commit', 8_999), step('killed', 9_000, { fault: 'crash' })];
+const paused = [step('commit', 2_999), step('fault', 3_000, { machine: 'b1' })];
+
+/** Shrinks a failure with this story. `fails` stands in for each trial. */
+async function shrunk(evidence, fails, mayCrash = false) {
+  const violation = { property: 'lost', about: { service: 'app', cause: 'dropped' }, evidence };
+  const resultOf = (plan, isFailed) => ({
+    plan,
+    signature: signatureOf(violation),
+    mayCrash,
+    sent: [],
+    atRisk: [],
+    timing: { chaosAtMs: 0, brokeAtMs: 15_000 },
+    record: {
+      wallMs: 1,
+      violations: isFailed ? [violation] : [],
+      processes: [{ machine: 'app1' }],
+      faults: plan.faults.map(({ atMs: at, target: machine }, id) => ({
+        id,
+        at,
+        struck: [{ machine }],
+        tookEffect: true,
+      })),
+    },
+  });
+  const tasks = [];
+  async function ask(_, task, { plan, options = {} }) {
+    tasks.push(task);
+    const isFailed = fails(plan, options);
+    return isFailed || task === 'examine' ? resultOf(plan, isFailed) : null;
+  }
+  const limits = {
+    runs: 50,
+    wallMs: Infinity,
+    interrupted: new AbortController().signal,
+    onlyFaults: true,
+  };
+  const known = resultOf({ faults, phases: { chaosMs: 30_000 } }, true);
+  const { plan } = await shrinkFailure({ count: 1, ask }, {}, limits, undefined, known);
+  return { plan, tasks };
+}
+
+const withAnyFault = (plan) => plan.faults.length > 0;
+const afterCommit = { kind: 'crash', target: 'app1', when: { seen: 'commit-answered', nth: 1 } };
+
+it('aims one crash at the request that the story names, in three short trials', async () => {
+  expect(await shrunk(crashed, withAnyFault)).toMatchObject({
+    plan: { faults: [afterCommit], phases: { chaosMs: 2_000 } },
+    tasks: ['attempt', 'attempt', 'examine'],
+  });
+});
+
+it.each([
+  [true, afterCommit],
+  [false, { kind: 'pause', target: 'b1', atMs: 0 }],
+])('adds a crash only to a scenario that has crashes: %s', async (mayCrash, fault) => {
+  expect((await shrunk(paused, withAnyFault, mayCrash)).plan.faults).toMatchObject([fault]);
+});
+
+it('adds no producer to a plan that has none', () => {
+  const plan = { workload: { producers: 0, consumers: 0, recordsPerSecond: 50 } };
+  expect(numbersOf(plan).flatMap((change) => change(plan))).toEqual([]);
+});
+
+it('names the machine of a service in the summary of a plan', () => {
+  expect(storyOf({ faults }, ['app1'])).toBe('crash app1 + pause a machine');
+});
+
+it('blames no fault for a failure that needs none', async () => {
+  expect((await shrunk(crashed, () => true)).plan.faults).toEqual([]);
+});
+
+it('starts again if a plan fails only with the shortened wait', async () => {
+  const { plan, tasks } = await shrunk(
+    crashed,
+    (one, { shortWait }) => shortWait || withAnyFault(one),
+  );
+  expect(plan.faults).toMatchObject([afterCommit]);
+  expect(tasks.filter((task) => task === 'examine')).toHaveLength(2);
+});

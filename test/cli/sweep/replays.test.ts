@@ -1,0 +1,90 @@
+import { mkdirSync, readdirSync } from 'node:fs';
+import { afterAll, expect, it } from 'vitest';
+import { Replays } from '../../../src/sweep/run/replays.ts';
+import { attempt } from '../../../src/sweep/shrink/attempt.ts';
+import { runJob } from '../../../src/sweep/workers/job.ts';
+import { captured } from '../captured.ts';
+import { ScenarioFolder } from '../scenario-folder.ts';
+
+const folder = new ScenarioFolder();
+afterAll(() => folder.remove());
+
+const entry = folder.write(
+  'twice.cjs',
+  `const { report } = require('ordeal/process');
+let id = 0;
+setInterval(() => {
+  for (const kind of ['asked', 'given']) report(kind, { id });
+  if (process.env.BUG === 'one') report('given', { id });
+  if (process.env.BUG === 'other') report('given', { id });
+  id++;
+}, 500);`,
+);
+
+for (const bug of ['one', 'other']) mkdirSync(folder.file(bug));
+
+/** Two bugs of one scenario that differ only in their line. */
+const [one, other] = ['one', 'other'].map((bug) =>
+  folder.write(
+    `${bug}/twice.ts`,
+    `export default {
+  name: 'twice',
+  description: 'Reports twice.',
+  phases: { warmUpMs: 0, chaosMs: 0, calmMs: 1_000 },
+  topics: [{ name: 'unused', partitions: 1 }],
+  machines: { app: { entry: ${JSON.stringify(entry)}, env: { BUG: '${bug}' } } },
+  expect: [{ from: { report: 'asked' }, to: { report: 'given' }, id: ({ facts }) => facts.id, delivery: 'exactly-once' }],
+};`,
+  ),
+);
+
+it('replays each distinct failure once, and keeps two lines apart', async () => {
+  const replays = new Replays();
+  const common = { name: 'twice', outputDirectory: folder.file('jobs'), digestsFile: null };
+  const jobs = [one, one, other, other].map((scenario, at) => ({
+    ...common,
+    scenario,
+    seed: `${at}`,
+  }));
+  const [runs, failures] = [[0, 0, 0, 0], []];
+  for (const job of replays.advise(jobs, 3)) {
+    const result = await runJob(job, () => runs[job.seed]++);
+    replays.add(result);
+    failures.push(result.failure);
+  }
+  expect(runs).toEqual([2, 1, 2, 1]);
+  expect(failures.map(({ signature }) => /'(one|other)'/.exec(signature.shape)[1])).toEqual([
+    'one',
+    'one',
+    'other',
+    'other',
+  ]);
+  expect([...replays.traces.keys()].map(({ seed }) => seed)).toEqual(['0', '2']);
+
+  const smaller = { ...failures[0], seed: '0', bug: null, options: { callSites: true } };
+  expect(await attempt({ ...smaller, scenario: one })).not.toBeNull();
+  expect(await attempt({ ...smaller, scenario: other })).toBeNull();
+});
+
+it('writes one page for a failure, and leaves no trace behind', async () => {
+  const { stdout } = await folder.ordeal('run', one, '--runs', '2', '-j', '1');
+  expect(stdout.match(/^report: .*/gm)).toEqual(['report: reports/twice/1/replay/report.html']);
+  expect(folder.read('reports/twice/1/replay/report.html')).toContain('twice.cjs:5');
+  expect(readdirSync(folder.file('reports/twice/1'))).not.toContain('.trace.jsonl');
+});
+
+it('runs only the first trial if the process is older than the budget', async () => {
+  await expect.poll(() => performance.now()).toBeGreaterThan(1_000);
+  const late = (command) =>
+    captured(...folder.named([command, 'unhealed', '--budget', '1s', '-j', '1']));
+  expect((await late('hunt')).stdout).toContain('\n1 trials within the time limit');
+  const { code, stdout } = await late('run');
+  expect(code).toBe(1);
+  for (const text of [
+    'was not replayed within the budget',
+    '0 passed, 1 did not',
+    'not shrunk',
+    'no time for the report',
+  ])
+    expect(stdout).toContain(text);
+});
