@@ -9,15 +9,18 @@
  *   --only PARTS some, with commas between them: kernel, codec, rpc, log, storage, groups,
  *                transactions, checkers, reference, grouped, size, sweep, trace, page, foreign,
  *                database, phases
- *   --against C  compares the working tree with commit C. Then --only takes kafkajs-chaos,
- *                group-steady, group-chaos, reference, swarm, start and shrink, and --seeds is the
- *                number of trials in each of the five measurements (default: 1)
+ *   --against C  compares the working tree with commit C. Then --only takes the names in
+ *                against/measurements.ts, and --seeds is the number of trials in each measurement
+ *                (default: 1)
+ *   --pairs N    with --against: how often each side is measured (default: 5)
+ *   --checkout D with --against: keeps the checkout of C in directory D, and reuses it
  */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { engineFlags } from '../src/sweep/workers/engine-flags.ts';
-import { compare, comparisons, resolveCommit } from './against/compare.ts';
+import { compare, resolveCommit } from './against/compare.ts';
+import { measurements } from './against/measurements.ts';
 import { benchCheckers } from './checkers.ts';
 import { benchCodec, benchRpc } from './codec.ts';
 import { benchDatabase } from './database.ts';
@@ -125,6 +128,8 @@ async function main(): Promise<void> {
       seeds: { type: 'string' },
       only: { type: 'string' },
       against: { type: 'string' },
+      pairs: { type: 'string', default: '5' },
+      checkout: { type: 'string' },
       part: { type: 'string' },
     },
   });
@@ -137,18 +142,20 @@ async function main(): Promise<void> {
     process.send!(rows, () => process.disconnect());
     return;
   }
-  const known = values.against === undefined ? Object.keys(parts) : comparisons;
+  const known = Object.keys(values.against === undefined ? parts : measurements);
   const wanted = values.only?.split(',') ?? known;
   const unknown = wanted.find((name) => !known.includes(name));
   if (unknown !== undefined)
     usage(`--only: there is no part "${unknown}": take some of ${known.join(', ')}`);
   if (values.against !== undefined) {
     if (values.quick) usage('--quick does not apply to --against: use --only');
+    const pairs = Number(values.pairs);
+    if (!Number.isInteger(pairs) || pairs < 1) usage('--pairs: expected a whole number from 1');
     const commit =
       resolveCommit(values.against) ??
       usage(`--against: "${values.against}" is not a commit: see git log`);
     console.log(`${runtime()}, against ${commit.slice(0, 8)}`);
-    return compare(commit, wanted, seeds);
+    return compare(commit, wanted, { pairs, seeds, checkout: values.checkout });
   }
   console.log(`${runtime()}; a target stands beside its number`);
   for (const [name, part] of Object.entries(parts)) {

@@ -8,34 +8,54 @@ import { pathToFileURL } from 'node:url';
 import { packageRoot } from '../../src/sweep/self.ts';
 import { costOf } from '../cost.ts';
 
-/** Clones and installs a commit into an empty folder. */
+const run = (cwd: string, command: string, ...words: string[]): string =>
+  execFileSync(command, words, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+
+export const npm = (cwd: string, ...words: string[]): string =>
+  run(cwd, 'npm', ...words, '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error');
+
+/** Clones and installs a commit. A folder that exists must already hold that commit. */
 export function checkOut(commit: string, folder: string): void {
-  const run = (command: string, ...words: string[]): void =>
-    void execFileSync(command, words, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
-  run('git', 'clone', '--quiet', '--no-checkout', packageRoot, '.');
-  run('git', 'checkout', '--quiet', '--detach', commit);
-  run('npm', 'ci', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error');
+  if (!existsSync(folder)) {
+    run(packageRoot, 'git', 'clone', '--quiet', '--no-checkout', '.', folder);
+    run(folder, 'git', 'checkout', '--quiet', '--detach', commit);
+  }
+  if (run(folder, 'git', 'rev-parse', 'HEAD').trim() !== commit)
+    throw new Error(`${folder} is not a checkout of ${commit}`);
+  if (!existsSync(join(folder, 'node_modules'))) npm(folder, 'ci');
   // Deno takes its import map from the checkout that holds the script.
   cpSync(join(import.meta.dirname, 'trials.js'), join(folder, 'bench/against/trials.js'));
 }
 
-/** The wall seconds of one command, which must succeed. */
-export async function timeCommand(root: string, words: readonly string[]): Promise<number> {
+/** The wall seconds of one command, in a checkout or in a project that has the package. */
+export async function timeCommand(
+  root: string,
+  words: readonly string[],
+  exitCode = 0,
+): Promise<number> {
+  const ordeal = [join(root, 'node_modules/ordeal'), root].find((one) => existsSync(one))!;
   const output = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
   const { wallS } = await costOf(async () => {
-    const child = fork(join(root, 'bin/ordeal.js'), [...words, '--output-dir', output], {
+    const child = fork(join(ordeal, 'bin/ordeal.js'), [...words, '--output-dir', output], {
       cwd: root,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
     const [code] = await once(child, 'exit');
-    if (code !== 0) throw new Error(`ordeal ${words.join(' ')} exited with ${code} in ${root}`);
+    if (code !== exitCode)
+      throw new Error(`ordeal ${words.join(' ')} exited with ${code} in ${root}`);
   }).finally(() => rmSync(output, { recursive: true }));
   return wallS;
 }
 
+interface Trials {
+  /** Of all threads. */
+  readonly cpuS: number;
+  /** The seeds that violated a property. */
+  readonly failed: readonly number[];
+}
+
 export interface TrialRunner {
-  /** Returns the CPU seconds of all threads. */
-  run(seeds: readonly number[]): Promise<number>;
+  run(seeds: readonly number[]): Promise<Trials>;
   stop(): void;
 }
 
@@ -47,10 +67,10 @@ export async function startRunner(root: string, scenario: string): Promise<Trial
     ...options,
   });
   const exited = once(child, 'exit').then(() => []);
-  const response = async (): Promise<number> => {
-    const [cpuS] = await Promise.race([once(child, 'message'), exited]);
-    if (cpuS === undefined) throw new Error(`${scenario} does not run in ${root}`);
-    return cpuS;
+  const response = async (): Promise<Trials> => {
+    const [trials] = await Promise.race([once(child, 'message'), exited]);
+    if (trials === undefined) throw new Error(`${scenario} does not run in ${root}`);
+    return trials;
   };
   await response();
   return {

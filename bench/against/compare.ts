@@ -1,24 +1,18 @@
-/** Measures the working tree and another commit in turn. A ratio is the median of five pairs. */
+/** Measures the working tree and another commit in turn. A ratio is the median of the pairs. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { packageRoot } from '../../src/sweep/self.ts';
-import { median } from '../cost.ts';
-import { type BenchRow, print } from '../row.ts';
-import { checkOut, startRunner, timeCommand } from './checkout.ts';
+import { print } from '../row.ts';
+import { checkOut, timeCommand } from './checkout.ts';
+import { type Comparison, measurements } from './measurements.ts';
+import { installProject } from './project.ts';
 
-const pairs = 5;
-const warmUpSeeds = [1001, 1002, 1003];
-const commands: Readonly<Record<string, readonly string[]>> = {
-  start: ['run', 'steady'],
-  shrink: ['shrink', 'acks-one-loses-writes', '--seed', '1'],
-};
-
-export const comparisons: readonly string[] = [
-  ...['kafkajs-chaos', 'group-steady', 'group-chaos', 'reference', 'swarm'],
-  ...Object.keys(commands),
-];
+interface Options extends Pick<Comparison, 'pairs' | 'seeds'> {
+  /** Where the other commit's checkout is kept between runs. */
+  readonly checkout: string | undefined;
+}
 
 /** Null if this repository has no such commit. */
 export function resolveCommit(name: string): string | null {
@@ -26,57 +20,37 @@ export function resolveCommit(name: string): string | null {
   return spawnSync('git', words, { cwd: packageRoot, encoding: 'utf8' }).stdout?.trim() || null;
 }
 
-/** `seeds`: the trials of each side in one pair. */
 export async function compare(
   commit: string,
   wanted: readonly string[],
-  seeds: number,
+  { pairs, seeds, checkout }: Options,
 ): Promise<void> {
-  const other = mkdtempSync(join(tmpdir(), 'ordeal-against-'));
-  const roots = [other, packageRoot];
+  const temporary = mkdtempSync(join(tmpdir(), 'ordeal-against-'));
+  const other = resolve(checkout ?? join(temporary, 'checkout'));
+  const checkouts = [other, packageRoot];
+  let installed: string[] | undefined;
+  async function projects(): Promise<string[]> {
+    if (installed !== undefined) return installed;
+    installed = ['theirs', 'ours'].map((name) => join(temporary, name));
+    for (const [side, folder] of installed.entries())
+      installProject(checkouts[side]!, other, folder);
+    // Packing has replaced the `dist/` of the checkouts.
+    await warmUp([...checkouts, ...installed]);
+    return installed;
+  }
   // Children would inherit tsx, which slows every import.
   process.execArgv = [];
   try {
     checkOut(commit, other);
-    // This builds the sources and fills the runtime's caches.
-    for (const root of roots) await timeCommand(root, commands.start!);
-    for (const name of wanted) {
-      const words = commands[name];
-      if (words === undefined) print(name, await compareTrials(roots, name, seeds));
-      else print(words.join(' '), await inPairs('s', (side) => timeCommand(roots[side]!, words)));
-    }
+    await warmUp(checkouts);
+    for (const name of wanted)
+      print(name, await measurements[name]!({ checkouts, projects, pairs, seeds }));
   } finally {
-    rmSync(other, { recursive: true, force: true });
+    rmSync(temporary, { recursive: true, force: true });
   }
 }
 
-async function compareTrials(roots: string[], name: string, seeds: number): Promise<BenchRow[]> {
-  const runners = await Promise.all(roots.map((root) => startRunner(root, name)));
-  try {
-    await Promise.all(runners.map((runner) => runner.run(warmUpSeeds)));
-    return await inPairs('s of CPU per trial', async (side, pair) => {
-      const own = Array.from({ length: seeds }, (_, at) => pair * seeds + at + 1);
-      return (await runners[side]!.run(own)) / seeds;
-    });
-  } finally {
-    for (const runner of runners) runner.stop();
-  }
-}
-
-/** Side 0 is the other commit. The sides take turns to go first. */
-export async function inPairs(
-  unit: string,
-  secondsOf: (side: number, pair: number) => Promise<number>,
-): Promise<BenchRow[]> {
-  const seconds: [number[], number[]] = [[], []];
-  for (let pair = 0; pair < pairs; pair++)
-    for (const side of [pair % 2, 1 - (pair % 2)]) seconds[side]!.push(await secondsOf(side, pair));
-  const [theirs, ours] = seconds;
-  const ratios = theirs.map((one, pair) => one / ours[pair]!);
-  const range = [Math.min, Math.max].map((end) => end(...ratios).toFixed(2)).join(' to ');
-  return [
-    { name: 'that commit', value: median(theirs), unit },
-    { name: 'this tree', value: median(ours), unit },
-    { name: 'relative speed', value: median(ratios), unit: `× (${range})` },
-  ];
+/** Builds a checkout's sources and fills the runtime's caches. */
+async function warmUp(folders: readonly string[]): Promise<void> {
+  for (const folder of folders) await timeCommand(folder, ['run', 'steady']);
 }

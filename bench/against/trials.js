@@ -4,16 +4,21 @@ import { pathToFileURL } from 'node:url';
 
 const [root, name] = process.argv.slice(2);
 const isNode = !('Bun' in globalThis || 'Deno' in globalThis);
-const load = (path) =>
-  import(pathToFileURL(join(root, isNode ? `dist/${path}.js` : `${path}.ts`)).href);
-const { trial } = await load('src/index');
-const { default: scenario } = await load(`scenarios/${name}`);
+const load = (path) => import(pathToFileURL(join(root, path)).href);
+const { trial } = await load(isNode ? 'dist/src/index.js' : 'src/index.ts');
+const isBuilt = isNode && name.startsWith('scenarios/');
+if (isNode && !isBuilt) await load('bin/user-modules.js');
+const { default: scenario } = await load(isBuilt ? `dist/${name}.js` : `${name}.ts`);
 
 process.on('message', async (seeds) => {
   const before = process.cpuUsage();
-  for (const seed of seeds) await trial(scenario, { seed });
+  const failed = [];
+  for (const seed of seeds) {
+    const { result } = await trial(scenario, { seed });
+    if (result.violations.length > 0) failed.push(seed);
+  }
   const { system, user } = process.cpuUsage(before);
-  process.send((system + user) / 1e6);
+  process.send({ cpuS: (system + user) / 1e6, failed });
 });
 process.on('disconnect', () => process.exit());
 process.send(0);

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { inPairs, resolveCommit } from '../../bench/against/compare.ts';
+import { resolveCommit } from '../../bench/against/compare.ts';
+import { inPairs } from '../../bench/against/pairs.ts';
 
 it('alternates the sides, and takes the median of the ratios of the pairs', async () => {
   const order = [];
@@ -7,7 +8,7 @@ it('alternates the sides, and takes the median of the ratios of the pairs', asyn
     [2, 9, 40, 1, 10],
     [1, 3, 10, 2, 2],
   ];
-  const rows = await inPairs('s', async (side, pair) => {
+  const rows = await inPairs(5, 's', async (side, pair) => {
     order.push(side);
     return seconds[side][pair];
   });
