@@ -44,19 +44,11 @@ async function build() {
   remove('dist');
   const typescript = dirname(require.resolve('typescript/package.json'));
   run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json');
+  await (await import('./bundle.js')).bundle(root);
   for (const folder of ['scenarios/corpus', 'scenarios/clients', 'scenarios/streams'])
     cpSync(join(root, folder), join(root, 'dist', folder), { recursive: true });
   const redisServer = 'src/dependencies/redis/server.mjs';
   cpSync(join(root, redisServer), join(root, 'dist', redisServer));
   copyPrivatePackages(root);
   run('dist/src/sweep/results/pages/build.js');
-  await require('esbuild').build({
-    entryPoints: [join(root, 'src/live/test-cluster/main.ts')],
-    outfile: clusterProcess,
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    packages: 'external',
-    logLevel: 'warning',
-  });
 }

@@ -38,7 +38,13 @@ const deterministicWings = [
 ];
 
 /** The files whose task it is to touch what is banned elsewhere. */
-const free = ['src/sim/pump.ts', 'src/sim/guard.ts', 'src/sim/doors.ts', 'src/base/zstd-codec.ts'];
+const free = [
+  'src/sim/pump.ts',
+  'src/sim/guard.ts',
+  'src/sim/doors.ts',
+  'src/sim/bundled-site.ts',
+  'src/base/zstd-codec.ts',
+];
 
 const ambient: readonly [RegExp, string][] = [
   [/\bDate\.now\b|\bnew Date\(\)/, 'system time'],

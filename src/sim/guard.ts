@@ -8,6 +8,7 @@
  * What a runtime does not let be replaced stays open: see "What the guard cannot see" in
  * docs/limits.md. `--verify` finds what came through.
  */
+import { unbundled } from './bundled-site.ts';
 import { type Door, findDoors, syncNamedImports } from './doors.ts';
 import { inSimulation } from './pump.ts';
 
@@ -30,7 +31,8 @@ export type GuardedPhase = 'trial' | 'loading';
 type AnyFunction = (...args: unknown[]) => unknown;
 type Target = Record<string, unknown>;
 
-const here = pathOf(import.meta.url);
+/** Without the extension, which a source map changes. */
+const here = pathOf(import.meta.url).replace(/[jt]s$/, '');
 const runtime = /^(node|bun|ext|deno|internal|native):|^\[native/;
 /** The TypeScript compiler runs inside an event when a program loads its sources. */
 const compiler = '/@ts-morph/common/dist/typescript.js:';
@@ -69,6 +71,8 @@ export function installGuard(phase: GuardedPhase = 'trial'): () => void {
 }
 
 function closeDoors(): void {
+  // Recognizing this file's frames may read its chunk, which a check cannot do without recursion.
+  if (doors === null) nearestCaller(unmapped);
   doors ??= findDoors();
   for (const { target, key, name, isFiles } of doors) {
     const original = target[key] as AnyFunction;
@@ -133,24 +137,29 @@ function check(call: string, isFiles: boolean): void {
   if (phase === undefined) return;
   const simulating = inSimulation();
   if (isFiles && phase === 'loading' && !simulating) return;
-  const site = nearestCaller();
+  const site = nearestCaller(unmapped);
   if (site === null || runtime.test(site) || site.includes(compiler)) return;
   if (!simulating && library.test(site)) return;
-  if (facingOutside.some((wing) => site.startsWith(wing))) return;
-  throw new EscapeError(call, site);
+  if (facingOutside.some((wing) => unbundled(site).startsWith(wing))) return;
+  throw new EscapeError(call, nearestCaller(Error.prepareStackTrace) ?? site);
 }
 
+type StackFormat = typeof Error.prepareStackTrace;
+
+/** Reading one file takes several checks, and applying source maps would be most of their cost. */
+const unmapped: StackFormat = (_, frames) => frames.map((frame) => `at ${frame}`).join('\n');
+
 /** Where the nearest caller outside this file is. */
-function nearestCaller(): string | null {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 12;
+function nearestCaller(format: StackFormat): string | null {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  Object.assign(Error, { stackTraceLimit: 12, prepareStackTrace: format });
   const stack = new Error('where').stack ?? '';
-  Error.stackTraceLimit = limit;
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
   for (const line of stack.split('\n')) {
     const found = /(?:\(|at )(?:async )?([^()]*:\d+:\d+)\)?$/.exec(line.trim())?.[1];
     if (found === undefined) continue;
     const site = pathOf(found);
-    if (!site.includes(here)) return site;
+    if (!unbundled(site).includes(here)) return site;
   }
   return null;
 }

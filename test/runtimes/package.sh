@@ -55,6 +55,18 @@ for command in 'npx ordeal' 'deno x ordeal' 'bun run --bun ordeal'; do
   rm -r results
 done
 
+# In the bundle, the guard still tells the trace writer from simulated code.
+cat >escapes.js <<END
+import { scenario } from 'ordeal';
+const load = [{ topic: 'a', perSecond: 5, record: () => ({ value: String(Math.random()) }) }];
+export default scenario({ name: 'escapes', topics: [{ name: 'a' }], load, $fields });
+END
+for command in 'npx ordeal' 'deno x ordeal' 'bun run --bun ordeal'; do
+  $command replay plain.js --seed 1 --trace trace.jsonl >output.txt 2>&1 || fail "$(cat output.txt)"
+  $command run escapes.js --seed 1 --no-shrink >output.txt 2>&1 || true
+  grep -q 'Math.random at .*escapes.js:2:' output.txt || fail "$(cat output.txt)"
+done
+
 node -e "for (const entry of ['', '/process', '/sim', '/client', '/cluster', '/checkers'])
   require('ordeal' + entry)"
 

@@ -129,7 +129,7 @@ function addressesOf({ brokers, bootstrap }: ClusterState) {
 }
 
 /**
- * What the cluster's process runs. The package has it in one file, which loads twice as fast; in a
+ * What the cluster's process runs. The package has an entry for it; in a
  * checkout the command brings it up to date, whether this module is a source or was built.
  */
 const top = import.meta.url.endsWith('.ts') ? '../../../' : '../../../../';

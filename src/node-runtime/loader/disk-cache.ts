@@ -3,10 +3,16 @@
  * with and without the cache, so every failure to read or write it is ignored.
  */
 import fs from 'node:fs';
-import { dirname } from 'node:path';
+import { createRequire } from 'node:module';
+import { basename, dirname, join } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 
 const { mkdirSync, readFileSync, renameSync, writeFileSync } = fs;
+const packages = join(createRequire(import.meta.url).resolve('acorn/package.json'), '../..');
+
+/** The path of an entry in `node_modules/.cache/ordeal`. Null if there is no `node_modules`. */
+export const cacheFile = (name: string): string | null =>
+  basename(packages) === 'node_modules' ? join(packages, '.cache/ordeal', name) : null;
 
 /** Null if the file is missing or damaged. */
 export function readCached(path: string): Uint8Array | null {

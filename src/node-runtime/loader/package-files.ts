@@ -53,6 +53,9 @@ export function readText(path: string): string {
   return new TextDecoder().decode(readBytes(path));
 }
 
+/** For a large file of Ordeal's own that is read once: its bytes are not kept. */
+export const readOnce = (path: string): string => readFileSync(path, 'utf8');
+
 export function namesIn(directory: string): readonly string[] {
   let names = listings.get(directory);
   if (names === undefined) {

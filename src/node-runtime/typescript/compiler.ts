@@ -4,6 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import type { ts } from '@ts-morph/common';
+import { requireCached } from '../loader/code-cache.ts';
 
 export type Compiler = typeof ts;
 
@@ -11,7 +12,10 @@ const require = createRequire(import.meta.url);
 let loaded: Compiler | undefined;
 
 export function compiler(): Compiler {
-  loaded ??= require('@ts-morph/common/dist/typescript.js') as Compiler;
+  loaded ??= requireCached(
+    require.resolve('@ts-morph/common/dist/typescript.js'),
+    require('@ts-morph/common/package.json').version,
+  ) as Compiler;
   return loaded;
 }
 

@@ -1,0 +1,59 @@
+// Bundles the package's code. Entries keep their paths under `dist/` and share the chunks in
+// `dist/src/chunks/`, so each module has one instance. An `import()` still loads on demand.
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { isAbsolute, join, relative, sep } from 'node:path';
+import MagicString from 'magic-string';
+import { build } from 'rolldown';
+import { parseSync } from 'rolldown/utils';
+
+/** What `bin/` loads by path. */
+const programs = [
+  'src/cli/main',
+  'src/sweep/workers/spare-workers',
+  'src/sweep/results/pages/build',
+];
+/** Our modules, the bundler's helpers, and zod: every process needs it, and it has a hundred files. */
+const inlined = /^(\.|@oxc-project\/runtime\/|zod$)/;
+
+export async function bundle(root) {
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const exported = Object.values(exports).map((one) => one.default.slice('./dist/'.length, -3));
+  const scenarios = readdirSync(join(root, 'scenarios'))
+    .filter((name) => name.endsWith('.ts'))
+    .map((name) => `scenarios/${name.slice(0, -3)}`);
+  const entries = [...exported, ...programs, ...scenarios].map((name) => [name, `./${name}.ts`]);
+  await build({
+    cwd: root,
+    input: { ...Object.fromEntries(entries), 'cluster-process': './src/live/test-cluster/main.ts' },
+    platform: 'node',
+    external: (name) => !(inlined.test(name) || isAbsolute(name)),
+    plugins: [moduleUrls(root)],
+    output: {
+      dir: join(root, 'dist'),
+      chunkFileNames: 'src/chunks/[name]-[hash].js',
+      // Simulated programs can read the names of classes.
+      keepNames: true,
+      comments: false,
+      minify: false,
+      sourcemap: true,
+      sourcemapExcludeSources: true,
+      // Mapped stack frames agree with `import.meta.url`.
+      sourcemapPathTransform: (path) => path.slice('../'.length),
+    },
+  });
+  copyFileSync(join(root, 'node_modules/zod/LICENSE'), join(root, 'dist/src/chunks/zod.LICENSE'));
+}
+
+/** `import.meta.url` stays what it is in a checkout's `dist/`, so relative paths hold in both. */
+function moduleUrls(root) {
+  const name = 'import.meta.url';
+  function handler(code, file) {
+    const path = relative(root, file).replaceAll(sep, '/').replace(/ts$/, 'js');
+    const edits = new MagicString(code);
+    for (const { start } of parseSync(file, code).module.importMetas)
+      if (code.startsWith(name, start))
+        edits.appendLeft(start + name.length, `.replace(/(.*\\/dist\\/).*/, '$1${path}')`);
+    return { code: edits.toString(), map: edits.generateMap({ hires: 'boundary' }) };
+  }
+  return { name: 'module-urls', transform: { filter: { code: name }, handler } };
+}
