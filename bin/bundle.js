@@ -35,10 +35,10 @@ export async function bundle(root) {
       keepNames: true,
       comments: false,
       minify: false,
-      sourcemap: true,
+      // With a linked map, Deno reports the source's line under the chunk's name, which misleads
+      // both readers and the guard.
+      sourcemap: 'hidden',
       sourcemapExcludeSources: true,
-      // Mapped stack frames agree with `import.meta.url`.
-      sourcemapPathTransform: (path) => path.slice('../'.length),
     },
   });
   copyFileSync(join(root, 'node_modules/zod/LICENSE'), join(root, 'dist/src/chunks/zod.LICENSE'));

@@ -31,7 +31,7 @@ export type GuardedPhase = 'trial' | 'loading';
 type AnyFunction = (...args: unknown[]) => unknown;
 type Target = Record<string, unknown>;
 
-/** Without the extension, which a source map changes. */
+/** Without the extension, which differs between a source and what is built from it. */
 const here = pathOf(import.meta.url).replace(/[jt]s$/, '');
 const runtime = /^(node|bun|ext|deno|internal|native):|^\[native/;
 /** The TypeScript compiler runs inside an event when a program loads its sources. */
