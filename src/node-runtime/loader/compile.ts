@@ -15,7 +15,7 @@ import { parseTree } from '../source/syntax-tree.ts';
 import { withoutTailCalls } from '../source/tail-calls.ts';
 import { freeNamesOf, parametersOf } from './free-names.ts';
 import type { FreeNames, Update } from './global-scope.ts';
-import { type ModuleBody, moduleBody, rewrittenScript } from './module-syntax.ts';
+import { type ModuleBody, mayNeedRewriting, moduleBody, rewrittenScript } from './module-syntax.ts';
 import type { Format } from './resolve.ts';
 import { cachedTransform } from './transform-cache.ts';
 
@@ -158,9 +158,10 @@ function evaluated<T, Links>(
   };
   // The cache keeps no source maps.
   const isMapped = source.isGenerated || variant !== '';
-  const { code, parameters, links } = isMapped
-    ? transform()
-    : cachedTransform(format, source, transform);
+  // Without parsing, the transform is cheaper than the cache.
+  const isCheap = format === 'commonjs' && !mayNeedRewriting(source.code, false);
+  const { code, parameters, links } =
+    isMapped || isCheap ? transform() : cachedTransform(format, source, transform);
   const make = evaluate(code + registerScript(script ?? source, variant)) as Wrapped<T>['make'];
   return { make, parameters, free: freeNamesOf(source.code, format === 'commonjs'), ...links };
 }

@@ -91,17 +91,21 @@ function namesImportedBy(program: Program, imports: readonly string[]): [number,
 
 /** A script with what it asks of the engine led to the process; null where it asks nothing. */
 export function rewrittenScript(source: string, countsLoops: boolean): MagicString | null {
-  const mayTurn = (countsLoops || /\bawait\b/.test(source)) && /\b(?:for|while)\b/.test(source);
-  if (
-    !mayTurn &&
-    !/\bimport\s*\(|\.localeCompare\b|\.toLocaleString\((?:\)|undefined)/.test(source)
-  )
-    return null;
+  if (!mayNeedRewriting(source, countsLoops)) return null;
   const flags = { sourceType: 'script', allowReturnOutsideFunction: true } as const;
   const program = parse(source, { ...options, ...flags, allowHashBang: true });
   const text = new MagicString(source);
   rewriteCalls(text, new Walk(program), countsLoops);
   return text;
+}
+
+/** The start of any loop but a plain `for…of`, which is never watched. A comment may follow it. */
+const loopStart = /\b(?:for|while)\s*(?!\((?:const|let) \w+ of )[(/]/;
+
+/** False if the text shows that a script need not be parsed. */
+export function mayNeedRewriting(source: string, countsLoops: boolean): boolean {
+  const mayTurn = (countsLoops || /\bawait\b/.test(source)) && loopStart.test(source);
+  return mayTurn || /\bimport\s*\(|\.(?:localeCompare|toLocaleString)\b/.test(source);
 }
 
 /** The undeclared names that a script assigns outside strict mode. */
