@@ -135,13 +135,17 @@ function guarded(
 function check(call: string, isFiles: boolean): void {
   const phase = phases.at(-1);
   if (phase === undefined) return;
-  const simulating = inSimulation();
-  if (isFiles && phase === 'loading' && !simulating) return;
-  const site = nearestCaller(unmapped);
-  if (site === null || runtime.test(site) || site.includes(compiler)) return;
-  if (!simulating && library.test(site)) return;
-  if (facingOutside.some((wing) => unbundled(site).startsWith(wing))) return;
-  throw new EscapeError(call, nearestCaller(Error.prepareStackTrace) ?? site);
+  if (isFiles && phase === 'loading' && !inSimulation()) return;
+  if (isFree(nearestCaller(unmapped))) return;
+  // A test runner that transforms a chunk moves its lines, so the mapped site has the last word.
+  const site = nearestCaller(Error.prepareStackTrace);
+  if (!isFree(site)) throw new EscapeError(call, site!);
+}
+
+function isFree(site: string | null): boolean {
+  if (site === null || runtime.test(site) || site.includes(compiler)) return true;
+  if (!inSimulation() && library.test(site)) return true;
+  return facingOutside.some((wing) => unbundled(site).startsWith(wing));
 }
 
 type StackFormat = typeof Error.prepareStackTrace;
