@@ -42,6 +42,14 @@ export async function bundle(root) {
     },
   });
   copyFileSync(join(root, 'node_modules/zod/LICENSE'), join(root, 'dist/src/chunks/zod.LICENSE'));
+  // Jest's `require` cannot load an ES module.
+  await build({
+    input: join(root, 'src/test.ts'),
+    platform: 'node',
+    plugins: [moduleUrls(root)],
+    output: { file: join(root, 'dist/src/test.cjs'), format: 'cjs' },
+  });
+  copyFileSync(join(root, 'dist/src/test.d.ts'), join(root, 'dist/src/test.d.cts'));
 }
 
 /** `import.meta.url` stays what it is in a checkout's `dist/`, so relative paths hold in both. */

@@ -40,6 +40,25 @@ describe('ordeal init', () => {
     expect(read('AGENTS.md')).toBe(before);
   });
 
+  it.each([
+    [{ devDependencies: { mocha: '11' } }, 'mocha test/orders.test.js'],
+    [
+      { devDependencies: { vitest: '4' }, scripts: { test: 'jest --ci' } },
+      'jest test/orders.test.js',
+    ],
+    [{ scripts: { test: 'tsx --test' } }, 'node --test test/orders.test.js'],
+    [
+      { scripts: { test: 'jest' }, jest: { rootDir: 'src', testRegex: '.*\\.spec\\.ts$' } },
+      'jest src/orders.ordeal.spec.ts',
+    ],
+  ])('writes the test for the runner of %j', (manifest, command) => {
+    writeFileSync(join(project, 'package.json'), JSON.stringify(manifest));
+    const said = init(project);
+    expect(said).toContain(command);
+    expect(said).not.toMatch(/vitest|orders\.test\.ts/);
+    expect(read(command.split(' ').at(-1)!)).toContain("assertPasses('scenarios/orders.ts'");
+  });
+
   it('names the file that it cannot write', () => {
     writeFileSync(join(project, 'package.json'), '{}');
     writeFileSync(join(project, 'scenarios'), 'a file where the folder would be');

@@ -15,6 +15,7 @@ import { commandWords, runtime } from '../../sweep/self.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 import { obstaclesOf, summaryOf } from '../init/findings.ts';
 import { templateFiles, writeFiles } from '../init/project-files.ts';
+import { runnerTest } from '../init/runner-test.ts';
 import { scenarioText } from '../init/scenario-text.ts';
 
 export interface InitFlags {
@@ -29,6 +30,7 @@ const ordeal = commandWords[runtime].join(' ');
 
 export function init(project: string): string {
   const manifest = manifestOf(project);
+  const files = withOwnTest(templateFiles(project), manifest, 'orders');
   const steps = [
     ...(manifest.includes('"kafkajs"')
       ? []
@@ -36,8 +38,9 @@ export function init(project: string): string {
     `${ordeal} run scenarios/orders.ts --runs 5   # it fails, and shows the line with the bug`,
     '# fix service/billing.ts: send the payment first, then commit the offset; run it again',
     ...testSteps(manifest, 'orders'),
+    `${ordeal} docs simulate-your-service`,
   ];
-  return `${writeFiles(project, templateFiles(project))}${nextSteps(steps)}`;
+  return `${writeFiles(project, files)}${nextSteps(steps)}`;
 }
 
 /** Prints with `say`. If no service runs, it writes the scenario and then throws a UsageError. */
@@ -68,7 +71,9 @@ export async function initCommand(
     `${ordeal} run`,
     `${ordeal} docs simulate-your-service`,
   ];
-  say(`${summaryOf(draft)}\n${writeFiles(folder, files)}${obstaclesOf(draft)}${nextSteps(steps)}`);
+  const manifest = existsSync(join(folder, 'package.json')) ? manifestOf(folder) : '';
+  const written = writeFiles(folder, withOwnTest(files, manifest, name));
+  say(`${summaryOf(draft)}\n${written}${obstaclesOf(draft)}${nextSteps(steps)}`);
   if (draft.reads.length + draft.writes.length + draft.loads.length === 0)
     throw new UsageError('init: the services used no topic, so the scenario cannot run yet');
 }
@@ -165,11 +170,27 @@ function variablesOf(pairs: readonly string[]): Record<string, string> {
   );
 }
 
-const testSteps = (manifest: string, name: string): string[] => [
-  ...(manifest.includes('"vitest"') ? [] : ['npm install --save-dev vitest   # for the test']),
-  `npx vitest run test/${name}.test.ts   # the same scenario as a test`,
-  `${ordeal} docs simulate-your-service`,
-];
+/** Replaces the Vitest template if the project has another test runner. */
+function withOwnTest(
+  files: Map<string, string>,
+  manifest: string,
+  name: string,
+): Map<string, string> {
+  const test = runnerTest(manifest, name);
+  if (test === null) return files;
+  files.delete(`test/${name}.test.ts`);
+  return files.set(test.path, test.text);
+}
+
+function testSteps(manifest: string, name: string): string[] {
+  const own = runnerTest(manifest, name)?.command;
+  return [
+    ...(own || manifest.includes('"vitest"')
+      ? []
+      : ['npm install --save-dev vitest   # for the test']),
+    `${own ?? `npx vitest run test/${name}.test.ts`}   # the same scenario as a test`,
+  ];
+}
 
 const nextSteps = (steps: readonly string[]): string =>
   `\nNext:\n${steps.map((line) => `  ${line}\n`).join('')}`;
