@@ -136,7 +136,7 @@ async function replayIn(
 
 /** Runs it a second time, in another process and without a trace. */
 async function isTheSame(workers: Workers, repetition: Repetition): Promise<boolean> {
-  const difference = await workers.ask(1, 'repeat', repetition);
+  const difference = await workers.ask(1, 'repeat', { ...repetition, brokerChecks: true });
   rmSync(repetition.digestsFile, { force: true });
   process.stdout.write(
     difference === null

@@ -29,17 +29,19 @@ export interface Repetition {
   readonly plan: string | null;
   /** The exhibit of the museum whose rules cluster and clients go by; null: the right ones. */
   readonly bug: string | null;
+  /** Set if the first run was traced, which switches the brokers' checks on. */
+  readonly brokerChecks?: boolean;
 }
 
 const mostLinesTold = 5;
 
 /** Runs the seed again and says how it differs; null: not at all. */
 export async function repeat(repetition: Repetition, watch?: Watch): Promise<Difference | null> {
-  const { first, digestsFile } = repetition;
+  const { first, digestsFile, brokerChecks = false } = repetition;
   const { scenario } = await loadScenario(repetition.scenario);
   const { seed } = first;
   const plan = repetition.plan === null ? null : loadPlan(repetition.plan, scenario.name, seed);
-  const options = { plan, watch, ...rulesOf(repetition.bug) };
+  const options = { plan, watch, brokerChecks, ...rulesOf(repetition.bug) };
   // As the first run, with its source lines and without credentials.
   const recorded = { ...options, recordDigests: true };
   const { outcome: again } = await timedTrial(scenario, seed, recorded, true);
