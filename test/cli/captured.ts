@@ -3,7 +3,13 @@ import { commandLine } from '../../src/cli/command-line.ts';
 import type { Ended } from './scenario-folder.ts';
 
 /** Carries out a command in this process, and gives its exit code and what it said. */
-export async function captured(...words: string[]): Promise<Ended> {
+export const captured = (...words: string[]): Promise<Ended> => capturedAfter(0, words);
+
+/** Commands count time from the start of the process, which here seems to be `ageMs` old. */
+export async function capturedAfter(ageMs: number, words: readonly string[]): Promise<Ended> {
+  const { now } = performance;
+  const startMs = performance.now() - ageMs;
+  performance.now = () => now.call(performance) - startMs;
   const said = { stdout: '', stderr: '' };
   const spies = (['stdout', 'stderr'] as const).map((name) =>
     vi.spyOn(process[name], 'write').mockImplementation((text) => {
@@ -15,6 +21,7 @@ export async function captured(...words: string[]): Promise<Ended> {
     const code = await commandLine(words);
     return { code, ...said };
   } finally {
+    performance.now = now;
     for (const spy of spies) spy.mockRestore();
   }
 }

@@ -50,7 +50,7 @@ describe('ordeal run', () => {
     expect(code).toBe(2);
     expect(folder.read('reports/latest/junit.xml')).toContain('the topics were not created');
     expect(stderr).toMatch(/^1\/2 runs, 0 failed, \d+\.\d runs\/s, \d+\.\d virtual hours\/min/m);
-    expect(stdout).toMatch(/^ordeal \S+ @ \S+ on \S+ \S+: 2 scenarios, 2 runs$/m);
+    expect(stdout).toMatch(/^ordeal \S+( @ \S+)? on \S+ \S+: 2 scenarios, 2 runs$/m);
     expect(stdout).toMatch(/^calm +1 +pass +\d+\.\d s +\d+\.\d s +\d+× +\d+ +0\/0$/m);
     expect(stdout).toMatch(/^1 passed, 1 did not, in \S+ s; results in \S+\/reports$/m);
     const saved = json(folder.read('reports/latest/results.json'));

@@ -33,10 +33,11 @@ import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
 import { type Alike, Failures } from '../../sweep/triage/failures.ts';
 import { isUnshrunk, type Settling, settle } from '../../sweep/triage/settle.ts';
-import { readStore, storeFolder } from '../../sweep/triage/store.ts';
+import { type Known, readStore, storeFolder } from '../../sweep/triage/store.ts';
 import { TimeBudget } from '../../sweep/triage/time-budget.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
+import type { SearchResult } from '../../sweep/workers/job.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 
 export interface HuntFlags {
@@ -74,7 +75,6 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     const { trials: most, wallMs } = budget;
     const progress = progressLine({ runs: Number.isFinite(most) ? most : null, wallMs });
     const time = new TimeBudget(wallMs);
-    let willShrink = false;
     const trials = await runSearch({
       workers,
       scenarios,
@@ -83,14 +83,7 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
       hunts: true,
       corpus: readCorpus(flags.corpus ?? stockCorpus, [...quarry.known.keys()]),
       interrupted: interrupt.signal,
-      allowsTrialAfter({ record, failure }) {
-        time.addTrial(record);
-        willShrink ||=
-          flags.shrink !== false &&
-          failure !== null &&
-          isUnshrunk({ scenario: record.scenario, signature: failure.signature }, known);
-        return time.allowsTrial(willShrink);
-      },
+      allowsTrialAfter: withinTime(time, known, flags),
       onRound(round, search) {
         for (const found of round) {
           tally?.add(found.reached);
@@ -125,6 +118,21 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   const unchecked = quarry.unchecked();
   process.stdout.write(unchecked);
   return unchecked === '' ? exitCode.ok : exitCode.inconclusive;
+}
+
+/** Leaves time to shrink the failures that the store has no shrunk plan of. */
+function withinTime(
+  time: TimeBudget,
+  known: readonly Known[],
+  { shrink }: HuntFlags,
+): (result: SearchResult) => boolean {
+  let hasUnshrunk = false;
+  return ({ record, failure }) => {
+    time.addTrial(record);
+    hasUnshrunk ||=
+      failure !== null && isUnshrunk({ ...failure, scenario: record.scenario }, known);
+    return time.allowsTrial(hasUnshrunk && shrink !== false);
+  };
 }
 
 const stabilityLine = ({ isStable, quietTrials }: Stability): string =>

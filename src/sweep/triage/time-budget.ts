@@ -32,8 +32,8 @@ export class TimeBudget {
   }
 
   /**
-   * The first trials always run. Later ones end early if a failure is waiting to be shrunk, but they
-   * get at least half the time.
+   * The first trials always run. Later ones end early if a failure is waiting to be shrunk, but
+   * they get at least half the time.
    */
   allowsTrial(willShrink: boolean): boolean {
     if (this.#trials === 0) return true;

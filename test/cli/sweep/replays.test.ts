@@ -3,7 +3,7 @@ import { afterAll, expect, it } from 'vitest';
 import { Replays } from '../../../src/sweep/run/replays.ts';
 import { attempt } from '../../../src/sweep/shrink/attempt.ts';
 import { runJob } from '../../../src/sweep/workers/job.ts';
-import { captured } from '../captured.ts';
+import { capturedAfter } from '../captured.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 
 const folder = new ScenarioFolder();
@@ -74,9 +74,8 @@ it('writes one page for a failure, and leaves no trace behind', async () => {
 });
 
 it('runs only the first trial if the process is older than the budget', async () => {
-  await expect.poll(() => performance.now()).toBeGreaterThan(1_000);
   const late = (command) =>
-    captured(...folder.named([command, 'unhealed', '--budget', '1s', '-j', '1']));
+    capturedAfter(2_000, folder.named([command, 'unhealed', '--budget', '1s', '-j', '1']));
   expect((await late('hunt')).stdout).toContain('\n1 trials within the time limit');
   const { code, stdout } = await late('run');
   expect(code).toBe(1);
