@@ -1,11 +1,11 @@
 /** Finds the packages that a dependency runs on. */
-import { readText } from '../../node-runtime/loader/package-files.ts';
-import { entryPath, packageAround, resolve } from '../../node-runtime/loader/resolve.ts';
+import { absolutePath, readText } from '../../node-runtime/loader/package-files.ts';
+import { packageAround, resolve } from '../../node-runtime/loader/resolve.ts';
 
 /** The file that `require(specifier)` loads from Ordeal's own location; null if there is none. */
 function peerFile(specifier: string): string | null {
   // Named as JavaScript: from a `.ts` file, resolving would load the compiler and a tsconfig.
-  const from = entryPath(import.meta.url).replace(/\.ts$/, '.js');
+  const from = absolutePath(import.meta.url).replace(/\.ts$/, '.js');
   try {
     const found = resolve(specifier, from, 'require');
     return found.is === 'file' ? found.path : null;
