@@ -1,8 +1,8 @@
 /** What a service with a database costs: the NestJS example with TypeORM and PostgreSQL. */
 import outbox from '../examples/nest-orders/outbox.ts';
+import { imageOf, install } from '../src/dependencies/postgres/engine/image.ts';
+import { startPglite } from '../src/dependencies/postgres/engine/pglite.ts';
 import { trial } from '../src/index.ts';
-import { imageOf, install } from '../src/kafka-suite/dependencies/postgres/engine/image.ts';
-import { startPglite } from '../src/kafka-suite/dependencies/postgres/engine/pglite.ts';
 import { costOf, median } from './cost.ts';
 import type { BenchRow } from './row.ts';
 

@@ -1,5 +1,6 @@
 /** Types and evidence helpers for custom checkers and invariants. */
 
+export type { HttpEvent } from './dependencies/http/events.ts';
 export type {
   Case,
   Checker,
@@ -27,14 +28,13 @@ export type {
   AssignmentEvent,
   CommitEvent,
   DeliveryEvent,
-  HttpEvent,
   MembershipEvent,
   ObservedEvent,
   ObservedHistory,
-  ProcessEvent,
   ProduceEvent,
   TransactionEvent,
 } from './kafka-suite/history/observed.ts';
 export type { Operation } from './kafka-suite/history/operations.ts';
-export type { ProcessEnd, ProcessReport } from './kafka-suite/history/processes.ts';
 export type { Seen as ClusterEvent, Seen } from './kafka-suite/model/seen.ts';
+export type { ProcessEvent } from './services/effects/effects.ts';
+export type { ProcessEnd, ProcessReport } from './services/machines/process-history.ts';

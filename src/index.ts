@@ -1,8 +1,7 @@
 /** Defines scenarios and runs them from code. */
 export { sometimes } from './base/mark.ts';
-export type { StubResponse } from './dependencies/http/endpoint.ts';
 export type { RequestContext, SetUp } from './dependencies/http/load.ts';
-export type { HttpRequest, HttpResponse } from './dependencies/http/message.ts';
+export type { HttpRequest } from './dependencies/http/message.ts';
 export type { Excuse } from './harness/check/excuse.ts';
 export type { Anomalies, Exercised } from './harness/check/ledger.ts';
 export type {
@@ -28,17 +27,7 @@ export {
 } from './kafka-suite/faults/registry.ts';
 export type { TrialResult, ViolationReport } from './kafka-suite/run/result.ts';
 export type { TrialOutcome } from './kafka-suite/run/trial.ts';
-export {
-  type Flow,
-  type FlowDestination,
-  type FlowEnd,
-  type FlowRecord,
-  flow,
-  type HttpCall,
-} from './kafka-suite/services/flow/flow.ts';
 export type { LoadContext, LoadRecord } from './kafka-suite/services/load/load.ts';
-export type { OwnProgram } from './kafka-suite/services/own-machines.ts';
-export type { OpenOperation, ProcessTrial } from './kafka-suite/services/process-trial.ts';
 export {
   type Aggregate,
   aggregate,
@@ -46,7 +35,12 @@ export {
   type Join,
   join,
 } from './kafka-suite/services/results/declare.ts';
-export type { Warning } from './kafka-suite/services/warnings.ts';
+export type { Warning } from './services/checks/warnings.ts';
+export type { HttpCall, HttpResponse, StubResponse } from './services/flow/calls.ts';
+export type { Flow, FlowDestination, FlowEnd, FlowRecord } from './services/flow/flow.ts';
+export { flow } from './services/flow/flow.ts';
+export type { OpenOperation, ProcessTrial } from './services/machines/process-trial.ts';
+export type { OwnProgram } from './services/machines/schema.ts';
 export {
   type Explained,
   type ExplainOptions,

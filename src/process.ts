@@ -7,7 +7,7 @@ import type {
   OpenOperation,
   ProcessTrial,
   Told,
-} from './kafka-suite/services/process-trial.ts';
+} from './services/machines/process-trial.ts';
 
 export type { OpenOperation, ProcessTrial, Told };
 

@@ -1,3 +1,4 @@
 /** `ordeal/redis`: a Redis server as a machine of a scenario. */
-export type { DependencyMachine } from './kafka-suite/dependencies/dependency.ts';
-export { redis } from './kafka-suite/dependencies/redis.ts';
+
+export { redis } from './dependencies/redis/redis.ts';
+export type { DependencyMachine } from './services/dependency.ts';

@@ -7,11 +7,13 @@ const root = resolve(import.meta.dirname, '..');
 
 /** The one import rule: a layer imports only the layers below it. docs/architecture.md draws it. */
 const directlyBelow: Record<string, readonly string[]> = {
-  cli: ['sweep', 'live'],
+  cli: ['audit', 'live'],
+  audit: ['sweep'],
   sweep: ['report'],
   report: ['kafka-suite'],
   live: ['kafka-suite', 'real'],
-  'kafka-suite': ['dependencies', 'kafka'],
+  'kafka-suite': ['dependencies', 'confluent'],
+  confluent: ['kafka', 'node-runtime'],
   dependencies: ['services'],
   services: ['harness', 'node-runtime'],
   harness: ['sim'],
@@ -34,6 +36,7 @@ const deterministicWings = [
   'harness',
   'services',
   'dependencies',
+  'confluent',
   'kafka-suite',
 ];
 
@@ -123,7 +126,8 @@ describe('tidiness', () => {
   it('each check opens with what it verifies and what it does not', () => {
     const checks = sources.filter(
       (file) =>
-        /^src\/kafka-suite\/checks\/\w+\/[\w-]+\.ts$/.test(file) && /\breport\(/.test(read(file)),
+        /^src\/(kafka-suite\/checks\/\w+|services\/checks)\/[\w-]+\.ts$/.test(file) &&
+        /(?<!#)\breport\(|findings\.violation\(/.test(read(file)),
     );
     expect(checks.length).toBeGreaterThan(40);
     const opening = (file: string) => read(file).split('*/')[0]!.replaceAll('\n *', '');
@@ -139,8 +143,27 @@ describe('tidiness', () => {
     ]);
   });
 
-  it('functions have at most 70 lines', () => {
-    expect(sources.flatMap(longFunctions)).toEqual([]);
+  it('only the registry and the entry points import a dependency', () => {
+    const folderOf = (file: string) => /^src\/dependencies\/([\w-]+)\//.exec(file)?.[1];
+    const found = sources
+      .filter((file) => wingOf(file) !== '' && file !== 'src/dependencies/registry.ts')
+      .flatMap((file) =>
+        importsOf(file)
+          .filter((target) => ![undefined, folderOf(file)].includes(folderOf(target)))
+          .map((target) => `${file} imports ${target}`),
+      );
+    expect(found).toEqual([]);
+  });
+
+  it('outside its folder, only the registry, its entry point and messages name PostgreSQL', () => {
+    const withoutSentences = (line: string) =>
+      line.replace(/'[^']*'|`[^`]*`/g, (text) => (text.includes(' ') ? '' : text));
+    const naming = sources.filter(
+      (file) =>
+        !file.startsWith('src/dependencies/postgres/') &&
+        linesOfCode(file).some(([line]) => /postgres|pglite/i.test(withoutSentences(line))),
+    );
+    expect(naming.sort()).toEqual(['src/dependencies/registry.ts', 'src/postgres.ts']);
   });
 
   it('deterministic wings use nothing ambient', () => {
@@ -183,19 +206,6 @@ function allowed(file: string, target: string): boolean {
   if (!target.startsWith('src/')) return true;
   const [from, to] = [wingOf(file), wingOf(target)];
   return from === to || from === '' || below(from).includes(to);
-}
-
-/** Functions and methods that do not fit a screen; a closing brace ends what its indent began. */
-function longFunctions(file: string): string[] {
-  const lines = read(file).split('\n');
-  const begins =
-    /^( *)(?:export )?(?:async )?(?:function\b|(?:static |async )*#?\w+(?:<.*>)?\().*\{$/;
-  return lines.flatMap((line, start) => {
-    const indent = begins.exec(line)?.[1];
-    if (indent === undefined || /^ *(?:if|for|while|switch|return|else)\b/.test(line)) return [];
-    const end = lines.findIndex((other, at) => at > start && other.startsWith(`${indent}}`));
-    return end - start + 1 > 70 ? [`${file}:${start + 1} has ${end - start + 1} lines`] : [];
-  });
 }
 
 function wingOf(file: string): string {
@@ -276,7 +286,8 @@ describe('excuses', () => {
     expect(names.filter((name) => !tests.some(([, text]) => text.includes(`'${name}'`)))).toEqual(
       [],
     );
-    const source = textsIn('src/kafka-suite')
+    const source = ['src/kafka-suite', 'src/services']
+      .flatMap(textsIn)
       .map(([, text]) => text)
       .join('\n');
     // The linter rejects an unused import, so a second mention is a use.

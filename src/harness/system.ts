@@ -9,6 +9,7 @@ import type { RandomSource } from '../host/random.ts';
 import type { World } from '../sim/world.ts';
 import type { Channel } from './check/channel.ts';
 import type { BaseFinding, BaseReport, Check } from './check/check.ts';
+import type { Judge } from './check/judge.ts';
 import type { Promises } from './check/ledger.ts';
 import type { BaseFaultReport } from './faults/executor.ts';
 import type { FaultRules } from './faults/rules.ts';
@@ -49,6 +50,8 @@ export interface TrialContext<
   /** The only way from the system to checks and triggers. */
   channel<Events>(): Channel<Events>;
   readonly report: BaseReport;
+  /** For a check that runs at a moment of the system's choice. */
+  readonly isolated: Judge<unknown>['isolated'];
   /** When chaos began (−1 before), when all faults ended, and when the system was healthy again. */
   readonly times: Readonly<Record<'chaosUs' | 'healingUs' | 'calmUs', Micros>>;
   faultReports(): BaseFaultReport[];

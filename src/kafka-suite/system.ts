@@ -2,6 +2,7 @@
 
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { System } from '../harness/system.ts';
+import { checkEntries } from '../services/machines/lifecycle.ts';
 import { propertyLabel } from './checks/names.ts';
 import { propertyNames } from './checks/registry.ts';
 import type { Plan } from './config/plan.ts';
@@ -11,7 +12,6 @@ import type { Scenario } from './config/scenario.ts';
 import { drawPlan } from './generate/draw.ts';
 import type { KafkaOptions } from './run/experiment.ts';
 import { checkClient } from './run/foreign-clients.ts';
-import { checkEntries } from './run/own-machines.ts';
 import { KafkaRunning } from './run/running.ts';
 import { Coverage } from './search/coverage/coverage.ts';
 import { kafkaSearch } from './search/rules.ts';

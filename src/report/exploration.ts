@@ -1,6 +1,6 @@
 /** The result of `ordeal explore` for the terminal. */
-import { type Cell, columns } from '../kafka-suite/explore/experiments.ts';
-import type { Outcome, Row } from '../kafka-suite/explore/table.ts';
+import { type Cell, columns } from '../services/explore/experiments.ts';
+import type { Outcome, Row } from '../services/explore/table.ts';
 import { counted, table } from './format.ts';
 
 export interface ExplorationReport {

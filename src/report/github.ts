@@ -1,4 +1,4 @@
-import type { SourceSite } from '../kafka-suite/history/observed.ts';
+import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import { problemsOf } from './outcome.ts';
 import { printable } from './printable.ts';
 import type { Difference, Reporter, Reproduce } from './reporter.ts';

@@ -2,7 +2,7 @@
 import { microsToMs } from '../base/time.ts';
 import type { ServiceStep } from '../kafka-suite/history/steps.ts';
 import type { TrialResult, ViolationReport } from '../kafka-suite/run/result.ts';
-import type { Warning } from '../kafka-suite/services/warnings.ts';
+import type { Warning } from '../services/checks/warnings.ts';
 import { atSecond, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';

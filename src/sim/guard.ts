@@ -44,6 +44,7 @@ const library = /\/node_modules\//;
 const readsPackages = '../node-runtime/loader/package-files.';
 const facingOutside = [
   '../cli/',
+  '../audit/',
   '../sweep/',
   '../real/',
   '../report/',

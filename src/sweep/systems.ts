@@ -15,12 +15,12 @@ import type { System } from '../harness/system.ts';
 import type { Plan } from '../kafka-suite/config/plan.ts';
 import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts';
 import { scenario as kafkaScenario } from '../kafka-suite/config/validate.ts';
-import type { Survey } from '../kafka-suite/explore/experiments.ts';
 import type { History } from '../kafka-suite/history/history.ts';
 import type { KafkaOptions } from '../kafka-suite/run/experiment.ts';
 import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { runLocated, runTrial } from '../kafka-suite/run/trial.ts';
 import { kafka } from '../kafka-suite/system.ts';
+import type { Survey } from '../services/explore/experiments.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
 export type AnyScenarioInput = AnyScenario | ScenarioInput | SystemScenarioInput;

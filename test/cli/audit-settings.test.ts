@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parseInput, parseSets } from '../../src/audit/files/read.ts';
+import { selectionOf } from '../../src/audit/selection.ts';
+import { modelOf } from '../../src/audit/settings/model.ts';
 import { scenario } from '../../src/kafka-suite/config/validate.ts';
-import { parseInput, parseSets } from '../../src/sweep/audit/files/read.ts';
-import { selectionOf } from '../../src/sweep/audit/selection.ts';
-import { modelOf } from '../../src/sweep/audit/settings/model.ts';
 
 const sample = (name: string): string =>
   readFileSync(join(import.meta.dirname, '../fixtures/audit', name), 'utf8');

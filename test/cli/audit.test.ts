@@ -2,14 +2,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { AuditResult, Breach } from '../../src/report/audit/result.ts';
-import { runAudit } from '../../src/sweep/audit/audit.ts';
-import { auditedFaults } from '../../src/sweep/audit/faults.ts';
-import { parseSets } from '../../src/sweep/audit/files/read.ts';
-import { Runner } from '../../src/sweep/audit/runner.ts';
-import { exitCodeOf, selectionOf, unmetRequirements } from '../../src/sweep/audit/selection.ts';
-import type { Situation } from '../../src/sweep/audit/situations.ts';
-import { auditJob } from '../../src/sweep/audit/trial-job.ts';
+import { runAudit } from '../../src/audit/audit.ts';
+import { auditedFaults } from '../../src/audit/faults.ts';
+import { parseSets } from '../../src/audit/files/read.ts';
+import type { AuditResult, Breach } from '../../src/audit/report/result.ts';
+import { Runner } from '../../src/audit/runner.ts';
+import { exitCodeOf, selectionOf, unmetRequirements } from '../../src/audit/selection.ts';
+import type { Situation } from '../../src/audit/situations.ts';
+import { auditJob } from '../../src/sweep/workers/audit-job.ts';
 import type { Crew } from '../../src/sweep/workers/workers.ts';
 import { captured } from './captured.ts';
 

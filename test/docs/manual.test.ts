@@ -5,7 +5,7 @@ import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/n
 import { propertyNames } from '../../src/kafka-suite/checks/registry.ts';
 import * as excuses from '../../src/kafka-suite/checks/services/excuses.ts';
 import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
-import { warningRules } from '../../src/kafka-suite/services/warnings.ts';
+import { warningRules } from '../../src/services/checks/warnings.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
 import { pages, read, root, withoutFences } from './pages.ts';
 

@@ -1,7 +1,7 @@
 /** `serve` and `audit` read the same settings from each form of file. */
 import { expect, it } from 'vitest';
+import { parseInput } from '../../src/audit/files/read.ts';
 import { settingsOfFile } from '../../src/live/settings/given.ts';
-import { parseInput } from '../../src/sweep/audit/files/read.ts';
 
 const valuesOf = (settings: readonly { name: string; value: string }[]) =>
   Object.fromEntries(settings.filter(({ name }) => name).map(({ name, value }) => [name, value]));

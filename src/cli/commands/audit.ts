@@ -1,13 +1,13 @@
 /** `ordeal audit`: which guarantees a Kafka configuration keeps under which faults. */
 import { join } from 'node:path';
-import { auditPage } from '../../report/audit/page.ts';
-import { auditText } from '../../report/audit/terminal.ts';
+import { runAudit } from '../../audit/audit.ts';
+import { parseSets, readInput } from '../../audit/files/read.ts';
+import { auditFolder, saveFiles } from '../../audit/replay-files.ts';
+import { auditPage } from '../../audit/report/page.ts';
+import { auditText } from '../../audit/report/terminal.ts';
+import { Runner } from '../../audit/runner.ts';
+import { exitCodeOf, type SelectionFlags, selectionOf } from '../../audit/selection.ts';
 import { counted } from '../../report/format.ts';
-import { runAudit } from '../../sweep/audit/audit.ts';
-import { parseSets, readInput } from '../../sweep/audit/files/read.ts';
-import { auditFolder, saveFiles } from '../../sweep/audit/replay-files.ts';
-import { Runner } from '../../sweep/audit/runner.ts';
-import { exitCodeOf, type SelectionFlags, selectionOf } from '../../sweep/audit/selection.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { interruption } from '../../sweep/interruption.ts';
 import { parseCount } from '../../sweep/seeds.ts';

@@ -1,9 +1,9 @@
 /** `ordeal explore`: injects a fault at every effect of a service, and then pairs of faults. */
 import { join } from 'node:path';
-import type { Experiment } from '../../kafka-suite/explore/experiments.ts';
 import { cellsInWords, explorationTable } from '../../report/exploration.ts';
 import { explorationPage } from '../../report/html/exploration-page.ts';
 import { describeFailure } from '../../report/terminal.ts';
+import type { Experiment } from '../../services/explore/experiments.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { runExploration } from '../../sweep/explore/explore.ts';
 import {

@@ -2,9 +2,11 @@
  * `ordeal init [folder]`: writes a scenario, a test, a workflow and a section for agents into a
  * project. The scenario is for the project's own services, or for an example if it has none.
  */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { hashOfText } from '../../base/digest.ts';
+import { signsOf } from '../../dependencies/registry.ts';
 import { packageAround } from '../../node-runtime/loader/resolve.ts';
 import type { Project } from '../../services/discover/project.ts';
 import { readProject } from '../../services/discover/read-project.ts';
@@ -97,7 +99,7 @@ function projectOf(folder: string, flags: InitFlags): Project | null {
     if ((flags.env ?? flags.sql) === undefined) return null;
     throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
   }
-  const database = project.servers.find(({ kind }) => kind === 'postgres');
+  const database = project.servers.find((one) => signsOf(one)?.sqlLogin);
   if (flags.sql !== undefined && database === undefined)
     throw new UsageError('--sql: the service imports no PostgreSQL client: remove the option');
   const path = located('sql');

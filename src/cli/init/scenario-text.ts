@@ -1,5 +1,7 @@
 /** The source of the scenario that `init` has drafted. */
+
 import { relative, resolve } from 'node:path';
+import { signsOf } from '../../dependencies/registry.ts';
 import { packageAround } from '../../node-runtime/loader/resolve.ts';
 import {
   type Draft,
@@ -86,10 +88,9 @@ export function scenarioText(name: string, draft: Draft): string {
 
 function serverLines(server: DraftServer, file: FileOf): string[] {
   const options = written(databaseOptions(server, file));
+  const advice = signsOf(server)?.todo;
   return [
-    ...(server.kind === 'schemaRegistry'
-      ? [todo('Declare the expected schemas in `schemas`, and encode the load with them.')]
-      : []),
+    ...(advice ? [todo(advice)] : []),
     `${keyOf(server.name)}: ${server.kind}(${options === '{}' ? '' : options}),`,
   ];
 }

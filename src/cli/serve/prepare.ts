@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { readSettingsFile } from '../../audit/files/read.ts';
 import type { NodeId } from '../../base/ids.ts';
 import { identityFileName } from '../../kafka/broker/lifecycle/identity.ts';
 import { allInterfaces, isHost } from '../../live/addresses.ts';
@@ -16,7 +17,6 @@ import {
   settingsOfFlags,
 } from '../../live/settings/given.ts';
 import { mostNodeId } from '../../live/settings/identity-settings.ts';
-import { readSettingsFile } from '../../sweep/audit/files/read.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { type ServeFlags, wholeNumber } from './flags.ts';
 import {

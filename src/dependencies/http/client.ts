@@ -1,9 +1,11 @@
 /** Sends one HTTP request on a connection of its own. */
+
 import type { Micros } from '../../base/ids.ts';
 import type { Host } from '../../host/host.ts';
 import type { Address, CloseReason } from '../../host/network.ts';
 import { headersOf, MessageParser } from '../../node-runtime/modules/http/parse.ts';
-import type { EncodedRequest, HttpResponse } from './message.ts';
+import type { HttpResponse } from '../../services/flow/calls.ts';
+import type { EncodedRequest } from './message.ts';
 
 export interface Outcome {
   /** Null unless the whole response arrived. */

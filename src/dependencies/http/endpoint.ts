@@ -8,24 +8,9 @@ import {
   type MessageHead,
   MessageParser,
 } from '../../node-runtime/modules/http/parse.ts';
+import type { HttpCall, HttpResponse, Respond, StubResponse } from '../../services/flow/calls.ts';
 import { addressName } from '../../services/machines/router.ts';
-import {
-  addressOfUrl,
-  type HttpCall,
-  type HttpResponse,
-  headersSchema,
-  parseResult,
-} from './message.ts';
-
-/** The default is status 200 with the body `{}`. A body that is not a string is sent as JSON. */
-export interface StubResponse {
-  readonly status?: number | undefined;
-  readonly headers?: Readonly<Record<string, string>> | undefined;
-  readonly body?: unknown;
-}
-
-/** Only a call with a 2xx status is an output of a flow. */
-export type Respond = (call: HttpCall) => StubResponse;
+import { addressOfUrl, headersSchema, parseResult } from './message.ts';
 
 const responseSchema = z.strictObject({
   status: z.int().min(200).max(599).optional(),

@@ -1,18 +1,14 @@
 /** HTTP requests as the load of a scenario: a set-up step, a steady rate and optional retries. */
+
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
+import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
 import { type LoadState, pace } from '../../services/load/pace.ts';
 import type { Router } from '../../services/machines/router.ts';
 import { describeOutcome, exchange, type Outcome } from './client.ts';
-import {
-  addressOfUrl,
-  type EncodedRequest,
-  encodeRequest,
-  type HttpCall,
-  type HttpRequest,
-  type HttpResponse,
-} from './message.ts';
+import type { EncodedRequest, HttpRequest } from './message.ts';
+import { addressOfUrl, encodeRequest } from './message.ts';
 
 export interface RequestContext {
   /** A seeded number in [0, 1). */

@@ -1,8 +1,10 @@
 /** HTTP messages as a scenario's callbacks see them. */
+
 import * as z from 'zod';
 import { explain } from '../../harness/scenario/input-error.ts';
 import type { Address } from '../../host/network.ts';
 import { token } from '../../node-runtime/modules/http/headers.ts';
+import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
 
 /** A request of the load. */
 export interface HttpRequest {
@@ -17,30 +19,11 @@ export interface HttpRequest {
   readonly key?: string | undefined;
 }
 
-/** A request as it was sent. Header names are in lower case. */
-export interface HttpCall {
-  readonly method: string;
-  readonly url: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
-}
-
-/** A response that the load received. Header names are in lower case. */
-export interface HttpResponse {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
-}
-
 export interface EncodedRequest {
   readonly call: HttpCall;
   readonly bytes: Uint8Array;
 }
 
-export const urlSchema = z.url({
-  protocol: /^https?$/,
-  error: 'expected a URL such as http://bank/charges',
-});
 export const methodSchema = z.string().regex(/^[a-z]{3,20}$/i, 'expected a method such as POST');
 export const headersSchema = z.record(
   z.string().regex(token, 'expected a header name'),

@@ -67,14 +67,18 @@ export class Judge<Events> {
   }
 
   finish(): void {
-    for (const check of this.#checks) {
-      try {
-        if (!this.#errors.has(check)) check.finish?.();
-      } catch (error) {
-        if (!this.#disables(check, error)) throw error;
-      }
-    }
+    for (const check of this.#checks) this.isolated(check, () => check.finish?.());
   }
+
+  /** Runs a part of a check. Undefined if the check throws, now or earlier. */
+  readonly isolated = <T>(check: Omit<Check<Events>, 'on'>, act: () => T): T | undefined => {
+    try {
+      return this.#errors.has(check) ? undefined : act();
+    } catch (error) {
+      if (!this.#disables(check, error)) throw error;
+      return undefined;
+    }
+  };
 
   /** The violations so far, with consequences folded into their causes. */
   get violations(): readonly BaseViolation[] {

@@ -97,7 +97,7 @@ export type SchemaOf<
   Common extends z.ZodRawShape,
 > = z.ZodObject<{ kind: z.ZodLiteral<Name> } & Common & F, z.core.$strict>;
 
-type FaultOf<Name extends string, F extends z.ZodRawShape> = z.output<
+export type FaultOf<Name extends string, F extends z.ZodRawShape> = z.output<
   SchemaOf<Name, F, typeof baseFields>
 >;
 

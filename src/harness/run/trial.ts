@@ -37,6 +37,7 @@ export class Trial implements TrialContext {
   readonly #events = new Channel<Record<string, never>>();
   readonly judge = new Judge(this.#events);
   readonly report = this.judge.report;
+  readonly isolated = this.judge.isolated;
   readonly running: Running;
   readonly faults: FaultExecutor;
   readonly #times = { chaosUs: -1, healingUs: Infinity, calmUs: Infinity };

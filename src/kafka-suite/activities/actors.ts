@@ -1,4 +1,5 @@
 /** Who carries out activities, as their kinds see them: each on its own machine. */
+
 import type { Micros, NodeId, Uuid, WallMs } from '../../base/ids.ts';
 import type { Address } from '../../host/network.ts';
 import type { Timers } from '../../host/timers.ts';
@@ -7,9 +8,10 @@ import type { GroupAdmin } from '../../kafka/client/admin/group-admin.ts';
 import type { PlannedBroker, ReplicaPlacement } from '../../kafka/client/admin/replica-plans.ts';
 import type { KafkaClient } from '../../kafka/client/client.ts';
 import type { SeekTarget } from '../../kafka/client/consume/consumer-types.ts';
+import type { Facts } from '../../services/machines/process-history.ts';
 import type { GroupProtocol } from '../config/group.ts';
 import type { History } from '../history/history.ts';
-import type { Change, Facts } from '../history/operations.ts';
+import type { Change } from '../history/operations.ts';
 import type { BrokerChange } from '../model/membership.ts';
 import type { TopicDirectory } from './topic-directory.ts';
 

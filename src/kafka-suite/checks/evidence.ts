@@ -2,14 +2,15 @@
  * Evidence as data: references to operations, observations and logs, with their numbers and virtual
  * times. Words are made of it by whoever shows it (`report/text`).
  */
+
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Observation } from '../../kafka/observation.ts';
+import type { Facts, ProcessReport } from '../../services/machines/process-history.ts';
 import { wallEpochMs } from '../../sim/clock.ts';
 import type { OwnRecord, Send } from '../history/history.ts';
-import type { BrokerView, Facts, Operation } from '../history/operations.ts';
+import type { BrokerView, Operation } from '../history/operations.ts';
 import type { Outcome } from '../history/outcome.ts';
-import type { ProcessReport } from '../history/processes.ts';
 import type { ServiceStep } from '../history/steps.ts';
 import type { BatchFact } from '../model/replica-log.ts';
 import type { Seen } from '../model/seen.ts';

@@ -24,7 +24,7 @@ import type { consumerGroupHeartbeatApi } from '../../kafka/protocol/apis/68-con
 import type { addRaftVoterApi } from '../../kafka/protocol/apis/80-add-raft-voter.ts';
 import type { removeRaftVoterApi } from '../../kafka/protocol/apis/81-remove-raft-voter.ts';
 import type { Api, RequestOf, ResponseInput } from '../../kafka/protocol/schema.ts';
-import type { Facts } from '../history/operations.ts';
+import type { Facts } from '../../services/machines/process-history.ts';
 import type { Evidence } from './evidence.ts';
 
 /** An answer of a node, with the request that it is for. */

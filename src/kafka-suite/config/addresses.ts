@@ -1,10 +1,11 @@
 /** Where the `addresses`, `stubs` and URLs of a scenario lead, and what they must agree with. */
-import { type Endpoint, respondOf } from '../../dependencies/http/endpoint.ts';
-import { addressOfUrl } from '../../dependencies/http/message.ts';
+
+import type { Endpoint } from '../../dependencies/registry.ts';
+import { addressOfUrl, respondOf } from '../../dependencies/registry.ts';
 import type { Address } from '../../host/network.ts';
+import { allEndsOf, endsOf } from '../../services/flow/ends.ts';
 import { addressName, parseAddress } from '../../services/machines/router.ts';
-import { allEndsOf, endsOf } from '../services/flow/ends.ts';
-import { instancesOf, ownMachinesOf } from '../services/own-machines.ts';
+import { instancesOf, ownMachinesOf } from '../../services/machines/schema.ts';
 import { isFlow } from '../services/results/declare.ts';
 import type { Scenario } from './scenario.ts';
 

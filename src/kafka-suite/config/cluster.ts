@@ -2,10 +2,10 @@
 import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
 import type { Address } from '../../host/network.ts';
 import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
+import { databasesOf, dependenciesOf, instancesOf } from '../../services/machines/schema.ts';
 import { administratorName } from '../activities/registry.ts';
 import type { Cast } from '../faults/targets/target.ts';
 import type { Roster } from '../model/roster.ts';
-import { databasesOf, dependenciesOf, instancesOf } from '../services/own-machines.ts';
 import { type GroupMember, membersOf } from './group.ts';
 import type { Scenario } from './scenario.ts';
 import { nodeSettings } from './settings.ts';

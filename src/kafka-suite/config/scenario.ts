@@ -6,8 +6,7 @@
  */
 
 import * as z from 'zod';
-import { stubSchema } from '../../dependencies/http/endpoint.ts';
-import { urlSchema } from '../../dependencies/http/message.ts';
+import { stubSchema } from '../../dependencies/registry.ts';
 import { isProperty } from '../../harness/check/property.ts';
 import { isFaultKind } from '../../harness/faults/kind.ts';
 import {
@@ -17,16 +16,18 @@ import {
   phasesSchema,
   randomFaultsSchema,
 } from '../../harness/scenario/scenario.ts';
+import { urlSchema } from '../../services/flow/calls.ts';
 import { addressSchema } from '../../services/machines/router.ts';
+import { machineName, machineSchema } from '../../services/machines/schema.ts';
 import { activityKindNames, activitySchema } from '../activities/registry.ts';
 import type { Checker, OwnJudging } from '../checks/contract.ts';
 import type { OwnProperty } from '../checks/property.ts';
 import type { PropertyName } from '../checks/registry.ts';
+import { machineProperties } from '../checks/services/properties.ts';
 import type { AnyFaultKind } from '../faults/kind.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
 import { securitySchema } from '../security/schema.ts';
 import { loadSchema } from '../services/load/load.ts';
-import { machinesSchema } from '../services/own-machines.ts';
 import { expectationSchema } from '../services/results/schema.ts';
 import { randomOrNone, withSmallSegments } from './aliases.ts';
 import { settingsInputSchema } from './dotted-settings.ts';
@@ -127,6 +128,14 @@ const judgeSchema = z.strictObject({
   /** Functions that create an invariant for each trial. */
   invariants: z.array(aFunction<OwnJudging['invariants'][number]>()).default([]),
 });
+
+export const machinesSchema = z.record(
+  machineName,
+  machineSchema.extend({
+    /** Properties that this service may violate. Each violation becomes a warning. */
+    mayBreak: z.array(z.enum(machineProperties.map(({ name }) => name))).default([]),
+  }),
+);
 
 export const scenarioSchema = z.strictObject({
   ...namingFields,

@@ -1,9 +1,9 @@
 /** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
 
-import { allEndsOf, type End, endsOf } from '../services/flow/ends.ts';
+import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
+import { databasesOf, dependenciesOf, ownMachinesOf } from '../../services/machines/schema.ts';
 import { recordsOfFile } from '../services/load/file.ts';
 import { fieldsOnlyFor, loadMachine } from '../services/load/load.ts';
-import { databasesOf, ownMachinesOf } from '../services/own-machines.ts';
 import { isFlow, sourcesOf } from '../services/results/declare.ts';
 import { resultProblems } from '../services/results/schema.ts';
 import { addressProblems } from './addresses.ts';
@@ -67,7 +67,15 @@ function topicProblem({ topics }: Scenario, field: string, topic: string): strin
   return [`${field}: "${topic}" is not one of the topics (${names.join(', ')}): add it there`];
 }
 
-function databaseProblem(scenario: Scenario, field: string, { kind, database }: End): string[] {
+function databaseProblem(
+  scenario: Scenario,
+  field: string,
+  { kind, at: database }: DeclaredEnd,
+): string[] {
+  if (kind === 'dependency' && !dependenciesOf(scenario).has(database!))
+    return [`${field}: "${database}" is not a dependency: add it to machines`];
+  if (kind === 'dependency' && databasesOf(scenario).includes(database!))
+    return [`${field}: "${database}" is a database: use { sql }`];
   const names = databasesOf(scenario);
   if (
     kind !== 'sql' ||
@@ -151,10 +159,7 @@ function flowProblems(scenario: Scenario): string[] {
     const own = topics.flatMap(({ name }) => topicProblem(scenario, field, name));
     const { from, to, deadLetter } = endsOf(flow);
     const both = [...to.flat(), ...deadLetter].find((end) =>
-      from.some(
-        ({ kind, name, database }) =>
-          kind === end.kind && name === end.name && database === end.database,
-      ),
+      from.some(({ kind, name, at }) => kind === end.kind && name === end.name && at === end.at),
     );
     if (both !== undefined)
       own.push(

@@ -1,9 +1,9 @@
 /** What a fault kind's `inject` can act on. */
 
 import type { BaseFaultContext } from '../../harness/faults/context.ts';
+import type { FaultPoints } from '../../services/explore/fault-points.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { SettingsOverrides } from '../config/settings.ts';
-import type { FaultPoints } from '../explore/fault-points.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
 import type { Roster } from '../model/roster.ts';
 import type { Wholeness } from '../model/wholeness.ts';

@@ -5,21 +5,20 @@
  */
 
 import * as z from 'zod';
+import { httpError, httpTimeout, lostCommitResponse } from '../../dependencies/registry.ts';
 import * as general from '../../harness/faults/general-kinds.ts';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
+import { atPoint } from '../../services/explore/at-point.ts';
 import { storedName } from './aliases.ts';
 import { commonFields } from './fields.ts';
 import type { AnyFaultKind } from './kind.ts';
 import { onKafka } from './kind.ts';
-import { atPoint } from './kinds/at-point.ts';
 import { badRecord } from './kinds/bad-record.ts';
 import { bitRot } from './kinds/bit-rot.ts';
 import { expiredSessions, revokedCredentials } from './kinds/credentials.ts';
 import { failedDirectory } from './kinds/failed-directory.ts';
-import { httpError, httpTimeout } from './kinds/http.ts';
 import { kafkaError } from './kinds/kafka-error.ts';
 import { lateRequest } from './kinds/late-request.ts';
-import { lostCommitResponse } from './kinds/lost-commit-response.ts';
 import { lostAnswer, lostResponse } from './kinds/lost-response.ts';
 import { misdirectedWrite } from './kinds/misdirected-write.ts';
 import { partitionError } from './kinds/partition-error.ts';
@@ -74,12 +73,12 @@ const kinds = [
 
 /** Kinds for the user's services. Scenarios draw from `faultKindNames`, so these are not in it. */
 const forServices = [
-  atPoint,
-  lostCommitResponse,
+  onKafka(atPoint),
+  onKafka(lostCommitResponse),
   badRecord,
   kafkaError,
-  httpError,
-  httpTimeout,
+  onKafka(httpError),
+  onKafka(httpTimeout),
 ] as const;
 
 const withAliases = [...kinds, ...forServices, onKafka(general.cutLink), lostAnswer] as const;

@@ -1,4 +1,5 @@
 /** Generates a plan from a seed: the configuration of a swarm, activities, faults, delay points. */
+
 import { drawOne } from '../../base/draw.ts';
 import type { RandomSource, RandomStream } from '../../host/random.ts';
 import { castOf } from '../config/cluster.ts';

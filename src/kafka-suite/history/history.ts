@@ -7,12 +7,12 @@
 import { assert } from '../../base/assert.ts';
 import { type Micros, type Offset, type Uuid, type WallMs, zeroUuid } from '../../base/ids.ts';
 import type { Receipt } from '../../kafka/client/produce/producer-types.ts';
+import { ProcessHistory } from '../../services/machines/process-history.ts';
 import { Incarnations } from '../model/incarnations.ts';
 import { GroupHistory } from './groups.ts';
 import { ObservedHistory } from './observed.ts';
 import { type BrokerView, Operations } from './operations.ts';
 import type { Outcome } from './outcome.ts';
-import { ProcessHistory } from './processes.ts';
 import { type Transaction, Transactions } from './transactions.ts';
 
 /** What a record of the workload has beside its key and the number that is its value. */

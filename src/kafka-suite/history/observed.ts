@@ -5,21 +5,9 @@
  */
 
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
-import type { Attempt } from '../../dependencies/http/load.ts';
-import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { DependencyEvent } from '../../dependencies/registry.ts';
+import type { EventOrigin, ProcessEvent } from '../../services/effects/effects.ts';
 import type { Change } from './operations.ts';
-
-export type { SourceSite };
-
-export interface EventOrigin {
-  readonly machine: string;
-  /** 1 for the machine's first process, 2 after its first restart, and so on. */
-  readonly incarnation: number;
-  /** Virtual microseconds since the trial began. */
-  readonly atUs: Micros;
-  /** The line of the service that caused the event. Set only in a run with `callSites`. */
-  readonly site?: SourceSite;
-}
 
 /**
  * The content of a record. Text fields are UTF-8, or JSON for data of a schema in
@@ -103,51 +91,6 @@ export interface TransactionEvent extends EventOrigin {
   readonly transactionalId: string;
 }
 
-/** Only for `machines`. `killed`: by a fault, or after the grace period that follows SIGTERM. */
-export interface ProcessEvent extends EventOrigin {
-  readonly is: 'process';
-  readonly step: 'start' | 'sigterm' | 'exit' | 'killed';
-  /** The exit code of an `exit`. */
-  readonly code?: number;
-}
-
-/** A request to a stub, or to the recording endpoint of a flow. */
-export interface HttpEvent extends EventOrigin {
-  readonly is: 'http';
-  readonly method: string;
-  readonly url: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string;
-  readonly status: number;
-}
-
-/** A request of the load has ended. The origin is the process that it was sent to. */
-export interface RequestEvent extends EventOrigin, Attempt {
-  readonly is: 'request';
-  /** When the process wrote its response; -1 if it had not. */
-  readonly respondedUs: Micros;
-}
-
-/** A statement on a `postgres()` machine, or the end of a transaction that wrote. */
-export interface SqlEvent extends EventOrigin {
-  readonly is: 'sql';
-  readonly step: 'statement' | 'commit' | 'rollback';
-  readonly database: string;
-  /** The name that the client connected with. `database` is the machine. */
-  readonly databaseName?: string;
-  /** What `pg_backend_pid()` returns on its connection. */
-  readonly connection: number;
-  /** At most 2,000 characters, as is each parameter. */
-  readonly text: string;
-  readonly parameters: readonly (string | null)[];
-  /** The command tag of a statement that succeeded, such as `INSERT 0 1`. */
-  readonly result: string | null;
-  /** The SQLSTATE and the message of one that failed. */
-  readonly error: string | null;
-  /** Whether the database sent a response. */
-  isAcknowledged: boolean;
-}
-
 /** A service requested a change to a topic or a setting. It may or may not have been applied. */
 export interface AdminEvent extends EventOrigin {
   readonly is: 'admin';
@@ -163,9 +106,7 @@ export type ObservedEvent =
   | AssignmentEvent
   | TransactionEvent
   | ProcessEvent
-  | HttpEvent
-  | RequestEvent
-  | SqlEvent;
+  | DependencyEvent;
 
 export type ObservedOf<Is extends ObservedEvent['is']> = ObservedEvent & { readonly is: Is };
 

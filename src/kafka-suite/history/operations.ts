@@ -3,8 +3,10 @@
  * what producers did with themselves. Each is recorded when it is invoked, and completed as ok,
  * fail (certainly did not happen) or info (unknown).
  */
+
 import { assert } from '../../base/assert.ts';
 import type { Micros, NodeId, Offset, Uuid } from '../../base/ids.ts';
+import type { Facts } from '../../services/machines/process-history.ts';
 import type { Outcome } from './outcome.ts';
 
 /** What an administrative operation changes, where it does. */
@@ -39,9 +41,6 @@ export type Change =
       readonly name: string;
       readonly configs: Readonly<Record<string, string | null>>;
     };
-
-/** Facts for reports, as plain data. */
-export type Facts = Readonly<Record<string, unknown>>;
 
 export interface Operation {
   readonly id: number;

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../base/ids.ts';
-import type { Topology } from '../../harness/faults/topology.ts';
+import type { ServiceTopology } from '../../services/faults/disturbance.ts';
 
 /** Names of the machines of a trial, and which node runs on which. */
-export interface Roster extends Topology {
+export interface Roster extends ServiceTopology {
   readonly brokers: readonly string[];
   /** The voters at the start; a broker may be one. `ClusterView.voters` follows the changes. */
   readonly voters: readonly string[];
@@ -14,10 +14,6 @@ export interface Roster extends Topology {
   readonly groups: ReadonlyMap<string, readonly string[]>;
   /** Clients that write transactions, under ids called as they are. */
   readonly transactional: readonly string[];
-  /** The entries of `own` that are not services. */
-  readonly dependencies?: ReadonlySet<string>;
-  /** The dependencies that run SQL. */
-  readonly databases?: ReadonlySet<string>;
   /** The topics that the `load` writes to. Missing without a load. */
   readonly loadTopics?: readonly string[];
   machineOf(node: NodeId): string;

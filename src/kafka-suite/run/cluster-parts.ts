@@ -3,6 +3,7 @@
 import { faultControls } from '../../harness/faults/context.ts';
 import type { TrialContext } from '../../harness/system.ts';
 import { RpcTap } from '../../kafka/rpc/tap.ts';
+import { FaultPoints } from '../../services/explore/fault-points.ts';
 import { isBrokerChange } from '../activities/registry.ts';
 import { TopicDirectory } from '../activities/topic-directory.ts';
 import { planCluster } from '../config/cluster.ts';
@@ -11,7 +12,6 @@ import { guaranteesOf } from '../config/guarantees-of.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { nodeSettings } from '../config/settings.ts';
-import { FaultPoints } from '../explore/fault-points.ts';
 import { ContentFaults } from '../faults/content/active.ts';
 import { findsDamage } from '../faults/damage.ts';
 import { History } from '../history/history.ts';

@@ -22,7 +22,7 @@ import type { Membership } from '../model/membership.ts';
 import type { Coverage } from '../search/coverage/coverage.ts';
 import type { RulesOnTrial } from '../search/coverage/decisions.ts';
 import type { Observer } from '../services/observe/observer.ts';
-import type { Services } from '../services/services.ts';
+import type { KafkaServices } from '../services/services.ts';
 import type { MemoryGauge } from './memory-gauge.ts';
 import type { Nodes } from './nodes.ts';
 import type { FaultReport, TrialResult } from './result.ts';
@@ -62,7 +62,7 @@ export interface Setting
   extends ClusterParts,
     Pick<
       TrialContext<Scenario, Plan>,
-      'scenario' | 'plan' | 'world' | 'times' | 'runUntil' | 'runWhile' | 'awaitHealth'
+      'scenario' | 'plan' | 'world' | 'times' | 'runUntil' | 'runWhile' | 'awaitHealth' | 'isolated'
     > {
   readonly events: Channel<KafkaEvents>;
   /** Reports a violation, if the configuration guarantees the property. */
@@ -73,7 +73,7 @@ export interface Setting
 export interface Experiment extends Setting {
   readonly observer: Observer;
   /** Null for a scenario without `machines`, `load` or `expect`. */
-  readonly services: Services | null;
+  readonly services: KafkaServices | null;
   readonly findsCallSites: boolean;
   /** Set if the trial measures coverage. */
   readonly codeCounts: CodeCounts | undefined;

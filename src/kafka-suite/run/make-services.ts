@@ -1,17 +1,30 @@
 /** Connects the observer and the checks of services to the parts of one trial. */
 
 import type { Micros } from '../../base/ids.ts';
+import { memoize } from '../../base/memoize.ts';
 import { msToMicros } from '../../base/time.ts';
+import type { BaseReport } from '../../harness/check/check.ts';
 import type { Address } from '../../host/network.ts';
+import { Findings } from '../../services/checks/findings.ts';
+import { Effects } from '../../services/effects/effects.ts';
+import type { Disturbance } from '../../services/faults/disturbance.ts';
 import { Router } from '../../services/machines/router.ts';
+import {
+  dependenciesOf,
+  instancesOf,
+  ownMachinesOf,
+  servicesIn,
+} from '../../services/machines/schema.ts';
+import type { Proof } from '../checks/contract.ts';
 import { whyCommittedMayBeLost } from '../checks/given-up.ts';
+import { property } from '../checks/property.ts';
 import { clusterKey, routesOf } from '../config/addresses.ts';
 import { hasServices } from '../config/service-fields.ts';
-import { type Disturbance, Findings } from '../services/context.ts';
+import type { KafkaContext } from '../services/context.ts';
 import { loadMachine } from '../services/load/load.ts';
+import { kafkaMessaging } from '../services/messaging.ts';
 import { Observer } from '../services/observe/observer.ts';
-import { instancesOf, ownMachinesOf, servicesIn } from '../services/own-machines.ts';
-import { Services } from '../services/services.ts';
+import { KafkaServices } from '../services/services.ts';
 import type { Setting } from './experiment.ts';
 
 export function observerOf(experiment: Setting): Observer {
@@ -33,26 +46,35 @@ export function servicesOf(
   experiment: Setting,
   observer: Observer,
   sourceRoot: string | null,
-): Services | null {
+): KafkaServices | null {
   const { scenario, history, model, report, world } = experiment;
   if (!hasServices(scenario)) return null;
   const { load, expect: flows, mayBreak } = scenario;
   const machines = servicesIn(scenario);
-  const context = {
-    ...{ machines, history, observer, sourceRoot },
+  const { processes, topics } = observer;
+  const logsAfter = memoize(() => memoize((partition) => topics.read(partition), Infinity), 1);
+  const reportOfService: BaseReport = (violated, { scope = null, evidence, ...finding }) =>
+    report(property(violated), { ...finding, partition: scope, evidence: evidence as Proof });
+  const context: KafkaContext = {
+    machines,
+    declared: dependenciesOf(scenario),
+    history,
+    observer,
+    processes,
+    effects: new Effects(world, processes, history.observed.events),
+    sourceRoot,
     loads: load,
     router: routerOf(experiment),
-    isBroker: (machine: string) => experiment.cluster.roster.brokers.includes(machine),
-    isDependency({ host, port }: Address) {
-      const dependency = scenario.machines[host]?.dependency;
-      return dependency !== undefined && (dependency.port ?? port) === port;
+    isolated: experiment.isolated,
+    get messaging() {
+      return messaging;
     },
+    logs: () => logsAfter(`${world.events}`),
     whyMayBeLost: (partition: string) =>
       whyCommittedMayBeLost(partition, world.now, experiment.guarantees, model),
     isCompacted: (topic: string) => experiment.guarantees.topics.get(topic)?.isCompacted,
-    findings: new Findings(report, machines, mayBreak),
+    findings: new Findings(reportOfService, machines, mayBreak),
     reports: [],
-    queries: [],
     spoiled: [],
     dependencies: new Map(),
     now: () => world.now,
@@ -61,7 +83,8 @@ export function servicesOf(
     committedOffset: (group: string, partition: string) =>
       model.groups.find(group)?.offsets.get(partition)?.observation.offset ?? -1,
   };
-  return new Services(context, { instances: ownMachinesOf(scenario), flows });
+  const messaging = kafkaMessaging(context, experiment.cluster.roster.brokers);
+  return new KafkaServices(context, flows);
 }
 
 function routerOf({ scenario, world, cluster }: Setting): Router {

@@ -1,12 +1,13 @@
 /** Results with Kafka's names and evidence. Those of other systems use a subset of this shape. */
+
 import type { BaseFaultReport } from '../../harness/faults/executor.ts';
 import type { BaseResult, BaseViolationReport } from '../../harness/run/result.ts';
+import type { StandIn } from '../../services/checks/findings.ts';
+import type { Warning } from '../../services/checks/warnings.ts';
 import type { Evidence } from '../checks/evidence.ts';
 import type { ViolationSubject } from '../checks/property.ts';
 import type { PropertyName } from '../checks/registry.ts';
 import type { FaultKindName } from '../faults/registry.ts';
-import type { StandIn } from '../services/context.ts';
-import type { Warning } from '../services/warnings.ts';
 
 /** The outcome of one fault of the plan. */
 export interface FaultReport extends BaseFaultReport {

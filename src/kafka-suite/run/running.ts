@@ -9,6 +9,7 @@ import { pointSettings } from '../../harness/scenario/plan.ts';
 import type { Running, Summary, TrialContext } from '../../harness/system.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import type { PhaseName } from '../../harness/trace/record.ts';
+import { chaosEndOf, hasPointFaults } from '../../services/explore/survey.ts';
 import { lookAround } from '../checks/admin/look-around.ts';
 import { ofAllElse, ofGroups } from '../checks/admin/questions/registry.ts';
 import type { Proof } from '../checks/contract.ts';
@@ -37,7 +38,6 @@ import { closeMembers, startClients } from './clients.ts';
 import { clusterParts } from './cluster-parts.ts';
 import { checksBrokers, checksOf } from './create-checks.ts';
 import type { Experiment, KafkaOptions, Setting } from './experiment.ts';
-import { chaosEndOf, hasPointFaults } from './fault-points.ts';
 import { ForeignClients } from './foreign-clients.ts';
 import { observerOf, servicesOf } from './make-services.ts';
 import { outOfMemory } from './memory.ts';
@@ -204,6 +204,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
       return trial.plan;
     },
     events: trial.channel(),
+    isolated: trial.isolated,
     report: reportUnder(parts.guarantees, parts.model, trial.report),
     faultReports: () => trial.faultReports() as FaultReport[],
     runUntil: (time) => trial.runUntil(time),

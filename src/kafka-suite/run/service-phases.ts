@@ -4,20 +4,24 @@
  */
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
-import { type Endpoint, endpointProgram } from '../../dependencies/http/endpoint.ts';
-import { addressOfUrl } from '../../dependencies/http/message.ts';
+import { startEndpoint } from '../../dependencies/registry.ts';
+import {
+  awaitDependencies,
+  finishDependencies,
+  startDependencies,
+} from '../../services/machines/dependencies.ts';
+import { startOwnMachines, stopOwnMachines } from '../../services/machines/lifecycle.ts';
+import { pollWhile } from '../../services/machines/poll.ts';
 import { endpointsOf } from '../config/addresses.ts';
 import { CatchUp } from '../services/catch-up.ts';
-import { SpoiledRecords } from '../services/flow/spoiled.ts';
+import { SpoiledRecords } from '../services/load/spoiled.ts';
 import type { ObservedTransaction } from '../services/observe/transactions.ts';
-import type { Services } from '../services/services.ts';
+import type { KafkaServices } from '../services/services.ts';
 import { abortProgram } from '../workload/abort-transactions.ts';
 import { brokersOf, type Orders } from './clients.ts';
-import { finishDependencies, startDependencies } from './dependencies.ts';
 import type { Experiment } from './experiment.ts';
-import { startOwnMachines, stopOwnMachines } from './own-machines.ts';
-import { pollWhile } from './poll.ts';
 import { startLoad } from './start-load.ts';
+import { surroundingsOf } from './surroundings.ts';
 
 /** The load goes on for up to this long while a consumer lags, to see whether the lag grows. */
 const watchLagUs = secondsToMicros(30);
@@ -32,34 +36,24 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   const { services, scenario } = experiment;
   if (services === null) return;
   experiment.history.othersWrite = true;
-  for (const [name, ends] of endpointsOf(scenario)) startEndpoint(experiment, services, name, ends);
+  const spoiled = new SpoiledRecords(services.context);
+  for (const [name, ends] of endpointsOf(scenario))
+    startEndpoint(experiment.world, services.context, name, ends, (body) =>
+      spoiled.isBadValue(body),
+    );
   for (const url of Object.keys(scenario.stubs ?? {}))
     services.context.findings.standIn(url, 'A stub responded in place of this service.');
   await startDependencies(experiment, services);
+  services.openFlows();
+  await awaitDependencies(experiment, services);
   const codec = [...services.context.dependencies.values()].find((one) => one.codec)?.codec;
   services.context.observer.codec = codec;
-  await startOwnMachines(experiment, services, orders);
+  await startOwnMachines(
+    experiment,
+    services,
+    surroundingsOf(experiment, services.context, orders),
+  );
   if (scenario.load.length > 0) await startLoad(experiment, services, orders);
-}
-
-export function startEndpoint(
-  { world }: Experiment,
-  { context }: Services,
-  name: string,
-  ends: readonly Endpoint[],
-): void {
-  for (const address of ends.map((end) => addressOfUrl(end.name)))
-    context.router.add(address, [{ host: name, port: address.port }]);
-  const program = endpointProgram({
-    ends,
-    isBadValue: (body) => new SpoiledRecords(context).isBadValue(body),
-    onProblem: (problem) => void context.findings.inconclusive.push(problem),
-    onCall(call, status, peer) {
-      const origin = context.observer.originOfPeer(peer);
-      context.observer.recorder.add({ is: 'http', ...origin, ...call, status });
-    },
-  });
-  world.addMachine(name).start(program);
 }
 
 /** Call it at the end of the steady state, while the load still runs. */
@@ -95,7 +89,7 @@ export async function finishServices(
     await catchUp(experiment, services, shortWait);
     services.checkPace(loadEndUs);
   }
-  await stopOwnMachines(experiment, isHealthy);
+  await stopOwnMachines(experiment, services, isHealthy);
   const leftOpen = (): ObservedTransaction[] =>
     context.observer.transactions.open.filter(({ begin }) => context.observer.processes.of(begin));
   const abortsAgain = (): boolean => abort(experiment, leftOpen());
@@ -105,7 +99,7 @@ export async function finishServices(
 
 async function catchUp(
   experiment: Experiment,
-  services: Services,
+  services: KafkaServices,
   shortWait: boolean,
 ): Promise<void> {
   const settled = new Set<string>();

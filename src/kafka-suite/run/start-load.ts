@@ -1,15 +1,16 @@
 /** Starts the load of a scenario once the services are ready for it. */
+
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
-import { type Attempt, HttpLoads } from '../../dependencies/http/load.ts';
+import { HttpLoads, httpFaults, recordAttempt } from '../../dependencies/registry.ts';
+import { intercepted } from '../../services/effects/intercept.ts';
+import { pollWhile } from '../../services/machines/poll.ts';
 import { nodeSettings } from '../config/settings.ts';
-import { withHttpFaults } from '../faults/content/http-host.ts';
 import { loadMachine } from '../services/load/load.ts';
 import { writeRecords } from '../services/load/program.ts';
 import type { Spoiling } from '../services/load/spoil.ts';
-import type { Services } from '../services/services.ts';
+import type { KafkaServices } from '../services/services.ts';
 import type { Orders } from './clients.ts';
 import type { Experiment } from './experiment.ts';
-import { pollWhile } from './poll.ts';
 
 /** A consumer that starts at the latest offset would miss records that are written before this. */
 const listenWithinUs = secondsToMicros(30);
@@ -19,7 +20,7 @@ const loadBeforeChaosUs = secondsToMicros(2);
 
 export async function startLoad(
   experiment: Experiment,
-  services: Services,
+  services: KafkaServices,
   orders: Orders,
 ): Promise<void> {
   const { scenario, world, cluster, arena, observer } = experiment;
@@ -41,14 +42,14 @@ export async function startLoad(
       spoiling: spoilingOf(experiment, services),
       isPaused,
     });
-    const withFaults = withHttpFaults(host, arena.content.http, () => false);
+    const withFaults = intercepted(host, [httpFaults(host, arena.content.http)]);
     const requests = new HttpLoads(withFaults, {
       state,
       seconds,
       router: context.router,
       now: context.now,
       isPaused,
-      onAttempt: (...given) => recordAttempt(experiment, ...given),
+      onAttempt: (...given) => recordAttempt(context, ...given),
     });
     for (const [index, { http, ...load }] of scenario.load.entries())
       if (http !== undefined) void requests.start({ ...load, http }, index);
@@ -59,24 +60,7 @@ export async function startLoad(
   if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';
 }
 
-/** The event belongs to the process that responded. */
-function recordAttempt(
-  { observer }: Experiment,
-  attempt: Attempt,
-  machine: string,
-  peer: string,
-): void {
-  const all = observer.processes.on(machine);
-  const served = all.findLast(({ responses }) => (responses.get(peer) ?? -1) >= attempt.sentUs);
-  const { incarnation = 0 } =
-    served ?? all.findLast(({ startedUs }) => startedUs <= attempt.sentUs) ?? {};
-  const site = served?.code.responseSites.get(peer);
-  const respondedUs = served?.responses.get(peer) ?? -1;
-  const origin = { machine, incarnation, atUs: observer.recorder.now, ...(site ? { site } : {}) };
-  observer.recorder.add({ is: 'request', ...origin, ...attempt, respondedUs });
-}
-
-function spoilingOf({ arena, scenario, world }: Experiment, { context }: Services): Spoiling {
+function spoilingOf({ arena, scenario, world }: Experiment, { context }: KafkaServices): Spoiling {
   const { maxMessageBytes, segmentBytes } = nodeSettings(scenario.cluster.settings).topicDefaults;
   const largestRequest = 1_048_576;
   return {

@@ -2,9 +2,9 @@
 
 import { microsToMs } from '../../base/time.ts';
 import type { Summary } from '../../harness/system.ts';
+import { Warnings } from '../../services/checks/warnings.ts';
+import { ownMachinesOf } from '../../services/machines/schema.ts';
 import type { History } from '../history/history.ts';
-import { ownMachinesOf } from '../services/own-machines.ts';
-import { Warnings } from '../services/warnings.ts';
 import type { Experiment } from './experiment.ts';
 import { partitionLoadOf } from './partition-load.ts';
 import type { Traffic, TrialResult } from './result.ts';

@@ -3,14 +3,14 @@ import type { BaseOutcome } from '../../harness/run/execute.ts';
 import { execute } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
+import type { Survey } from '../../services/explore/experiments.ts';
+import { surveyOf } from '../../services/explore/survey.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
-import type { Survey } from '../explore/experiments.ts';
 import type { History } from '../history/history.ts';
 import { kafka } from '../system.ts';
 import { checksBrokers } from './create-checks.ts';
 import type { KafkaOptions } from './experiment.ts';
-import { surveyOf } from './fault-points.ts';
 import { outOfMemory, whyOutOfMemory } from './memory.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
@@ -49,7 +49,7 @@ export async function runTrial(
     ...outcome,
     result: { ...result, reason },
     history,
-    ...(findsPoints && { survey: surveyOf(experiment) }),
+    ...(findsPoints && { survey: surveyOf(experiment, experiment.observer.processes) }),
   } as TrialOutcome;
 }
 

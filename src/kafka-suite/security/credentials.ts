@@ -16,8 +16,8 @@ import {
   passwordVerifier,
   scramMechanisms,
 } from '../../kafka/security/sasl/scram-keys.ts';
-import { type HasMachines, ownMachinesOf } from '../services/own-machines.ts';
-import { Warnings } from '../services/warnings.ts';
+import { Warnings } from '../../services/checks/warnings.ts';
+import { type HasMachines, ownMachinesOf } from '../../services/machines/schema.ts';
 import { securityRecords } from './records.ts';
 import type { ScenarioSecurity } from './schema.ts';
 

@@ -2,13 +2,15 @@
  * One round of catching up: the services must process everything that the topics hold at its start.
  * Their outputs can be the inputs of others, so the runner starts rounds until nothing changes.
  */
+
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { finishedReader } from '../checks/services/excuses.ts';
 import { behindOf, isFinished, reportStuck, type Targets } from '../checks/services/progress.ts';
 import { nameOfReader, type Reader } from '../checks/services/readers.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
-import type { Services } from './services.ts';
+import type { KafkaServices } from './services.ts';
+import { serviceChecks } from './services.ts';
 
 /** After an exit with an error, the next process must run this long to show that it can. */
 const provenAfterUs = secondsToMicros(10);
@@ -20,7 +22,7 @@ export class CatchUp {
   readonly goal: string;
   /** Something had not caught up when its time was over. */
   isOverdue = false;
-  readonly #services: Services;
+  readonly #services: KafkaServices;
   readonly #startUs: Micros;
   readonly #targets: Targets;
   readonly #open: readonly ObservedTransaction[];
@@ -28,7 +30,7 @@ export class CatchUp {
   readonly #settled: Set<string>;
   #matchedUs: Micros = Number.NEGATIVE_INFINITY;
 
-  constructor(services: Services, settled: Set<string>) {
+  constructor(services: KafkaServices, settled: Set<string>) {
     const { context, flows, readers } = services;
     const { processes, transactions } = context.observer;
     this.#services = services;
@@ -39,7 +41,7 @@ export class CatchUp {
     const ends = readers.map(({ partitions }) =>
       partitions.map((p) => this.#targets(p).readableEnd),
     );
-    const inputs = flows.map((flow) => flow.requireInputs(this.#targets));
+    const inputs = flows.map((flow) => context.isolated(flow, () => flow.requireInputs()));
     this.goal = JSON.stringify([ends, inputs, transactions.all.length]);
   }
 
@@ -47,7 +49,9 @@ export class CatchUp {
   isWaiting(shortWait: boolean): boolean {
     const { context, flows, readers } = this.#services;
     const waiting = [
-      ...readers.map((reader) => this.#waitsForReader(reader)),
+      ...readers.map((reader) =>
+        context.isolated(serviceChecks.progress, () => this.#waitsForReader(reader)),
+      ),
       ...this.#open.map((transaction) => this.#waitsForTransaction(transaction)),
     ];
     if (waiting.includes(true)) return true;
@@ -64,8 +68,7 @@ export class CatchUp {
     // Matching reads every record, so it is rare while nothing happens.
     if (silentUs < committedWithinUs || context.now() - this.#matchedUs >= silentAfterUs) {
       this.#matchedUs = context.now();
-      const logs = this.#services.snapshot();
-      if (!flows.some((flow) => flow.isWaiting(logs))) return false;
+      if (!flows.some((flow) => context.isolated(flow, () => flow.isWaiting()))) return false;
     }
     const hasTime =
       !(shortWait && silentUs >= silentAfterUs) &&

@@ -7,39 +7,36 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import { addressOfUrl } from '../../dependencies/http/message.ts';
-import { LoadState } from '../../services/load/pace.ts';
+import { addressOfUrl, checkRequests, httpEnd } from '../../dependencies/registry.ts';
+import { serviceRuns } from '../../services/checks/properties.ts';
+import type { Warning } from '../../services/checks/warnings.ts';
+import { checkWork } from '../../services/checks/works.ts';
+import { FlowCheck } from '../../services/flow/check.ts';
+import type { EndSource } from '../../services/flow/end.ts';
+import type { DeclaredEnd } from '../../services/flow/ends.ts';
+import { allEndsOf, endsOf } from '../../services/flow/ends.ts';
+import { instancesOf } from '../../services/machines/schema.ts';
+import { Services } from '../../services/services.ts';
 import { noteRestores, withoutChangelogs } from '../checks/services/changelogs.ts';
 import { checkCommits } from '../checks/services/commits.ts';
 import { checkLag } from '../checks/services/lag.ts';
 import { behindOf, noteReplacedGroups, type Targets } from '../checks/services/progress.ts';
 import {
+  serviceCommitsDelivered,
   serviceEndsTransactions,
-  serviceRuns,
-  serviceStops,
+  serviceKeepsUp,
+  serviceMakesProgress,
+  serviceWritesSurvive,
 } from '../checks/services/properties.ts';
 import { nameOfReader, type Reader, readersOf } from '../checks/services/readers.ts';
-import { RunsCheck } from '../checks/services/runs.ts';
-import { reportNotStopped } from '../checks/services/stops.ts';
 import { checkUnended } from '../checks/services/transactions.ts';
-import { checkWork } from '../checks/services/works.ts';
 import { checkWrites } from '../checks/services/writes.ts';
-import type { ServiceContext } from './context.ts';
-import { FlowCheck } from './flow/check.ts';
-import { endsOf } from './flow/ends.ts';
+import type { KafkaContext } from './context.ts';
 import { loadMachine } from './load/load.ts';
-import type { ServiceProcess } from './observe/processes.ts';
-import type { PartitionLog } from './observe/topic-logs.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
 import { ResultCheck } from './results/check.ts';
 import { type Expectation, isFlow } from './results/declare.ts';
-import type { Warning } from './warnings.ts';
-
-export interface Declared {
-  /** The instances of each service. */
-  readonly instances: ReadonlyMap<string, readonly string[]>;
-  readonly flows: readonly Expectation[];
-}
+import { topicEnd } from './topic-end.ts';
 
 /** A reader whose next record is older than this is lagging. */
 const lagsByUs = secondsToMicros(3);
@@ -49,33 +46,37 @@ const fencedWithinUs = secondsToMicros(10);
 /** A server often listens before its clients of Kafka and of databases have connected. */
 const settlesWithinUs = secondsToMicros(5);
 
-const exitsAgainWithinUs = secondsToMicros(30);
+/** The checks that have no state. The judge disables one that throws. */
+export const serviceChecks = {
+  works: { name: 'services/works', properties: [serviceRuns] },
+  progress: { name: 'services/progress', properties: [serviceMakesProgress] },
+  lag: { name: 'services/lag', properties: [serviceKeepsUp] },
+  transactions: { name: 'services/transactions', properties: [serviceEndsTransactions] },
+  commits: { name: 'services/commits', properties: [serviceCommitsDelivered] },
+  writes: { name: 'services/writes', properties: [serviceWritesSurvive] },
+};
 
-export class Services {
-  /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
-  finalStop: 'checked' | 'unchecked' | null = null;
-  readonly context: ServiceContext;
-  readonly flows: readonly (FlowCheck | ResultCheck)[];
-  readonly load = new LoadState();
-  /** Machines that exited with 0 and are not started again. */
-  readonly completed = new Set<string>();
-  /** Services with a reported failure to make progress. */
-  readonly stuck = new Set<string>();
-  /** A service keeps exiting: the trial has its verdict and can end. */
-  isHopeless = false;
-  /** Only `init` sets it, to read the routes of each HTTP server. */
-  onListen?: (machine: string, port: number, server: object) => void;
-  readonly #declared: Declared;
-  readonly #runs: RunsCheck;
+export class KafkaServices extends Services<KafkaContext> {
+  /** Empty until `openFlows`. */
+  flows: readonly (FlowCheck | ResultCheck)[] = [];
+  readonly #expected: readonly Expectation[];
   readonly #judged = new Set<ObservedTransaction>();
   #hasLeftTransactionOpen = false;
 
-  constructor(context: ServiceContext, declared: Declared) {
-    this.context = context;
-    this.#declared = declared;
-    this.#runs = new RunsCheck(context);
-    this.flows = declared.flows.map((one) =>
-      isFlow(one) ? new FlowCheck(context, one) : new ResultCheck(context, one),
+  constructor(context: KafkaContext, expected: readonly Expectation[]) {
+    super(context);
+    this.#expected = expected;
+  }
+
+  /** Call it when the dependencies exist, before they run. */
+  openFlows(): void {
+    const { context } = this;
+    const sourceOf = (end: DeclaredEnd): EndSource => {
+      if (end.kind === 'topic') return topicEnd(context, end);
+      return end.kind === 'http' ? httpEnd(context, end) : this.sourceOf(end);
+    };
+    this.flows = this.#expected.map((one) =>
+      isFlow(one) ? new FlowCheck(context, one, sourceOf) : new ResultCheck(context, one),
     );
   }
 
@@ -89,10 +90,7 @@ export class Services {
    * The logs as they are now. A partition that nobody has read yet is read when it is asked for.
    */
   snapshot(): Targets {
-    const { topics } = this.context.observer;
-    const logs = new Map<string, PartitionLog>();
-    const at = (partition: string): PartitionLog =>
-      logs.get(partition) ?? logs.set(partition, topics.read(partition)).get(partition)!;
+    const at = this.context.logs();
     for (const { partitions } of this.readers) partitions.forEach(at);
     return at;
   }
@@ -109,10 +107,9 @@ export class Services {
     if (urls.length > 0) {
       if (running.some(({ startedUs }) => now() - startedUs < settlesWithinUs)) return false;
       if (!urls.every((url) => router.isReady(addressOfUrl(url), loadMachine))) return false;
-      const inputs = this.#declared.flows.filter(isFlow).flatMap((flow) => endsOf(flow).from);
+      const inputs = this.#expected.filter(isFlow).flatMap((flow) => endsOf(flow).from);
       for (const { kind, name } of inputs) if (kind === 'topic') needed.push(name);
-      for (const { groups } of running)
-        for (const one of groups.values()) needed.push(...one.topics);
+      for (const { subscriptions } of running) needed.push(...subscriptions);
     }
     const partitions = needed.flatMap((topic) => observer.topics.partitionsOf(topic));
     const isFetched = (one: string): boolean => running.some(({ positions }) => positions.has(one));
@@ -125,29 +122,6 @@ export class Services {
     return this.readers.some((reader) =>
       behindOf(this.context, reader, logs).some(({ record }) => record.write.atUs < beforeUs),
     );
-  }
-
-  /** Whether a service has exited repeatedly and recently. Only time without faults tells why. */
-  get keepsExiting(): boolean {
-    const { observer, now } = this.context;
-    const failed = observer.processes.all.filter(({ hasFailed }) => hasFailed);
-    return failed.some(
-      ({ service, end }) =>
-        now() - end!.atUs < exitsAgainWithinUs &&
-        !this.context.findings.isRelaxed(serviceRuns, service) &&
-        failed.filter((one) => one.service === service).length > 1,
-    );
-  }
-
-  exited(exited: ServiceProcess): void {
-    if (exited.sigtermUs !== null) atRisk(serviceStops);
-    if (this.#runs.exited(exited)) this.isHopeless = true;
-  }
-
-  /** `isFinal`: it is the SIGTERM at the end of the trial. */
-  notStopped(hung: ServiceProcess, isFinal: boolean): void {
-    atRisk(serviceStops);
-    if (!this.stuck.has(hung.service)) reportNotStopped(this.context, hung, isFinal);
   }
 
   /**
@@ -166,7 +140,12 @@ export class Services {
   unended(transaction: ObservedTransaction): void {
     if (this.#judged.has(transaction)) return;
     this.#judged.add(transaction);
-    if (checkUnended(this.context, transaction)) this.#hasLeftTransactionOpen = true;
+    if (
+      this.context.isolated(serviceChecks.transactions, () =>
+        checkUnended(this.context, transaction),
+      )
+    )
+      this.#hasLeftTransactionOpen = true;
   }
 
   /** Call it when the services have had their time to catch up, before they are stopped. */
@@ -175,7 +154,7 @@ export class Services {
     const logs = this.snapshot();
     for (const reader of this.readers) {
       if (this.stuck.has(reader.service)) continue;
-      checkLag(context, reader, logs, loadEndUs);
+      context.isolated(serviceChecks.lag, () => checkLag(context, reader, logs, loadEndUs));
       this.#noteUncommitted(reader, logs);
     }
     for (const transaction of context.observer.transactions.all) {
@@ -187,30 +166,38 @@ export class Services {
   /** Call it when the services have stopped. `isHealthy`: every log is fully replicated. */
   conclude(isHealthy: boolean): void {
     const { context } = this;
-    const { findings } = context;
-    const { instances } = this.#declared;
+    const { findings, isolated } = context;
     if (this.load.problem !== null) findings.inconclusive.push(this.load.problem);
     if (!isHealthy) {
       findings.inconclusive.push('the cluster did not recover, so the services were not checked');
       return;
     }
     const logs = this.snapshot();
-    checkWork(context);
-    this.#runs.conclude(instances);
+    isolated(serviceChecks.works, () => {
+      checkWork(context);
+      checkRequests(context);
+    });
+    const ends = this.#expected.filter(isFlow).flatMap(allEndsOf);
+    const isUnloaded = context.loads.length === 0 && !ends.some((end) => 'at' in end);
+    isolated(this.runs, () => this.runs.conclude(isUnloaded));
     const isBlocked = (service: string, cause: string): boolean =>
-      this.#runs.hasFailed(service) ||
+      this.runs.hasFailed(service) ||
       (['unread', 'unprocessed'].includes(cause) && this.stuck.has(service)) ||
       (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
-    checkCommits(context);
-    const readers = readersOf(context, this.completed);
-    noteReplacedGroups(context, readers, logs);
-    noteRestores(context, readers);
-    for (const flow of this.flows) flow.conclude(logs, isBlocked);
+    isolated(serviceChecks.commits, () => checkCommits(context));
+    isolated(serviceChecks.progress, () => {
+      const readers = readersOf(context, this.completed);
+      noteReplacedGroups(context, readers, logs);
+      noteRestores(context, readers);
+    });
+    for (const flow of this.flows) isolated(flow, () => flow.conclude(isBlocked));
     const services = new Map(
-      [...instances].flatMap(([name, all]) => all.map((one) => [one, name])),
+      [...instancesOf(context)].flatMap(([name, all]) => all.map((one) => [one, name])),
     );
     if (context.loads.length > 0) services.set(loadMachine, loadMachine);
-    checkWrites(context, logs, (machine) => services.get(machine));
+    isolated(serviceChecks.writes, () =>
+      checkWrites(context, logs, (machine) => services.get(machine)),
+    );
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
       if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);
@@ -227,7 +214,7 @@ export class Services {
         findings.warnings.add('unknown-topic', service, message, 1, topic);
       }
     }
-    if (this.flows.length === 0 && this.#declared.instances.size > 0) {
+    if (this.#expected.length === 0 && instancesOf(this.context).size > 0) {
       const message =
         'the scenario has no expect, so no flow checked whether a service loses records';
       findings.warnings.add('loss-not-checked', 'expect', message);

@@ -3,15 +3,17 @@
  * started again, and records each operation from its invocation to its end. What its former process
  * was about is unknown.
  */
+
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Host } from '../../host/host.ts';
 import type { Admin, AdminOptions } from '../../kafka/client/admin/admin.ts';
 import { ClientError } from '../../kafka/client/errors.ts';
+import type { Facts } from '../../services/machines/process-history.ts';
 import type { Recorded } from '../activities/actors.ts';
 import type { Activity } from '../activities/registry.ts';
 import type { History } from '../history/history.ts';
-import type { Facts, Operation } from '../history/operations.ts';
+import type { Operation } from '../history/operations.ts';
 
 /** A trial's activities, as each client is given them. */
 export interface ActivityShare {

@@ -1,6 +1,6 @@
 /** The result of `ordeal explore` as a page: the table, and the source with each point's outcomes. */
-import { columns } from '../../kafka-suite/explore/experiments.ts';
-import { type Outcome, outcomes, type Row } from '../../kafka-suite/explore/table.ts';
+import { columns } from '../../services/explore/experiments.ts';
+import { type Outcome, outcomes, type Row } from '../../services/explore/table.ts';
 import {
   type ExplorationReport,
   inSourceOrder,

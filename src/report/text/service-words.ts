@@ -1,7 +1,8 @@
 /** The steps of a service's story in words. */
+
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
-import type { SourceSite } from '../../kafka-suite/history/observed.ts';
 import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 
 type Of<Did extends ServiceStep['did']> = ServiceStep & { readonly did: Did };
 

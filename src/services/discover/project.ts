@@ -3,6 +3,9 @@
  * absolute. It holds no secret: each is replaced when it is read.
  */
 
+import type { Host } from '../../host/host.ts';
+import type { DependencyMachine } from '../dependency.ts';
+
 export interface Project {
   readonly root: string;
   readonly name: string;
@@ -78,6 +81,17 @@ export interface Signs {
   readonly sqlLogin?: (env: Readonly<Record<string, string>>) => { user: string; database: string };
   /** A value for a variable that its clients need, other than an address or a login. */
   readonly setting?: (variable: string, service: string) => string | undefined;
+}
+
+/** What `init` needs to run a dependency that it has recognized. */
+export interface DependencySigns extends Signs {
+  /** Whether these first bytes of a connection are in its protocol. */
+  speaks(bytes: Buffer): boolean;
+  declare(options: object): DependencyMachine;
+  /** What the user must add to its declaration. */
+  readonly todo?: string;
+  /** The rows as JSON. Without `database`, the table is in the default one. */
+  readTable?(client: Host, host: string, table: string, database?: string): Promise<string[]>;
 }
 
 /** Something that keeps the project, or a part of it, from running. */

@@ -2,9 +2,10 @@
  * Learns where the addresses in a service's code should lead. A connection to an unknown address
  * appears to open, and its first bytes show which server the service expects there.
  */
+
+import { dependencySigns, startEndpoint } from '../../dependencies/registry.ts';
 import type { Host } from '../../host/host.ts';
 import type { Address, Connection, ConnectionHandler } from '../../host/network.ts';
-import { startEndpoint } from '../../kafka-suite/run/service-phases.ts';
 import { addressName, parseAddress } from '../../services/machines/router.ts';
 import { addAddress, addObstacle } from './draft.ts';
 import type { Session } from './session.ts';
@@ -30,15 +31,11 @@ export function learnAddresses(session: Session): void {
 }
 
 function kindOf(bytes: Buffer, port: number): string | undefined {
-  const text = bytes.toString('latin1', 0, 200);
-  if (/^[A-Z]+ \/(subjects|schemas|config\/)/.test(text)) return 'schemaRegistry';
-  if (/^[A-Z]+ \//.test(text)) return 'http';
-  if (/^\*\d+\r\n\$/.test(text)) return 'redis';
-  if (bytes.length >= 8 && bytes.readUInt32BE(0) < 65_536) {
-    // PostgreSQL's length includes itself, and Kafka's does not.
-    if (bytes.readUInt32BE(0) === bytes.length) return 'postgres';
-    if ([3, 17, 18].includes(bytes.readUInt16BE(4))) return 'kafka';
-  }
+  const spoken = dependencySigns.find((one) => one.speaks(bytes));
+  if (spoken !== undefined) return spoken.kind;
+  if (/^[A-Z]+ \//.test(bytes.toString('latin1', 0, 200))) return 'http';
+  const isFramed = bytes.length >= 8 && bytes.readUInt32BE(0) < 65_536;
+  if (isFramed && [3, 17, 18].includes(bytes.readUInt16BE(4))) return 'kafka';
   return signs.find((one) => one.port === port)?.kind;
 }
 
@@ -86,7 +83,7 @@ function stub({ draft, experiment, services }: Session, { host, port }: Address)
     'It has a stub that responds 200 {}. Give the stub the response that the code expects.';
   addObstacle(draft, null, `${origin} is an outside HTTP service.`, remedy);
   const name = `stub_${experiment.world.machines.length}`;
-  startEndpoint(experiment, services, name, [{ name: origin }]);
+  startEndpoint(experiment.world, services.context, name, [{ name: origin }]);
 }
 
 function lazyConnection(

@@ -1,8 +1,10 @@
 /** Completes a draft by running the project's services in the simulation, without faults. */
+
+import { signsOf } from '../../dependencies/registry.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive } from '../../harness/system.ts';
-import { failingStatements, unreachedBy } from '../../kafka-suite/checks/services/works.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
+import { failingOperations, unreachedBy } from '../../services/checks/works.ts';
 import { readSamples } from '../../services/discover/samples/samples.ts';
 import { type Redact, redactFor } from '../credentials.ts';
 import { guarded, type Watch } from '../workers/timed-trial.ts';
@@ -82,8 +84,9 @@ function checkFiles(draft: Draft): void {
 /** Changes when a service turns out to need another server or database. */
 function layoutOf({ draft, experiment }: Session): string {
   for (const { database, databaseName } of experiment.history.observed.of('sql')) {
-    const { databases } = draft.servers.find(({ name }) => name === database)!;
-    if (databaseName && databaseName !== 'postgres' && !databases.includes(databaseName))
+    const { kind, databases } = draft.servers.find(({ name }) => name === database)!;
+    const usual = signsOf({ kind })!.sqlLogin!({}).database;
+    if (databaseName && databaseName !== usual && !databases.includes(databaseName))
       databases.push(databaseName);
   }
   return draft.servers.map(({ databases }) => Math.max(1, databases.length)).join();
@@ -135,7 +138,7 @@ function conclude(session: Session): void {
         `Nothing listens at ${address}.`,
         'If the service works without it, list it in mayNotReach.',
       );
-    for (const { message, isDecisive } of failingStatements(context, name))
+    for (const { message, isDecisive } of failingOperations(context, name))
       if (isDecisive)
         addObstacle(draft, name, message, 'Check the migrations in init, and the input in load.');
   }

@@ -1,5 +1,5 @@
 /** A scenario that `init` is writing. It is plain data, because it passes between processes. */
-import { isReservedName } from '../../kafka-suite/services/own-machines.ts';
+
 import type {
   Obstacle,
   Project,
@@ -7,6 +7,7 @@ import type {
   ProjectService,
 } from '../../services/discover/project.ts';
 import { addressName, addressSchema, parseAddress } from '../../services/machines/router.ts';
+import { isReservedName } from '../../services/machines/schema.ts';
 
 export interface DraftService extends ProjectService {
   /** Why it cannot run. */
@@ -128,7 +129,7 @@ export function addObstacle(
     draft.obstacles.push({ service, problem, remedy });
 }
 
-/** The options of `postgres()`. `file` converts a path. */
+/** The options of a database's machine. `file` converts a path. */
 export function databaseOptions<File>(
   { migrations, databases }: DraftServer,
   file: (path: string) => File,

@@ -1,6 +1,6 @@
 /** Chooses the requests and records that make a useful load, and the flows that they show. */
-import { describeOutcome } from '../../dependencies/http/client.ts';
-import { isAccepted } from '../../dependencies/http/message.ts';
+
+import { describeOutcome, isAccepted } from '../../dependencies/registry.ts';
 import { behindOf } from '../../kafka-suite/checks/services/progress.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { LoggedRecord } from '../../kafka-suite/services/observe/topic-logs.ts';

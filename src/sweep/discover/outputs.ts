@@ -1,8 +1,7 @@
 /** What the services have written to topics and tables, with the values that may be ids. */
-import { joinBytes } from '../../base/bytes.ts';
-import type { Host } from '../../host/host.ts';
-import * as wire from '../../kafka-suite/dependencies/postgres/wire.ts';
-import type { SqlEvent } from '../../kafka-suite/history/observed.ts';
+
+import type { SqlEvent } from '../../dependencies/registry.ts';
+import { signsOf } from '../../dependencies/registry.ts';
 import type { Session } from './session.ts';
 import { accessOf, leavesOf, markPattern } from './template.ts';
 
@@ -60,14 +59,17 @@ export async function placesOf(session: Session): Promise<Place[]> {
     /^\s*insert\s+into\s+([\w."]+)/i.exec(text)?.[1];
   const keyOf = (one: SqlEvent): string => `${one.database}/${one.databaseName} ${tableOf(one)}`;
   for (const [key, insert] of new Map(statements.filter(tableOf).map((one) => [keyOf(one), one]))) {
-    const [table, { database: host, databaseName = 'postgres' }] = [tableOf(insert)!, insert];
+    const [table, { database: host, databaseName }] = [tableOf(insert)!, insert];
     // The rows of a work queue need not be there at the end.
     const isEmptied = statements.some(
       ({ text }) => /^\s*delete/i.test(text) && text.includes(table),
     );
     if (isEmptied || /outbox|migration/i.test(table)) continue;
-    const isListed = session.draft.servers.find(({ name }) => name === host)!.databases.length > 1;
-    const rows = await session.run((client) => readTable(client, host, databaseName, table));
+    const server = session.draft.servers.find(({ name }) => name === host)!;
+    const isListed = server.databases.length > 1;
+    const rows = await session.run((client) =>
+      signsOf(server)!.readTable!(client, host, table, databaseName),
+    );
     const inserts = statements.filter((one) => keyOf(one) === key);
     places.push({
       name: `table ${table.replaceAll('"', '')}`,
@@ -80,26 +82,4 @@ export async function placesOf(session: Session): Promise<Place[]> {
     });
   }
   return places;
-}
-
-function readTable(client: Host, host: string, database: string, table: string): Promise<string[]> {
-  return new Promise((resolve) => {
-    const chunks: Uint8Array[] = [];
-    const onData = (bytes: Uint8Array): void => {
-      chunks.push(bytes);
-      const { messages } = wire.splitMessages(joinBytes(chunks));
-      if (messages.filter((one) => wire.typeOf(one) === 'Z').length < 2) return;
-      resolve(wire.rowsOf(messages).map(([row]) => row!));
-      connection.close();
-    };
-    const connection = client.network.connect(
-      { host, port: 5432 },
-      { onData, onClose: () => resolve([]) },
-    );
-    // The start-up message has no type.
-    connection.write(
-      wire.messageOf('-', 3 << 16, 'user', 'postgres', 'database', database, '').slice(1),
-    );
-    connection.write(wire.query(`select row_to_json(ordeal) from ${table} ordeal limit 5000`));
-  });
 }

@@ -1,8 +1,8 @@
 /** Finds a request that each HTTP route accepts, with the log-in and resources that it needs. */
 
 import { secondsToMicros } from '../../base/time.ts';
-import { exchange, type Outcome } from '../../dependencies/http/client.ts';
-import { addressOfUrl, encodeRequest, isAccepted } from '../../dependencies/http/message.ts';
+import type { Outcome } from '../../dependencies/registry.ts';
+import { addressOfUrl, encodeRequest, exchange, isAccepted } from '../../dependencies/registry.ts';
 import type { Samples } from '../../services/discover/samples/samples.ts';
 import { valueFor } from '../../services/discover/samples/values.ts';
 import type { Input } from './flows.ts';

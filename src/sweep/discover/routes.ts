@@ -1,5 +1,7 @@
 /** The HTTP routes of the running services, each with the bodies that it may accept. */
-import { type HttpRoute, routesOfServer } from '../../dependencies/http/routes.ts';
+
+import type { HttpRoute } from '../../dependencies/registry.ts';
+import { routesOfServer } from '../../dependencies/registry.ts';
 import type { Samples } from '../../services/discover/samples/samples.ts';
 import { parseAddress } from '../../services/machines/router.ts';
 import type { Session } from './session.ts';

@@ -1,5 +1,6 @@
 /** Sends a series of marked requests or records, each of which can be recognised in an output. */
-import { isAccepted } from '../../dependencies/http/message.ts';
+
+import { isAccepted } from '../../dependencies/registry.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import { encodeRecord } from '../../kafka-suite/services/load/load.ts';
 import type { Samples } from '../../services/discover/samples/samples.ts';

@@ -1,18 +1,17 @@
 /** A trial without faults that `init` drives step by step. It ends without a verdict. */
+
 import { pathToFileURL } from 'node:url';
 import { secondsToMicros } from '../../base/time.ts';
+import { signsOf } from '../../dependencies/registry.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import type { Host } from '../../host/host.ts';
 import type { ScenarioInput } from '../../kafka-suite/config/scenario.ts';
 import { scenario } from '../../kafka-suite/config/validate.ts';
-import { postgres } from '../../kafka-suite/dependencies/postgres/postgres.ts';
-import { redis } from '../../kafka-suite/dependencies/redis.ts';
-import { schemaRegistry } from '../../kafka-suite/dependencies/schema-registry/schema-registry.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Experiment } from '../../kafka-suite/run/experiment.ts';
 import type { KafkaRunning } from '../../kafka-suite/run/running.ts';
-import type { ServiceProcess } from '../../kafka-suite/services/observe/processes.ts';
-import type { Services } from '../../kafka-suite/services/services.ts';
+import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
+import type { KafkaServices } from '../../kafka-suite/services/services.ts';
 import { kafka } from '../../kafka-suite/system.ts';
 import type { Watch } from '../workers/timed-trial.ts';
 import { type Draft, type DraftServer, type DraftService, databaseOptions } from './draft.ts';
@@ -20,8 +19,7 @@ import { type Draft, type DraftServer, type DraftService, databaseOptions } from
 type Machine = NonNullable<ScenarioInput['machines']>[string];
 
 export function serverMachine(server: DraftServer): Machine {
-  if (server.kind === 'postgres') return postgres(databaseOptions(server, pathToFileURL));
-  return server.kind === 'redis' ? redis() : schemaRegistry();
+  return signsOf(server)!.declare(databaseOptions(server, pathToFileURL));
 }
 
 const serviceMachine = ({ entry, cwd, args, env, envFiles, isSetup }: DraftService): Machine => ({
@@ -36,7 +34,7 @@ const serviceMachine = ({ entry, cwd, args, env, envFiles, isSetup }: DraftServi
 export class Session {
   readonly draft: Draft;
   readonly experiment: Experiment;
-  readonly services: Services;
+  readonly services: KafkaServices;
   /** By `machine:port`. */
   readonly httpServers = new Map<string, object>();
   readonly #running: KafkaRunning;
@@ -80,7 +78,7 @@ export class Session {
     return this.draft.services.filter(({ isSetup, problem }) => !isSetup && problem === undefined);
   }
 
-  processesOf({ name }: DraftService): ServiceProcess[] {
+  processesOf({ name }: DraftService): KafkaProcess[] {
     return this.experiment.observer.processes.on(name);
   }
 

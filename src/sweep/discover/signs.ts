@@ -1,39 +1,10 @@
 /** How the servers that Ordeal simulates show in the files of a project. */
+
+import { dependencySigns } from '../../dependencies/registry.ts';
 import type { Signs } from '../../services/discover/project.ts';
 
 export const signs: readonly Signs[] = [
-  {
-    kind: 'schemaRegistry',
-    machine: 'registry',
-    port: 8081,
-    images: /(schema-registry|karapace)$/,
-    packages: ['@kafkajs/confluent-schema-registry', '@confluentinc/schemaregistry'],
-    variables: /SCHEMA_?REGISTRY/,
-    schemes: ['http'],
-  },
-  {
-    kind: 'redis',
-    machine: 'cache',
-    port: 6379,
-    images: /(^|\/)(redis|redis-stack(-server)?|valkey|keydb|dragonfly)$/,
-    packages: [
-      'ioredis',
-      'redis',
-      '@redis/client',
-      'bullmq',
-      '@nestjs/bullmq',
-      'bull',
-      '@nestjs/bull',
-      'iovalkey',
-      '@keyv/redis',
-      '@fastify/redis',
-      'cache-manager-redis-store',
-      'cache-manager-redis-yet',
-    ],
-    adapters: ['@nestjs-modules/ioredis', '@liaoliaots/nestjs-redis'],
-    variables: /REDIS|VALKEY|^CACHE_/,
-    schemes: ['redis', 'rediss'],
-  },
+  ...dependencySigns.filter(({ sqlLogin }) => !sqlLogin),
   {
     kind: 'kafka',
     machine: 'kafka',
@@ -55,39 +26,8 @@ export const signs: readonly Signs[] = [
     advertised: /ADVERTISED_LISTENERS$/,
     setting: kafkaSetting,
   },
-  {
-    kind: 'postgres',
-    machine: 'db',
-    port: 5432,
-    images: /(^|\/)((example-)?postgres(ql)?|postgis|pgvector|timescaledb(-ha)?)$/,
-    packages: [
-      'pg',
-      'postgres',
-      'pg-promise',
-      'pg-pool',
-      'slonik',
-      '@prisma/adapter-pg',
-      '@mikro-orm/postgresql',
-    ],
-    adapters: [
-      'typeorm',
-      '@nestjs/typeorm',
-      'drizzle-orm',
-      'knex',
-      'sequelize',
-      'sequelize-typescript',
-      '@nestjs/sequelize',
-      '@fastify/postgres',
-    ],
-    variables: /POSTGRES|^PG|(^|_)(PG|DB|DATABASE|TYPEORM)(_|$)/,
-    schemes: ['postgres', 'postgresql'],
-    sqlLogin: (env) => {
-      const user = env.POSTGRES_USER || env.POSTGRESQL_USERNAME || 'postgres';
-      return { user, database: env.POSTGRES_DB || env.POSTGRESQL_DATABASE || user };
-    },
-    setting: (variable) =>
-      /^(DB|DATABASE)_(DIALECT|TYPE)$/.test(variable) ? 'postgres' : undefined,
-  },
+  // Last, because a name such as KAFKA_DB_TOPIC also matches the variables of a database.
+  ...dependencySigns.filter(({ sqlLogin }) => sqlLogin),
 ];
 
 /** Services that name a topic by the same variable share it. No two services share a group. */

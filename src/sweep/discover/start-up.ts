@@ -1,8 +1,9 @@
 /** Watches the services start, and creates each topic that they ask for. */
+
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
-import type { ServiceProcess } from '../../kafka-suite/services/observe/processes.ts';
+import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
 import { codeOf, userFiles } from '../../node-runtime/runtimes/user-files.ts';
 import type { DraftService } from './draft.ts';
 import type { Session } from './session.ts';
@@ -23,7 +24,7 @@ export const consumes = (service: DraftService): boolean =>
 
 const listens = (service: DraftService): boolean => /\.listen\(\s*[^)\s]/.test(sourceOf(service));
 
-const isActive = (one: ServiceProcess): boolean =>
+const isActive = (one: KafkaProcess): boolean =>
   one.ports.size > 0 || one.isConsumer || one.workedUs >= 0;
 
 export async function awaitStartUp(session: Session): Promise<void> {
@@ -109,7 +110,7 @@ export async function createTopics(session: Session): Promise<void> {
 const whileCreating = /does not host this topic|no leader|leadership election/i;
 
 /** What a process logged or threw after its last record; null if nothing. */
-export function errorAfterRecord(one: ServiceProcess): string | null {
+export function errorAfterRecord(one: KafkaProcess): string | null {
   const { deliveredUs, loggedError } = one;
   if (deliveredUs < 0) return null;
   if (one.hasFailed) return one.error;

@@ -1,8 +1,8 @@
 /** Runs an exploration: a fault-free trial, then its rounds until they or the budget end. */
-import type { Experiment } from '../../kafka-suite/explore/experiments.ts';
-import { Exploration, outcomeOf } from '../../kafka-suite/explore/exploration.ts';
-import { mostPoints } from '../../kafka-suite/explore/fault-points.ts';
-import type { Row } from '../../kafka-suite/explore/table.ts';
+import type { Experiment } from '../../services/explore/experiments.ts';
+import { Exploration, outcomeOf } from '../../services/explore/exploration.ts';
+import { mostPoints } from '../../services/explore/fault-points.ts';
+import type { Row } from '../../services/explore/table.ts';
 import type { Budget } from '../hunt/search.ts';
 import type { Shard } from '../seeds.ts';
 import type { DescribedScenario } from '../workers/described.ts';

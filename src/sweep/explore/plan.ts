@@ -1,9 +1,11 @@
 /** Makes the plan of one trial of an exploration, in a worker. */
+
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Plan } from '../../kafka-suite/config/plan.ts';
-import { type FaultInput, faultSchema } from '../../kafka-suite/faults/registry.ts';
+import { faultSchema } from '../../kafka-suite/faults/registry.ts';
 import { drawPlan } from '../../kafka-suite/generate/draw.ts';
-import { ownMachinesOf } from '../../kafka-suite/services/own-machines.ts';
+import type { MixedFault } from '../../services/faults/disturbance.ts';
+import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { SimRandom } from '../../sim/random.ts';
 import { type AnyScenario, isKafka } from '../systems.ts';
 
@@ -11,7 +13,7 @@ import { type AnyScenario, isKafka } from '../systems.ts';
 export function explorationPlan(
   scenario: AnyScenario,
   seed: string,
-  faults: readonly FaultInput[],
+  faults: readonly MixedFault[],
 ): Plan {
   if (!isKafka(scenario) || ownMachinesOf(scenario).size === 0)
     throw new InvalidInputError('machines: explore needs a service: add one, or use ordeal hunt');

@@ -4,7 +4,7 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { StoredPlan } from '../../harness/scenario/plan.ts';
 import { readPlanText } from '../../harness/scenario/plan.ts';
 import type { Plan } from '../../kafka-suite/config/plan.ts';
-import type { FileAddress } from '../../kafka-suite/services/own-machines.ts';
+import type { FileAddress } from '../../services/machines/schema.ts';
 import { mebibyte, readTextFile } from '../files/text-file.ts';
 import { schemaOfPlan } from '../systems.ts';
 

@@ -5,13 +5,13 @@ import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Reached } from '../../harness/search/coverage/coverage.ts';
 import { traceVersion } from '../../harness/trace/record.ts';
 import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
-import type { Survey } from '../../kafka-suite/explore/experiments.ts';
-import type { FaultInput } from '../../kafka-suite/faults/registry.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { failureOf, isOfService, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
 import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
+import type { Survey } from '../../services/explore/experiments.ts';
+import type { MixedFault } from '../../services/faults/disturbance.ts';
 import { Dissent } from '../bugs/dissent.ts';
 import { type Redact, redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
@@ -45,7 +45,7 @@ export interface Job {
   readonly counts: boolean;
   readonly keeps: Keeps;
   /** For a trial of an exploration: the faults that replace the scenario's. */
-  readonly explores?: readonly FaultInput[];
+  readonly explores?: readonly MixedFault[];
   readonly advice?: Advice;
 }
 

@@ -1,9 +1,9 @@
 /** The worker's side: does what the parent asks, one task at a time, until the parent goes away. */
 
-import { auditJob } from '../audit/trial-job.ts';
 import { UsageError } from '../exit.ts';
 import { probe } from '../explain/probe.ts';
 import { attempt, examine } from '../shrink/attempt.ts';
+import { auditJob } from './audit-job.ts';
 import { debugTrial } from './debug-trial.ts';
 import { describeScenario } from './described.ts';
 import { endWithParent } from './end-with-parent.ts';

@@ -2,10 +2,10 @@
 
 import type { Outcome } from '../../harness/search/explain/needs.ts';
 import type { Difference } from '../../report/reporter.ts';
-import type { AuditJob, AuditTrial } from '../audit/trial-job.ts';
 import type { Draft } from '../discover/draft.ts';
 import type { Probe } from '../explain/probe.ts';
 import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
+import type { AuditJob, AuditTrial } from './audit-job.ts';
 import type { DebugJob } from './debug-trial.ts';
 import type { DescribedScenario } from './described.ts';
 import type { Job, JobResult, ReplayJob, SearchJob, SearchResult } from './job.ts';

@@ -1,4 +1,4 @@
-import { extensions } from '../../../src/kafka-suite/dependencies/postgres/engine/image.ts';
+import { extensions } from '../../../src/dependencies/postgres/engine/image.ts';
 import { postgres } from '../../../src/postgres.ts';
 import { codeList, type Parts } from './markdown.ts';
 

@@ -1,4 +1,4 @@
-import { routes } from '../../../src/kafka-suite/dependencies/schema-registry/routes.ts';
+import { routes } from '../../../src/dependencies/schema-registry/routes.ts';
 import { schemaRegistry } from '../../../src/schema-registry.ts';
 import { code, type Parts, table } from './markdown.ts';
 

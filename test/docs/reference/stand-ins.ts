@@ -1,12 +1,6 @@
-import { librdkafkaVersion } from '../../../src/kafka-suite/confluent/binding.ts';
-import {
-  globalSettings,
-  topicSettings,
-} from '../../../src/kafka-suite/confluent/settings/honoured.ts';
-import {
-  otherGlobalSettings,
-  otherTopicSettings,
-} from '../../../src/kafka-suite/confluent/settings/others.ts';
+import { librdkafkaVersion } from '../../../src/confluent/binding.ts';
+import { globalSettings, topicSettings } from '../../../src/confluent/settings/honoured.ts';
+import { otherGlobalSettings, otherTopicSettings } from '../../../src/confluent/settings/others.ts';
 import { redis } from '../../../src/redis.ts';
 import { codeList, type Parts, table } from './markdown.ts';
 

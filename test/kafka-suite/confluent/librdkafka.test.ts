@@ -1,8 +1,8 @@
 /** The programs print on the binding what they printed on real librdkafka (tools/confluent). */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { confluentBinding } from '../../../src/confluent/binding.ts';
 import { noSecurity } from '../../../src/kafka/security/config.ts';
-import { confluentBinding } from '../../../src/kafka-suite/confluent/binding.ts';
 import { TestCluster } from '../../kafka/broker/cluster.ts';
 import { ForeignClients } from '../../node-runtime/clients/cluster.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nodeRdkafkaBinding } from '../../../src/kafka-suite/confluent/node-rdkafka.ts';
+import { nodeRdkafkaBinding } from '../../../src/confluent/node-rdkafka.ts';
 import { ForeignClients } from '../../node-runtime/clients/cluster.ts';
 
 it('node-rdkafka creates a topic, produces and consumes', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Exploration, outcomeOf } from '../../../src/kafka-suite/explore/exploration.ts';
+import { Exploration, outcomeOf } from '../../../src/services/explore/exploration.ts';
 
 const reached = (operation, hits) => ({
   ...{ service: 'app', source: null, servers: ['app'], hits, firstMs: 0, lastMs: 1_000 },

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flow, scenario } from '../../../src/index.ts';
 import { signatureOf } from '../../../src/kafka-suite/search/shrink/signature.ts';
-import { byId, orderingOf } from '../../../src/kafka-suite/services/flow/match.ts';
+import { byId, orderingOf } from '../../../src/services/flow/match.ts';
 import {
   base,
   billing,

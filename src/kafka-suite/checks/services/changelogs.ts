@@ -3,12 +3,13 @@
  * partition with the same number, so it need not follow it to its end. A restore that hangs still
  * fails the trial, because the group does not reach the end of its input.
  */
+
 import { topicOf } from '../../model/incarnations.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import type { KafkaContext } from '../../services/context.ts';
 import { stateRestored } from './excuses.ts';
 import { nameOfReader, type Reader } from './readers.ts';
 
-function changelogsOf(context: ServiceContext, reader: Reader): string[] {
+function changelogsOf(context: KafkaContext, reader: Reader): string[] {
   if (reader.group !== null) return [];
   const { history, observer } = context;
   const isCompacted = (topic: string): boolean =>
@@ -35,13 +36,13 @@ function changelogsOf(context: ServiceContext, reader: Reader): string[] {
   );
 }
 
-export function withoutChangelogs(context: ServiceContext, reader: Reader): Reader {
+export function withoutChangelogs(context: KafkaContext, reader: Reader): Reader {
   const changelogs = changelogsOf(context, reader);
   const partitions = reader.partitions.filter((one) => !changelogs.includes(topicOf(one)));
   return { ...reader, partitions };
 }
 
-export function noteRestores(context: ServiceContext, readers: readonly Reader[]): void {
+export function noteRestores(context: KafkaContext, readers: readonly Reader[]): void {
   for (const reader of readers) {
     for (const topic of changelogsOf(context, reader)) {
       const message = `${nameOfReader(reader)} read ${topic} to restore its state`;

@@ -2,16 +2,18 @@
  * Verifies that a service commits no offset beyond the records that it was delivered, or beyond an
  * offset that a broker told it to start from. It does not verify that the records were handled.
  */
+
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { Story } from '../../../services/story/story.ts';
 import type { CommitEvent, DeliveryEvent } from '../../history/observed.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import { isStored } from '../../services/story/record-trail.ts';
-import { Story } from '../../services/story/story.ts';
+import type { KafkaFacts } from '../../history/steps.ts';
+import type { KafkaContext } from '../../services/context.ts';
+import { isStored, tellCommit } from '../../services/story/record-trail.ts';
 import { offsetSetByTool } from './excuses.ts';
 import { serviceCommitsDelivered } from './properties.ts';
 
-export function checkCommits(context: ServiceContext): void {
+export function checkCommits(context: KafkaContext): void {
   const { history, observer } = context;
   const { processes, startOffsets } = observer;
   const keyOf = (service: string, partition: string): string => `${service} ${partition}`;
@@ -61,12 +63,17 @@ interface Overshoot {
   readonly delivery: DeliveryEvent | undefined;
 }
 
-function report(context: ServiceContext, { service, end, commit, delivery }: Overshoot): void {
+function report(context: KafkaContext, { service, end, commit, delivery }: Overshoot): void {
   const { machine, partition, offset } = commit;
   const story = new Story(context);
   if (delivery)
-    story.add(delivery, { did: 'receive', partition, offset: delivery.to - 1, times: 1 });
-  story.blame(story.commit(commit));
+    story.add<KafkaFacts>(delivery, {
+      did: 'receive',
+      partition,
+      offset: delivery.to - 1,
+      times: 1,
+    });
+  story.blame(tellCommit(story, commit));
   const about = { service, cause: 'beyond-delivered', machine, partition, offset, end };
   context.findings.violation(serviceCommitsDelivered, about, story);
 }

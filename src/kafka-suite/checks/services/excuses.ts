@@ -1,19 +1,7 @@
 /** The excuses of the checks of services. A result counts their cases in `warnings`. */
 import type { Excuse } from '../../../harness/check/excuse.ts';
 
-export const exitDuringFault: Excuse = {
-  name: 'exit-during-fault',
-  reason:
-    'A service may exit with an error when a fault affects it, or a machine that it depends on.',
-  scope: 'Processes that started at most 15 s, and exited at most 90 s, after the fault ended.',
-};
-
-export const killedDuringFault: Excuse = {
-  name: 'killed-during-fault',
-  reason: 'A process that gets SIGTERM may still wait for a request that a fault left unanswered.',
-  scope:
-    'A SIGTERM during chaos, with another fault that reaches it in its grace period or the 60 s before it.',
-};
+export * from '../../../services/checks/excuses.ts';
 
 export const transactionInterrupted: Excuse = {
   name: 'transaction-interrupted',
@@ -34,25 +22,6 @@ export const stateRestored: Excuse = {
   reason: 'A processor reads its changelog when it is assigned a partition, and then stops.',
   scope:
     'A compacted topic that only this service writes, and of which the process fetched only partition numbers that its group had assigned to it.',
-};
-
-export const inputAfterCutoff: Excuse = {
-  name: 'input-after-cutoff',
-  reason: 'The input was written while the services were stopping.',
-  scope: "A flow's inputs that were written after the last round of catching up began.",
-};
-
-export const spoiledInput: Excuse = {
-  name: 'spoiled-input',
-  reason: 'A service may skip, forward or dead-letter a record that `bad-record` has spoiled.',
-  scope: 'The outputs of that record and of its unchanged copies. It excuses no exit or duplicate.',
-};
-
-export const unidentifiedRequest: Excuse = {
-  name: 'unidentified-request',
-  reason: 'A request that failed may have an output, under an id that the client never learned.',
-  scope:
-    'One output id for each earlier request that needs no output and for which `id` gives none.',
 };
 
 export const groupReplaced: Excuse = {

@@ -7,12 +7,12 @@
 import type { Micros } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
+import { faultsReaching } from '../../../services/faults/reach.ts';
+import { labelOf, Story } from '../../../services/story/story.ts';
 import type { CommitEvent } from '../../history/observed.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import type { KafkaContext } from '../../services/context.ts';
 import type { LoggedRecord, PartitionLog } from '../../services/observe/topic-logs.ts';
-import { faultsReaching } from '../../services/reach.ts';
-import { isStored } from '../../services/story/record-trail.ts';
-import { labelOf, Story } from '../../services/story/story.ts';
+import { isStored, tellCommit, tellProduce } from '../../services/story/record-trail.ts';
 import type { Targets } from './progress.ts';
 import { serviceKeepsUp } from './properties.ts';
 import type { Reader } from './readers.ts';
@@ -53,7 +53,7 @@ export function growthOf<S extends LagSample>(samples: readonly S[]): [S, S] | n
 
 /** `loadEndUs`: a batch that is fetched after it is no longer full, so its lag says nothing. */
 export function checkLag(
-  context: ServiceContext,
+  context: KafkaContext,
   reader: Reader,
   targets: Targets,
   loadEndUs: Micros,
@@ -86,8 +86,8 @@ export function checkLag(
   for (const { partition, growth, records } of growing.sort((a, b) => b.records - a.records)) {
     const story = new Story(context);
     for (const { record, commit } of growth) {
-      story.produce(record.write, labelOf(record.content), record.offset, 'committed');
-      story.commit(commit);
+      tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
+      tellCommit(story, commit);
     }
     const [from, to] = growth;
     const owner = context.observer.processes.of(to.commit);

@@ -7,12 +7,13 @@
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { secondsToMicros } from '../../../base/time.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import type { ServiceProcess } from '../../services/observe/processes.ts';
+import { isOfCluster } from '../../../services/faults/reach.ts';
+import { labelOf, Story } from '../../../services/story/story.ts';
+import type { KafkaFacts } from '../../history/steps.ts';
+import type { KafkaContext } from '../../services/context.ts';
+import type { KafkaProcess } from '../../services/observe/process-state.ts';
 import type { LoggedRecord, PartitionLog } from '../../services/observe/topic-logs.ts';
-import { isOfCluster } from '../../services/reach.ts';
-import { RecordTrail } from '../../services/story/record-trail.ts';
-import { labelOf, Story } from '../../services/story/story.ts';
+import { RecordTrail, tellEviction, tellProduce } from '../../services/story/record-trail.ts';
 import { groupReplaced } from './excuses.ts';
 import { serviceMakesProgress } from './properties.ts';
 import { lastReadUs, nameOfReader, ownerOf, positionOf, type Reader } from './readers.ts';
@@ -32,7 +33,7 @@ const finishedWithinUs = secondsToMicros(30);
 const silentUs = secondsToMicros(10);
 const mostReported = 3;
 
-export function behindOf(context: ServiceContext, reader: Reader, targets: Targets): Behind[] {
+export function behindOf(context: KafkaContext, reader: Reader, targets: Targets): Behind[] {
   return reader.partitions.flatMap((partition) => {
     const log = targets(partition);
     if (log.readableEnd > 0) atRisk(serviceMakesProgress);
@@ -47,7 +48,7 @@ export function behindOf(context: ServiceContext, reader: Reader, targets: Targe
 
 /** Counts the groups that stayed behind because a new group took their place. */
 export function noteReplacedGroups(
-  context: ServiceContext,
+  context: KafkaContext,
   readers: readonly Reader[],
   targets: Targets,
 ): void {
@@ -58,10 +59,10 @@ export function noteReplacedGroups(
   }
 }
 
-export function isFinished(context: ServiceContext, reader: Reader, targets: Targets): boolean {
+export function isFinished(context: KafkaContext, reader: Reader, targets: Targets): boolean {
   const { group, partitions, processes } = reader;
   const running = processes.filter(({ end }) => end === null);
-  const hasFinished = (one: ServiceProcess): boolean => {
+  const hasFinished = (one: KafkaProcess): boolean => {
     const stoppedUs = lastReadUs(reader, one);
     const beganUs = group === null ? one.startedUs : one.groups.get(group)!.joinedUs;
     const others = [...one.positions.keys()].filter((partition) => !partitions.includes(partition));
@@ -98,7 +99,7 @@ export function isFinished(context: ServiceContext, reader: Reader, targets: Tar
 }
 
 /** Reports the partitions of one reader. Returns true if that fails the trial. */
-export function reportStuck(context: ServiceContext, behind: readonly Behind[]): boolean {
+export function reportStuck(context: KafkaContext, behind: readonly Behind[]): boolean {
   const cases = behind.map((one) => {
     const { reader, log, record } = one;
     return {
@@ -115,12 +116,12 @@ export function reportStuck(context: ServiceContext, behind: readonly Behind[]):
   return failed.includes(true);
 }
 
-function reportOne(context: ServiceContext, behind: Behind, trail: RecordTrail): boolean {
+function reportOne(context: KafkaContext, behind: Behind, trail: RecordTrail): boolean {
   const { reader, log, record } = behind;
   const { service, group } = reader;
   const { partition } = log;
   const story = new Story(context);
-  story.produce(record.write, labelOf(record.content), record.offset, 'committed');
+  tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
   const cause = tellWhy(context, story, behind, trail);
   const generations = context.history.observed
     .of('assignment')
@@ -136,12 +137,7 @@ function reportOne(context: ServiceContext, behind: Behind, trail: RecordTrail):
 }
 
 /** Returns the cause. */
-function tellWhy(
-  context: ServiceContext,
-  story: Story,
-  behind: Behind,
-  trail: RecordTrail,
-): string {
+function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: RecordTrail): string {
   const { reader, log } = behind;
   const { deliveries } = trail;
   const nowUs = context.now();
@@ -166,14 +162,14 @@ function tellWhy(
     story.output(holder, sinceUs);
     return 'exits';
   }
-  const evicted = delivery && trail.tellEviction(story, delivery, untilUs);
+  const evicted = delivery && tellEviction(context, story, delivery, untilUs);
   const waited = thrown ? undefined : story.waited(holder, sinceUs, untilUs);
   const leftUs = reader.group === null ? null : holder.groups.get(reader.group)?.leftUs;
   const isFetching = nowUs - (deliveries.at(-1)?.atUs ?? -nowUs) < stillFetchingUs;
   const leave = context.history.observed.of('leave').findLast(({ atUs }) => atUs === leftUs);
   const left =
     leave && nowUs - leave.atUs > silentUs
-      ? story.add(leave, { did: 'leave', group: leave.group })
+      ? story.add<KafkaFacts>(leave, { did: 'leave', group: leave.group })
       : undefined;
   const { machine, code } = holder;
   const isClear = thrown !== undefined || waited !== undefined || code.lastCall === null;
@@ -191,7 +187,7 @@ function tellWhy(
 const stillFetchingUs = secondsToMicros(65);
 
 /** Whether the reader got to this record only recently, or wrote outputs until recently. */
-function isAdvancing(context: ServiceContext, behind: Behind, trail: RecordTrail): boolean {
+function isAdvancing(context: KafkaContext, behind: Behind, trail: RecordTrail): boolean {
   const { reader, log, record } = behind;
   const recentUs = context.now() - finishedWithinUs;
   const commits = context.history.observed.of('commit');
@@ -206,7 +202,7 @@ function isAdvancing(context: ServiceContext, behind: Behind, trail: RecordTrail
 }
 
 /** A consumer that fetches other partitions but not this one has stopped reading it. */
-function hasFetchedSince(owner: ServiceProcess, partition: string, trail: RecordTrail): boolean {
+function hasFetchedSince(owner: KafkaProcess, partition: string, trail: RecordTrail): boolean {
   const sinceUs = trail.deliveries[0]!.atUs + silentUs;
   const others = [...owner.positions.keys()].filter((one) => one !== partition);
   return others.some((one) => owner.positionOf(one)!.atUs > sinceUs);

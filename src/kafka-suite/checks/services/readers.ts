@@ -6,17 +6,18 @@
  * A group needs no reader any more if a later process replaced it with a new group (a random group
  * id), or if its machines ran to completion.
  */
+
 import type { Micros, Offset } from '../../../base/ids.ts';
 import { topicOf } from '../../model/incarnations.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import type { ServiceProcess } from '../../services/observe/processes.ts';
+import type { KafkaContext } from '../../services/context.ts';
+import type { KafkaProcess } from '../../services/observe/process-state.ts';
 
 export interface Reader {
   readonly service: string;
   /** Null for a consumer without a group. */
   readonly group: string | null;
   /** Every process that has been part of it, oldest first. */
-  readonly processes: readonly ServiceProcess[];
+  readonly processes: readonly KafkaProcess[];
   readonly partitions: readonly string[];
   /** A later process of its machine reads the same topics in a new group. */
   readonly isReplaced?: boolean;
@@ -26,10 +27,10 @@ export const nameOfReader = ({ group, processes }: Reader): string =>
   group === null ? processes[0]!.machine : `group ${group}`;
 
 /** `completed`: machines that exited with 0 and are not started again. */
-export function readersOf(context: ServiceContext, completed: ReadonlySet<string>): Reader[] {
+export function readersOf(context: KafkaContext, completed: ReadonlySet<string>): Reader[] {
   const { processes, topics } = context.observer;
-  const members = new Map<string, ServiceProcess[]>();
-  const alone = new Map<string, { processes: ServiceProcess[]; partitions: Set<string> }>();
+  const members = new Map<string, KafkaProcess[]>();
+  const alone = new Map<string, { processes: KafkaProcess[]; partitions: Set<string> }>();
   for (const one of processes.all) {
     if (completed.has(one.machine)) continue;
     for (const group of one.groups.keys()) members.set(group, [...(members.get(group) ?? []), one]);
@@ -53,15 +54,15 @@ export function readersOf(context: ServiceContext, completed: ReadonlySet<string
   return [...groups, ...others];
 }
 
-function partitionsWithoutGroup({ groups, positions }: ServiceProcess): string[] {
+function partitionsWithoutGroup({ groups, positions }: KafkaProcess): string[] {
   const subscribed = new Set([...groups.values()].flatMap(({ everTopics }) => [...everTopics]));
   return [...positions.keys()].filter((partition) => !subscribed.has(topicOf(partition)));
 }
 
 function isReplaced(
   group: string,
-  all: readonly ServiceProcess[],
-  members: ReadonlyMap<string, readonly ServiceProcess[]>,
+  all: readonly KafkaProcess[],
+  members: ReadonlyMap<string, readonly KafkaProcess[]>,
 ): boolean {
   if (all.some(({ end }) => end === null)) return false;
   const last = all.at(-1)!;
@@ -73,7 +74,7 @@ function isReplaced(
 }
 
 /** The running process that has the partition, if any. */
-export function ownerOf(reader: Reader, partition: string): ServiceProcess | undefined {
+export function ownerOf(reader: Reader, partition: string): KafkaProcess | undefined {
   const { group, processes } = reader;
   return processes.findLast((one) => {
     if (one.end !== null) return false;
@@ -84,7 +85,7 @@ export function ownerOf(reader: Reader, partition: string): ServiceProcess | und
 }
 
 /** The offset below which the reader needs no record any more. */
-export function positionOf(context: ServiceContext, reader: Reader, partition: string): Offset {
+export function positionOf(context: KafkaContext, reader: Reader, partition: string): Offset {
   const committed = reader.group === null ? -1 : context.committedOffset(reader.group, partition);
   const owner = ownerOf(reader, partition);
   if (owner === undefined) return committed;
@@ -111,7 +112,7 @@ const usualGap = 5;
  * rarely looks the same, but its gap is then like the steps between its earlier commits.
  */
 function isUnusualGap(
-  context: ServiceContext,
+  context: KafkaContext,
   reader: Reader,
   partition: string,
   gap: number,
@@ -131,6 +132,6 @@ function isUnusualGap(
 }
 
 /** When a process last showed interest in a reader's partitions. */
-export function lastReadUs({ partitions }: Reader, one: ServiceProcess): Micros {
+export function lastReadUs({ partitions }: Reader, one: KafkaProcess): Micros {
   return Math.max(-1, ...partitions.map((partition) => one.positionOf(partition)?.atUs ?? -1));
 }

@@ -5,14 +5,16 @@
 
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
-import type { ServiceContext } from '../../services/context.ts';
+import { explainingFault } from '../../../services/checks/runs.ts';
+import { isSameProcess } from '../../../services/effects/effects.ts';
+import { faultsReaching } from '../../../services/faults/reach.ts';
+import { labelOf, Story } from '../../../services/story/story.ts';
+import type { KafkaFacts } from '../../history/steps.ts';
+import type { KafkaContext } from '../../services/context.ts';
 import type { ObservedTransaction } from '../../services/observe/transactions.ts';
-import { faultsReaching } from '../../services/reach.ts';
-import { isSameProcess } from '../../services/story/record-trail.ts';
-import { labelOf, Story } from '../../services/story/story.ts';
+import { tellProduce } from '../../services/story/record-trail.ts';
 import { transactionInterrupted } from './excuses.ts';
 import { serviceEndsTransactions } from './properties.ts';
-import { explainingFault } from './runs.ts';
 
 /** A coordinator or leader may be unavailable for this long after a fault. */
 const recoveryUs = secondsToMicros(15);
@@ -21,7 +23,7 @@ const recoveryUs = secondsToMicros(15);
  * Takes a transaction that timed out, whose process has ended, or that stayed open for all of the
  * time to catch up. Returns true if it fails the trial.
  */
-export function checkUnended(context: ServiceContext, transaction: ObservedTransaction): boolean {
+export function checkUnended(context: KafkaContext, transaction: ObservedTransaction): boolean {
   const { begin, end, timeoutMs } = transaction;
   const owner = context.observer.processes.of(begin);
   if (owner === undefined) return false;
@@ -42,7 +44,7 @@ export function checkUnended(context: ServiceContext, transaction: ObservedTrans
     return false;
   }
   const story = new Story(context);
-  const begun = story.add(begin, { did: 'begin', transactionalId });
+  const begun = story.add<KafkaFacts>(begin, { did: 'begin', transactionalId });
   const write = context.history.observed
     .of('produce')
     .find(
@@ -51,10 +53,11 @@ export function checkUnended(context: ServiceContext, transaction: ObservedTrans
         isSameProcess(one, begin) &&
         one.respondedUs >= begin.atUs,
     );
-  const wrote = write && story.produce(write, labelOf(write.records[0]), write.offset, 'open');
+  const wrote = write && tellProduce(story, write, labelOf(write.records[0]), write.offset, 'open');
   story.blame(story.thrown(owner, begin.atUs, begin.atUs + recoveryUs), begun, wrote);
   if (hasEnded) story.end(owner);
-  if (end !== null) story.add({ machine, atUs: endUs }, { did: 'timeout', transactionalId });
+  if (end !== null)
+    story.add<KafkaFacts>({ machine, atUs: endUs }, { did: 'timeout', transactionalId });
   const cause = hasEnded ? 'exited' : end === null ? 'open' : 'timeout';
   const openMs = Math.round(microsToMs(endUs - begin.atUs));
   const about = { service, cause, machine, transactionalId, openMs };

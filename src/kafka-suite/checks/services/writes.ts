@@ -4,16 +4,18 @@
  *
  * Only a warning, `lost-by-setting`: a loss under `acks=0`, `acks=1` or unclean leader election.
  */
+
 import { atRisk } from '../../../base/mark.ts';
+import { labelOf, Story } from '../../../services/story/story.ts';
 import type { ProduceEvent } from '../../history/observed.ts';
-import type { ServiceContext } from '../../services/context.ts';
-import { labelOf, Story } from '../../services/story/story.ts';
+import type { KafkaContext } from '../../services/context.ts';
+import { tellProduce } from '../../services/story/record-trail.ts';
 import type { Targets } from './progress.ts';
 import { serviceWritesSurvive } from './properties.ts';
 
 /** `serviceOf` is undefined for a machine of the built-in workload, which has its own checks. */
 export function checkWrites(
-  context: ServiceContext,
+  context: KafkaContext,
   logs: Targets,
   serviceOf: (machine: string) => string | undefined,
 ): void {
@@ -40,10 +42,10 @@ export function checkWrites(
     const write = writes[0]!;
     const { machine, partition, offset, atUs } = write;
     const story = new Story(context);
-    story.blame(story.produce(write, labelOf(write.records[0]), offset, 'lost'));
+    story.blame(tellProduce(story, write, labelOf(write.records[0]), offset, 'lost'));
     const there = logs(partition).records.find((one) => one.offset === offset);
     if (there !== undefined)
-      story.produce(there.write, labelOf(there.content), offset, 'committed');
+      tellProduce(story, there.write, labelOf(there.content), offset, 'committed');
     const times = [atUs, there?.write.atUs ?? context.now()];
     for (const fault of context.disturbances(Math.min(...times), Math.max(...times)).slice(0, 2))
       story.fault(fault);

@@ -5,6 +5,7 @@
 
 import { TopicNames, topicNameProblem } from '../../../kafka/controller/topics/topic-names.ts';
 import { topicConfigsProblem } from '../../../kafka/metadata/topic-configs.ts';
+import { machineProblems } from '../../../services/machines/schema.ts';
 import type { Activity } from '../../activities/registry.ts';
 import { propertyLabel } from '../../checks/names.ts';
 import { propertyNames } from '../../checks/registry.ts';
@@ -15,7 +16,6 @@ import {
   replaceableKindNames,
 } from '../../faults/registry.ts';
 import { securityProblems } from '../../security/schema.ts';
-import { machineProblems } from '../../services/own-machines.ts';
 import { groupsOf } from '../group.ts';
 import type { Scenario } from '../scenario.ts';
 import { serviceProblems } from '../service-fields.ts';

@@ -1,6 +1,7 @@
 /** What the faults of content share with the load, the services' hosts and the checks. */
+
+import type { HttpFault } from '../../../dependencies/registry.ts';
 import type { BadRecords } from '../../services/load/spoil.ts';
-import type { HttpFault } from './http-host.ts';
 
 export interface Exchange {
   readonly request: unknown;

@@ -2,12 +2,12 @@
 import { drawOne } from '../../../base/draw.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import type { RandomStream } from '../../../host/random.ts';
+import { ownMachinesOf } from '../../../services/machines/schema.ts';
 import { castOf } from '../../config/cluster.ts';
 import type { Scenario } from '../../config/scenario.ts';
 import { unsupportedPair } from '../../faults/placement.ts';
 import { type Fault, faultSchema, kindOf } from '../../faults/registry.ts';
 import { loadMachine } from '../../services/load/load.ts';
-import { ownMachinesOf } from '../../services/own-machines.ts';
 
 export const isOfContent =
   ({ faults }: Scenario) =>

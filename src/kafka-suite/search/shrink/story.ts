@@ -1,7 +1,7 @@
 import type { BaseFault } from '../../../harness/faults/fields.ts';
 import type { BasePlan } from '../../../harness/scenario/plan.ts';
+import type { PointFault } from '../../../services/explore/point.ts';
 import type { Plan } from '../../config/plan.ts';
-import type { PointFault } from '../../explore/point.ts';
 import { storedName } from '../../faults/aliases.ts';
 
 /**

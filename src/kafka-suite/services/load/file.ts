@@ -1,8 +1,9 @@
 /** Reads the records of a load from a file: a sequence of JSON values, or one array of objects. */
+
 import { readDataFile } from '../../../node-runtime/loader/package-files.ts';
 import { checkEncoding, decodeText } from '../../../node-runtime/loader/text-encoding.ts';
-import { Digits, parseExact, stringifyExact } from '../../dependencies/exact-json.ts';
-import { compact, isObject } from '../../dependencies/schema-registry/formats/json-text.ts';
+import { Digits, parseExact, stringifyExact } from '../../../services/load/exact-json.ts';
+import { compact, isObject } from '../../../services/load/json-text.ts';
 import { exportedRecord, headersOf } from './exports.ts';
 import { encodeRecord, isLoadRecord, type LoadRecord } from './load.ts';
 

@@ -1,12 +1,13 @@
 /** The `load` of a scenario: the user's own records or HTTP requests, sent at a steady rate. */
 
 import * as z from 'zod';
-import type { MakeRequest, SetUp } from '../../../dependencies/http/load.ts';
-import { headersSchema, methodSchema, urlSchema } from '../../../dependencies/http/message.ts';
+import type { MakeRequest, SetUp } from '../../../dependencies/registry.ts';
+import { headersSchema, methodSchema } from '../../../dependencies/registry.ts';
+import { urlSchema } from '../../../services/flow/calls.ts';
+import { aFunction } from '../../../services/flow/flow.ts';
+import { stringifyExact } from '../../../services/load/exact-json.ts';
+import type { FileAddress } from '../../../services/machines/schema.ts';
 import { skewSchema } from '../../config/workload.ts';
-import { stringifyExact } from '../../dependencies/exact-json.ts';
-import { aFunction } from '../flow/flow.ts';
-import type { FileAddress } from '../own-machines.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 
 type Bytes = string | Uint8Array | null;

@@ -6,7 +6,7 @@ import type { Address } from '../../../host/network.ts';
 import { KafkaClient } from '../../../kafka/client/client.ts';
 import type { Producer } from '../../../kafka/client/produce/producer.ts';
 import { type LoadState, pace } from '../../../services/load/pace.ts';
-import type { RecordCodec } from '../../dependencies/record-codec.ts';
+import type { RecordCodec } from '../../../services/load/record-codec.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { recordOfLine, recordsOfFile } from './file.ts';
 import { encodeRecord, type Load, loadMachine } from './load.ts';

@@ -1,5 +1,5 @@
 /** Applies the `keySchema` and `valueSchema` of a load. */
-import type { RecordCodec } from '../../dependencies/record-codec.ts';
+import type { RecordCodec } from '../../../services/load/record-codec.ts';
 import type { Load, WithSchema } from './load.ts';
 
 /** Null stays a tombstone. Bytes stay as they are, so that a load can contain malformed records. */

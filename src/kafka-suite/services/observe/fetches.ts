@@ -1,10 +1,11 @@
 /** Records which offsets clients fetch, and which records they are delivered. */
+
 import type { Offset } from '../../../base/ids.ts';
 import type { FetchRequest, FetchResponse } from '../../../kafka/protocol/apis/01-fetch.ts';
 import { baseOffset, isControl, lastOffset, recordCount } from '../../../kafka/records/batch.ts';
 import { forEachBatch } from '../../../kafka/records/reader.ts';
 import { topicOf } from '../../model/incarnations.ts';
-import type { Position } from './processes.ts';
+import type { Position } from './process-state.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 
 /** Positions are tracked only if `hasServices`: most fetches of a trial are replication. */

@@ -1,4 +1,5 @@
 /** Records how clients join and leave groups, and what they are assigned, under both protocols. */
+
 import {
   decodeAssignment,
   decodeSubscription,
@@ -14,7 +15,7 @@ import type {
 } from '../../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { topicOf } from '../../model/incarnations.ts';
-import type { Membership } from './processes.ts';
+import type { Membership } from './process-state.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 
 type OfGroup = ClientRequest<{ readonly groupId: string }>;

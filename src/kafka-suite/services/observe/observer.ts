@@ -9,17 +9,17 @@ import type { Observation } from '../../../kafka/observation.ts';
 import type { MetadataResponse } from '../../../kafka/protocol/apis/03-metadata.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Said } from '../../../kafka/rpc/tap.ts';
+import type { RecordCodec } from '../../../services/load/record-codec.ts';
+import { ServiceProcesses } from '../../../services/machines/processes.ts';
 import type { Machine } from '../../../sim/machine.ts';
 import type { World } from '../../../sim/world.ts';
-import type { RecordCodec } from '../../dependencies/record-codec.ts';
 import type { History } from '../../history/history.ts';
-import type { EventOrigin } from '../../history/observed.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import { type AdminOptions, observeAdmin } from './admin.ts';
 import { observeCommits, type StartOffset } from './commits.ts';
 import { observeFetches } from './fetches.ts';
 import { observeGroups } from './groups.ts';
-import { ServiceProcesses } from './processes.ts';
+import type { KafkaProcess } from './process-state.ts';
 import { observeProduces } from './produces.ts';
 import { type ClientRequest, Recorder, type RequestHandlers } from './recorder.ts';
 import { TopicLogs } from './topic-logs.ts';
@@ -45,7 +45,7 @@ const adminApis = [
 ];
 
 export class Observer {
-  readonly processes = new ServiceProcesses();
+  readonly processes = new ServiceProcesses<KafkaProcess>();
   readonly recorder: Recorder;
   readonly topics: TopicLogs;
   readonly transactions: TransactionObserver;
@@ -99,15 +99,6 @@ export class Observer {
     }
   }
 
-  /** For a connection that is not Kafka's. The site is the line that last wrote to it. */
-  originOfPeer(peer: string): EventOrigin {
-    const { world } = this.#options;
-    const [machine, port] = peer.split(':') as [string, string];
-    const incarnation = world.machine(machine).incarnationOfPort(Number(port));
-    const site = this.processes.of({ machine, incarnation })?.code.siteOfLastWrite(Number(port));
-    return { machine, incarnation, atUs: world.now, ...(site ? { site } : {}) };
-  }
-
   isWorkload(machine: string): boolean {
     return this.#options.workload.includes(machine);
   }
@@ -133,7 +124,7 @@ export class Observer {
     if (client === null) return null;
     const sender = { machine: name, incarnation: client.incarnationOfPort(port), atUs: world.now };
     const service = this.processes.of(sender);
-    const site = service?.code.siteOfRequest(port, said.correlationId ?? -1);
+    const site = service?.siteOfRequest(port, said.correlationId ?? -1);
     const origin = site === undefined ? sender : { ...sender, site };
     const broker = nodes.get(said.machine)!;
     return { origin, service, broker, peer, body: said.request, isClosed: said.isClosed === true };

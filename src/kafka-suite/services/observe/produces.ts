@@ -2,7 +2,7 @@
 import type { ProduceRequest, ProduceResponse } from '../../../kafka/protocol/apis/00-produce.ts';
 import { batchHeaderSize, crc, recordCount } from '../../../kafka/records/batch.ts';
 import { readRecords } from '../../../kafka/records/reader.ts';
-import type { RecordCodec } from '../../dependencies/record-codec.ts';
+import type { RecordCodec } from '../../../services/load/record-codec.ts';
 import type { ProduceEvent, RecordContent } from '../../history/observed.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 import type { TopicLogs } from './topic-logs.ts';

@@ -1,23 +1,21 @@
 /** What the observers share: who sent a request, and where events are recorded. */
+
 import type { Micros, NodeId, Uuid } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { errorName } from '../../../kafka/protocol/errors.ts';
+import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { ServiceProcesses } from '../../../services/machines/processes.ts';
 import type { World } from '../../../sim/world.ts';
 import type { History } from '../../history/history.ts';
-import {
-  type CommitEvent,
-  type EventOrigin,
-  eventAsJson,
-  type ObservedEvent,
-  type ProduceEvent,
-} from '../../history/observed.ts';
-import type { ServiceProcess, ServiceProcesses } from './processes.ts';
+import type { CommitEvent, ObservedEvent, ProduceEvent } from '../../history/observed.ts';
+import { eventAsJson } from '../../history/observed.ts';
+import type { KafkaProcess } from './process-state.ts';
 
 /** A request of a client, at the broker that handles it. */
 export interface ClientRequest<Body> {
   readonly origin: EventOrigin;
   /** Undefined if the client is part of the built-in workload or the load. */
-  readonly service: ServiceProcess | undefined;
+  readonly service: KafkaProcess | undefined;
   readonly broker: NodeId;
   /** Names the connection. */
   readonly peer: string;
@@ -41,7 +39,7 @@ export interface TopicReference {
 }
 
 export class Recorder {
-  readonly processes: ServiceProcesses;
+  readonly processes: ServiceProcesses<KafkaProcess>;
   readonly #world: World;
   readonly #history: History;
   readonly #topicNames = new Map<Uuid, string>();
@@ -51,7 +49,7 @@ export class Recorder {
   constructor(
     world: World,
     history: History,
-    processes: ServiceProcesses,
+    processes: ServiceProcesses<KafkaProcess>,
     isTraced: (machine: string) => boolean,
   ) {
     this.#world = world;

@@ -2,10 +2,12 @@
  * Records when transactions begin and end. The coordinator's state says when; the requests that
  * led to it say which process did it.
  */
+
 import type { Micros, ProducerEpoch, ProducerId } from '../../../base/ids.ts';
 import type { TransactionObservation } from '../../../kafka/observation.ts';
 import type { InitProducerIdRequest } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
-import type { EventOrigin, TransactionEvent } from '../../history/observed.ts';
+import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { TransactionEvent } from '../../history/observed.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 
 export interface ObservedTransaction {

@@ -1,12 +1,16 @@
 /** Verifies one `aggregate()` or `join()` against the committed records of a trial. */
+
 import { atRisk } from '../../../base/mark.ts';
-import { inputAfterCutoff, spoiledInput } from '../../checks/services/excuses.ts';
-import type { Targets } from '../../checks/services/progress.ts';
+import { inputAfterCutoff, spoiledInput } from '../../../services/checks/excuses.ts';
+import type { End, Item } from '../../../services/flow/end.ts';
+import type { DeclaredEnd } from '../../../services/flow/ends.ts';
+import { CallbackError, Items } from '../../../services/flow/items.ts';
+import type { Property } from '../../checks/property.ts';
+import type { WrongResult } from '../../checks/services/properties.ts';
 import { aggregateResult, joinResult } from '../../checks/services/properties.ts';
-import type { ServiceContext } from '../context.ts';
-import type { End } from '../flow/ends.ts';
-import { CallbackError, type Item, Items } from '../flow/items.ts';
+import type { KafkaContext } from '../context.ts';
 import { resultStory } from '../story/result-story.ts';
+import { topicEnd } from '../topic-end.ts';
 import { compareAggregate } from './aggregates.ts';
 import { type Aggregate, type Join, sourcesOf } from './declare.ts';
 import { Deliveries } from './deliveries.ts';
@@ -15,10 +19,10 @@ import type { Comparison, Input } from './model.ts';
 import { readInput, readOutput } from './read.ts';
 import { resultOf } from './values.ts';
 
-const endOf = (name: string): End => ({ kind: 'topic', name, id: () => null });
-
 export class ResultCheck {
-  readonly #context: ServiceContext;
+  readonly name: string;
+  readonly properties: readonly [Property<WrongResult>];
+  readonly #context: KafkaContext;
   readonly #declared: Aggregate | Join;
   readonly #name: string;
   readonly #from: readonly End[];
@@ -28,32 +32,33 @@ export class ResultCheck {
   /** The last answer of `isWaiting`, which holds until another record is committed. */
   #waiting = { records: -1, answer: false };
 
-  constructor(context: ServiceContext, declared: Aggregate | Join) {
+  constructor(context: KafkaContext, declared: Aggregate | Join) {
     const topics = sourcesOf(declared).map(({ topic }) => topic);
+    const endOf = (name: string): End => {
+      const end: DeclaredEnd = { kind: 'topic', name, id: () => null };
+      return { ...end, source: topicEnd(context, end) };
+    };
     this.#context = context;
     this.#declared = declared;
     this.#name = declared.name ?? `${topics.join(' and ')} -> ${declared.to}`;
     this.#from = topics.map(endOf);
     this.#to = endOf(declared.to);
-    this.#items = new Items(context, {
-      name: this.#name,
-      from: this.#from,
-      to: [[this.#to]],
-      deadLetter: [],
-    });
+    this.#items = new Items(context);
+    this.name = `${declared.kind} ${this.#name}`;
+    this.properties = [declared.kind === 'join' ? joinResult : aggregateResult];
   }
 
   /** Requires the results to include the inputs that exist now. Returns how many those are. */
-  requireInputs(logs: Targets): number {
-    this.#required = new Set(this.#at(this.#from, logs));
+  requireInputs(): number {
+    this.#required = new Set(this.#items.at(this.#from));
     this.#waiting.records = -1;
     return this.#required.size;
   }
 
-  isWaiting(logs: Targets): boolean {
-    const records = this.#at([...this.#from, this.#to], logs).length;
+  isWaiting(): boolean {
+    const records = this.#items.at([...this.#from, this.#to]).length;
     if (records !== this.#waiting.records) {
-      const found = this.#compare(logs);
+      const found = this.#compare();
       const answer =
         typeof found !== 'string' && found.mismatches.length + found.undecided.length > 0;
       this.#waiting = { records, answer };
@@ -62,18 +67,17 @@ export class ResultCheck {
   }
 
   /** `isBlocked`: another violation already explains why this service has not finished. */
-  conclude(logs: Targets, isBlocked: (service: string, cause: string) => boolean): void {
+  conclude(isBlocked: (service: string, cause: string) => boolean): void {
     const { findings } = this.#context;
-    const { kind, to } = this.#declared;
-    const giveUp = (why: string): void =>
-      void findings.inconclusive.push(`${kind} ${this.#name}: ${why}`);
-    const found = this.#compare(logs);
+    const { to } = this.#declared;
+    const giveUp = (why: string): void => void findings.inconclusive.push(`${this.name}: ${why}`);
+    const found = this.#compare();
     if (typeof found === 'string') {
       giveUp(found);
       return;
     }
     const { checked, mismatches, accepted, undecided } = found;
-    const property = kind === 'join' ? joinResult : aggregateResult;
+    const [property] = this.properties;
     for (const { why, message } of accepted)
       findings.warnings.add(why, this.#name, message.slice(0, 400));
     if (undecided.length > 0)
@@ -86,25 +90,25 @@ export class ResultCheck {
     const { story, about } = resultStory(
       this.#context,
       mismatches[0]!,
-      this.#at(this.#from, logs),
-      this.#at([this.#to], logs),
+      this.#items.at(this.#from),
+      this.#items.at([this.#to]),
     );
     if (!isBlocked(about.service, 'unread'))
       findings.violation(property, { ...about, to, count: mismatches.length }, story);
   }
 
   /** Returns the problem if a callback fails. */
-  #compare(logs: Targets): Comparison | string {
+  #compare(): Comparison | string {
     const declared = this.#declared;
     const deliveries = new Deliveries(this.#context);
     const topics = [...this.#from, this.#to].map(({ name }) => name);
     try {
       const observed = {
-        inputs: this.#inputs(logs, deliveries),
-        outputs: inWriteOrder(this.#at([this.#to], logs)).flatMap(
+        inputs: this.#inputs(deliveries),
+        outputs: inWriteOrder(this.#items.at([this.#to])).flatMap(
           ({ item }) => readOutput(declared, item.record) ?? [],
         ),
-        relayed: deliveries.relayed(this.#context, logs, topics),
+        relayed: deliveries.relayed(this.#context, this.#context.logs(), topics),
       };
       return declared.kind === 'join'
         ? compareJoin(declared, observed)
@@ -115,10 +119,10 @@ export class ResultCheck {
     }
   }
 
-  #inputs(logs: Targets, deliveries: Deliveries): Input[] {
+  #inputs(deliveries: Deliveries): Input[] {
     const declared = this.#declared;
     const sources = sourcesOf(declared);
-    const items = this.#at(this.#from, logs);
+    const items = this.#items.at(this.#from);
     return inWriteOrder(items).flatMap(({ item, writtenUs }) => {
       const { record, sequence: lane, spoiled } = item;
       const side = this.#from.indexOf(item.end);
@@ -149,10 +153,6 @@ export class ResultCheck {
         throw error;
       }
     });
-  }
-
-  #at(ends: readonly End[], logs: Targets): Item[] {
-    return ends.flatMap((end) => this.#items.at(end, logs));
   }
 }
 

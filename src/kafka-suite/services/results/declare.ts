@@ -1,5 +1,5 @@
 /** `aggregate()` and `join()`: declare the results that a stream processor must write. */
-import type { Flow, FlowRecord } from '../flow/flow.ts';
+import type { Flow, FlowRecord } from '../../../services/flow/flow.ts';
 
 export interface StreamInput {
   /** The key to group or join by; null skips the record. The default is the record's key. */

@@ -1,7 +1,9 @@
 /** How often the processor was delivered a record, and when it was done with it. */
+
+import type { EventOrigin } from '../../../services/effects/effects.ts';
 import type { Targets } from '../../checks/services/progress.ts';
-import type { CommitEvent, EventOrigin } from '../../history/observed.ts';
-import type { ServiceContext } from '../context.ts';
+import type { CommitEvent } from '../../history/observed.ts';
+import type { KafkaContext } from '../context.ts';
 import { groupsOf, type Input, prefixLength } from './model.ts';
 
 export class Deliveries {
@@ -10,7 +12,7 @@ export class Deliveries {
   /** By partition, the commits of each group. */
   readonly #commits = new Map<string, CommitEvent[][]>();
 
-  constructor({ history, observer }: ServiceContext) {
+  constructor({ history, observer }: KafkaContext) {
     const serviceOf = (event: EventOrigin): string | undefined =>
       observer.processes.of(event)?.service;
     for (const event of history.observed.of('delivery')) {
@@ -46,7 +48,7 @@ export class Deliveries {
 
   /** By key, the redeliveries from the other topics that a service both writes and consumes. */
   relayed(
-    { observer }: ServiceContext,
+    { observer }: KafkaContext,
     logs: Targets,
     except: readonly string[],
   ): Map<string, number> {

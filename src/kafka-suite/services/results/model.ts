@@ -1,9 +1,9 @@
 /** What the comparisons of results take and return. They are pure functions. */
 import type { Micros } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
-import type { FlowRecord } from '../flow/flow.ts';
-import { CallbackError } from '../flow/items.ts';
-import type { WarningRule } from '../warnings.ts';
+import type { WarningRule } from '../../../services/checks/warnings.ts';
+import type { FlowRecord } from '../../../services/flow/flow.ts';
+import { CallbackError } from '../../../services/flow/items.ts';
 
 export interface Input {
   readonly record: FlowRecord;

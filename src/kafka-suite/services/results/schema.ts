@@ -1,6 +1,6 @@
 /** Validates the entries of a scenario's `expect`. */
 import * as z from 'zod';
-import { aFunction, flowSchema } from '../flow/flow.ts';
+import { aFunction, flowSchema } from '../../../services/flow/flow.ts';
 import { type Aggregate, type Expectation, type Join, sourcesOf } from './declare.ts';
 
 /** A union that fails with one message, not with one for each shape. */

@@ -1,21 +1,22 @@
 /** Finds what one service did with one record: its deliveries, and the commit that passed it. */
-import type { Micros, Offset } from '../../../base/ids.ts';
-import { secondsToMicros } from '../../../base/time.ts';
-import type { CommitEvent, DeliveryEvent, EventOrigin } from '../../history/observed.ts';
-import type { ServiceStep } from '../../history/steps.ts';
-import type { Disturbance, ServiceContext } from '../context.ts';
-import type { ServiceProcess } from '../observe/processes.ts';
-import type { Story } from './story.ts';
 
-export const isSameProcess = (one: EventOrigin, other: EventOrigin): boolean =>
-  one.machine === other.machine && one.incarnation === other.incarnation;
+import type { Micros, Offset } from '../../../base/ids.ts';
+import type { EventOrigin } from '../../../services/effects/effects.ts';
+import { isSameProcess } from '../../../services/effects/effects.ts';
+import type { StoryStep } from '../../../services/story/steps.ts';
+import type { Story } from '../../../services/story/story.ts';
+import { labelOf } from '../../../services/story/story.ts';
+import type { CommitEvent, DeliveryEvent, ProduceEvent } from '../../history/observed.ts';
+import type { KafkaFacts, WriteFate } from '../../history/steps.ts';
+import type { KafkaContext } from '../context.ts';
+import type { KafkaProcess } from '../observe/process-state.ts';
 
 /** Whether the coordinator stored it, even if its response was lost. */
 export const isStored = ({ respondedUs, error }: CommitEvent): boolean =>
   respondedUs >= 0 && error === null;
 
 /** A commit in a transaction counts only if the transaction commits. */
-function tookEffect({ observer }: ServiceContext, commit: CommitEvent): boolean {
+function tookEffect({ observer }: KafkaContext, commit: CommitEvent): boolean {
   const { transactionalId, respondedUs } = commit;
   if (!isStored(commit) || transactionalId === null) return isStored(commit);
   const transaction = observer.transactions.all.findLast(
@@ -24,22 +25,17 @@ function tookEffect({ observer }: ServiceContext, commit: CommitEvent): boolean 
   return transaction?.end?.step === 'commit';
 }
 
-/** Requests to a broker can fail for this long after its fault has ended. */
-const brokerAftermathUs = secondsToMicros(10);
-
-const endsProcess = /crash|restart|power-loss/;
-
 export class RecordTrail {
   readonly deliveries: DeliveryEvent[];
   /** The first delivery of later offsets that does not include the record. */
   readonly resumed: DeliveryEvent | undefined;
   /** The first commit of a later offset. */
   readonly commit: CommitEvent | undefined;
-  readonly #context: ServiceContext;
+  readonly #context: KafkaContext;
   readonly #partition: string;
   readonly #offset: Offset;
 
-  constructor(context: ServiceContext, service: string, partition: string, offset: Offset) {
+  constructor(context: KafkaContext, service: string, partition: string, offset: Offset) {
     this.#context = context;
     this.#partition = partition;
     this.#offset = offset;
@@ -56,7 +52,7 @@ export class RecordTrail {
     this.commit = commits.find((one) => one.offset > offset && tookEffect(context, one));
   }
 
-  processOf(event: EventOrigin): ServiceProcess | undefined {
+  processOf(event: EventOrigin): KafkaProcess | undefined {
     return this.#context.observer.processes.of(event);
   }
 
@@ -66,52 +62,79 @@ export class RecordTrail {
     return before.findLast((one) => isSameProcess(one, event)) ?? before.at(-1);
   }
 
-  tellDelivery(story: Story, delivery: DeliveryEvent | undefined): ServiceStep | undefined {
+  tellDelivery(story: Story, delivery: DeliveryEvent | undefined): StoryStep | undefined {
     if (delivery === undefined) return undefined;
     const times = this.deliveries.indexOf(delivery) + 1;
     const facts = { partition: this.#partition, offset: this.#offset, times };
-    return story.add(delivery, { did: 'receive', ...facts });
+    return story.add<KafkaFacts>(delivery, { did: 'receive', ...facts });
   }
 
-  tellResumed(story: Story): ServiceStep | undefined {
+  tellResumed(story: Story): StoryStep | undefined {
     const { resumed } = this;
     if (resumed === undefined) return undefined;
-    return story.add(resumed, { did: 'resume', partition: this.#partition, offset: resumed.from });
+    return story.add<KafkaFacts>(resumed, {
+      did: 'resume',
+      partition: this.#partition,
+      offset: resumed.from,
+    });
   }
+}
 
-  /**
-   * Tells what interrupted the process of `event` until `toUs`: its end, an eviction or a fault.
-   */
-  tellInterruption(story: Story, event: EventOrigin, toUs: Micros): ServiceStep | undefined {
-    const interrupted = this.processOf(event);
-    if (interrupted === undefined) return undefined;
-    const { end, machine } = interrupted;
-    if (end !== null && end.atUs <= toUs) return story.end(interrupted);
-    const faults = this.#context.disturbances(event.atUs, toUs);
-    const own = faults.find(({ machines }) => machines.includes(machine));
-    const fault = own ?? this.faultOnSends(event, toUs) ?? faults[0];
-    const step = fault === undefined ? undefined : story.fault(fault, own && machine);
-    return this.tellEviction(story, event, toUs) ?? step;
-  }
+export function tellEviction(
+  context: KafkaContext,
+  story: Story,
+  event: EventOrigin,
+  toUs: Micros,
+): StoryStep | undefined {
+  const evicted = context.history.observed
+    .of('evicted')
+    .find((one) => isSameProcess(one, event) && one.atUs >= event.atUs && one.atUs <= toUs);
+  if (evicted === undefined) return undefined;
+  const { group, machine, atUs } = evicted;
+  const sessionTimeoutMs =
+    context.observer.processes.of(event)?.groups.get(group)?.sessionTimeoutMs ?? 0;
+  return story.add<KafkaFacts>({ machine, atUs }, { did: 'evicted', group, sessionTimeoutMs });
+}
 
-  /** A fault that could make the sends of `event`'s machine fail, from then until `toUs`. */
-  faultOnSends(event: EventOrigin, toUs: Micros): Disturbance | undefined {
-    const { disturbances, observer } = this.#context;
-    return disturbances(event.atUs - brokerAftermathUs, toUs).findLast(
-      ({ kind, machines, toUs: endUs }) => {
-        if (observer.processes.on(machines[0]!).length === 0) return true;
-        return machines.includes(event.machine) && endUs >= event.atUs && !endsProcess.test(kind);
-      },
-    );
-  }
+/** `offset` is that of the record within the batch of `write`. */
+export function tellProduce(
+  story: Story,
+  write: ProduceEvent,
+  record: string,
+  offset: number,
+  fate: WriteFate,
+): StoryStep {
+  const { partition, acks, error, outcome } = write;
+  const isAcknowledged = outcome === 'acknowledged';
+  const facts = { record, partition, offset, acks, fate, isAcknowledged, error };
+  return story.add<KafkaFacts>(write, { did: 'produce', ...facts });
+}
 
-  tellEviction(story: Story, event: EventOrigin, toUs: Micros): ServiceStep | undefined {
-    const evicted = this.#context.history.observed
-      .of('evicted')
-      .find((one) => isSameProcess(one, event) && one.atUs >= event.atUs && one.atUs <= toUs);
-    if (evicted === undefined) return undefined;
-    const { group, machine, atUs } = evicted;
-    const sessionTimeoutMs = this.processOf(event)?.groups.get(group)?.sessionTimeoutMs ?? 0;
-    return story.add({ machine, atUs }, { did: 'evicted', group, sessionTimeoutMs });
-  }
+export function tellCommit(story: Story, event: CommitEvent): StoryStep {
+  const { group, partition, offset } = event;
+  return story.add<KafkaFacts>(event, { did: 'commit', group, partition, offset });
+}
+
+/** Tells the oldest delivered record that is not committed. Returns the time of its delivery. */
+export function tellUnfinished(
+  context: KafkaContext,
+  story: Story,
+  failed: KafkaProcess,
+): Micros | undefined {
+  const { committedOffset, observer } = context;
+  const pending = [...failed.positions.keys()].flatMap((partition) => {
+    const committed = [...failed.groups.keys()].map((group) => committedOffset(group, partition));
+    const from = Math.max(...committed, failed.positionOf(partition)!.offset);
+    const record = observer.topics.read(partition).records.find(({ offset }) => offset >= from);
+    if (record === undefined) return [];
+    const trail = new RecordTrail(context, failed.service, partition, record.offset);
+    const delivery = trail.deliveries.findLast((one) => trail.processOf(one) === failed);
+    return delivery === undefined ? [] : [{ record, trail, delivery }];
+  });
+  const [oldest] = pending.sort((a, b) => a.record.write.atUs - b.record.write.atUs);
+  if (oldest === undefined) return undefined;
+  const { record, trail, delivery } = oldest;
+  tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
+  trail.tellDelivery(story, delivery);
+  return delivery.atUs;
 }

@@ -1,23 +1,24 @@
 /** The story of a wrong aggregate or join: its inputs, the faults around them, and the output. */
+
+import type { Item } from '../../../services/flow/end.ts';
+import { tellItem } from '../../../services/story/flow-stories.ts';
+import { labelOf, Story } from '../../../services/story/story.ts';
 import type { WrongResult } from '../../checks/services/properties.ts';
-import type { ServiceContext } from '../context.ts';
-import type { Item } from '../flow/items.ts';
+import type { KafkaContext } from '../context.ts';
 import { type Mismatch, placeOf } from '../results/model.ts';
-import { labelOf, Story } from './story.ts';
 
 const mostRecords = 5;
 const short = (text: string): string => (text.length > 200 ? `${text.slice(0, 200)}…` : text);
 
 export function resultStory(
-  context: ServiceContext,
+  context: KafkaContext,
   mismatch: Mismatch,
   inputs: readonly Item[],
   outputs: readonly Item[],
 ): { story: Story; about: Omit<WrongResult, 'to' | 'count'> } {
   const { processes } = context.observer;
   const story = new Story(context);
-  const tell = ({ logged, record }: Item) =>
-    story.produce(logged!.write, labelOf(record), record.offset, 'committed');
+  const tell = (item: Item) => tellItem(story, item, labelOf(item.record));
   const shown = mismatch.inputs.slice(0, mostRecords);
   const deliveries = context.history.observed.of('delivery').filter((one) => processes.of(one));
   for (const { record, lane } of shown) {

@@ -1,0 +1,27 @@
+/** One setting as a file or `--set` gives it. Its value may be a secret: never print or store it. */
+import { printable } from '../../report/printable.ts';
+import { UsageError } from '../../sweep/exit.ts';
+
+export type Role = 'broker' | 'topic' | 'producer' | 'consumer' | 'audit';
+
+export interface Entry {
+  /** Kafka's dotted name. Empty for a line that is not a setting. */
+  readonly name: string;
+  readonly value: string;
+  /** `server.properties:12`, or `--set`. */
+  readonly source: string;
+  /** Set if the format determines it. */
+  readonly role?: Role;
+  /** For the output of `kafka-topics --describe`. */
+  readonly topic?: string;
+}
+
+/** The entries of one file, or of all `--set` flags. */
+export interface Input {
+  /** Null for `--set`. */
+  readonly path: string | null;
+  readonly entries: readonly Entry[];
+}
+
+export const invalid = ({ source, name }: Entry, problem: string): UsageError =>
+  new UsageError(printable(`${source}: ${name}: ${problem}`));

@@ -1,0 +1,18 @@
+/** The native addon of node-rdkafka. Confluent's addon derives from it, so one binding serves both. */
+import type { AddonContext } from '../node-runtime/addons.ts';
+import { confluentBinding } from './binding.ts';
+import type { Report } from './bridge.ts';
+import type { NativeConsumer } from './consumer/consumer.ts';
+
+/** The exports of the addon `node-librdkafka` for one process. */
+export function nodeRdkafkaBinding(context: AddonContext, report: Report): object {
+  const binding = confluentBinding(context, report, 'node-rdkafka') as {
+    KafkaConsumer: typeof NativeConsumer;
+  };
+  class KafkaConsumer extends binding.KafkaConsumer {
+    override consume(timeoutMs: number, count: number, callback: unknown): void {
+      super.consume(timeoutMs, count, false, callback);
+    }
+  }
+  return { ...binding, KafkaConsumer };
+}

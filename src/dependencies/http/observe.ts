@@ -1,0 +1,68 @@
+/** Records the calls to endpoints and the requests of the load, and checks that some succeeded. */
+
+import type { ServiceContext } from '../../services/context.ts';
+import type { World } from '../../sim/world.ts';
+import { describeOutcome } from './client.ts';
+import type { Endpoint } from './endpoint.ts';
+import { endpointProgram } from './endpoint.ts';
+import type { HttpEvent, RequestEvent } from './events.ts';
+import type { Attempt } from './load.ts';
+import { addressOfUrl, isAccepted } from './message.ts';
+
+export function startEndpoint(
+  world: World,
+  context: ServiceContext,
+  name: string,
+  ends: readonly Endpoint[],
+  isBadValue: (body: string) => boolean = () => false,
+): void {
+  for (const address of ends.map((end) => addressOfUrl(end.name)))
+    context.router.add(address, [{ host: name, port: address.port }]);
+  const program = endpointProgram({
+    ends,
+    isBadValue,
+    onProblem: (problem) => void context.findings.inconclusive.push(problem),
+    onCall(call, status, peer) {
+      const origin = context.effects.originOfPeer(peer);
+      context.effects.add<HttpEvent>({ is: 'http', ...origin, ...call, status });
+    },
+  });
+  world.addMachine(name).start(program);
+}
+
+/** The event belongs to the process that responded. */
+export function recordAttempt(
+  { processes, effects, now }: ServiceContext,
+  attempt: Attempt,
+  machine: string,
+  peer: string,
+): void {
+  const all = processes.on(machine);
+  const served = all.findLast(({ responses }) => (responses.get(peer) ?? -1) >= attempt.sentUs);
+  const { incarnation = 0 } =
+    served ?? all.findLast(({ startedUs }) => startedUs <= attempt.sentUs) ?? {};
+  const site = served?.code.responseSites.get(peer);
+  const respondedUs = served?.responses.get(peer) ?? -1;
+  const origin = { machine, incarnation, atUs: now(), ...(site ? { site } : {}) };
+  effects.add<RequestEvent>({ is: 'request', ...origin, ...attempt, respondedUs });
+}
+
+export function checkRequests({ loads, effects, findings }: ServiceContext): void {
+  const requests = effects.of<RequestEvent>('request');
+  for (const [index, { http }] of loads.entries()) {
+    const all = requests.filter(({ load }) => load === index);
+    const failed = all.filter(({ response }) => !isAccepted(response));
+    const example = failed.find(({ response }) => response !== null) ?? failed[0];
+    if (http === undefined || example === undefined) continue;
+    const shown = `${example.method} ${example.url}: ${describeOutcome(example)}`;
+    const subject = `load.${index}`;
+    if (failed.length === all.length)
+      findings.inconclusive.push(
+        `${subject}: none of ${all.length} requests was accepted. ${shown}`,
+      );
+    else {
+      const message = `${failed.length} of ${all.length} requests failed, and need no output. ${shown}`;
+      findings.warnings.add('request-not-accepted', subject, message, failed.length);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+/** HTTP/1.1 without pipelining. A connection with any other protocol has no fault points. */
+import { opaque, type Protocol } from '../../services/effects/protocol.ts';
+
+export function httpProtocol(host: string): Protocol {
+  let sent = 0;
+  return {
+    request(bytes) {
+      const line = /^([A-Z]{3,10}) (\S+) HTTP\/1\.[01]\r\n/.exec(
+        bytes.toString('latin1', 0, 8_192),
+      );
+      if (line === null) return opaque(bytes);
+      // Later segments are often ids, which would make a point of each request.
+      const path = /^(\/(api|v\d+))*(\/[a-z_-]{1,40}(?=[/?]|$))?/i.exec(line[2]!)![0];
+      return {
+        length: bytes.length,
+        id: ++sent,
+        effect: { effect: 'http', operation: `${line[1]} ${host}${path}`.slice(0, 300) },
+        fail(isRetriable) {
+          const status = isRetriable ? '503 Service Unavailable' : '500 Internal Server Error';
+          const head = `HTTP/1.1 ${status}\r\ncontent-length: 0\r\nconnection: close\r\n\r\n`;
+          return { request: null, response: Buffer.from(head) };
+        },
+      };
+    },
+    response(bytes) {
+      const isInterim = /^HTTP\/1\.1 10[023] /.test(bytes.toString('latin1', 0, 13));
+      return { length: bytes.length, id: isInterim ? null : sent };
+    },
+  };
+}

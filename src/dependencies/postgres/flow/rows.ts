@@ -1,0 +1,93 @@
+/**
+ * The rows of a SQL end as items. A row keeps its origin and place when a commit updates it. An
+ * input still counts after a service has deleted it, as from an outbox. An output must be there at
+ * the end.
+ */
+
+import type { ServiceContext } from '../../../services/context.ts';
+import type { EndSource, Entry, Item } from '../../../services/flow/end.ts';
+import { keyOfFields } from '../../../services/flow/end.ts';
+import type { DeclaredEnd } from '../../../services/flow/ends.ts';
+import type { StoryStep } from '../../../services/story/steps.ts';
+import type { Story } from '../../../services/story/story.ts';
+import type { SqlFacts } from '../events.ts';
+import { isSql, tellLostResponse, tellTransaction } from './sql-steps.ts';
+import type { RowChange, WatchedQuery } from './watched-query.ts';
+
+export class Rows implements EndSource {
+  readonly causeOfLoss = 'row-without-output';
+  readonly #context: ServiceContext;
+  readonly #end: DeclaredEnd;
+  readonly #query: WatchedQuery;
+  /** Rows that were returned once and no longer count. */
+  readonly #removed: { readonly item: Item; readonly change: RowChange }[] = [];
+  readonly #byOffset = new Map<number, Entry>();
+  readonly #byText = new Map<string, Item[]>();
+  #applied = 0;
+  #offsets = 0;
+
+  constructor(context: ServiceContext, end: DeclaredEnd, query: WatchedQuery) {
+    this.#context = context;
+    this.#end = end;
+    this.#query = query;
+  }
+
+  get problem(): string | null {
+    return this.#query.problem;
+  }
+
+  entries(itemOf: (entry: Entry) => Item): Entry[] {
+    const { changes } = this.#query;
+    while (this.#applied < changes.length) this.#apply(changes[this.#applied++]!, itemOf);
+    return [...this.#byOffset.values()];
+  }
+
+  tell(story: Story, { origin }: Item, id: string): StoryStep {
+    return tellTransaction(this.#context, story, origin, id);
+  }
+
+  tellLostResponse(story: Story, { origin }: Item): boolean {
+    return tellLostResponse(this.#context, story, origin);
+  }
+
+  tellRemoval(story: Story, id: string): { item: Item; cause: string } | undefined {
+    const context = this.#context;
+    const found = this.#removed.findLast(({ item }) => item.ids.includes(id));
+    if (found === undefined) return undefined;
+    const { item, change } = found;
+    const committed = this.tell(story, item, id);
+    if (!change.isRecovery) {
+      story.blame(tellTransaction(context, story, change.origin, null));
+      return { item, cause: 'row-deleted' };
+    }
+    const machine = isSql(change.origin) ? change.origin.database : change.origin.machine;
+    const faults = context.disturbances(item.origin.atUs, change.origin.atUs + 1_000);
+    const fault = faults.findLast(({ machines }) => machines.includes(machine));
+    if (fault !== undefined) story.fault(fault, machine);
+    const atUs = Math.max(change.origin.atUs, fault?.toUs ?? 0);
+    story.add<SqlFacts>({ machine, atUs }, { did: 'row-lost', record: id });
+    story.blame(committed);
+    return { item, cause: 'row-lost' };
+  }
+
+  #apply(change: RowChange, itemOf: (entry: Entry) => Item): void {
+    const gone = change.removed.map((row) => this.#byText.get(row)!.pop()!);
+    for (const value of change.added) {
+      const key = keyOfFields(JSON.parse(value));
+      let entry = { origin: change.origin, record: { key, value, offset: this.#offsets } };
+      const { ids } = itemOf(entry);
+      const at = gone.findIndex((one) => String(one.ids) === String(ids));
+      const [updated] = at < 0 ? [] : gone.splice(at, 1);
+      if (updated === undefined) this.#offsets++;
+      else
+        entry = { origin: updated.origin, record: { key, value, offset: updated.record.offset } };
+      this.#byOffset.set(entry.record.offset, entry);
+      this.#byText.set(value, [...(this.#byText.get(value) ?? []), itemOf(entry)]);
+    }
+    for (const item of gone) {
+      if (this.#end.isInput && !change.isRecovery) continue;
+      this.#byOffset.delete(item.record.offset);
+      this.#removed.push({ item, change });
+    }
+  }
+}

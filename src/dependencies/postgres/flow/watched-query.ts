@@ -1,0 +1,46 @@
+/** The rows of a flow's SQL query over time. The database reports them after each commit. */
+
+import type { EventOrigin } from '../../../services/effects/effects.ts';
+
+/** Rows are JSON text. An updated row is both removed and added. */
+export interface RowChange {
+  /** The commit, or the start of the database. */
+  readonly origin: EventOrigin;
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+  /** The database has just started, so it lost the removed rows. */
+  readonly isRecovery: boolean;
+}
+
+const rowsOf = (text: string): string[] => text.split('\u0001').slice(0, -1);
+
+export class WatchedQuery {
+  readonly changes: RowChange[] = [];
+  /** The error of its latest run. */
+  problem: string | null = null;
+  #text = '';
+
+  /** In `text`, each row ends with U+0001. */
+  update(text: string, origin: EventOrigin, isRecovery: boolean): void {
+    const before = this.#text;
+    this.#text = text;
+    this.problem = null;
+    const common = text.slice(0, before.length) === before ? before.length : 0;
+    const left = new Map<string, number>();
+    for (const row of rowsOf(before.slice(common))) left.set(row, (left.get(row) ?? 0) + 1);
+    const added: string[] = [];
+    for (const row of rowsOf(text.slice(common))) {
+      const count = left.get(row) ?? 0;
+      if (count > 0) left.set(row, count - 1);
+      else added.push(detached(row));
+    }
+    const removed = [...left].flatMap(([row, length]) =>
+      Array.from({ length }, () => detached(row)),
+    );
+    if (added.length + removed.length > 0)
+      this.changes.push({ origin, added, removed, isRecovery });
+  }
+}
+
+/** A substring keeps the whole result alive, which would take quadratic memory. */
+const detached = (row: string): string => Buffer.from(row).toString();

@@ -1,0 +1,89 @@
+/** The options of `postgres()`. */
+import * as z from 'zod';
+import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
+import type { FileAddress } from '../../services/machines/schema.ts';
+import { defaultDatabase, type InitScript, scriptsByDatabase } from './init-scripts.ts';
+
+export interface SqlInvariant {
+  /** Shown in reports. */
+  readonly name: string;
+  /** A query whose first column must be true in every row. A violation shows the other columns. */
+  readonly holds: string;
+  /** The default is `end`: after the services have stopped. */
+  readonly when?: 'end' | 'each-commit';
+}
+
+export interface DatabaseOptions {
+  /** SQL text, or the URL of a file or of a folder of `.sql` files. It runs before the trial. */
+  readonly init?: string | FileAddress | readonly (string | FileAddress)[];
+  readonly invariants?: readonly SqlInvariant[];
+}
+
+/** `init` and `invariants` are those of the default database. */
+export interface PostgresOptions extends DatabaseOptions {
+  /** Databases with their own tables, by name. Any other name leads to the default database. */
+  readonly databases?: Readonly<Record<string, DatabaseOptions>>;
+  /** How long an idle transaction may keep other connections waiting. The default is 10,000. */
+  readonly maxWaitMs?: number;
+}
+
+export interface DatabaseSettings {
+  readonly name: string;
+  readonly scripts: readonly InitScript[];
+  readonly invariants: readonly SqlInvariant[];
+}
+
+export interface PostgresSettings {
+  /** The default database is the first. */
+  readonly databases: readonly DatabaseSettings[];
+  readonly maxWaitMs: number;
+}
+
+const mostDatabases = 16;
+const script = z.union([z.string(), z.instanceof(URL)]);
+const database = z.strictObject({
+  init: z
+    .union([script, z.array(script)], 'expected SQL, a file URL, or a list of them')
+    .default([]),
+  invariants: z
+    .array(
+      z.strictObject({
+        name: z.string().min(1).max(200),
+        holds: z.string().min(1),
+        when: z.enum(['end', 'each-commit']).default('end'),
+      }),
+    )
+    .max(50)
+    .default([]),
+});
+const schema = database.extend({
+  databases: z
+    .record(z.string(), database)
+    .refine(
+      (all) => Object.keys(all).every((name) => /^[^\0]{1,63}$/.test(name)),
+      'expected names of 1 to 63 characters',
+    )
+    .default({}),
+  maxWaitMs: z.int().min(100).max(3_600_000).default(10_000),
+});
+
+/** Throws InvalidInputError. */
+export function settingsOf(options: PostgresOptions): PostgresSettings {
+  const { data, error } = schema.safeParse(options);
+  if (error)
+    throw new InvalidInputError(`postgres(): ${error.issues.map(issueInWords).join('; ')}`);
+  const given = new Map([[defaultDatabase, data], ...Object.entries(data.databases)]);
+  try {
+    const inits = new Map([...given].map(([name, { init }]) => [name, [init].flat()]));
+    const databases = [...scriptsByDatabase(inits)].map(([name, scripts]) => ({
+      name,
+      scripts,
+      invariants: given.get(name)?.invariants ?? [],
+    }));
+    if (databases.length > mostDatabases + 1)
+      throw new Error(`databases: more than ${mostDatabases}: keep those that the services use`);
+    return { databases, maxWaitMs: data.maxWaitMs };
+  } catch (problem) {
+    throw new InvalidInputError(`postgres(): ${(problem as Error).message}`);
+  }
+}

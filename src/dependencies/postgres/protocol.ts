@@ -1,0 +1,74 @@
+import type { Failure, Protocol, RequestFrame } from '../../services/effects/protocol.ts';
+import type { Effect } from '../../services/explore/point.ts';
+import { query, stringsOf } from './wire.ts';
+
+/** The length of the message at `at`; null while it is incomplete. */
+function lengthAt(bytes: Buffer, at: number): number | null {
+  if (bytes.length < at + 5) return null;
+  const length = 1 + Math.max(4, bytes.readInt32BE(at + 1));
+  return bytes.length < at + length ? null : length;
+}
+
+/** Requests are numbered by the ReadyForQuery that ends their response. Start-up has the first. */
+export function postgresProtocol(): Protocol {
+  const statements = new Map<string, string>();
+  let [sent, received] = [0, 0];
+  let awaitsEncryption = false;
+
+  function startUp(bytes: Buffer): RequestFrame | null {
+    if (bytes.length < 8 || bytes.length < bytes.readInt32BE(0)) return null;
+    const length = Math.max(8, bytes.readInt32BE(0));
+    awaitsEncryption = length === 8;
+    return { length, id: awaitsEncryption ? null : sent++ };
+  }
+
+  return {
+    request(bytes) {
+      if (sent === 0) return startUp(bytes);
+      let sql = '';
+      for (let at = 0, length = lengthAt(bytes, 0); length !== null; length = lengthAt(bytes, at)) {
+        const type = String.fromCharCode(bytes[at]!);
+        const [first = '', second = ''] = stringsOf(bytes.subarray(at, at + length), 2);
+        at += length;
+        if (type === 'P') statements.set(first, second);
+        if (type === 'B') sql = statements.get(second) ?? '';
+        if (type === 'Q' || type === 'S') {
+          const effect = effectOf(type === 'Q' ? first : sql);
+          return { length: at, id: sent++, effect, fail: (retry) => failure(effect!, retry) };
+        }
+        if (!'PBDEC'.includes(type)) return { length: at, id: null };
+      }
+      return null;
+    },
+    response(bytes) {
+      if (awaitsEncryption) {
+        awaitsEncryption = false;
+        return { length: 1, id: null };
+      }
+      const [length, type] = [lengthAt(bytes, 0), String.fromCharCode(bytes[0]!)];
+      if (length === null) return null;
+      return { length, id: type === 'Z' ? received++ : 'CE'.includes(type) ? received : null };
+    },
+  };
+}
+
+export function effectOf(sql: string): Effect | undefined {
+  const text = sql.replace(/\/\*.*?\*\/|--[^\n]*/gs, ' ');
+  const statements = text.split(';').map((one) => /\w+/.exec(one)?.[0].toUpperCase() ?? '');
+  const verb = statements.find(
+    (one) => !/^(BEGIN|START|SET|SHOW|ROLLBACK|SAVEPOINT|RELEASE|)$/.test(one),
+  );
+  if (verb === undefined) return undefined;
+  if (verb === 'COMMIT' || verb === 'END') return { effect: 'sql-commit', operation: 'COMMIT' };
+  const table = /\b(?:into|update|from)\s+([\w."]{1,100})/i.exec(text)?.[1] ?? '';
+  return { effect: 'sql', operation: `${verb.slice(0, 20)} ${table.replaceAll('"', '')}`.trim() };
+}
+
+/** The server raises the error itself, so that the transaction is aborted as by a real one. */
+function failure({ effect }: Effect, isRetriable: boolean): Failure {
+  const [code, message] = isRetriable
+    ? ['40001', 'could not serialize access due to concurrent update']
+    : ['53100', 'could not extend file: No space left on device'];
+  const raise = `do $$ begin raise '${message}' using errcode = '${code}'; end $$`;
+  return { request: query(effect === 'sql-commit' ? `rollback; ${raise}` : raise), response: null };
+}

@@ -1,0 +1,52 @@
+import { opaque, type Protocol } from '../../services/effects/protocol.ts';
+
+const housekeeping = /^(AUTH|CLIENT|COMMAND|DISCARD|HELLO|INFO|MULTI|PING|QUIT|SELECT|UNWATCH)$/;
+
+/** The length of the first RESP value; null while it is incomplete. */
+function lengthOf(bytes: Buffer): number | null {
+  let at = 0;
+  for (let left = 1; left > 0; left--) {
+    const end = bytes.indexOf('\r\n', at);
+    if (end < 0) return null;
+    const type = String.fromCharCode(bytes[at]!);
+    const count = Number(bytes.toString('latin1', at + 1, end));
+    at = end + 2;
+    if ('$=!'.includes(type) && count >= 0) at += count + 2;
+    else if ('*~>%'.includes(type) && count > 0) left += type === '%' ? 2 * count : count;
+  }
+  return at <= bytes.length ? at : null;
+}
+
+export function redisProtocol(): Protocol {
+  let [sent, received] = [0, 0];
+  /** A subscriber gets messages that respond to no command. */
+  let isSubscriber = false;
+  return {
+    request(bytes) {
+      const length = lengthOf(bytes);
+      if (length === null) return null;
+      const operation = (bytes.toString('latin1', 0, 60).split('\r\n')[2] ?? '').toUpperCase();
+      isSubscriber ||= /SUBSCRIBE$|^MONITOR$/.test(operation);
+      const id = sent++;
+      if (isSubscriber || housekeeping.test(operation)) return { length, id };
+      // An unknown command also fails the MULTI that it is part of.
+      const harmless = operation === 'EXEC' ? 'DISCARD' : 'UNKNOWN';
+      return {
+        ...{ length, id, effect: { effect: 'redis', operation } },
+        fail: (isRetriable) => ({
+          request: Buffer.from(`*1\r\n$7\r\n${harmless}\r\n`),
+          response: Buffer.from(
+            isRetriable
+              ? '-LOADING Redis is loading the dataset in memory\r\n'
+              : "-OOM command not allowed when used memory > 'maxmemory'.\r\n",
+          ),
+        }),
+      };
+    },
+    response(bytes) {
+      if (isSubscriber) return opaque(bytes);
+      const length = lengthOf(bytes);
+      return length === null ? null : { length, id: bytes[0] === 0x3e ? null : received++ };
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** Redis as a machine: the server of the package js-redis-server, in a simulated Node process. */
+
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type {
+  Dependency,
+  DependencyMachine,
+  DependencyTrial,
+  RunningDependency,
+} from '../../services/dependency.ts';
+import { intercepted } from '../../services/effects/intercept.ts';
+import { correctNumbers } from './numbers.ts';
+import { redisProtocol } from './protocol.ts';
+
+const server = 'js-redis-server';
+const port = 6379;
+
+const dependency: Dependency = {
+  kind: 'redis',
+  port,
+  standIn:
+    `${server} ran in place of Redis. It has one node and keeps its data in memory, so a crash ` +
+    'loses all of it. Bugs that need replication, failover or persistence cannot be found.',
+  packages: [],
+  env: (host) => ({ REDIS_URL: `redis://${host}:${port}` }),
+  protocol: redisProtocol,
+  create,
+};
+
+/**
+ * A Redis server for the `machines` of a scenario. Services get its address in `REDIS_URL`.
+ * A crash loses all data, so the service mix does not crash it.
+ */
+export function redis(...options: readonly never[]): DependencyMachine {
+  if (options.length > 0) throw new InvalidInputError('redis() takes no options: remove them');
+  return { dependency };
+}
+
+async function create(trial: DependencyTrial): Promise<RunningDependency> {
+  const { nodeProgram } = await import('../../node-runtime/node-program.ts');
+  const entry = new URL('./server.mjs', import.meta.url);
+  const provide = { 'ordeal-redis-numbers': () => correctNumbers((why) => trial.giveUp(why)) };
+  const run = nodeProgram({ entry, args: [String(port)], runtime: 'node', provide });
+  let isListening = false;
+  return {
+    program(host) {
+      isListening = false;
+      const onListening = (): void => {
+        isListening = true;
+      };
+      return run(intercepted(host, [{ onListening }]));
+    },
+    isReady: () => isListening,
+  };
+}

@@ -1,0 +1,30 @@
+/** How `init` recognizes it in a project. */
+
+import type { DependencySigns } from '../../services/discover/project.ts';
+import { redis } from './redis.ts';
+
+export const redisSigns: DependencySigns = {
+  kind: 'redis',
+  machine: 'cache',
+  port: 6379,
+  images: /(^|\/)(redis|redis-stack(-server)?|valkey|keydb|dragonfly)$/,
+  packages: [
+    'ioredis',
+    'redis',
+    '@redis/client',
+    'bullmq',
+    '@nestjs/bullmq',
+    'bull',
+    '@nestjs/bull',
+    'iovalkey',
+    '@keyv/redis',
+    '@fastify/redis',
+    'cache-manager-redis-store',
+    'cache-manager-redis-yet',
+  ],
+  adapters: ['@nestjs-modules/ioredis', '@liaoliaots/nestjs-redis'],
+  variables: /REDIS|VALKEY|^CACHE_/,
+  schemes: ['redis', 'rediss'],
+  speaks: (bytes) => /^\*\d+\r\n\$/.test(bytes.toString('latin1', 0, 200)),
+  declare: () => redis(),
+};

@@ -1,0 +1,40 @@
+/** The built-in dependencies. Higher layers import this file only. */
+
+import type { DependencySigns } from '../services/discover/project.ts';
+import type { HttpEvent, HttpFacts, RequestEvent } from './http/events.ts';
+import type { SqlEvent, SqlFacts } from './postgres/events.ts';
+import { postgresSigns } from './postgres/signs.ts';
+import { redisSigns } from './redis/signs.ts';
+import { schemaRegistrySigns } from './schema-registry/signs.ts';
+
+export { describeOutcome, exchange, type Outcome } from './http/client.ts';
+export { httpEnd } from './http/end.ts';
+export { type Endpoint, respondOf, stubSchema } from './http/endpoint.ts';
+export { httpError, httpTimeout } from './http/fault-kinds.ts';
+export { type HttpFault, httpFaults } from './http/faults.ts';
+export { HttpLoads, type MakeRequest, type SetUp } from './http/load.ts';
+export {
+  addressOfUrl,
+  encodeRequest,
+  headersSchema,
+  isAccepted,
+  methodSchema,
+} from './http/message.ts';
+export { checkRequests, recordAttempt, startEndpoint } from './http/observe.ts';
+export { httpProtocol } from './http/protocol.ts';
+export { type HttpRoute, routesOfServer } from './http/routes.ts';
+export { sqlInvariant } from './postgres/checks/invariant.ts';
+export type { SqlEvent } from './postgres/events.ts';
+export { lostCommitResponse } from './postgres/lost-commit-response.ts';
+
+export type DependencyEvent = HttpEvent | RequestEvent | SqlEvent;
+export type DependencyFacts = HttpFacts | SqlFacts;
+
+export const dependencySigns: readonly DependencySigns[] = [
+  schemaRegistrySigns,
+  redisSigns,
+  postgresSigns,
+];
+
+export const signsOf = ({ kind }: { readonly kind: string }): DependencySigns | undefined =>
+  dependencySigns.find((one) => one.kind === kind);

@@ -1,0 +1,70 @@
+/** What a Kafka trial adds to each process of a service. */
+
+import { httpFaults, httpProtocol } from '../../dependencies/registry.ts';
+import type { Facts } from '../../services/machines/process-history.ts';
+import { plainFacts } from '../../services/machines/process-history.ts';
+import type { OpenOperation } from '../../services/machines/process-trial.ts';
+import type { Surroundings } from '../../services/machines/trial.ts';
+import { onForeignExit } from '../checks/services/exits.ts';
+import type { KafkaContext } from '../services/context.ts';
+import { KafkaProcess } from '../services/observe/process-state.ts';
+import { kafkaProtocol } from '../services/protocol.ts';
+import type { Orders } from './clients.ts';
+import type { Experiment } from './experiment.ts';
+
+/** The variables in which services commonly look for their brokers. */
+const brokerVariables = ['BROKERS', 'KAFKA_BROKERS', 'KAFKA_BOOTSTRAP_SERVERS'];
+
+export function surroundingsOf(
+  experiment: Experiment,
+  { findings, messaging }: KafkaContext,
+  orders: Orders,
+): Surroundings {
+  const { world, cluster, arena, observer, nodes } = experiment;
+  const { operations } = experiment.history;
+  const brokers = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`);
+  const onStandIn = findings.standIn.bind(findings);
+  return {
+    Process: KafkaProcess,
+    brokers,
+    finished: () => orders.producersFinished,
+    async programOptions() {
+      const { confluentBinding } = await import('../../confluent/binding.ts');
+      const { nodeRdkafkaBinding } = await import('../../confluent/node-rdkafka.ts');
+      const { streamsModule } = await import('./streams-module.ts');
+      return {
+        defaultEnv: Object.fromEntries(brokerVariables.map((one) => [one, brokers.join(',')])),
+        provide: { 'ordeal/streams': (_, realm) => streamsModule(realm, experiment.clientRules) },
+        addons: {
+          'node-librdkafka': (context) => nodeRdkafkaBinding(context, onStandIn),
+          'confluent-kafka-javascript': (context) => confluentBinding(context, onStandIn),
+        },
+        onKeyDerived: (salt, key) => nodes.credentials.keyDerived(salt, key),
+      };
+    },
+    proxy: (host) => httpFaults(host, arena.content.http, messaging.isServer),
+    protocolOf: (machine) =>
+      messaging.isServer(machine)
+        ? kafkaProtocol((topic) => observer.recorder.topicOf(topic))
+        : httpProtocol(machine),
+    operation(by, kind, about) {
+      const from = { kind, by, about: plainFacts(about), change: null, invokedUs: world.now };
+      const operation = operations.invoke(from);
+      const complete = (outcome: keyof OpenOperation, more: { result?: Facts; error?: string }) => {
+        if (operation.outcome === 'pending')
+          operations.complete(operation, outcome, world.now, more);
+      };
+      return {
+        ok: (result = {}) => complete('ok', { result: plainFacts(result) }),
+        fail: (why) => complete('fail', { error: wordsOf(why) }),
+        info: (why) => complete('info', { error: wordsOf(why) }),
+      };
+    },
+    onResponse: (server) => experiment.events.emit('http response', { server }),
+    onExit: (machine, code, reason) => onForeignExit(experiment, machine)(code, reason),
+    onEnd: (machine) => operations.abandon(machine, world.now),
+  };
+}
+
+const wordsOf = (why: unknown): string =>
+  String((why as { message?: unknown } | null | undefined)?.message ?? why);

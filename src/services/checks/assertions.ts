@@ -1,0 +1,47 @@
+/**
+ * Verifies the `always` and `unreachable` calls of one machine. It does not verify that an
+ * `always` is ever reached. A failed assertion does not throw: the process goes on as in production.
+ */
+
+import { atRisk } from '../../base/mark.ts';
+import { siteOfCaller } from '../../node-runtime/source/stacks.ts';
+import type { ServiceContext } from '../context.ts';
+import { faultsReaching } from '../faults/reach.ts';
+import type { Assertions, Told } from '../machines/process-trial.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+import { Story } from '../story/story.ts';
+import { serviceAssertions } from './properties.ts';
+
+const mostCharacters = 1_000;
+
+export function assertionsOf(context: ServiceContext, current: () => ServiceProcess): Assertions {
+  const failed = new Set<string>();
+  const check = (call: string, name: string, holds: unknown, given?: Told): void => {
+    const { service, machine, end, startedUs } = current();
+    if (end !== null) return;
+    atRisk(serviceAssertions);
+    if (holds) return;
+    const cause = `${call}(${textOf(name)})`;
+    if (failed.has(cause)) return;
+    failed.add(cause);
+    const [story, atUs] = [new Story(context), context.now()];
+    const fault = faultsReaching(context, [machine], startedUs - 1_000_000, atUs).at(-1);
+    if (fault !== undefined) story.fault(fault);
+    story.blame(story.add({ machine, atUs, site: siteOfCaller() }, { did: 'assert', call: cause }));
+    const facts = given === undefined ? '' : textOf(given);
+    context.findings.violation(serviceAssertions, { service, cause, machine, facts }, story);
+  };
+  return {
+    always: (name, condition, facts) => check('always', name, condition, facts),
+    unreachable: (name, facts) => check('unreachable', name, false, facts),
+  };
+}
+
+function textOf(value: unknown): string {
+  try {
+    const text = JSON.stringify(value, (_, one) => (typeof one === 'bigint' ? String(one) : one));
+    return text.length > mostCharacters ? `${text.slice(0, mostCharacters)}…` : text;
+  } catch {
+    return '(not JSON)';
+  }
+}

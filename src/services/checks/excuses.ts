@@ -1,0 +1,36 @@
+/** The excuses of every service. A result counts their cases in `warnings`. */
+
+import type { Excuse } from '../../harness/check/excuse.ts';
+
+export const exitDuringFault: Excuse = {
+  name: 'exit-during-fault',
+  reason:
+    'A service may exit with an error when a fault affects it, or a machine that it depends on.',
+  scope: 'Processes that started at most 15 s, and exited at most 90 s, after the fault ended.',
+};
+
+export const killedDuringFault: Excuse = {
+  name: 'killed-during-fault',
+  reason: 'A process that gets SIGTERM may still wait for a request that a fault left unanswered.',
+  scope:
+    'A SIGTERM during chaos, with another fault that reaches it in its grace period or the 60 s before it.',
+};
+
+export const inputAfterCutoff: Excuse = {
+  name: 'input-after-cutoff',
+  reason: 'The input was written while the services were stopping.',
+  scope: "A flow's inputs that were written after the last round of catching up began.",
+};
+
+export const spoiledInput: Excuse = {
+  name: 'spoiled-input',
+  reason: 'A service may skip, forward or dead-letter a record that `bad-record` has spoiled.',
+  scope: 'The outputs of that record and of its unchanged copies. It excuses no exit or duplicate.',
+};
+
+export const unidentifiedRequest: Excuse = {
+  name: 'unidentified-request',
+  reason: 'A request that failed may have an output, under an id that the client never learned.',
+  scope:
+    'One output id for each earlier request that needs no output and for which `id` gives none.',
+};

@@ -1,0 +1,66 @@
+/** What the checks of services have found: violations, warnings, and reasons against a pass. */
+
+import type { BaseReport } from '../../harness/check/check.ts';
+import type { About, BaseProperty } from '../../harness/check/property.ts';
+import type { Story } from '../story/story.ts';
+import { Warnings } from './warnings.ts';
+
+type Relaxed = Readonly<Record<string, { readonly mayBreak: readonly string[] }>>;
+
+/** Something that ran in place of a real part. */
+export interface StandIn {
+  /** The machine or the package. */
+  readonly name: string;
+  /** How it differs, and which bugs a trial therefore cannot find. */
+  readonly message: string;
+}
+
+export class Findings {
+  readonly warnings = new Warnings();
+  /** Why the trial checked too little to pass. */
+  readonly inconclusive: string[] = [];
+  readonly standIns: StandIn[] = [];
+  readonly #report: BaseReport;
+  readonly #machines: Relaxed;
+  readonly #mayBreak: readonly string[];
+
+  constructor(report: BaseReport, machines: Relaxed, mayBreak: readonly string[]) {
+    this.#report = report;
+    this.#machines = machines;
+    this.#mayBreak = mayBreak;
+  }
+
+  /** States in the result that something ran in place of a real part, and how it differs. */
+  standIn(name: string, message: string): void {
+    if (!this.standIns.some((one) => one.name === name)) this.standIns.push({ name, message });
+  }
+
+  isRelaxed({ name }: { readonly name: string }, service: string): boolean {
+    return this.#mayBreak.includes(name) || this.#isRelaxedFor(name, service);
+  }
+
+  /**
+   * Reports a violation, or a warning if the service's own `mayBreak` lists the property. Returns
+   * whether it fails the trial; only then may a check leave out its consequences.
+   */
+  violation<Case extends About & { service: string }>(
+    property: BaseProperty<Case>,
+    about: Case,
+    story: Story,
+    scope: string | null = null,
+  ): boolean {
+    const { name } = property;
+    if (this.#isRelaxedFor(name, about.service)) {
+      const message = `${name}: ${property.say(about)}`;
+      this.warnings.add('relaxed-for-machine', about.service, message, 1, name);
+      return false;
+    }
+    this.#report(property, { about, atUs: story.decidedUs, scope, evidence: story.proof() });
+    return !this.#mayBreak.includes(name);
+  }
+
+  #isRelaxedFor(name: string, service: string): boolean {
+    const listed: readonly string[] = this.#machines[service]?.mayBreak ?? [];
+    return listed.includes(name);
+  }
+}

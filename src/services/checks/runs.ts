@@ -1,0 +1,146 @@
+/**
+ * Verifies that a service runs: it does not keep exiting without a cause, and it does something.
+ * It does not verify what the service does.
+ */
+
+import { atRisk } from '../../base/mark.ts';
+import { secondsToMicros } from '../../base/time.ts';
+import type { ServiceContext } from '../context.ts';
+import type { Disturbance } from '../faults/disturbance.ts';
+import { faultsReaching } from '../faults/reach.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+import { instancesOf } from '../machines/schema.ts';
+import { Story } from '../story/story.ts';
+import { exitDuringFault } from './excuses.ts';
+import { serviceRuns } from './properties.ts';
+import { unreachedBy } from './works.ts';
+
+/** Leaders are elected, and coordinators load, within this time after a fault. */
+const recoveryUs = secondsToMicros(15);
+/** Clients notice a dead connection by timeouts of 30 to 60 s, and then retry for a while. */
+const noticedWithinUs = secondsToMicros(90);
+/** Fewer exits can be a race at start-up, such as with another service. They get a warning. */
+const exitsThatFail = 3;
+
+export function explainingFault(
+  context: ServiceContext,
+  { machine, startedUs, end }: ServiceProcess,
+): Disturbance | undefined {
+  const exitUs = end?.atUs ?? context.now();
+  const fromUs = Math.max(startedUs - recoveryUs, exitUs - noticedWithinUs);
+  return faultsReaching(context, [machine], fromUs, exitUs).at(-1);
+}
+
+const hasStarted = (one: ServiceProcess): boolean => one.workedUs >= 0 || one.isConsumer;
+
+export class RunsCheck {
+  readonly name = 'services/runs';
+  readonly properties = [serviceRuns];
+  readonly #context: ServiceContext;
+  readonly #unexplained: ServiceProcess[] = [];
+  readonly #reported = new Set<string>();
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** Returns true if this exit fails the trial. */
+  exited(exited: ServiceProcess): boolean {
+    const { warnings } = this.#context.findings;
+    const { service, machine, error, crash, sigtermUs } = exited;
+    atRisk(serviceRuns);
+    if (sigtermUs !== null && crash !== null)
+      warnings.add('error-at-shutdown', service, `${machine} threw after SIGTERM: ${error}`);
+    if (!exited.hasFailed) return false;
+    const fault = explainingFault(this.#context, exited);
+    if (fault !== undefined) {
+      const cause = `${fault.kind} of ${fault.machines.join(', ')}`;
+      warnings.add(exitDuringFault, service, `${machine} exited after ${cause}: ${error}`);
+      return false;
+    }
+    this.#unexplained.push(exited);
+    // A bad record moves from one instance to the next, so exits after a delivery count together.
+    const alike = this.#unexplained.filter(
+      (one) => one.machine === machine || (one.service === service && one.deliveredUs >= 0),
+    );
+    return alike.length >= exitsThatFail && this.#report(alike);
+  }
+
+  /** Whether the service was found to keep exiting, which explains its other failures. */
+  hasFailed(service: string): boolean {
+    const isRelaxed = this.#context.findings.isRelaxed(serviceRuns, service);
+    return this.#reported.has(service) && !isRelaxed;
+  }
+
+  /** `isUnloaded`: the scenario has no load, and no flow reads a dependency. */
+  conclude(isUnloaded: boolean): void {
+    const { findings, processes } = this.#context;
+    for (const [service, names] of instancesOf(this.#context)) {
+      const all = names.flatMap((name) => processes.on(name));
+      const idle = names.find((name) => !processes.on(name).some(hasStarted));
+      const failed = this.#unexplained.filter((one) => one.machine === idle);
+      if (failed.length > 0) this.#report(failed);
+      const { mayIdle, setUp } = this.#context.machines[service]!;
+      if (mayIdle || setUp || findings.isRelaxed(serviceRuns, service)) continue;
+      const remedy = `If that is expected, set machines.${service}.mayIdle`;
+      if (idle !== undefined) {
+        const why = `${this.#hint(processes.on(idle).at(-1))}${lastWords(all, idle)}`;
+        findings.inconclusive.push(`${idle} never did anything${why}. ${remedy}`);
+      } else if (this.#hadNoInput(all, isUnloaded)) {
+        const topics = all.flatMap(({ subscriptions }) => subscriptions);
+        const from = topics.length === 0 ? '' : ` from ${[...new Set(topics)].join(', ')}`;
+        const what = all.some(({ isConsumer }) => isConsumer)
+          ? `was never delivered a record${from}`
+          : 'got no request, and wrote no record: add a load';
+        findings.inconclusive.push(`${service} ${what}. ${remedy}`);
+      }
+    }
+    for (const { service, machine, error } of this.#unexplained) {
+      if (this.#reported.has(service)) continue;
+      findings.warnings.add(
+        'unexplained-exit',
+        service,
+        `${machine} exited with no fault: ${error}`,
+      );
+    }
+  }
+
+  /** Traffic with a database does not count for a service that waits for records or requests. */
+  #hadNoInput(all: readonly ServiceProcess[], isUnloaded: boolean): boolean {
+    if (all.some(({ deliveredUs, hasEffect }) => deliveredUs >= 0 || hasEffect)) return false;
+    return all.some(({ isConsumer, ports }) => isConsumer || (isUnloaded && ports.size > 0));
+  }
+
+  #report(exits: readonly ServiceProcess[]): boolean {
+    const last = exits.at(-1)!;
+    const { service, machine, error, crash } = last;
+    if (this.#reported.has(service)) return false;
+    this.#reported.add(service);
+    const story = new Story(this.#context);
+    story.add({ machine, atUs: last.startedUs }, { did: 'start' });
+    const sinceUs = this.#context.messaging.tellUnfinished(story, last) ?? 0;
+    const thrown = crash === null ? story.thrown(last, sinceUs, last.end!.atUs) : undefined;
+    story.blame(thrown, story.end(last));
+    story.output(last, sinceUs);
+    const when = exits.some(hasStarted) ? 'crash-loop' : 'start-up';
+    const cause = `${when} ${crash?.name ?? `exit code ${last.end!.code}`}`;
+    const about = { service, cause, machine, exits: exits.length, error, hint: this.#hint(last) };
+    const subject = exits.every((one) => one.machine === machine) ? machine : service;
+    return this.#context.findings.violation(serviceRuns, { ...about, machine: subject }, story);
+  }
+
+  /** The two usual mistakes of a first scenario. */
+  #hint(last: ServiceProcess | undefined): string {
+    if (last === undefined) return '';
+    const hint = this.#context.messaging.hint(last.service);
+    if (hint !== undefined) return ` (${hint})`;
+    const addresses = unreachedBy(this.#context, last.service).slice(0, 3).join(', ');
+    if (addresses === '') return '';
+    return ` (nothing listens at ${addresses}: say in addresses where that leads)`;
+  }
+}
+
+function lastWords(all: readonly ServiceProcess[], machine: string): string {
+  const line = all.flatMap((one) => (one.machine === machine ? one.output : [])).at(-1);
+  return line === undefined ? '' : `. Its last output: ${line.text}`;
+}

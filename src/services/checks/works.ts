@@ -1,0 +1,60 @@
+/**
+ * Verifies that the services did their work at all: their servers were reached, and their
+ * operations there succeeded. Otherwise the trial is inconclusive, also if the service caught the
+ * error. It does not verify that every operation succeeds.
+ */
+
+import type { Refusal } from '../../node-runtime/probe/probe.ts';
+import type { ServiceContext } from '../context.ts';
+import type { FailingOperation } from '../dependency.ts';
+import { kindsOf } from '../dependency.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+import { addressName, parseAddress } from '../machines/router.ts';
+
+export function checkWork(context: ServiceContext): void {
+  const { inconclusive, warnings } = context.findings;
+  for (const [service, { mayNotReach = [] }] of Object.entries(context.machines)) {
+    const allowed = mayNotReach.map((one) => addressName(parseAddress(one)));
+    for (const address of unreachedBy(context, service)) {
+      const message = `${service} never reached ${address}, where nothing listens`;
+      if (allowed.includes(address)) warnings.add('not-reached', service, message, 1, address);
+      else
+        inconclusive.push(
+          `${message}: add its machine and list it in addresses, or list it in stubs or in machines.${service}.mayNotReach`,
+        );
+    }
+    for (const { message, count, operation, isDecisive } of failingOperations(context, service)) {
+      if (isDecisive) inconclusive.push(message);
+      else warnings.add('statement-failed', service, message, count, operation);
+    }
+  }
+}
+
+/** A service that catches a refusal takes a path that it does not take in production. */
+export function noteRefusal(
+  { findings, sourceRoot }: ServiceContext,
+  { service }: ServiceProcess,
+  { call, message, site }: Refusal,
+): void {
+  const where = site ? ` at ${site.file.replace(`${sourceRoot}/`, '')}:${site.line}` : '';
+  findings.warnings.add('refused-call', service, `${service}${where}: ${message}`, 1, call);
+}
+
+/** Addresses at which nothing has ever listened. A server that a fault took down is not one. */
+export function unreachedBy(context: ServiceContext, service: string): string[] {
+  const { processes } = context;
+  const hasListened = (name: string, { machine }: ServiceProcess): boolean => {
+    const { host, port } = parseAddress(name);
+    const dependency = context.declared.get(host);
+    const own = processes.on(host === 'localhost' ? machine : host);
+    return (
+      own.some(({ ports }) => ports.has(port)) ||
+      (dependency !== undefined && (dependency.port ?? port) === port)
+    );
+  };
+  const own = processes.all.filter((one) => one.service === service);
+  return [...new Set(own.flatMap((one) => [...one.refused].filter((to) => !hasListened(to, one))))];
+}
+
+export const failingOperations = (context: ServiceContext, service: string): FailingOperation[] =>
+  kindsOf(context).flatMap((one) => one.failingOperations?.(context, service) ?? []);

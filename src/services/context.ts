@@ -1,0 +1,36 @@
+/** What the checks of services are given. */
+
+import type { TrialContext } from '../harness/system.ts';
+import type { Findings } from './checks/findings.ts';
+import type { Dependency, RunningDependency } from './dependency.ts';
+import type { Effects, EventOrigin } from './effects/effects.ts';
+import type { Facts } from './machines/process-history.ts';
+import type { ServiceProcesses } from './machines/processes.ts';
+import type { Router } from './machines/router.ts';
+import type { OwnMachines } from './machines/schema.ts';
+import type { Messaging } from './messaging.ts';
+import type { Scene } from './story/story.ts';
+
+/** A call of `report()` from `ordeal/process`. */
+export interface ReportedFact extends EventOrigin {
+  readonly kind: string;
+  readonly facts: Facts;
+}
+
+export interface ServiceContext extends Scene {
+  /** The services, without the dependencies. */
+  readonly machines: OwnMachines;
+  readonly declared: ReadonlyMap<string, Dependency>;
+  /** Those that have been started, by machine name. */
+  readonly dependencies: Map<string, RunningDependency>;
+  /** Where each entry of `load` goes. `topic` is empty for requests. */
+  readonly loads: readonly { readonly topic: string; readonly http?: string | undefined }[];
+  readonly router: Router;
+  readonly messaging: Messaging;
+  readonly processes: ServiceProcesses;
+  readonly effects: Effects;
+  readonly findings: Findings;
+  readonly reports: ReportedFact[];
+  /** Runs a part of a check. If it throws, its properties are inconclusive, and others go on. */
+  readonly isolated: TrialContext['isolated'];
+}

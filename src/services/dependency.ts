@@ -1,0 +1,96 @@
+/**
+ * A dependency is a machine that services connect to, such as a cache.
+ * It starts before the services, stops with the trial and is a target for faults. It is
+ * not under test, so the checks of services do not apply to it.
+ */
+
+import * as z from 'zod';
+import type { Program } from '../host/host.ts';
+import type { ServiceContext } from './context.ts';
+import type { EventOrigin } from './effects/effects.ts';
+import type { Protocol } from './effects/protocol.ts';
+import type { MixedFault } from './faults/disturbance.ts';
+import type { EndSource } from './flow/end.ts';
+import type { DeclaredEnd } from './flow/ends.ts';
+import type { RecordCodec } from './load/record-codec.ts';
+import type { Story } from './story/story.ts';
+
+/** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
+export interface Dependency {
+  /** The name of the function that declares it, for messages. */
+  readonly kind: string;
+  /** How it differs from the real system. Every result has this text. */
+  readonly standIn: string;
+  /** The optional peer dependencies that it needs. A missing one is a usage error. */
+  readonly packages: readonly string[];
+  /** The port that its `addresses` lead to. */
+  readonly port?: number;
+  /** Its data survives a crash and a power loss, so the service mix injects both. */
+  readonly isDurable?: boolean;
+  /** More faults for the service mix, which sets their target and time. */
+  readonly faults?: readonly MixedFault[];
+  /** The kind of flow end that leads to it, besides `{ dependency }`. */
+  readonly endKind?: 'sql';
+  /** Splits one connection into requests, which become fault points. Default: HTTP. */
+  protocol?(): Protocol;
+  /** Adds to the story of a lost record what the service stored for it. Called once per kind. */
+  tellWriteOf?(context: ServiceContext, story: Story, service: string, id: string): void;
+  /** The operations of a service that never succeeded. Called once per kind. */
+  failingOperations?(context: ServiceContext, service: string): FailingOperation[];
+  /** The variables that services get. `host` is the machine's name. */
+  env(host: string): Readonly<Record<string, string>>;
+  /** Called once per trial, outside simulated time. It may load packages. */
+  create(trial: DependencyTrial): Promise<RunningDependency>;
+}
+
+export interface FailingOperation {
+  readonly operation: string;
+  readonly count: number;
+  readonly message: string;
+  /** False for what can be a probe at start-up, or the insert of a row that is already there. */
+  readonly isDecisive: boolean;
+}
+
+/** What a dependency can do in its trial. */
+export interface DependencyTrial {
+  /** Its machine. */
+  readonly name: string;
+  readonly context: ServiceContext;
+  /** The process and source line that last wrote to an accepted connection. */
+  originOf(peer: string): EventOrigin;
+  /** Whether a fault drops the response to this commit of `client`. */
+  losesCommitResponse(client: string): boolean;
+  /** Ends the trial as inconclusive, before a limit of the stand-in causes a false alarm. */
+  giveUp(reason: string): void;
+}
+
+/** A dependency in one trial. */
+export interface RunningDependency {
+  /** Runs again after each crash or exit. */
+  readonly program: Program;
+  /** Whether it serves requests. Services and final checks wait for it. */
+  isReady(): boolean;
+  /** Serves an end of a flow. Called once for each, before `program` runs. */
+  end?(declared: DeclaredEnd): EndSource;
+  /** Frees what it holds. Called when the trial has its result. */
+  dispose?(): void;
+  /** Runs its final checks. Called when the services have stopped and it is ready. */
+  finish?(done: () => void): void;
+  /** Set by a dependency that knows the schemas of records. */
+  readonly codec?: RecordCodec;
+}
+
+/** An entry of a scenario's `machines`. */
+export interface DependencyMachine {
+  readonly dependency: Dependency;
+}
+
+export const dependencySchema: z.ZodType<Dependency, Dependency> = z.custom<Dependency>(
+  (given) => typeof (given as Dependency | null)?.create === 'function',
+  'expected a Dependency. A built-in one, such as postgres(), takes the place of the whole entry',
+);
+
+/** One dependency of each kind. */
+export const kindsOf = ({ declared }: ServiceContext): Dependency[] => [
+  ...new Map([...declared.values()].map((one) => [one.kind, one])).values(),
+];

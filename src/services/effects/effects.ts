@@ -1,0 +1,64 @@
+/** What the processes of services did, in order of time. Each dependency adds its own events. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { World } from '../../sim/world.ts';
+import type { ServiceProcesses } from '../machines/processes.ts';
+
+export interface EventOrigin {
+  readonly machine: string;
+  /** 1 for the machine's first process, 2 after its first restart, and so on. */
+  readonly incarnation: number;
+  /** Virtual microseconds since the trial began. */
+  readonly atUs: Micros;
+  /** The line of the service that caused the event. Set only in a run with `callSites`. */
+  readonly site?: SourceSite;
+}
+
+export interface ObservedEffect extends EventOrigin {
+  readonly is: string;
+}
+
+/** Only for `machines`. `killed`: by a fault, or after the grace period that follows SIGTERM. */
+export interface ProcessEvent extends EventOrigin {
+  readonly is: 'process';
+  readonly step: 'start' | 'sigterm' | 'exit' | 'killed';
+  /** The exit code of an `exit`. */
+  readonly code?: number;
+}
+
+export const isSameProcess = (one: EventOrigin, other: EventOrigin): boolean =>
+  one.machine === other.machine && one.incarnation === other.incarnation;
+
+export class Effects {
+  readonly all: ObservedEffect[];
+  readonly #world: World;
+  readonly #processes: ServiceProcesses;
+
+  constructor(world: World, processes: ServiceProcesses, all: ObservedEffect[]) {
+    this.#world = world;
+    this.#processes = processes;
+    this.all = all;
+  }
+
+  add<Event extends ObservedEffect>(event: Event): void {
+    this.all.push(event);
+    this.#world.tell(event.machine, () => {
+      const { machine: _, site: __, ...observed } = event;
+      return { is: 'observed', observed };
+    });
+  }
+
+  of<Event extends ObservedEffect>(kind: Event['is']): Event[] {
+    return this.all.filter((event): event is Event => event.is === kind);
+  }
+
+  /** The process at the other end of a connection. The site is the line that last wrote to it. */
+  originOfPeer(peer: string): EventOrigin {
+    const world = this.#world;
+    const [machine, port] = peer.split(':') as [string, string];
+    const incarnation = world.machine(machine).incarnationOfPort(Number(port));
+    const site = this.#processes.of({ machine, incarnation })?.code.siteOfLastWrite(Number(port));
+    return { machine, incarnation, atUs: world.now, ...(site ? { site } : {}) };
+  }
+}

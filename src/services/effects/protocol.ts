@@ -1,0 +1,34 @@
+/** What fault points need to know about the protocol of one connection. */
+import type { Effect } from '../explore/point.ts';
+
+export interface Frame {
+  readonly length: number;
+  /** Equal for a request and its response. Null if there is no counterpart. */
+  readonly id: number | null;
+}
+
+/**
+ * How a request fails. A harmless request takes its place, so that the responses of the connection
+ * stay in order.
+ */
+export interface Failure {
+  /** Null: the server gets nothing more on this connection. */
+  readonly request: Uint8Array | null;
+  /** Null: the server's own response is the error. */
+  readonly response: Uint8Array | null;
+}
+
+export interface RequestFrame extends Frame {
+  readonly effect?: Effect | undefined;
+  readonly isHeartbeat?: boolean;
+  fail?(isRetriable: boolean): Failure;
+}
+
+/** Each method reads the first frame of `bytes`, and returns null while that is incomplete. */
+export interface Protocol {
+  request(bytes: Buffer): RequestFrame | null;
+  response(bytes: Buffer): Frame | null;
+}
+
+/** For bytes that are passed on unread. */
+export const opaque = ({ length }: Buffer): Frame => ({ length, id: null });

@@ -1,0 +1,24 @@
+import type { ServiceTopology } from '../faults/disturbance.ts';
+import { kindWith } from '../faults/kind.ts';
+import type { ServiceTrial } from '../machines/trial.ts';
+import { actionNames, appliesTo, pointFaultFields } from './point.ts';
+
+export const atPoint = kindWith<ServiceTrial['arena']>()({
+  name: 'at-point',
+  description:
+    'waits for up to `durationMs` until a service reaches a [fault point](explore.md), and carries out `action` there once',
+  story: 'a fault waits at a line of %',
+  harm: 'ends-process',
+  onClients: 'own',
+  notGenerated: '`ordeal explore` finds the points',
+  fields: pointFaultFields,
+  unsupported({ action, point }, { name, role }, topology) {
+    if (role !== 'service' || (topology as ServiceTopology).dependencies?.has(name))
+      return `${name} has no fault points: target one of the scenario's services`;
+    if (appliesTo(action, point.effect)) return null;
+    const others = actionNames.filter((one) => appliesTo(one, point.effect)).join(', ');
+    return `${action} does not apply to ${point.effect}: use one of ${others}`;
+  },
+  inject: ({ fault, machine, context }) => context.faultPoints.arm(fault, machine.name),
+  messages: Object.fromEntries(actionNames.map((name) => [name, `injected ${name} at its point`])),
+});

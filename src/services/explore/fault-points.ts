@@ -1,0 +1,114 @@
+/** The fault points of one trial: which were reached, and which `at-point` fault acts at a visit. */
+import type { Micros } from '../../base/ids.ts';
+import { microsToMs, msToMicros } from '../../base/time.ts';
+import type { ActiveFault } from '../../harness/faults/kind.ts';
+import type { World } from '../../sim/world.ts';
+import type { Disturbance } from '../faults/disturbance.ts';
+import { keyOfPoint, type PointFault, type ReachedPoint } from './point.ts';
+
+export type Visit = Pick<ReachedPoint, 'service' | 'point' | 'source'> & {
+  readonly server: string;
+};
+
+/** One `at-point` fault, from its `atMs` on. */
+export class ArmedFault {
+  readonly fault: PointFault;
+  readonly key: string;
+  readonly machines = new Set<string>();
+  hits = 0;
+  /** The machine on which it has acted. */
+  actedOn: string | null = null;
+  isOver = false;
+  readonly atEnd: (() => void)[] = [];
+
+  constructor(fault: PointFault) {
+    this.fault = fault;
+    this.key = keyOfPoint(fault.point);
+  }
+
+  end(): void {
+    this.isOver = true;
+    for (const undo of this.atEnd.splice(0)) undo();
+  }
+}
+
+/** Bounds the memory of a service whose operations all differ. */
+export const mostPoints = 2_000;
+
+export class FaultPoints {
+  /** What the faults did. Only this, not the time for which they were armed, excuses anything. */
+  readonly disturbances: Disturbance[] = [];
+  readonly armed: ArmedFault[] = [];
+  readonly #reached = new Map<string, ReachedPoint>();
+  readonly #world: World;
+  readonly #times: { readonly chaosUs: Micros };
+
+  constructor(world: World, times: { readonly chaosUs: Micros }) {
+    this.#world = world;
+    this.#times = times;
+  }
+
+  get reached(): ReachedPoint[] {
+    return [...this.#reached.values()];
+  }
+
+  /** Why a pass would mean nothing; null if a fault has acted, or there is none. */
+  get whyUnchecked(): string | null {
+    if (this.armed.length === 0 || this.disturbances.length > 0) return null;
+    const { point, hit } = this.armed[0]!.fault;
+    const line = point.file === '' ? '' : ` at "${point.code}" in ${point.file}`;
+    return `visit ${hit} of the fault point ${point.operation}${line} never came. If that line has changed, run explore again`;
+  }
+
+  /** Called once for each target machine. The fault acts on only one of them. */
+  arm(fault: PointFault, machine: string): ActiveFault {
+    if (this.armed.at(-1)?.fault !== fault) this.armed.push(new ArmedFault(fault));
+    const armed = this.armed.at(-1)!;
+    armed.machines.add(machine);
+    return {
+      end: () => armed.end(),
+      effect: () => ({ [fault.action]: Number(armed.actedOn === machine) }),
+    };
+  }
+
+  /** Returns the fault that is due. `counts` is false during the final shutdown. */
+  visit(visit: Visit, machine: string, counts: boolean): ArmedFault | undefined {
+    const key = keyOfPoint(visit.point);
+    this.#count(visit.service + key, visit, counts);
+    return this.armed.find((armed, index) => {
+      const { action, follows, hit } = armed.fault;
+      if (armed.isOver || armed.key !== key || !armed.machines.has(machine)) return false;
+      if (armed.actedOn !== null) return action === 'repeated-error';
+      const previous = follows === undefined ? undefined : this.armed[index - 1]?.actedOn;
+      if (previous === null || (follows === 'on-its-machine' && (previous ?? machine) !== machine))
+        return false;
+      return ++armed.hits === hit;
+    });
+  }
+
+  /** Records that a fault acts now, and ends it after `forMs`. */
+  act(armed: ArmedFault, forMs: number, what: Omit<Disturbance, 'fromUs' | 'toUs'>): void {
+    const world = this.#world;
+    const disturbance = { ...what, fromUs: world.now, toUs: world.now + msToMicros(forMs) };
+    this.disturbances.push(disturbance);
+    armed.atEnd.push(() => {
+      disturbance.toUs = world.now;
+    });
+    if (armed.actedOn !== null) return;
+    armed.actedOn = what.machines[0]!;
+    for (const reached of this.#reached.values()) reached.hits = 0;
+    const { action, point } = armed.fault;
+    world.note('fault at point', `${action} at ${point.operation} on ${armed.actedOn}`);
+    world.schedule(Math.ceil(msToMicros(forMs)), 'end of fault at point', () => armed.end());
+  }
+
+  #count(key: string, { server, ...visit }: Visit, counts: boolean): void {
+    if (!this.#reached.has(key) && this.#reached.size < mostPoints)
+      this.#reached.set(key, { ...visit, servers: [], hits: 0, firstMs: 0, lastMs: 0 });
+    const [reached, { chaosUs }] = [this.#reached.get(key), this.#times];
+    if (reached === undefined || chaosUs < 0 || !counts) return;
+    if (!reached.servers.includes(server)) reached.servers.push(server);
+    reached.lastMs = Math.ceil(microsToMs(this.#world.now - chaosUs));
+    if (reached.hits++ === 0) reached.firstMs = reached.lastMs;
+  }
+}

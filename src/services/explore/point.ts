@@ -1,0 +1,147 @@
+/** A fault point is a line of a service together with one effect that it has on the outside. */
+import * as z from 'zod';
+
+const requests = [
+  'produce',
+  'offset-commit',
+  'transaction',
+  'sql',
+  'sql-commit',
+  'redis',
+  'http',
+  'request',
+] as const;
+const fallible = [...requests, 'file-write', 'file-sync'] as const;
+export const effects = [...fallible, 'http-response'] as const;
+
+export type EffectKind = (typeof effects)[number];
+
+export interface Effect {
+  readonly effect: EffectKind;
+  /** Tells the effects of one line apart: `Produce payments`, `INSERT outbox`, `POST bank/charges`. */
+  readonly operation: string;
+}
+
+/** It has no line number, so a plan survives edits elsewhere in the file. */
+export const pointSchema = z.strictObject({
+  effect: z.enum(effects),
+  operation: z.string().max(300),
+  /** Relative to the folder of the service's entry. Empty if no line of the service is known. */
+  file: z.string().max(1_000).default(''),
+  /** The text of the line, trimmed. */
+  code: z.string().max(200).default(''),
+  /** Which of the file's lines with that text, from 1. */
+  occurrence: z.int().min(1).default(1),
+});
+
+export type Point = z.output<typeof pointSchema>;
+
+export const keyOfPoint = ({ effect, operation, file, code, occurrence }: Point): string =>
+  JSON.stringify([file, code, occurrence, effect, operation]);
+
+/** A point that a trial reached. */
+export interface ReachedPoint {
+  readonly service: string;
+  readonly point: Point;
+  /** The file as reports name it, and the line; null if the line is unknown. */
+  readonly source: { readonly path: string; readonly line: number } | null;
+  /** The machines that its requests went to. */
+  readonly servers: string[];
+  /** Counted from the start of chaos, or from the trial's last fault at a point. */
+  hits: number;
+  /** When the first and the last of those hits were, since chaos began. */
+  firstMs: number;
+  lastMs: number;
+}
+
+interface ActionInfo {
+  readonly description: string;
+  readonly on: readonly EffectKind[];
+  /** The default of `forMs`. The session timeout is that of the process's consumer group. */
+  forMs(sessionMs: number): number;
+}
+
+const briefly = (): number => 500;
+
+/** In the order in which `explore` tries them: the cheap ones first. */
+export const actions = {
+  'crash-after': {
+    description:
+      'The process is killed when the effect has happened, before it learns of it. At a file sync, the machine loses power.',
+    on: effects,
+    forMs: briefly,
+  },
+  'lost-response': {
+    description: 'The request is handled, and the connection is reset before the response.',
+    on: [...requests, 'http-response'],
+    forMs: briefly,
+  },
+  'fatal-error': {
+    description:
+      'The effect does not happen, and fails with an error that clients do not retry: an authorization error, a full disk, OOM, or status 500.',
+    on: fallible,
+    forMs: briefly,
+  },
+  'crash-before': {
+    description:
+      'The process is killed just before the effect. At a file sync, the machine loses power.',
+    on: effects,
+    forMs: briefly,
+  },
+  sigterm: {
+    description:
+      'The process gets SIGTERM, and the request leaves 100 ms later. A response leaves at once.',
+    on: [...requests, 'http-response'],
+    forMs: () => 100,
+  },
+  'retriable-error': {
+    description:
+      'The request is not handled, and fails with NOT_ENOUGH_REPLICAS, NOT_COORDINATOR, a serialization failure, LOADING, or status 503.',
+    on: requests,
+    forMs: briefly,
+  },
+  pause: {
+    description:
+      'The process freezes just before the request, for 5 s longer than its session timeout.',
+    on: requests,
+    forMs: (sessionMs) => sessionMs + 5_000,
+  },
+  rebalance: {
+    description:
+      'Another instance is restarted, or else the next heartbeat fails. The response is held for half of the session timeout.',
+    on: requests,
+    forMs: (sessionMs) => sessionMs / 2,
+  },
+  'repeated-error': {
+    description:
+      'Every request at the point gets the retriable error for 15 s, which exhausts most retries.',
+    on: requests,
+    forMs: () => 15_000,
+  },
+  delay: {
+    description:
+      'The request is handled, and the response is held for 35 s, beyond the usual timeouts.',
+    on: requests,
+    forMs: () => 35_000,
+  },
+} satisfies Record<string, ActionInfo>;
+
+export type Action = keyof typeof actions;
+
+export const actionNames = Object.keys(actions) as [Action, ...Action[]];
+
+export const appliesTo = (action: Action, effect: EffectKind): boolean =>
+  (actions[action] as ActionInfo).on.includes(effect);
+
+export const pointFaultFields = {
+  point: pointSchema,
+  action: z.enum(actionNames),
+  /** It acts at this visit of the point, counted over all target machines. */
+  hit: z.int().min(1).max(1_000_000).default(1),
+  /** Visits count only once the previous `at-point` fault has acted. */
+  follows: z.enum(['anywhere', 'on-its-machine']).optional(),
+  /** How long the action lasts. The default depends on the action. */
+  forMs: z.int().min(1).max(3_600_000).optional(),
+};
+
+export type PointFault = z.output<z.ZodObject<typeof pointFaultFields>>;

@@ -1,0 +1,162 @@
+/** Carries out `at-point` faults on one process of a service. */
+
+import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
+import { DiskError } from '../../host/disk.ts';
+import { currentSite } from '../../node-runtime/probe/current-site.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { Machine } from '../../sim/machine.ts';
+import type { WrittenResponse } from '../effects/responses.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+import type { ArmedFault, FaultPoints } from './fault-points.ts';
+import { lineOf } from './locate.ts';
+import { type Action, actions, type Effect } from './point.ts';
+import type { Exchange } from './tapped-connection.ts';
+
+export interface ProcessParts {
+  readonly points: FaultPoints;
+  readonly supervisor: Supervisor;
+  readonly machine: Machine;
+  readonly watched: ServiceProcess;
+  /** The real path of its entry file. */
+  readonly entry: string;
+  readonly sourceRoot: string | null;
+  /** All instances of its service. */
+  instances(): Machine[];
+  isFinalStop(): boolean;
+}
+
+/** A fault that is due at this visit. */
+interface Due {
+  readonly armed: ArmedFault;
+  readonly action: Action;
+  /** Starts its time. `kind` is how stories and excuses know it. */
+  begin(kind?: string, machine?: Machine): void;
+}
+
+/** For a process without a session. */
+const defaultSessionMs = 10_000;
+
+export class ProcessPoints {
+  readonly #parts: ProcessParts;
+  #failsHeartbeat = false;
+
+  constructor(parts: ProcessParts) {
+    this.#parts = parts;
+  }
+
+  onRequest(exchange: Exchange, server: string): void {
+    const { request, port, offset } = exchange;
+    if (request.effect === undefined) {
+      if (this.#failsHeartbeat) exchange.fail(request.fail!(true));
+      this.#failsHeartbeat = false;
+      return;
+    }
+    const due = this.#visit(
+      request.effect,
+      this.#parts.watched.code.siteOfByte(port, offset),
+      server,
+    );
+    if (due !== null) this.#onRequest(due, exchange);
+  }
+
+  onHttpResponse({ status, connection, send }: WrittenResponse): void {
+    const { machine, watched } = this.#parts;
+    const site = watched.code.responseSites.get(connection.peer) ?? null;
+    const effect: Effect = { effect: 'http-response', operation: `respond ${status}` };
+    const due = this.#visit(effect, site, machine.name);
+    if (due?.action === 'lost-response') {
+      due.begin();
+      connection.reset();
+      return;
+    }
+    if (due?.action === 'crash-before') this.#crash(due);
+    send();
+    if (due?.action === 'crash-after') this.#crash(due);
+    if (due?.action !== 'sigterm') return;
+    due.begin('restart');
+    machine.stop();
+  }
+
+  /** Runs a write or a sync. Throws a DiskError for `fatal-error`. */
+  onFile<T>(effect: Effect, path: string, run: () => T): T {
+    const due = this.#visit(effect, currentSite(), this.#parts.machine.name);
+    const isSync = effect.effect === 'file-sync';
+    if (due?.action === 'fatal-error') {
+      due.begin();
+      throw new DiskError(isSync ? 'EIO' : 'ENOSPC', path, effect.operation);
+    }
+    if (due?.action === 'crash-before') this.#crash(due, isSync);
+    const result = run();
+    if (due?.action !== 'crash-after') return result;
+    if (result instanceof Promise) return result.then(() => this.#crash(due, isSync)) as T;
+    this.#crash(due, isSync);
+    return result;
+  }
+
+  #onRequest(due: Due, exchange: Exchange): void {
+    const { machine, supervisor } = this.#parts;
+    const { armed, action, begin } = due;
+    if (action === 'crash-before') this.#crash(due);
+    else if (action.endsWith('-error')) {
+      if (armed.actedOn === null) begin();
+      exchange.fail(exchange.request.fail!(action !== 'fatal-error'));
+    } else if (action === 'sigterm') {
+      begin('restart');
+      armed.atEnd.push(exchange.holdRequests());
+      machine.stop();
+    } else if (action === 'pause') {
+      begin();
+      armed.atEnd.push(exchange.holdRequests(), () => supervisor.resume(machine));
+      supervisor.pause(machine);
+    } else exchange.beforeResponse(() => armed.isOver || this.#onResponse(due, exchange));
+  }
+
+  #onResponse(due: Due, exchange: Exchange): void {
+    const { armed, action, begin } = due;
+    if (action === 'crash-after') this.#crash(due);
+    else begin();
+    if (action === 'crash-after' || action === 'lost-response') exchange.reset();
+    else armed.atEnd.push(exchange.holdResponses());
+    if (action !== 'rebalance') return;
+    const { machine, instances } = this.#parts;
+    const other = instances().find((one) => one !== machine && one.state === 'running');
+    this.#failsHeartbeat = other === undefined;
+    if (other !== undefined) begin('restart', other);
+    other?.stop();
+  }
+
+  #crash({ armed, begin }: Due, losesPower = false): void {
+    const { machine, supervisor } = this.#parts;
+    if (armed.isOver) return;
+    begin(losesPower ? 'power-loss' : 'crash');
+    supervisor.hold(machine);
+    armed.atEnd.push(() => supervisor.release(machine));
+    if (losesPower) machine.powerLoss();
+    else machine.crash();
+  }
+
+  #visit(effect: Effect, site: SourceSite | null, server: string): Due | null {
+    const { points, machine, watched, entry, sourceRoot, isFinalStop } = this.#parts;
+    // A process that was killed runs to the end of its event, without any effect.
+    if (watched.end !== null) return null;
+    const root = `${sourceRoot}/`;
+    const path = site?.file.startsWith(root) ? site.file.slice(root.length) : site?.file;
+    const source = site && { path: path!, line: site.line };
+    const point = { ...effect, ...lineOf(site, entry) };
+    const armed = points.visit(
+      { service: watched.service, point, source, server },
+      machine.name,
+      !isFinalStop(),
+    );
+    if (armed === undefined) return null;
+    const { action, forMs = actions[action].forMs(watched.sessionMs ?? defaultSessionMs) } =
+      armed.fault;
+    const begin: Due['begin'] = (kind = action, { name } = machine) =>
+      points.act(armed, forMs, {
+        kind,
+        machines: [name],
+        site: name === machine.name ? site : null,
+      });
+    return { armed, action, begin };
+  }
+}

@@ -1,0 +1,27 @@
+import type { Micros } from '../../base/ids.ts';
+import type { Topology } from '../../harness/faults/topology.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+
+/** A fault that took effect on a broker or a service. */
+export interface Disturbance {
+  readonly kind: string;
+  readonly machines: readonly string[];
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+  /** The line at which an `at-point` fault acted. */
+  readonly site?: SourceSite | null;
+}
+
+/** A fault as a scenario writes it. The system validates it. */
+export interface MixedFault {
+  readonly kind: string;
+  readonly durationMs: number;
+  readonly [field: string]: unknown;
+}
+
+export interface ServiceTopology extends Topology {
+  /** The entries of `own` that are not services. */
+  readonly dependencies?: ReadonlySet<string>;
+  /** The dependencies that run SQL. */
+  readonly databases?: ReadonlySet<string>;
+}

@@ -1,0 +1,261 @@
+/**
+ * Verifies one flow: each input has the outputs that `delivery` requires, in the declared order,
+ * and no output lacks an input. Only committed records count. It does not verify what an output
+ * says beyond its id.
+ */
+
+import { atRisk } from '../../base/mark.ts';
+import { inputAfterCutoff, spoiledInput, unidentifiedRequest } from '../checks/excuses.ts';
+import {
+  flowAtLeastOnce,
+  flowAtMostOnce,
+  flowOrder,
+  flowOutputHasInput,
+  flowProperties,
+} from '../checks/properties.ts';
+import type { ServiceContext } from '../context.ts';
+import type { FlowCase } from '../story/flow-stories.ts';
+import {
+  duplicateStory,
+  failedWrites,
+  orderStory,
+  unexpectedStory,
+} from '../story/flow-stories.ts';
+import { typicalLoss } from '../story/lost-story.ts';
+import type { ById, End, EndSource, FailedWrite, Item } from './end.ts';
+import type { DeclaredEnd, Ends } from './ends.ts';
+import { endsOf, nameOfEnds } from './ends.ts';
+import type { Flow } from './flow.ts';
+import { CallbackError, Items } from './items.ts';
+import {
+  byId,
+  intact,
+  missingIds,
+  ofUnidentified,
+  orderingOf,
+  repeatedIds,
+  withoutSpoiled,
+} from './match.ts';
+
+export class FlowCheck {
+  readonly name: string;
+  readonly properties = flowProperties;
+  readonly #context: ServiceContext;
+  readonly #flow: Flow;
+  readonly #ends: Ends<End>;
+  readonly #items: Items;
+  /** The inputs that must have their outputs by the end. */
+  #required: readonly Item[] = [];
+  #problem: string | null = null;
+
+  constructor(context: ServiceContext, flow: Flow, sourceOf: (end: DeclaredEnd) => EndSource) {
+    const { name, from, to, deadLetter } = endsOf(flow);
+    const open = (ends: readonly DeclaredEnd[]): End[] =>
+      ends.map((end) => ({ ...end, source: sourceOf(end) }));
+    this.name = `flow ${name}`;
+    this.#context = context;
+    this.#flow = flow;
+    this.#ends = { name, from: open(from), to: to.map(open), deadLetter: open(deadLetter) };
+    this.#items = new Items(context, this.#ends.deadLetter);
+  }
+
+  /** Requires outputs for the inputs that exist now. Returns how many those are. */
+  requireInputs(): number {
+    this.#unlessBroken(() => {
+      const inputs = this.#items.at(this.#ends.from);
+      this.#required = inputs.filter(
+        (one) => !one.spoiled && !one.isOptional && this.#items.passes(this.#flow, one),
+      );
+    });
+    return this.#required.length;
+  }
+
+  /** Whether a required input still lacks an output. */
+  isWaiting(): boolean {
+    if (this.#flow.delivery === 'at-most-once' || this.#unreadable !== null) return false;
+    const { to, deadLetter } = this.#ends;
+    let isWaiting = false;
+    this.#unlessBroken(() => {
+      const [required, dead] = [byId(this.#required), byId(this.#items.at(deadLetter))];
+      const missing = (ends: readonly End[]): string[] =>
+        missingIds(this.#flow, required, byId(this.#items.at(ends)), dead);
+      isWaiting = to.some((ends) => missing(ends).length > 0);
+    });
+    return isWaiting;
+  }
+
+  /**
+   * `isBlocked`: another violation already explains why this service has no output for a record.
+   */
+  conclude(isBlocked: (service: string, cause: string) => boolean): void {
+    this.#problem ??= this.#unreadable;
+    this.#unlessBroken(() => this.#conclude(isBlocked));
+    if (this.#problem !== null)
+      this.#context.findings.inconclusive.push(`${this.name}: ${this.#problem}`);
+  }
+
+  #conclude(isBlocked: (service: string, cause: string) => boolean): void {
+    const ends = this.#ends;
+    const { warnings } = this.#context.findings;
+    const all = this.#items.at(ends.from);
+    const inputs = byId(all.filter((one) => this.#items.passes(this.#flow, one)));
+    const dead = this.#items.at(ends.deadLetter);
+    const spoiled = all.filter((one) => one.spoiled);
+    for (const { spoiled: content, sequence, record } of spoiled) {
+      const message = `offset ${record.offset} of ${sequence} is a bad record (${content}), and needs no output`;
+      warnings.add(spoiledInput, ends.name, message, 1, content);
+    }
+    const of = (destination: readonly End[], items: readonly Item[]): FlowCase => {
+      return { context: this.#context, ends, destination, inputs, outputs: byId(items) };
+    };
+    for (const destination of ends.to) {
+      const outputs = this.#items.at(destination);
+      const given = of(destination, outputs);
+      this.#checkMissing(given, byId(dead), isBlocked);
+      // With one destination, an output and a dead letter are two outcomes of one input.
+      this.#checkRepeated(ends.to.length === 1 ? of(destination, [...outputs, ...dead]) : given);
+      this.#checkOrder(given);
+      this.#checkUnexpected(given, all);
+      if (inputs.size > 0 && outputs.length === 0)
+        this.#problem ??= `${nameOfEnds(destination)} received no output, so nothing was checked`;
+    }
+    if (dead.length > 0) {
+      const known = byId(all);
+      const letters = withoutSpoiled(dead, known, spoiled);
+      this.#checkUnexpected(of(ends.deadLetter, letters), all, true);
+      const message = `${dead[0]!.ids.join(', ') || 'a record without an id'} went to ${nameOfEnds(ends.deadLetter)}`;
+      warnings.add('dead-lettered', ends.name, message, dead.length);
+    }
+    if (intact(inputs).length > 0) return;
+    if (spoiled.length > 0) {
+      this.#problem = 'every input was a bad record, so nothing was checked';
+      return;
+    }
+    const why = all.length === 0 ? 'had no input' : 'had no input that passes `filter` and `id`';
+    this.#problem = `${nameOfEnds(ends.from)} ${why}, so nothing was checked`;
+  }
+
+  #checkMissing(given: FlowCase, dead: ById, isBlocked: (s: string, c: string) => boolean): void {
+    const { findings } = this.#context;
+    const { name } = this.#ends;
+    const { inputs, outputs } = given;
+    const to = nameOfEnds(given.destination);
+    const missing = missingIds(this.#flow, byId(this.#required), outputs, dead);
+    const late =
+      missingIds(this.#flow, byId(intact(inputs)), outputs, dead).length - missing.length;
+    if (late > 0) {
+      const message = `inputs written while the services were stopping did not reach ${to}`;
+      findings.warnings.add(inputAfterCutoff, name, message, late);
+    }
+    if (this.#flow.delivery !== 'at-most-once' && this.#required.length > 0)
+      atRisk(flowAtLeastOnce);
+    if (missing.length === 0) return;
+    if (this.#flow.delivery === 'at-most-once') {
+      const message = `${missing[0]} never reached ${to}`;
+      findings.warnings.add('lost-at-most-once', name, message, missing.length);
+      return;
+    }
+    const typical = typicalLoss(given, missing, isBlocked);
+    if (typical === undefined) return;
+    const { story, service, cause, id } = typical;
+    const about = { service, cause, flow: name, id, to, count: missing.length };
+    findings.violation(flowAtLeastOnce, about, story);
+  }
+
+  #checkRepeated(given: FlowCase): void {
+    const { findings } = this.#context;
+    const { name } = this.#ends;
+    const isAllowed = (this.#flow.delivery ?? 'at-least-once') === 'at-least-once';
+    if (!isAllowed && given.outputs.size > 0) atRisk(flowAtMostOnce);
+    const repeated = repeatedIds(this.#flow, given.inputs, given.outputs);
+    const [id] = repeated;
+    if (id === undefined) return;
+    const outputs = given.outputs.get(id)!;
+    const to = nameOfEnds([...new Set(outputs.map(({ end }) => end))]).replaceAll(' or ', ' and ');
+    if (isAllowed) {
+      const message = `${id} reached ${to} ${outputs.length} times`;
+      findings.warnings.add('duplicate-at-least-once', name, message, repeated.length);
+      return;
+    }
+    const { story, service, cause } = duplicateStory(given, id);
+    const about = { service, cause, flow: name, id, to, count: repeated.length };
+    findings.violation(flowAtMostOnce, { ...about, outputs: outputs.length }, story);
+  }
+
+  #checkOrder(given: FlowCase): void {
+    const { findings } = this.#context;
+    const { name } = this.#ends;
+    const to = nameOfEnds(given.destination);
+    const ordered = new Map([...given.inputs].filter(([, all]) => !all.some((one) => one.spoiled)));
+    const { inversions, compared, scattered } = orderingOf(this.#flow, ordered, given.outputs);
+    const { order = 'none' } = this.#flow;
+    if (compared > 0) atRisk(flowOrder);
+    else if (order !== 'none' && given.outputs.size > 1)
+      this.#problem ??= `order is ${order}, but no two inputs share a ${order.slice(4)}`;
+    if (scattered.length > 0) {
+      const message = `the outputs of ${scattered[0]} are in several partitions of ${to}, so a consumer can read them in any order`;
+      findings.warnings.add('key-in-several-partitions', name, message, scattered.length);
+    }
+    if (inversions.length === 0) return;
+    const { story, service, cause, inversion } = orderStory(given, inversions);
+    const { earlier, later, lane } = inversion;
+    const about = { service, cause, flow: name, id: earlier.id, to, count: inversions.length };
+    findings.violation(flowOrder, { ...about, overtaker: later.id, lane }, story);
+  }
+
+  #checkUnexpected(given: FlowCase, all: readonly Item[], mayBeFiltered = false): void {
+    const unfiltered = byId(all);
+    if (given.outputs.size > 0) atRisk(flowOutputHasInput);
+    const known = mayBeFiltered ? unfiltered : given.inputs;
+    const allowed = this.#allowedWithoutInput(given, all, unfiltered);
+    const candidates = [...given.outputs.keys()].filter((id) => !known.has(id) && !allowed.has(id));
+    const writeOf = (id: string): FailedWrite | undefined => failedWrites(this.#ends.from, id)[0];
+    // An input that was lost after it was read did exist. That loss is reported as such.
+    const unexpected = candidates.filter(
+      (id) => unfiltered.has(id) || writeOf(id)?.fate !== 'lost',
+    );
+    const [id] = unexpected;
+    if (id === undefined) return;
+    const { story, service, cause } = unexpectedStory(
+      given,
+      id,
+      unfiltered.get(id)?.[0],
+      writeOf(id),
+    );
+    const to = nameOfEnds(given.destination);
+    const about = { service, cause, flow: this.#ends.name, id, to, count: unexpected.length };
+    this.#context.findings.violation(flowOutputHasInput, about, story);
+  }
+
+  #allowedWithoutInput(given: FlowCase, inputs: readonly Item[], known: ById): Set<string> {
+    const { sharedOutput = false } = this.#flow;
+    const unknown = [...given.outputs.keys()].filter((id) => !known.has(id));
+    const ids = sharedOutput ? unknown : ofUnidentified(unknown, given.outputs, inputs);
+    if (ids.length > 0) {
+      const source = sharedOutput
+        ? 'is from no input of this flow'
+        : 'may be from a failed request';
+      const message = `${ids[0]} in ${nameOfEnds(given.destination)} ${source}`;
+      const rule = sharedOutput ? 'shared-output' : unidentifiedRequest;
+      this.#context.findings.warnings.add(rule, this.#ends.name, message, ids.length);
+    }
+    return new Set(ids);
+  }
+
+  /** Why an end cannot be read; null if all can. */
+  get #unreadable(): string | null {
+    const { from, to, deadLetter } = this.#ends;
+    const end = [...from, ...to.flat(), ...deadLetter].find(({ source }) => source.problem);
+    return end === undefined ? null : `${nameOfEnds([end])} failed: ${end.source.problem}`;
+  }
+
+  #unlessBroken(act: () => void): void {
+    if (this.#problem !== null) return;
+    try {
+      act();
+    } catch (error) {
+      if (!(error instanceof CallbackError)) throw error;
+      this.#problem = error.message;
+    }
+  }
+}

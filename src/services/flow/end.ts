@@ -1,0 +1,89 @@
+/** An end of a flow in a trial: a place where its inputs or outputs are found. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { EventOrigin } from '../effects/effects.ts';
+import type { StoryStep } from '../story/steps.ts';
+import type { Story } from '../story/story.ts';
+import type { DeclaredEnd, Ends } from './ends.ts';
+import type { FlowRecord } from './flow.ts';
+
+/** One input or output, as its end supplies it. */
+export interface Entry {
+  /** Who wrote it, and when. */
+  readonly origin: EventOrigin;
+  readonly record: Pick<FlowRecord, 'value'> & Partial<FlowRecord>;
+  /** Entries of one sequence have an order. By default, an end is one sequence. */
+  readonly sequence?: string;
+  /** If true, an entry without a key has no `per-key` order. */
+  readonly isKeyed?: boolean;
+  /** Set for a request to a service: when it was sent. `origin` is then the service. */
+  readonly sentUs?: Micros;
+  /** It may have an output but needs none, as a request that failed. */
+  readonly isOptional?: boolean;
+}
+
+/** An entry with its defaults and ids. */
+export interface Item extends Entry {
+  readonly ids: readonly string[];
+  readonly record: FlowRecord;
+  readonly sequence: string;
+  readonly end: End;
+  /** Set for a record that `bad-record` has spoiled, and for a copy of it. */
+  readonly spoiled?: string;
+}
+
+/** An event that can become a step. */
+export interface Tellable {
+  readonly origin: EventOrigin;
+  tell(story: Story): StoryStep | undefined;
+}
+
+export interface FailedWrite extends Tellable {
+  /** `lost`: it was committed once. */
+  readonly fate: 'open' | 'aborted' | 'lost' | 'not-stored';
+  readonly untilUs: Micros;
+}
+
+/** Only `entries` is required. The other members add to stories. */
+export interface EndSource {
+  /** What is committed so far, in order. An entry must be the same object in every call. */
+  entries(itemOf: (entry: Entry) => Item): readonly Entry[];
+  /** Why it cannot be read now. */
+  readonly problem?: string | null;
+  /** Adds the steps that wrote an item, and returns the last. */
+  tell?(story: Story, item: Item, id: string): StoryStep | undefined;
+  /** The last delivery of an input to the service before `event`. */
+  deliveryBefore?(item: Item, service: string, event: EventOrigin): Tellable | undefined;
+  /** The writes of an id that are not committed. */
+  failedWrites?(id: string): FailedWrite[];
+  isUnacknowledged?(item: Item): boolean;
+  /** Adds the fault that kept the writer of an input from its response, if there is one. */
+  tellLostResponse?(story: Story, item: Item): boolean;
+  /** Adds how an output with this id was stored and then removed, if one was. */
+  tellRemoval?(story: Story, id: string): { item: Item; cause: string } | undefined;
+  /** Set if the writer of an input must also write its output: the cause when it does not. */
+  readonly causeOfLoss?: string;
+}
+
+export interface End extends DeclaredEnd {
+  readonly source: EndSource;
+}
+
+export type ById = ReadonlyMap<string, readonly Item[]>;
+
+/** The inputs of a flow, and their outputs at one destination. */
+export interface Matching {
+  readonly ends: Ends<End>;
+  readonly destination: readonly End[];
+  readonly inputs: ById;
+  readonly outputs: ById;
+}
+
+/** Calls `make` once for each object. */
+export function oncePer<Key extends object, T>(make: (key: Key) => T): (key: Key) => T {
+  const made = new WeakMap<Key, T>();
+  return (key) => made.get(key) ?? made.set(key, make(key)).get(key)!;
+}
+
+export const keyOfFields = ({ key }: { readonly key?: unknown }): string | null =>
+  key === undefined || key === null ? null : String(key);

@@ -1,0 +1,59 @@
+/** The places that a flow connects, in one shape. */
+
+import type { Respond } from './calls.ts';
+import type { Flow, FlowDestination, FlowEnd, IdOf } from './flow.ts';
+
+export interface DeclaredEnd {
+  readonly kind: 'topic' | 'report' | 'http' | 'sql' | 'dependency';
+  /** The topic, the kind of fact, the URL, the query, or a name within a dependency. */
+  readonly name: string;
+  readonly id: IdOf;
+  readonly isInput?: boolean;
+  /** The dependency that serves it: `machine` or `machine/name`. */
+  readonly at?: string | undefined;
+  readonly method?: string | undefined;
+  readonly respond?: Respond | undefined;
+}
+
+export interface Ends<One = DeclaredEnd> {
+  readonly name: string;
+  readonly from: readonly One[];
+  /** Each destination lists its alternatives. */
+  readonly to: readonly (readonly One[])[];
+  readonly deadLetter: readonly One[];
+}
+
+const listOf = <T>(given: T | readonly T[]): readonly T[] =>
+  Array.isArray(given) ? given : [given as T];
+
+function nameOf({ kind, name }: DeclaredEnd): string {
+  if (kind !== 'sql') return kind === 'report' ? `report "${name}"` : name;
+  const line = name.replace(/\s+/g, ' ').trim();
+  return `"${line.length > 80 ? `${line.slice(0, 80)}…` : line}"`;
+}
+
+export const nameOfEnds = (ends: readonly DeclaredEnd[]): string => ends.map(nameOf).join(' or ');
+
+export function endsOf(flow: Flow): Ends {
+  const endOf = (given: FlowEnd): DeclaredEnd => {
+    if (typeof given === 'string') return { kind: 'topic', name: given, id: flow.id };
+    const id = given.id ?? flow.id;
+    if ('topic' in given) return { kind: 'topic', name: given.topic, id };
+    if ('report' in given) return { kind: 'report', name: given.report, id };
+    if ('sql' in given) return { kind: 'sql', name: given.sql, id, at: given.database };
+    if ('dependency' in given)
+      return { kind: 'dependency', name: given.name ?? given.dependency, id, at: given.dependency };
+    return { kind: 'http', name: given.http, id, method: given.method, respond: given.respond };
+  };
+  const alternatives = (given: FlowDestination): readonly FlowEnd[] =>
+    typeof given !== 'string' && 'anyOf' in given ? given.anyOf : [given];
+  const from = listOf(flow.from).map((given) => ({ ...endOf(given), isInput: true }));
+  const to = listOf(flow.to).map((one) => alternatives(one).map(endOf));
+  const name = flow.name ?? `${nameOfEnds(from)} -> ${to.map(nameOfEnds).join(' and ')}`;
+  return { name, from, to, deadLetter: flow.deadLetter ? [endOf(flow.deadLetter)] : [] };
+}
+
+export function allEndsOf(flow: Flow): DeclaredEnd[] {
+  const { from, to, deadLetter } = endsOf(flow);
+  return [...from, ...to.flat(), ...deadLetter];
+}

@@ -1,0 +1,111 @@
+/** Reads the inputs and outputs of a flow, and calls the user's callbacks once for each. */
+
+import type { ServiceContext } from '../context.ts';
+import { labelOf } from '../story/story.ts';
+import type { End, Entry, Item } from './end.ts';
+import { oncePer } from './end.ts';
+import { nameOfEnds } from './ends.ts';
+import type { Flow, FlowRecord, IdOf } from './flow.ts';
+
+/** A callback of a flow threw, or returned no id. The message names the record. */
+export class CallbackError extends Error {}
+
+export class Items {
+  readonly #context: ServiceContext;
+  readonly #known = oncePer((_: End) => new WeakMap<Entry, Item>());
+  readonly #filtered = new Map<Item, boolean>();
+  readonly #deadLetter: readonly End[];
+  /** When the first spoiled input was written. Inputs are read before dead letters. */
+  #spoiledUs = Number.POSITIVE_INFINITY;
+
+  constructor(context: ServiceContext, deadLetter: readonly End[] = []) {
+    this.#context = context;
+    this.#deadLetter = deadLetter;
+  }
+
+  /** Committed items, in the order of each sequence. Throws CallbackError. */
+  at(ends: readonly End[]): Item[] {
+    return ends.flatMap((end) => {
+      const known = this.#known(end);
+      const itemOf = (entry: Entry, index = 0): Item => {
+        if (!known.has(entry)) known.set(entry, this.#identified(withDefaults(end, entry, index)));
+        return known.get(entry)!;
+      };
+      return end.source.entries(itemOf).map(itemOf);
+    });
+  }
+
+  /** Throws CallbackError. */
+  passes({ filter }: Flow, input: Item): boolean {
+    if (filter === undefined || input.spoiled) return true;
+    // A filter may read the response.
+    if (input.isOptional) return true;
+    const passes = this.#filtered.get(input) ?? Boolean(called('filter', filter, input.record));
+    this.#filtered.set(input, passes);
+    return passes;
+  }
+
+  /** A spoiled input also has its original ids: a service may recover them from key or headers. */
+  #identified(made: Omit<Item, 'ids'>): Item {
+    const { end, record, origin } = made;
+    if (made.isOptional) return { ...made, ids: idsIfReadable(end.id, record) };
+    const found = this.#context.messaging.spoiled(record, origin.atUs);
+    if (found === undefined) {
+      // A good input whose dead letter is unreadable is still reported as missing.
+      const mayBeUnreadable = this.#deadLetter.includes(end) && origin.atUs >= this.#spoiledUs;
+      return { ...made, ids: (mayBeUnreadable ? idsIfReadable : idsOf)(end.id, record) };
+    }
+    const ids = idsIfReadable(end.id, record);
+    if (end.isInput) {
+      this.#spoiledUs = Math.min(this.#spoiledUs, origin.atUs);
+      const original = { ...record, ...found.original };
+      ids.push(...idsIfReadable(end.id, original));
+    }
+    return { ...made, ids: [...new Set(ids)], spoiled: found.content };
+  }
+}
+
+const bytesOf = (text: string | null): Uint8Array | null =>
+  text === null ? null : new TextEncoder().encode(text);
+
+function withDefaults(end: End, entry: Entry, offset: number): Omit<Item, 'ids'> {
+  const { origin, sequence = nameOfEnds([end]) } = entry;
+  const { key = null, value, keyBytes = bytesOf(key), valueBytes = bytesOf(value) } = entry.record;
+  const place = { topic: end.name, partition: 0, offset, machine: origin.machine };
+  const record = { ...place, headers: {}, ...entry.record, key, keyBytes, valueBytes };
+  return { ...entry, record, sequence, end };
+}
+
+export function idsIfReadable(idOf: IdOf, record: FlowRecord): string[] {
+  try {
+    return idsOf(idOf, record);
+  } catch {
+    return [];
+  }
+}
+
+function idsOf(idOf: IdOf, record: FlowRecord): string[] {
+  const returned: unknown = called('id', idOf, record);
+  if (returned === null) return [];
+  const ids: readonly unknown[] = Array.isArray(returned) ? returned : [returned];
+  const wrong = ids.findIndex((id) => typeof id !== 'string' && !Number.isFinite(id));
+  if (wrong < 0) return ids.map(String);
+  throw new CallbackError(
+    `id returned ${String(ids[wrong])} for ${describe(record)}: return a string or a number, or ` +
+      'null for a record that is not part of the flow',
+  );
+}
+
+function called<T>(name: string, callback: (record: FlowRecord) => T, record: FlowRecord): T {
+  try {
+    return callback(record);
+  } catch (error) {
+    throw new CallbackError(`${name} threw ${String(error)} for ${describe(record)}`);
+  }
+}
+
+function describe(record: FlowRecord): string {
+  const { topic, partition, offset, key, machine } = record;
+  const place = `${topic}-${partition} offset ${offset}, written by ${machine}`;
+  return `${place} (key ${JSON.stringify(key)}, value ${labelOf(record)})`;
+}

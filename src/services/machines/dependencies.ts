@@ -1,0 +1,69 @@
+/** Starts the dependencies of a scenario before its services, and waits for them at the end. */
+
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { Inconclusive } from '../../harness/system.ts';
+import type { Services } from '../services.ts';
+import { dependenciesOf } from './schema.ts';
+import type { ServiceTrial } from './trial.ts';
+
+const readyWithinUs = secondsToMicros(60);
+const stepUs = msToMicros(50);
+
+/** No event runs here. */
+export async function startDependencies(trial: ServiceTrial, services: Services): Promise<void> {
+  const { scenario, world, arena } = trial;
+  const { context } = services;
+  const { findings, dependencies } = context;
+  for (const [name, dependency] of dependenciesOf(scenario)) {
+    findings.standIn(name, dependency.standIn);
+    const running = await dependency.create({
+      name,
+      context,
+      originOf: (peer) => context.effects.originOfPeer(peer),
+      losesCommitResponse: (client) =>
+        [...arena.commitLosses].some(
+          (loss) => loss.left > 0 && [name, client].includes(loss.machine) && loss.left-- > 0,
+        ),
+      giveUp(reason) {
+        findings.inconclusive.push(reason);
+        services.isHopeless = true;
+      },
+    });
+    dependencies.set(name, running);
+    arena.supervisor.run(world.addMachine(name), running.program);
+  }
+}
+
+/** Call it when the services have stopped. */
+export async function finishDependencies(trial: ServiceTrial, services: Services): Promise<void> {
+  const { dependencies, processes, findings } = services.context;
+  await awaitDependencies(trial, services);
+  for (const [name, running] of dependencies) {
+    if (!processes.all.some(({ peers }) => peers.has(name)))
+      findings.warnings.add('unused-dependency', name, `no service ever connected to ${name}`);
+    if (running.finish === undefined) continue;
+    let isDone = false;
+    running.finish(() => {
+      isDone = true;
+    });
+    await trial.runWhile(() => !isDone, trial.world.now + readyWithinUs);
+    if (!isDone) throw new Inconclusive(`${name} did not finish its checks within 60 s`);
+  }
+}
+
+/** Throws Inconclusive if one does not become ready. */
+export async function awaitDependencies(trial: ServiceTrial, { context }: Services): Promise<void> {
+  const { world } = trial;
+  const deadlineUs = world.now + readyWithinUs;
+  for (const [name, running] of context.dependencies) {
+    while (world.machine(name).state !== 'running' || !running.isReady()) {
+      if (world.now >= deadlineUs)
+        throw new Inconclusive(`${name} was not ready within 60 s: see its log with replay --logs`);
+      await trial.runUntil(world.now + stepUs);
+    }
+  }
+}
+
+/** The variables through which services find the dependencies. The first of a kind wins. */
+export const dependencyEnv = ({ scenario }: ServiceTrial): Record<string, string> =>
+  Object.assign({}, ...[...dependenciesOf(scenario)].reverse().map(([name, one]) => one.env(name)));

@@ -1,0 +1,216 @@
+/**
+ * Runs the `machines` of a scenario as an orchestrator would: it restarts a process that exits, and
+ * kills one that ignores SIGTERM.
+ */
+
+import { sometimes } from '../../base/mark.ts';
+import { msToMicros } from '../../base/time.ts';
+import type { Program } from '../../host/host.ts';
+import type { Machine } from '../../sim/machine.ts';
+import { assertionsOf } from '../checks/assertions.ts';
+import { noteRefusal } from '../checks/works.ts';
+import { probeOf } from '../effects/code-log.ts';
+import type { ProcessEvent } from '../effects/effects.ts';
+import type { HostSubscriber } from '../effects/intercept.ts';
+import { intercepted } from '../effects/intercept.ts';
+import type { Protocol } from '../effects/protocol.ts';
+import { watching } from '../effects/watch.ts';
+import { hasPointFaults, pointsOf } from '../explore/survey.ts';
+import { tapping } from '../explore/tap.ts';
+import type { Services } from '../services.ts';
+import { dependencyEnv } from './dependencies.ts';
+import { plainFacts } from './process-history.ts';
+import type { OpenOperation, ProcessTrial } from './process-trial.ts';
+import type { ServiceProcess } from './processes.ts';
+import type { OwnMachine } from './schema.ts';
+import type { ServiceTrial, Surroundings } from './trial.ts';
+
+interface InstanceParts {
+  readonly trial: ServiceTrial;
+  readonly services: Services;
+  readonly surroundings: Surroundings;
+  readonly service: string;
+  readonly machine: Machine;
+}
+
+/** One machine of a service, through all of its processes. */
+export class Instance {
+  readonly #parts: InstanceParts;
+  readonly #settings: OwnMachine;
+  /** The latest process. It is set before any code of the service runs. */
+  #current!: ServiceProcess;
+  /** The service has seen `finished()` return true, so it may exit. */
+  #knowsOfEnd = false;
+
+  constructor(parts: InstanceParts) {
+    this.#parts = parts;
+    this.#settings = parts.trial.scenario.machines[parts.service]!;
+  }
+
+  async start(instance: number): Promise<void> {
+    const { trial, services, surroundings, machine } = this.#parts;
+    const { arena } = trial;
+    machine.onEnd = () => {
+      surroundings.onEnd(machine.name);
+      if (this.#current?.end === null) this.#ends(null, 'killed');
+    };
+    const program = this.#watched(await this.#program(instance));
+    arena.supervisor.run(machine, program, (code, reason) => {
+      surroundings.onExit(machine.name, code, reason);
+      const exited = services.context.processes.on(machine.name).findLast(({ end }) => end)!;
+      services.exited(exited);
+      if (!this.#isComplete(exited)) return;
+      arena.supervisor.hold(machine);
+      services.completed.add(machine.name);
+    });
+  }
+
+  /** A consumer whose event loop runs empty exits with 0 too, but it is not done. */
+  #isComplete({ end, sigtermUs }: ServiceProcess): boolean {
+    if (this.#settings.setUp) return true;
+    if (end?.code !== 0 || sigtermUs !== null) return false;
+    const { trial, services, machine } = this.#parts;
+    const consumes = services.context.processes.on(machine.name).some((one) => one.isConsumer);
+    const { load, expect } = trial.scenario;
+    const runsOnce = !consumes && load.length + expect.length > 0;
+    const { restart = runsOnce ? 'on-failure' : 'always' } = this.#settings;
+    return restart === 'on-failure' || this.#knowsOfEnd;
+  }
+
+  #watched(program: Program): Program {
+    const { trial, services, surroundings, service, machine } = this.#parts;
+    const { context } = services;
+    const protocolOf = (name: string): Protocol =>
+      context.declared.get(name)?.protocol?.() ?? surroundings.protocolOf(name);
+    return (host) => {
+      const watched = new surroundings.Process(
+        service,
+        machine.name,
+        machine.incarnation,
+        context.now(),
+      );
+      this.#current = watched;
+      context.processes.add(watched);
+      this.#record('start');
+      const subscribers: HostSubscriber[] = [
+        watching(watched, context, () => surroundings.onResponse(machine.name)),
+        surroundings.proxy(host),
+        { onExit: (code, reason) => watched.end ?? this.#ends(code, reason) },
+      ];
+      if (trial.findsPoints) {
+        const points = pointsOf(trial, services, watched);
+        subscribers.unshift(tapping(host, points, protocolOf, !hasPointFaults(trial.plan)));
+      }
+      const running = program(context.router.routed(intercepted(host, subscribers)));
+      const stop = (): void => {
+        if (watched.sigtermUs === null) this.#terminates(watched);
+        running.stop();
+      };
+      const { onRejection } = running;
+      return onRejection ? { stop, onRejection: onRejection.bind(running) } : { stop };
+    };
+  }
+
+  #terminates(stopping: ServiceProcess): void {
+    const { trial, services, machine } = this.#parts;
+    const { arena, history, world } = trial;
+    const { stopWithinMs } = this.#settings;
+    stopping.sigtermUs = world.now;
+    this.#record('sigterm');
+    world.schedule(msToMicros(stopWithinMs), `end of grace period of ${machine.name}`, () => {
+      if (stopping.end !== null) return;
+      const { finalStop } = services;
+      if (finalStop !== 'unchecked') services.notStopped(stopping, finalStop === 'checked');
+      const reason = `killed: it had not ended ${stopWithinMs / 1000} s after SIGTERM`;
+      world.note('process ended', `${machine.name} ${reason}`);
+      history.processes.ends.push({ machine: machine.name, atUs: world.now, code: 137, reason });
+      arena.supervisor.hold(machine);
+      machine.crash();
+      arena.supervisor.release(machine);
+    });
+  }
+
+  #ends(code: number | null, reason: string): void {
+    const { trial, machine } = this.#parts;
+    this.#current.end = { atUs: trial.world.now, code, reason };
+    // A program that only writes files, such as a migration, has done something.
+    if (code === 0 && machine.disk.usedBytes > 0) this.#current.workedUs = trial.world.now;
+    if (code === null) this.#record('killed');
+    else this.#record('exit', { code });
+  }
+
+  #record(step: ProcessEvent['step'], more: { code?: number } = {}): void {
+    const { machine, incarnation } = this.#current;
+    const { effects, now } = this.#parts.services.context;
+    effects.add<ProcessEvent>({ is: 'process', machine, incarnation, atUs: now(), step, ...more });
+  }
+
+  async #program(instance: number): Promise<Program> {
+    const { entry, program, args, cwd, env, envFiles, modules, nodeVersion, runtime } =
+      this.#settings;
+    const { trial, machine } = this.#parts;
+    const told = this.#trial();
+    if (program !== undefined) return (host) => program(host, told);
+    // Loaded where it is needed: it brings a whole runtime with it.
+    const { nodeProgram } = await import('../../node-runtime/node-program.ts');
+    const options = await this.#parts.surroundings.programOptions();
+    const { findings, messaging } = this.#parts.services.context;
+    const addresses = { ...options.defaultEnv, ...dependencyEnv(trial) };
+    const now = () => trial.world.now;
+    const probe = probeOf(() => this.#current, now, messaging.isServer);
+    return nodeProgram({
+      ...options,
+      entry: entry!,
+      args,
+      cwd,
+      nodeVersion,
+      runtime,
+      defaultEnv: { ...addresses, MACHINE: machine.name, INSTANCE: String(instance) },
+      envFiles,
+      env,
+      modules,
+      onStandIn: (name, message) => findings.standIn(name, message),
+      onRefusal: (refusal) => noteRefusal(this.#parts.services.context, this.#current, refusal),
+      onListen: (port, server) => this.#parts.services.onListen?.(machine.name, port, server),
+      onOutput: (_, text) => {
+        trial.history.processes.said(machine.name, text);
+        this.#current.printed(text, now());
+      },
+      provide: { 'ordeal/process': () => told, ...options.provide },
+      counts: trial.codeCounts,
+      onCrash: (crash) => void Object.assign(this.#current, { crash }),
+      onExitCall: (_, exitSite) => void Object.assign(this.#current, { exitSite }),
+      ...(trial.findsCallSites ? { probe } : {}),
+    });
+  }
+
+  #trial(): ProcessTrial {
+    const { trial, services, surroundings, machine } = this.#parts;
+    const { world, history } = trial;
+    const { processes } = history;
+    const by = machine.name;
+    return {
+      brokers: surroundings.brokers,
+      finished: () => {
+        this.#knowsOfEnd = surroundings.finished();
+        return this.#knowsOfEnd;
+      },
+      operation: (kind, about = {}): OpenOperation => {
+        if (this.#current.wasKilled) return { ok() {}, fail() {}, info() {} };
+        Object.assign(this.#current, { workedUs: world.now, hasEffect: true });
+        return surroundings.operation(by, kind, about);
+      },
+      report: (kind, given = {}) => {
+        if (this.#current.wasKilled) return;
+        const { incarnation, code } = this.#current;
+        const fact = { kind, atUs: world.now, facts: plainFacts(given) };
+        Object.assign(this.#current, { workedUs: world.now, hasEffect: true });
+        processes.report({ by, ...fact });
+        const site = code.lastCall === null ? {} : { site: code.lastCall.site };
+        services.context.reports.push({ machine: by, incarnation, ...fact, ...site });
+      },
+      sometimes,
+      ...assertionsOf(services.context, () => this.#current),
+    };
+  }
+}

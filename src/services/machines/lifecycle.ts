@@ -1,0 +1,87 @@
+/** Validates, starts and stops the services of a scenario, in the order in which it lists them. */
+
+import { msToMicros } from '../../base/time.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { Inconclusive } from '../../harness/system.ts';
+import { checkImports } from '../../node-runtime/loader/check-imports.ts';
+import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
+import type { ServiceContext } from '../context.ts';
+import type { Services } from '../services.ts';
+import { Instance } from './instance.ts';
+import { missingPackages } from './packages.ts';
+import type { ServiceProcess } from './processes.ts';
+import type { HasMachines } from './schema.ts';
+import { ownMachinesOf } from './schema.ts';
+import type { ServiceTrial, Surroundings } from './trial.ts';
+
+/** Throws InvalidInputError where a machine has an entry, import or env file that cannot load. */
+export function checkEntries({ machines }: HasMachines): void {
+  for (const [name, machine] of Object.entries(machines)) {
+    const { entry, runtime, modules, envFiles = [], dependency } = machine;
+    const missing = dependency && missingPackages(dependency.kind, dependency.packages);
+    if (missing) throw new InvalidInputError(`machines.${name}: ${missing}`);
+    if (entry === undefined) continue;
+    try {
+      readEnvFiles(envFiles);
+    } catch (error) {
+      throw new InvalidInputError(`machines.${name}.${(error as Error).message}`);
+    }
+    try {
+      checkImports(entry, { provided: ['ordeal/process', 'ordeal/streams'], runtime, modules });
+    } catch (error) {
+      throw new InvalidInputError(`machines.${name}.entry: ${(error as Error).message}`);
+    }
+  }
+}
+
+export async function startOwnMachines(
+  trial: ServiceTrial,
+  services: Services,
+  surroundings: Surroundings,
+): Promise<void> {
+  const { scenario, world } = trial;
+  const isSetUp = (service: string): boolean => scenario.machines[service]!.setUp === true;
+  const all = [...ownMachinesOf(scenario)].sort(([a], [b]) => +isSetUp(b) - +isSetUp(a));
+  for (const [service, names] of all) {
+    for (const [index, name] of names.entries()) {
+      const machine = world.addMachine(name);
+      await new Instance({ trial, services, surroundings, service, machine }).start(index + 1);
+      if (isSetUp(service)) await awaitSetUp(trial, services.context, name);
+    }
+  }
+}
+
+/** Throws Inconclusive unless the program exits with 0. */
+async function awaitSetUp(
+  trial: ServiceTrial,
+  { processes }: ServiceContext,
+  name: string,
+): Promise<void> {
+  const { world } = trial;
+  const ended = (): ServiceProcess | undefined => processes.on(name).find(({ end }) => end);
+  await trial.runWhile(() => ended() === undefined, world.now + msToMicros(120_000));
+  if (ended()?.end?.code === 0) return;
+  const why = ended()?.error ?? 'it did not exit within 120 s';
+  throw new Inconclusive(`the set-up program ${name} failed: ${why}`);
+}
+
+/** A process that hangs is a violation only if `isHealthy`. */
+export async function stopOwnMachines(
+  trial: ServiceTrial,
+  services: Services,
+  isHealthy: boolean,
+): Promise<void> {
+  const { scenario, world, arena } = trial;
+  services.finalStop = isHealthy ? 'checked' : 'unchecked';
+  for (const [service, names] of ownMachinesOf(scenario)) {
+    const machines = names.map((name) => world.machine(name));
+    for (const machine of machines) {
+      arena.supervisor.hold(machine);
+      machine.stop();
+    }
+    const areUp = (): boolean => machines.some(({ state }) => state === 'running');
+    const graceUs = msToMicros(scenario.machines[service]!.stopWithinMs);
+    // Each process is killed when its grace period ends, well before this limit.
+    await trial.runWhile(areUp, world.now + 2 * graceUs);
+  }
+}

@@ -1,0 +1,128 @@
+/** What is known about one process of a service. The observers write it; the checks read it. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { Crash, SourceSite } from '../../node-runtime/probe/probe.ts';
+import { CodeLog } from '../effects/code-log.ts';
+
+/** `code` is null if the process was killed. */
+export interface ProcessEnding {
+  readonly atUs: Micros;
+  readonly code: number | null;
+  readonly reason: string;
+}
+
+const mostLines = 5;
+const mostColumns = 300;
+/** A process that logs a fatal error exits within this time. */
+const exitsWithinUs = 2_000_000;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it finds them in order to remove them
+const colors = /\u001b\[[0-9;]*m/g;
+
+export abstract class ServiceProcess {
+  /** The entry of `machines` that it runs. */
+  readonly service: string;
+  readonly machine: string;
+  readonly incarnation: number;
+  readonly startedUs: Micros;
+  readonly code = new CodeLog();
+  /** The machines that it has tried to connect to. */
+  readonly peers = new Set<string>();
+  /** Addresses that refused a connection. */
+  readonly refused = new Set<string>();
+  /** The ports on which it has listened. */
+  readonly ports = new Set<number>();
+  /** When it last began an HTTP response, by peer. */
+  readonly responses = new Map<string, Micros>();
+  /** The last message of its output that reads like an error. */
+  loggedError: { readonly atUs: Micros; readonly text: string } | null = null;
+  sigtermUs: Micros | null = null;
+  end: ProcessEnding | null = null;
+  crash: Crash | null = null;
+  exitSite: SourceSite | null = null;
+  /** The last lines that it printed. */
+  output: { readonly atUs: Micros; readonly text: string }[] = [];
+  /** When it last produced, reported, administered or served something; -1 if it never did. */
+  workedUs: Micros = -1;
+  /** It has produced, reported, or been sent something on a port of its own. */
+  hasEffect = false;
+  /** When it was last delivered a record; -1 if it never was. */
+  deliveredUs: Micros = -1;
+
+  constructor(service: string, machine: string, incarnation: number, startedUs: Micros) {
+    this.service = service;
+    this.machine = machine;
+    this.incarnation = incarnation;
+    this.startedUs = startedUs;
+  }
+
+  /** Whether it takes its input from the messaging system. */
+  abstract readonly isConsumer: boolean;
+  abstract readonly subscriptions: readonly string[];
+  /** Whether it has given up all of its input. */
+  abstract readonly hasLeft: boolean;
+  /** How long it may be silent before its input goes to another process; null if it never does. */
+  abstract readonly sessionMs: number | null;
+  /** Called with what it writes to the messaging system, in a run with call sites. */
+  abstract wrote(localPort: number, bytes: Uint8Array, site: SourceSite | null): void;
+
+  /**
+   * After a kill at a fault point, its code runs to the end of the event, and must have no effect.
+   */
+  get wasKilled(): boolean {
+    return this.end?.code === null;
+  }
+
+  /** It exited with an error although nobody had asked it to stop. */
+  get hasFailed(): boolean {
+    return this.sigtermUs === null && (this.end?.code ?? 0) !== 0;
+  }
+
+  /** Why it exited, in a few words. */
+  get error(): string {
+    if (this.crash !== null)
+      return `${this.crash.name}: ${this.crash.message}`.replace(/\s*\n\s*/g, ' ');
+    const { end, loggedError } = this;
+    const isLastWord = loggedError !== null && (end?.atUs ?? 0) - loggedError.atUs < exitsWithinUs;
+    return `exit code ${end?.code}${isLastWord ? `, after it logged: ${loggedError.text}` : ''}`;
+  }
+
+  printed(output: string, atUs: Micros): void {
+    // Stories have the source line, and stack frames differ between runtimes.
+    const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
+    const at = lines.findIndex((line) =>
+      /error(?!_?code)|exception|fatal|fail|invalid|missing/i.test(line),
+    );
+    if (at >= 0) {
+      const text = lines
+        .slice(at, at + 3)
+        .join(' ')
+        .replace(colors, '')
+        .replace(/\s+/g, ' ');
+      this.loggedError = { atUs, text: text.trim().slice(0, 2 * mostColumns) };
+    }
+    for (const line of lines.slice(-mostLines))
+      this.output.push({ atUs, text: line.slice(0, mostColumns) });
+    this.output = this.output.slice(-mostLines);
+  }
+}
+
+export class ServiceProcesses<Process extends ServiceProcess = ServiceProcess> {
+  /** In order of their starts. */
+  readonly all: Process[] = [];
+  readonly #byMachine = new Map<string, Map<number, Process>>();
+
+  add(started: Process): void {
+    this.all.push(started);
+    const known = this.#byMachine.get(started.machine) ?? new Map<number, Process>();
+    this.#byMachine.set(started.machine, known.set(started.incarnation, started));
+  }
+
+  /** Undefined for a machine that is no service. */
+  of(origin: { machine: string; incarnation: number }): Process | undefined {
+    return this.#byMachine.get(origin.machine)?.get(origin.incarnation);
+  }
+
+  on(machine: string): Process[] {
+    return [...(this.#byMachine.get(machine)?.values() ?? [])];
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * Machines of the scenario's own: what runs on them, and what they are called. Faults strike them
+ * as they strike any other, by their names and as `a billing` or `every billing`.
+ */
+
+import * as z from 'zod';
+import type { Host, RunningProgram } from '../../host/host.ts';
+import { nodeVersionAdvice, nodeVersionPattern } from '../../node-runtime/process/node-version.ts';
+import { type Dependency, dependencySchema } from '../dependency.ts';
+import type { ProcessTrial } from './process-trial.ts';
+import { addressSchema } from './router.ts';
+
+/** A program written against the host interface, called once per process. */
+export type OwnProgram = (host: Host, trial: ProcessTrial) => RunningProgram;
+
+/**
+ * A URL by a name of ours: its own would have to be imported from Node's types by whoever uses us.
+ */
+export interface FileAddress extends URL {
+  href: string;
+}
+
+const mostInstances = 16;
+const mostMachines = 32;
+const hourMs = 3_600_000;
+
+const fileSchema = z.union([
+  z.custom<FileAddress>((given) => given instanceof URL),
+  z.string().min(1),
+]);
+
+/** One of `entry`, `program` and `dependency` says what runs. */
+export const machineSchema = z.strictObject({
+  /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
+  entry: fileSchema.optional(),
+  /** The working directory. The default is the nearest folder above `entry` with a package.json. */
+  cwd: fileSchema.optional(),
+  /** The arguments in `process.argv`. */
+  args: z.array(z.string()).max(100).default([]),
+  /** Added to BROKERS, KAFKA_BROKERS, KAFKA_BOOTSTRAP_SERVERS, MACHINE and INSTANCE. */
+  env: z.record(z.string(), z.string()).default({}),
+  /** Files of variables, such as `.env`. A later file overrides an earlier one, and `env` all. */
+  envFiles: z.array(fileSchema).max(20).optional(),
+  /** Replaces a package with another package, or with the file at a URL. */
+  modules: z.record(z.string().min(1), fileSchema).optional(),
+  /** What `process.version` reports: `'22.12.0'`, or `'22'`. It does not change the APIs. */
+  nodeVersion: z.string().regex(nodeVersionPattern, nodeVersionAdvice).optional(),
+  /** The runtime that the service is written for. Default: detected from its files. */
+  runtime: z.enum(['node', 'deno', 'bun']).optional(),
+  /** A function on the simulated host, instead of `entry`. */
+  program: z
+    .custom<OwnProgram>((given) => typeof given === 'function', 'expected a function')
+    .optional(),
+  /** A server beside the services: a built-in `Dependency` or your own, instead of `entry`. */
+  dependency: dependencySchema.optional(),
+  /** The number of instances: `billing`, or `billing1`, `billing2`, … */
+  count: z.int().min(1).max(mostInstances).default(1),
+  /**
+   * Whether to restart after exit code 0. Default: `always`, but in a scenario with `load` or
+   * `expect` only a consumer is restarted then.
+   */
+  restart: z.enum(['always', 'on-failure']).optional(),
+  /** If true, it runs once, to its end, before the services start: a migration, for example. */
+  setUp: z.boolean().optional(),
+  /** For a service that starts slowly: the load waits at least this long. */
+  startUpMs: z.int().min(0).max(hourMs).optional(),
+  /** The time that its consumers get to reach the end of their partitions once the load ends. */
+  catchUpWithinMs: z.int().min(1_000).max(hourMs).default(90_000),
+  /** The grace period between SIGTERM and SIGKILL. */
+  stopWithinMs: z.int().min(100).max(hourMs).default(30_000),
+  /** If true, a trial in which it does nothing is not inconclusive. */
+  mayIdle: z.boolean().default(false),
+  /** The `host:port` pairs that it works without, such as a metrics collector. */
+  mayNotReach: z.array(addressSchema).max(100).optional(),
+  mayBreak: z.array(z.string()).default([]),
+});
+
+export const machineName = z
+  .string()
+  .regex(/^[a-z][a-z0-9-]{0,40}$/, 'lower case letters, digits and hyphens, a letter first');
+
+export type OwnMachines = Record<string, z.output<typeof machineSchema>>;
+export type OwnMachine = OwnMachines[string];
+
+export interface HasMachines {
+  readonly machines: OwnMachines;
+}
+
+/** The entries that are not dependencies. */
+export const servicesIn = ({ machines }: HasMachines): OwnMachines =>
+  Object.fromEntries(Object.entries(machines).filter(([, one]) => one.dependency === undefined));
+
+export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, Dependency> =>
+  new Map(
+    Object.entries(machines).flatMap(([name, { dependency }]) =>
+      dependency === undefined ? [] : [[name, dependency]],
+    ),
+  );
+
+export const databasesOf = (given: HasMachines): string[] =>
+  [...dependenciesOf(given)].flatMap(([name, { endKind }]) => (endKind === 'sql' ? [name] : []));
+
+/** The instances of each service, in the order in which they were written. */
+export const ownMachinesOf = (given: HasMachines): ReadonlyMap<string, readonly string[]> =>
+  instancesOf({ machines: servicesIn(given) });
+
+/** The same for services and dependencies. */
+export function instancesOf({ machines }: HasMachines): ReadonlyMap<string, readonly string[]> {
+  return new Map(
+    Object.entries(machines).map(([name, { count }]) => [
+      name,
+      count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}${index + 1}`),
+    ]),
+  );
+}
+
+/** Names of the trial's own machines and of roles. */
+const taken = /^([abckmp]\d+|admin|auditor|controller|final|inspector)$/;
+
+export const isReservedName = (machine: string): boolean => taken.test(machine);
+
+export function machineProblems(given: HasMachines): string[] {
+  const all = [...instancesOf(given)].flatMap(([name, machines]) =>
+    machines.map((machine) => ({ name, machine })),
+  );
+  const problems = all.flatMap(({ name, machine }, index) => {
+    if (taken.test(machine))
+      return [`machines.${name}: "${machine}" is a machine of every trial: give another name`];
+    const before = all.findIndex((other) => other.machine === machine);
+    return before === index ? [] : [`machines.${name}: "${machine}" is there twice`];
+  });
+  for (const [name, { entry, program }] of Object.entries(servicesIn(given)))
+    if ((entry === undefined) === (program === undefined))
+      problems.push(`machines.${name}: give either entry or program`);
+  for (const [name, machine] of Object.entries(given.machines))
+    for (const field of ['nodeVersion', 'runtime', 'envFiles', 'modules'] as const)
+      if (machine.program !== undefined && machine[field] !== undefined)
+        problems.push(`machines.${name}.${field}: it applies to an entry, not to a program`);
+  for (const [name, { setUp, restart }] of Object.entries(given.machines))
+    if (setUp && restart !== undefined)
+      problems.push(`machines.${name}.restart: a machine with setUp runs once: remove it`);
+  problems.push(...[...dependenciesOf(given).keys()].flatMap((name) => unusedFields(given, name)));
+  if (all.length > mostMachines)
+    problems.push(`machines: ${all.length} in all are more than ${mostMachines}`);
+  return problems;
+}
+
+/** The fields of a service have no effect on a dependency. */
+function unusedFields({ machines }: HasMachines, name: string): string[] {
+  const defaults: Record<string, unknown> = machineSchema.parse({});
+  const { dependency, ...fields } = machines[name]!;
+  return Object.entries(fields)
+    .filter(
+      ([field, value]) =>
+        String(JSON.stringify(value) ?? value) !== String(JSON.stringify(defaults[field])),
+    )
+    .map(
+      ([field]) => `machines.${name}.${field}: ${dependency!.kind}() does not use it: remove it`,
+    );
+}

@@ -1,0 +1,45 @@
+/** What the system of a trial gives to the code that runs its services. */
+
+import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
+import type { TrialContext } from '../../harness/system.ts';
+import type { Host } from '../../host/host.ts';
+import type { NodeProgramOptions } from '../../node-runtime/node-program.ts';
+import type { CodeCounts } from '../../node-runtime/source/counters.ts';
+import type { HostSubscriber } from '../effects/intercept.ts';
+import type { Protocol } from '../effects/protocol.ts';
+import type { FaultPoints } from '../explore/fault-points.ts';
+import type { ProcessHistory } from './process-history.ts';
+import type { OpenOperation, ProcessTrial, Told } from './process-trial.ts';
+import type { ServiceProcess } from './processes.ts';
+import type { HasMachines } from './schema.ts';
+
+export interface ServiceTrial
+  extends Pick<TrialContext, 'world' | 'plan' | 'runUntil' | 'runWhile'> {
+  readonly scenario: HasMachines & Record<'load' | 'expect', readonly unknown[]>;
+  readonly arena: {
+    readonly supervisor: Supervisor;
+    readonly faultPoints: FaultPoints;
+    readonly commitLosses: Set<{ readonly machine: string; left: number }>;
+  };
+  readonly history: { readonly processes: ProcessHistory };
+  readonly findsPoints: boolean;
+  readonly findsCallSites: boolean;
+  readonly codeCounts: CodeCounts | undefined;
+}
+
+/** What the system adds to each process of a service. */
+export interface Surroundings extends Pick<ProcessTrial, 'brokers' | 'finished'> {
+  readonly Process: new (...values: ConstructorParameters<typeof ServiceProcess>) => ServiceProcess;
+  programOptions(): Promise<
+    Pick<NodeProgramOptions, 'defaultEnv' | 'provide' | 'addons' | 'onKeyDerived'>
+  >;
+  /** Injects faults between the process and the network. */
+  proxy(host: Host): HostSubscriber;
+  /** For a machine that is no dependency with a protocol of its own. */
+  protocolOf(machine: string): Protocol;
+  operation(machine: string, kind: string, about: Told): OpenOperation;
+  onResponse(machine: string): void;
+  onExit(machine: string, code: number, reason: string): void;
+  /** Also called when the process is killed. */
+  onEnd(machine: string): void;
+}

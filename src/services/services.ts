@@ -1,0 +1,82 @@
+/** The state of the user's services in one trial, and the checks that every service gets. */
+
+import { atRisk } from '../base/mark.ts';
+import { secondsToMicros } from '../base/time.ts';
+import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import { serviceRuns, serviceStops } from './checks/properties.ts';
+import { RunsCheck } from './checks/runs.ts';
+import { reportNotStopped } from './checks/stops.ts';
+import type { ReportedFact, ServiceContext } from './context.ts';
+import type { EndSource, Entry } from './flow/end.ts';
+import { keyOfFields, oncePer } from './flow/end.ts';
+import type { DeclaredEnd } from './flow/ends.ts';
+import { LoadState } from './load/pace.ts';
+import type { ServiceProcess } from './machines/processes.ts';
+
+const exitsAgainWithinUs = secondsToMicros(30);
+
+const stops = { name: 'services/stops', properties: [serviceStops] };
+
+export class Services<Context extends ServiceContext = ServiceContext> {
+  readonly context: Context;
+  readonly runs: RunsCheck;
+  /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
+  finalStop: 'checked' | 'unchecked' | null = null;
+  readonly load = new LoadState();
+  /** Machines that exited with 0 and are not started again. */
+  readonly completed = new Set<string>();
+  /** Services with a reported failure to make progress. */
+  readonly stuck = new Set<string>();
+  /** A service keeps exiting: the trial has its verdict and can end. */
+  isHopeless = false;
+  /** Only `init` sets it, to read the routes of each HTTP server. */
+  onListen?: (machine: string, port: number, server: object) => void;
+
+  constructor(context: Context) {
+    this.context = context;
+    this.runs = new RunsCheck(context);
+  }
+
+  /** The source of an end that is a reported fact or in a dependency. Throws InvalidInputError. */
+  sourceOf(end: DeclaredEnd): EndSource {
+    const { reports, declared, dependencies } = this.context;
+    if (end.kind === 'report') {
+      const entryOf = oncePer((origin: ReportedFact): Entry => {
+        const { facts } = origin;
+        return { origin, record: { facts, key: keyOfFields(facts), value: JSON.stringify(facts) } };
+      });
+      return { entries: () => reports.filter(({ kind }) => kind === end.name).map(entryOf) };
+    }
+    const [machine] =
+      end.at?.split('/') ?? [...declared].find(([, one]) => one.endKind === end.kind)!;
+    const source = dependencies.get(machine!)!.end?.(end);
+    if (source !== undefined) return source;
+    throw new InvalidInputError(
+      `expect: no flow can end in ${machine}, which has no method end(): use { report }`,
+    );
+  }
+
+  /** Whether a service has exited repeatedly and recently. Only time without faults tells why. */
+  get keepsExiting(): boolean {
+    const { processes, now } = this.context;
+    const failed = processes.all.filter(({ hasFailed }) => hasFailed);
+    return failed.some(
+      ({ service, end }) =>
+        now() - end!.atUs < exitsAgainWithinUs &&
+        !this.context.findings.isRelaxed(serviceRuns, service) &&
+        failed.filter((one) => one.service === service).length > 1,
+    );
+  }
+
+  exited(exited: ServiceProcess): void {
+    if (exited.sigtermUs !== null) atRisk(serviceStops);
+    if (this.context.isolated(this.runs, () => this.runs.exited(exited))) this.isHopeless = true;
+  }
+
+  /** `isFinal`: it is the SIGTERM at the end of the trial. */
+  notStopped(hung: ServiceProcess, isFinal: boolean): void {
+    atRisk(serviceStops);
+    if (!this.stuck.has(hung.service))
+      this.context.isolated(stops, () => reportNotStopped(this.context, hung, isFinal));
+  }
+}

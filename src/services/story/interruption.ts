@@ -1,0 +1,52 @@
+/** Finds the fault or the exit that kept a process from finishing its work. */
+
+import type { Micros } from '../../base/ids.ts';
+import { secondsToMicros } from '../../base/time.ts';
+import type { ServiceContext } from '../context.ts';
+import type { EventOrigin } from '../effects/effects.ts';
+import type { Disturbance } from '../faults/disturbance.ts';
+import type { StoryStep } from './steps.ts';
+import type { Story } from './story.ts';
+
+/** Requests to a server can fail for this long after its fault has ended. */
+const serverAftermathUs = secondsToMicros(10);
+
+const endsProcess = /crash|restart|power-loss/;
+
+/** Work that a process had begun is over, one way or the other, within this time. */
+export const interruptedWithinUs = 30_000_000;
+
+/**
+ * Tells what interrupted the process of `event` until `toUs`: its end, an eviction or a fault.
+ */
+export function tellInterruption(
+  context: ServiceContext,
+  story: Story,
+  event: EventOrigin,
+  toUs: Micros,
+): StoryStep | undefined {
+  const interrupted = context.processes.of(event);
+  if (interrupted === undefined) return undefined;
+  const { end, machine } = interrupted;
+  if (end !== null && end.atUs <= toUs) return story.end(interrupted);
+  const faults = context.disturbances(event.atUs, toUs);
+  const own = faults.find(({ machines }) => machines.includes(machine));
+  const fault = own ?? faultOnSends(context, event, toUs) ?? faults[0];
+  const step = fault === undefined ? undefined : story.fault(fault, own && machine);
+  return context.messaging.tellEviction(story, event, toUs) ?? step;
+}
+
+/** A fault that could make the sends of `event`'s machine fail, from then until `toUs`. */
+export function faultOnSends(
+  context: ServiceContext,
+  event: EventOrigin,
+  toUs: Micros,
+): Disturbance | undefined {
+  const { disturbances, processes } = context;
+  return disturbances(event.atUs - serverAftermathUs, toUs).findLast(
+    ({ kind, machines, toUs: endUs }) => {
+      if (processes.on(machines[0]!).length === 0) return true;
+      return machines.includes(event.machine) && endUs >= event.atUs && !endsProcess.test(kind);
+    },
+  );
+}

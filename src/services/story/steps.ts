@@ -1,0 +1,36 @@
+/** The steps of a story, as data. A system and each dependency add their own facts. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+
+export type ProcessFacts =
+  | { readonly did: 'emit'; readonly record: string; readonly to: string }
+  | { readonly did: 'start' | 'sigterm' | 'last-call' }
+  | { readonly did: 'exit'; readonly code: number; readonly error: string | null }
+  /** `fault` is null if the grace period after SIGTERM ended. */
+  | { readonly did: 'killed'; readonly fault: string | null }
+  | { readonly did: 'fault'; readonly kind: string; readonly durationMs: number }
+  | { readonly did: 'throw'; readonly error: string; readonly times: number }
+  /** `ms` is null if the `await` never ended. */
+  | { readonly did: 'await'; readonly ms: number | null }
+  | { readonly did: 'assert'; readonly call: string }
+  | { readonly did: 'keep-alive'; readonly handle: string }
+  | { readonly did: 'print'; readonly lines: readonly string[] }
+  | { readonly did: 'no-output'; readonly record: string; readonly to: string };
+
+/** Source lines around a site; `lines[0]` has the number `firstLine`. */
+export interface SourceExcerpt {
+  readonly firstLine: number;
+  readonly lines: readonly string[];
+}
+
+export type StoryStep<Facts = { readonly did: string }> = Facts & {
+  readonly is: 'service';
+  readonly atUs: Micros;
+  readonly machine: string;
+  readonly site?: SourceSite;
+  /** The step at which the failure was decided. A story has at most one. */
+  readonly isCause?: true;
+  /** Only on that step. */
+  readonly excerpt?: SourceExcerpt;
+};

@@ -1,0 +1,152 @@
+/** Collects the steps that lead to one violation of a service. They become its evidence. */
+
+import type { Micros } from '../../base/ids.ts';
+import { microsToMs } from '../../base/time.ts';
+import type { BaseFinding } from '../../harness/check/check.ts';
+import { readText } from '../../node-runtime/loader/package-files.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { Disturbance } from '../faults/disturbance.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+import type { ProcessFacts, SourceExcerpt, StoryStep } from './steps.ts';
+
+/** What a story needs to know about its trial. */
+export interface Scene {
+  /** Source paths in stories are relative to it, if they are below it. */
+  readonly sourceRoot: string | null;
+  now(): Micros;
+  /** The faults so far that were in effect at some time in this span. */
+  disturbances(fromUs: Micros, toUs: Micros): Disturbance[];
+}
+
+interface Where {
+  readonly machine: string;
+  readonly atUs: Micros;
+  readonly site?: SourceSite | null | undefined;
+}
+
+const linesAround = 2;
+const mostColumns = 160;
+
+export class Story {
+  readonly #context: Scene;
+  readonly #steps: StoryStep[] = [];
+  #cause: StoryStep | undefined;
+
+  constructor(context: Scene) {
+    this.#context = context;
+  }
+
+  add<Facts extends { readonly did: string } = ProcessFacts>(
+    { machine, atUs, site }: Where,
+    facts: NoInfer<Facts>,
+  ): StoryStep {
+    const step: StoryStep = { is: 'service', atUs, machine, ...facts, ...(site ? { site } : {}) };
+    const text = JSON.stringify(step);
+    const same = this.#steps.find((one) => JSON.stringify(one) === text);
+    if (same === undefined) this.#steps.push(step);
+    return same ?? step;
+  }
+
+  /** Marks the first candidate that has a source line as the cause, or else the first of all. */
+  blame(...candidates: (StoryStep | undefined)[]): void {
+    const steps = candidates.filter((step) => step !== undefined);
+    this.#cause = steps.find(({ site }) => site !== undefined) ?? steps[0];
+  }
+
+  fault({ kind, machines, fromUs, toUs, site }: Disturbance, machine = machines[0]!): StoryStep {
+    const durationMs = Math.round(microsToMs(toUs - fromUs));
+    return this.add({ machine, atUs: fromUs, site }, { did: 'fault', kind, durationMs });
+  }
+
+  /** How a process ended, if it has. */
+  end(ended: ServiceProcess): StoryStep | undefined {
+    const { machine, end, crash, exitSite, sigtermUs } = ended;
+    if (end === null) return undefined;
+    const { atUs, code } = end;
+    if (code === null) {
+      const faults = this.#context.disturbances(atUs - 1_000, atUs + 1_000);
+      const fault = faults.findLast(({ machines }) => machines.includes(machine));
+      return this.add(
+        { machine, atUs, site: fault?.site },
+        { did: 'killed', fault: fault?.kind ?? null },
+      );
+    }
+    if (sigtermUs !== null) this.add({ machine, atUs: sigtermUs }, { did: 'sigterm' });
+    const error = crash === null ? null : ended.error;
+    return this.add({ machine, atUs, site: crash?.site ?? exitSite }, { did: 'exit', code, error });
+  }
+
+  /** The first exception that left the code of a process in this span, and how often it recurs. */
+  thrown({ machine, code }: ServiceProcess, fromUs: Micros, toUs: Micros): StoryStep | undefined {
+    const first = code.thrown.find(({ atUs }) => atUs >= fromUs && atUs <= toUs);
+    if (first === undefined) return undefined;
+    const { atUs, error, site } = first;
+    const times = code.thrown.filter((one) => one.site === site && one.atUs >= fromUs).length;
+    return this.add({ machine, atUs, site }, { did: 'throw', error, times });
+  }
+
+  /** The longest `await` that began in this span; of nested ones, the innermost. */
+  waited({ machine, code }: ServiceProcess, fromUs: Micros, toUs: Micros): StoryStep | undefined {
+    const waits = code.waitsBegun(fromUs, toUs);
+    const length = (wait: { fromUs: Micros; toUs: Micros }): Micros => wait.toUs - wait.fromUs;
+    const longest = waits.reduce((most, wait) => Math.max(most, length(wait)), 0);
+    const wait = waits.findLast((one) => length(one) >= longest * 0.9);
+    if (wait === undefined) return undefined;
+    const ms = Number.isFinite(wait.toUs) ? Math.round(microsToMs(length(wait))) : null;
+    return this.add({ machine, atUs: wait.fromUs, site: wait.site }, { did: 'await', ms });
+  }
+
+  /** The last `await` that a process began since `fromUs` and never finished. */
+  unfinished({ machine, code }: ServiceProcess, fromUs: Micros): StoryStep | undefined {
+    const waits = code.waitsBegun(fromUs, Number.POSITIVE_INFINITY);
+    const wait = waits.findLast(({ toUs }) => !Number.isFinite(toUs));
+    if (wait === undefined) return undefined;
+    return this.add({ machine, atUs: wait.fromUs, site: wait.site }, { did: 'await', ms: null });
+  }
+
+  /** The last lines that a process printed, if they are from `fromUs` or later. */
+  output({ machine, output }: ServiceProcess, fromUs: Micros): void {
+    const recent = output.filter(({ atUs }) => atUs >= fromUs);
+    const lines = [...new Set(recent.map(({ text }) => text))];
+    if (lines.length > 0) this.add({ machine, atUs: recent.at(-1)!.atUs }, { did: 'print', lines });
+  }
+
+  /** The time of the last step that still contributes to the failure. */
+  get decidedUs(): Micros {
+    const events = this.#steps.filter(({ did }) => did !== 'no-output');
+    return Math.max(0, ...events.map(({ atUs }) => atUs));
+  }
+
+  proof(): BaseFinding['evidence'] {
+    const steps = this.#steps.toSorted((a, b) => a.atUs - b.atUs).map((step) => this.#shown(step));
+    return steps as unknown as BaseFinding['evidence'];
+  }
+
+  #shown(step: StoryStep): StoryStep {
+    const { site } = step;
+    const marked = step === this.#cause ? { ...step, isCause: true as const } : step;
+    if (site === undefined) return marked;
+    const root = `${this.#context.sourceRoot}/`;
+    const file = site.file.startsWith(root) ? site.file.slice(root.length) : site.file;
+    const excerpt = step === this.#cause ? excerptOf(site) : null;
+    return { ...marked, site: { ...site, file }, ...(excerpt === null ? {} : { excerpt }) };
+  }
+}
+
+function excerptOf({ file, line }: SourceSite): SourceExcerpt | null {
+  const firstLine = Math.max(1, line - linesAround);
+  try {
+    const all = readText(file).trimEnd().split(/\r?\n/);
+    const lines = all.slice(firstLine - 1, line + linesAround);
+    return { firstLine, lines: lines.map((text) => text.slice(0, mostColumns)) };
+  } catch {
+    // A source map may name a file that was not shipped.
+    return null;
+  }
+}
+
+/** Names a record in a story that has no flow to give it an id. */
+export function labelOf(content: { readonly value: string | null } | undefined): string {
+  const value = content?.value ?? 'a record without a value';
+  return value.length > 60 ? `${value.slice(0, 60)}…` : value;
+}
