@@ -4,7 +4,17 @@ import { defineConfig, type Plugin } from 'vitest/config';
 import { buildSources } from './bin/build-sources.js';
 
 /** What is nothing but simulation leaves nothing behind for the file after it. */
-const simulated = ['base', 'kafka', 'report', 'sim', 'harness', 'kafka-suite'];
+const simulated = [
+  'base',
+  'kafka',
+  'report',
+  'sim',
+  'harness',
+  'kafka-suite',
+  'confluent',
+  'dependencies',
+  'services/explore',
+];
 const filesOf = (folders: string): string => `test/${folders}/**/*.test.ts`;
 
 const testFiles = (...names: string[]): string[] => names.map((name) => `test/${name}.test.ts`);

@@ -36,7 +36,10 @@ export {
   join,
 } from './kafka-suite/services/results/declare.ts';
 export type { Warning } from './services/checks/warnings.ts';
+export type { Dependency, DependencyTrial, RunningDependency } from './services/dependency.ts';
+export type { Protocol } from './services/effects/protocol.ts';
 export type { HttpCall, HttpResponse, StubResponse } from './services/flow/calls.ts';
+export type { EndSource, Entry } from './services/flow/end.ts';
 export type { Flow, FlowDestination, FlowEnd, FlowRecord } from './services/flow/flow.ts';
 export { flow } from './services/flow/flow.ts';
 export type { OpenOperation, ProcessTrial } from './services/machines/process-trial.ts';

@@ -1,9 +1,18 @@
 /** `ordeal/postgres`: a PostgreSQL server as a machine of a scenario. */
 
+import type { PostgresOptions } from './dependencies/postgres/options.ts';
+import { postgres as declared } from './dependencies/postgres/postgres.ts';
+import type { DependencyMachine } from './kafka-suite/services/context.ts';
+
 export type {
   DatabaseOptions,
   PostgresOptions,
   SqlInvariant,
 } from './dependencies/postgres/options.ts';
-export { postgres } from './dependencies/postgres/postgres.ts';
-export type { DependencyMachine } from './services/dependency.ts';
+export type { DependencyMachine } from './kafka-suite/services/context.ts';
+
+/**
+ * A PostgreSQL server for the `machines` of a scenario. Services get its address in `DATABASE_URL`
+ * and the `PG…` variables. Throws InvalidInputError.
+ */
+export const postgres: (options?: PostgresOptions) => DependencyMachine = declared;

@@ -1,4 +1,12 @@
 /** `ordeal/redis`: a Redis server as a machine of a scenario. */
 
-export { redis } from './dependencies/redis/redis.ts';
-export type { DependencyMachine } from './services/dependency.ts';
+import { redis as declared } from './dependencies/redis/redis.ts';
+import type { DependencyMachine } from './kafka-suite/services/context.ts';
+
+export type { DependencyMachine } from './kafka-suite/services/context.ts';
+
+/**
+ * A Redis server for the `machines` of a scenario. Services get its address in `REDIS_URL`.
+ * A crash loses all data, so the service mix does not crash it.
+ */
+export const redis: (...options: readonly never[]) => DependencyMachine = declared;

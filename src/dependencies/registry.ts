@@ -1,14 +1,18 @@
 /** The built-in dependencies. Higher layers import this file only. */
 
 import type { DependencySigns } from '../services/discover/project.ts';
+import type { DeclaredEnd } from '../services/flow/ends.ts';
+import type { HasMachines } from '../services/machines/schema.ts';
+import { dependenciesOf } from '../services/machines/schema.ts';
+import { httpEnd } from './http/end.ts';
 import type { HttpEvent, HttpFacts, RequestEvent } from './http/events.ts';
 import type { SqlEvent, SqlFacts } from './postgres/events.ts';
+import { Rows } from './postgres/flow/rows.ts';
 import { postgresSigns } from './postgres/signs.ts';
 import { redisSigns } from './redis/signs.ts';
 import { schemaRegistrySigns } from './schema-registry/signs.ts';
 
 export { describeOutcome, exchange, type Outcome } from './http/client.ts';
-export { httpEnd } from './http/end.ts';
 export { type Endpoint, respondOf, stubSchema } from './http/endpoint.ts';
 export { httpError, httpTimeout } from './http/fault-kinds.ts';
 export { type HttpFault, httpFaults } from './http/faults.ts';
@@ -38,3 +42,11 @@ export const dependencySigns: readonly DependencySigns[] = [
 
 export const signsOf = ({ kind }: { readonly kind: string }): DependencySigns | undefined =>
   dependencySigns.find((one) => one.kind === kind);
+
+export const databasesOf = (given: HasMachines): string[] =>
+  [...dependenciesOf(given)].flatMap(([name, { kind }]) => (kind === 'postgres' ? [name] : []));
+
+export const builtInEnds: Partial<Record<DeclaredEnd['kind'], typeof httpEnd>> = {
+  http: httpEnd,
+  sql: (context, end) => new Rows(context, end),
+};

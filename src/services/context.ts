@@ -4,6 +4,7 @@ import type { TrialContext } from '../harness/system.ts';
 import type { Findings } from './checks/findings.ts';
 import type { Dependency, RunningDependency } from './dependency.ts';
 import type { Effects, EventOrigin } from './effects/effects.ts';
+import type { WatchedQuery } from './flow/watched-query.ts';
 import type { Facts } from './machines/process-history.ts';
 import type { ServiceProcesses } from './machines/processes.ts';
 import type { Router } from './machines/router.ts';
@@ -31,6 +32,8 @@ export interface ServiceContext extends Scene {
   readonly effects: Effects;
   readonly findings: Findings;
   readonly reports: ReportedFact[];
+  /** The SQL queries of the flows. */
+  readonly queries: WatchedQuery[];
   /** Runs a part of a check. If it throws, its properties are inconclusive, and others go on. */
   readonly isolated: TrialContext['isolated'];
 }

@@ -12,16 +12,17 @@ import type { Protocol } from './effects/protocol.ts';
 import type { MixedFault } from './faults/disturbance.ts';
 import type { EndSource } from './flow/end.ts';
 import type { DeclaredEnd } from './flow/ends.ts';
+import type { WatchedQuery } from './flow/watched-query.ts';
 import type { RecordCodec } from './load/record-codec.ts';
 import type { Story } from './story/story.ts';
 
 /** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
-export interface Dependency {
+export interface Dependency<Context extends ServiceContext = ServiceContext> {
   /** The name of the function that declares it, for messages. */
   readonly kind: string;
   /** How it differs from the real system. Every result has this text. */
   readonly standIn: string;
-  /** The optional peer dependencies that it needs. A missing one is a usage error. */
+  /** The npm packages that it needs. A missing one is a usage error. */
   readonly packages: readonly string[];
   /** The port that its `addresses` lead to. */
   readonly port?: number;
@@ -29,8 +30,6 @@ export interface Dependency {
   readonly isDurable?: boolean;
   /** More faults for the service mix, which sets their target and time. */
   readonly faults?: readonly MixedFault[];
-  /** The kind of flow end that leads to it, besides `{ dependency }`. */
-  readonly endKind?: 'sql';
   /** Splits one connection into requests, which become fault points. Default: HTTP. */
   protocol?(): Protocol;
   /** Adds to the story of a lost record what the service stored for it. Called once per kind. */
@@ -40,7 +39,7 @@ export interface Dependency {
   /** The variables that services get. `host` is the machine's name. */
   env(host: string): Readonly<Record<string, string>>;
   /** Called once per trial, outside simulated time. It may load packages. */
-  create(trial: DependencyTrial): Promise<RunningDependency>;
+  create(trial: DependencyTrial<Context>): Promise<RunningDependency>;
 }
 
 export interface FailingOperation {
@@ -52,10 +51,12 @@ export interface FailingOperation {
 }
 
 /** What a dependency can do in its trial. */
-export interface DependencyTrial {
+export interface DependencyTrial<Context extends ServiceContext = ServiceContext> {
   /** Its machine. */
   readonly name: string;
-  readonly context: ServiceContext;
+  readonly context: Context;
+  /** The SQL queries of flows that run on it. */
+  readonly queries: readonly WatchedQuery[];
   /** The process and source line that last wrote to an accepted connection. */
   originOf(peer: string): EventOrigin;
   /** Whether a fault drops the response to this commit of `client`. */
@@ -70,7 +71,7 @@ export interface RunningDependency {
   readonly program: Program;
   /** Whether it serves requests. Services and final checks wait for it. */
   isReady(): boolean;
-  /** Serves an end of a flow. Called once for each, before `program` runs. */
+  /** Serves a `{ dependency }` end of a flow. Called once for each, before `program` runs. */
   end?(declared: DeclaredEnd): EndSource;
   /** Frees what it holds. Called when the trial has its result. */
   dispose?(): void;

@@ -39,7 +39,7 @@ export class Services<Context extends ServiceContext = ServiceContext> {
 
   /** The source of an end that is a reported fact or in a dependency. Throws InvalidInputError. */
   sourceOf(end: DeclaredEnd): EndSource {
-    const { reports, declared, dependencies } = this.context;
+    const { reports, dependencies } = this.context;
     if (end.kind === 'report') {
       const entryOf = oncePer((origin: ReportedFact): Entry => {
         const { facts } = origin;
@@ -47,12 +47,10 @@ export class Services<Context extends ServiceContext = ServiceContext> {
       });
       return { entries: () => reports.filter(({ kind }) => kind === end.name).map(entryOf) };
     }
-    const [machine] =
-      end.at?.split('/') ?? [...declared].find(([, one]) => one.endKind === end.kind)!;
-    const source = dependencies.get(machine!)!.end?.(end);
+    const source = dependencies.get(end.at!)!.end?.(end);
     if (source !== undefined) return source;
     throw new InvalidInputError(
-      `expect: no flow can end in ${machine}, which has no method end(): use { report }`,
+      `expect: no flow can end in ${end.at}, which has no method end(): use { report }`,
     );
   }
 

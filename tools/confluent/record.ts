@@ -1,5 +1,5 @@
 /**
- * Records what the programs of test/kafka-suite/confluent print on the real addon.
+ * Records what the programs of test/confluent print on the real addon.
  *
  *   npx tsx tools/confluent/record.ts <directory> [case...]
  *
@@ -13,7 +13,7 @@ import { cluster } from '../../src/cluster.ts';
 
 const [directory, ...chosen] = process.argv.slice(2);
 if (directory === undefined) throw new Error('Name a project that has the real addon.');
-const tests = resolve(import.meta.dirname, '../../test/kafka-suite/confluent');
+const tests = resolve(import.meta.dirname, '../../test/confluent');
 const programs = resolve(directory, 'programs');
 const file = join(tests, 'librdkafka.json');
 cpSync(join(tests, 'programs'), programs, { recursive: true });

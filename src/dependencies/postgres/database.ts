@@ -7,15 +7,12 @@ import type { Host, Program } from '../../host/host.ts';
 import type { DependencyTrial, RunningDependency } from '../../services/dependency.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
 import { faultsReaching } from '../../services/faults/reach.ts';
-import type { EndSource } from '../../services/flow/end.ts';
-import type { DeclaredEnd } from '../../services/flow/ends.ts';
 import { DatabaseChecks } from './checks/database-checks.ts';
 import { DataDirectory } from './engine/data-directory.ts';
 import { Engine, EngineDown } from './engine/engine.ts';
 import { imageOf, install } from './engine/image.ts';
 import { type Files, startPglite } from './engine/pglite.ts';
 import type { SqlEvent } from './events.ts';
-import { Rows } from './flow/rows.ts';
 import { defaultDatabase } from './init-scripts.ts';
 import type { PostgresSettings } from './options.ts';
 import { Backend } from './server/backend.ts';
@@ -69,17 +66,16 @@ export class Database implements RunningDependency {
     this.#trial = trial;
     this.#settings = settings;
     this.#port = port;
-    this.#databases = settings.databases.map(({ name, invariants }, at) => ({
-      name,
-      image: images[at]!,
-      checks: new DatabaseChecks(trial, invariants),
-    }));
-  }
-
-  end(declared: DeclaredEnd): EndSource {
-    const { checks } =
-      this.#databases[this.#indexOf(declared.at?.slice(this.#trial.name.length + 1) ?? '')]!;
-    return new Rows(this.#trial.context, declared, checks.watch(declared.name));
+    this.#databases = settings.databases.map(({ name, invariants }, at) => {
+      const queries = trial.queries.filter(
+        ({ database = '' }) => this.#indexOf(database.slice(trial.name.length + 1)) === at,
+      );
+      return {
+        name,
+        image: images[at]!,
+        checks: new DatabaseChecks({ ...trial, queries }, invariants),
+      };
+    });
   }
 
   readonly program: Program = (host) => {

@@ -8,10 +8,6 @@ import { postgresProtocol } from './protocol.ts';
 
 const port = 5432;
 
-/**
- * A PostgreSQL server for the `machines` of a scenario. Services get its address in `DATABASE_URL`
- * and the `PG…` variables. Throws InvalidInputError.
- */
 export function postgres(options: PostgresOptions = {}): DependencyMachine {
   const settings = settingsOf(options);
   const dependency: Dependency = {
@@ -23,7 +19,6 @@ export function postgres(options: PostgresOptions = {}): DependencyMachine {
       'serialization failures, competing SKIP LOCKED workers and ids that commit out of order.',
     packages: [],
     isDurable: true,
-    endKind: 'sql',
     faults: [1, 3].map((responses) => ({
       kind: 'lost-commit-response',
       responses,

@@ -26,10 +26,6 @@ const dependency: Dependency = {
   create,
 };
 
-/**
- * A Redis server for the `machines` of a scenario. Services get its address in `REDIS_URL`.
- * A crash loses all data, so the service mix does not crash it.
- */
 export function redis(...options: readonly never[]): DependencyMachine {
   if (options.length > 0) throw new InvalidInputError('redis() takes no options: remove them');
   return { dependency };

@@ -12,10 +12,6 @@ const standIn =
   'validation, compatibility checks and error texts, and ignores Protobuf services, extensions ' +
   'and most options when it compares or converts schemas.';
 
-/**
- * A schema registry for the `machines` of a scenario. Services get its address in
- * `SCHEMA_REGISTRY_URL`.
- */
 export function schemaRegistry(options: SchemaRegistryOptions = {}): DependencyMachine {
   const settings = settingsOf(options);
   return {

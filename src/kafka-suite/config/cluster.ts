@@ -1,8 +1,10 @@
 /** The machines of a trial and the configuration of each node, as a scenario wants them. */
+
 import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
+import { databasesOf } from '../../dependencies/registry.ts';
 import type { Address } from '../../host/network.ts';
 import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
-import { databasesOf, dependenciesOf, instancesOf } from '../../services/machines/schema.ts';
+import { dependenciesOf, instancesOf } from '../../services/machines/schema.ts';
 import { administratorName } from '../activities/registry.ts';
 import type { Cast } from '../faults/targets/target.ts';
 import type { Roster } from '../model/roster.ts';

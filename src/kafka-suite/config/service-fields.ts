@@ -1,7 +1,8 @@
 /** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
 
+import { databasesOf } from '../../dependencies/registry.ts';
 import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
-import { databasesOf, dependenciesOf, ownMachinesOf } from '../../services/machines/schema.ts';
+import { dependenciesOf, ownMachinesOf } from '../../services/machines/schema.ts';
 import { recordsOfFile } from '../services/load/file.ts';
 import { fieldsOnlyFor, loadMachine } from '../services/load/load.ts';
 import { isFlow, sourcesOf } from '../services/results/declare.ts';

@@ -2,6 +2,7 @@
 
 import type { Offset } from '../../base/ids.ts';
 import type { ServiceContext } from '../../services/context.ts';
+import type { Dependency } from '../../services/dependency.ts';
 import type { History } from '../history/history.ts';
 import type { SpoiledRecord } from './load/spoil.ts';
 import type { Observer } from './observe/observer.ts';
@@ -20,4 +21,9 @@ export interface KafkaContext extends ServiceContext {
   readonly spoiled: SpoiledRecord[];
   /** The offset that a group has committed, as its coordinator stores it; -1 if there is none. */
   committedOffset(group: string, partition: string): Offset;
+}
+
+/** An entry of a scenario's `machines`. */
+export interface DependencyMachine {
+  readonly dependency: Dependency<KafkaContext>;
 }

@@ -7,7 +7,7 @@
 import type { Micros } from '../../base/ids.ts';
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import { addressOfUrl, checkRequests, httpEnd } from '../../dependencies/registry.ts';
+import { addressOfUrl, builtInEnds, checkRequests } from '../../dependencies/registry.ts';
 import { serviceRuns } from '../../services/checks/properties.ts';
 import type { Warning } from '../../services/checks/warnings.ts';
 import { checkWork } from '../../services/checks/works.ts';
@@ -73,7 +73,7 @@ export class KafkaServices extends Services<KafkaContext> {
     const { context } = this;
     const sourceOf = (end: DeclaredEnd): EndSource => {
       if (end.kind === 'topic') return topicEnd(context, end);
-      return end.kind === 'http' ? httpEnd(context, end) : this.sourceOf(end);
+      return builtInEnds[end.kind]?.(context, end) ?? this.sourceOf(end);
     };
     this.flows = this.#expected.map((one) =>
       isFlow(one) ? new FlowCheck(context, one, sourceOf) : new ResultCheck(context, one),

@@ -19,6 +19,7 @@ export async function startDependencies(trial: ServiceTrial, services: Services)
     const running = await dependency.create({
       name,
       context,
+      queries: context.queries.filter(({ database = name }) => database.split('/')[0] === name),
       originOf: (peer) => context.effects.originOfPeer(peer),
       losesCommitResponse: (client) =>
         [...arena.commitLosses].some(

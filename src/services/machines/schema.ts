@@ -97,9 +97,6 @@ export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, D
     ),
   );
 
-export const databasesOf = (given: HasMachines): string[] =>
-  [...dependenciesOf(given)].flatMap(([name, { endKind }]) => (endKind === 'sql' ? [name] : []));
-
 /** The instances of each service, in the order in which they were written. */
 export const ownMachinesOf = (given: HasMachines): ReadonlyMap<string, readonly string[]> =>
   instancesOf({ machines: servicesIn(given) });

@@ -3,7 +3,6 @@
 import type { DependencyTrial } from '../../../services/dependency.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
 import type { SqlEvent } from '../events.ts';
-import { WatchedQuery } from '../flow/watched-query.ts';
 import type { SqlInvariant } from '../options.ts';
 import type { Backend } from '../server/backend.ts';
 import { SqlError, subquery } from '../wire.ts';
@@ -12,18 +11,12 @@ import { InvariantCheck } from './invariant.ts';
 export class DatabaseChecks {
   readonly #trial: DependencyTrial;
   readonly #invariants: readonly InvariantCheck[];
-  readonly #queries = new Map<string, WatchedQuery>();
   /** The last commit that the queries have not seen. It stays here if the process dies first. */
   #unseen: SqlEvent | null = null;
 
   constructor(trial: DependencyTrial, invariants: readonly SqlInvariant[]) {
     this.#trial = trial;
     this.#invariants = invariants.map((one) => new InvariantCheck(trial, one));
-  }
-
-  watch(sql: string): WatchedQuery {
-    if (!this.#queries.has(sql)) this.#queries.set(sql, new WatchedQuery());
-    return this.#queries.get(sql)!;
   }
 
   committed(commit: SqlEvent): void {
@@ -50,9 +43,9 @@ export class DatabaseChecks {
   #read(backend: Backend, origin: EventOrigin, isRecovery: boolean): void {
     this.#unseen = null;
     for (const invariant of this.#invariants) invariant.changed(backend, origin);
-    for (const [query, watched] of this.#queries) {
+    for (const watched of this.#trial.queries) {
       // JSON has no raw control character, so this one separates the rows.
-      const sql = `select string_agg(to_json(ordeal.*)::text || chr(1), '') from ${subquery(query)}`;
+      const sql = `select string_agg(to_json(ordeal.*)::text || chr(1), '') from ${subquery(watched.sql)}`;
       try {
         watched.update(backend.inspect(sql) ?? '', origin, isRecovery);
       } catch (error) {

@@ -8,11 +8,11 @@ import type { ServiceContext } from '../../../services/context.ts';
 import type { EndSource, Entry, Item } from '../../../services/flow/end.ts';
 import { keyOfFields } from '../../../services/flow/end.ts';
 import type { DeclaredEnd } from '../../../services/flow/ends.ts';
+import type { RowChange, WatchedQuery } from '../../../services/flow/watched-query.ts';
 import type { StoryStep } from '../../../services/story/steps.ts';
 import type { Story } from '../../../services/story/story.ts';
 import type { SqlFacts } from '../events.ts';
 import { isSql, tellLostResponse, tellTransaction } from './sql-steps.ts';
-import type { RowChange, WatchedQuery } from './watched-query.ts';
 
 export class Rows implements EndSource {
   readonly causeOfLoss = 'row-without-output';
@@ -26,10 +26,10 @@ export class Rows implements EndSource {
   #applied = 0;
   #offsets = 0;
 
-  constructor(context: ServiceContext, end: DeclaredEnd, query: WatchedQuery) {
+  constructor(context: ServiceContext, end: DeclaredEnd) {
     this.#context = context;
     this.#end = end;
-    this.#query = query;
+    this.#query = context.queries.find((one) => one.sql === end.name && one.database === end.at)!;
   }
 
   get problem(): string | null {

@@ -1,6 +1,7 @@
 /** The rows of a flow's SQL query over time. The database reports them after each commit. */
 
-import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { EventOrigin } from '../effects/effects.ts';
+import type { DeclaredEnd } from './ends.ts';
 
 /** Rows are JSON text. An updated row is both removed and added. */
 export interface RowChange {
@@ -15,10 +16,18 @@ export interface RowChange {
 const rowsOf = (text: string): string[] => text.split('\u0001').slice(0, -1);
 
 export class WatchedQuery {
+  readonly sql: string;
+  /** `machine` or `machine/name`. Undefined for the default database of the only machine. */
+  readonly database: string | undefined;
   readonly changes: RowChange[] = [];
   /** The error of its latest run. */
   problem: string | null = null;
   #text = '';
+
+  constructor(sql: string, database: string | undefined) {
+    this.sql = sql;
+    this.database = database;
+  }
 
   /** In `text`, each row ends with U+0001. */
   update(text: string, origin: EventOrigin, isRecovery: boolean): void {
@@ -44,3 +53,10 @@ export class WatchedQuery {
 
 /** A substring keeps the whole result alive, which would take quadratic memory. */
 const detached = (row: string): string => Buffer.from(row).toString();
+
+/** One for each distinct query of these ends. */
+export function queriesOf(ends: readonly DeclaredEnd[]): WatchedQuery[] {
+  const queries = ends.filter(({ kind }) => kind === 'sql');
+  const distinct = new Map(queries.map((end) => [`${end.at} ${end.name}`, end]));
+  return [...distinct.values()].map(({ name, at }) => new WatchedQuery(name, at));
+}

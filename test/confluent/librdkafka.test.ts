@@ -1,10 +1,10 @@
 /** The programs print on the binding what they printed on real librdkafka (tools/confluent). */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { confluentBinding } from '../../../src/confluent/binding.ts';
-import { noSecurity } from '../../../src/kafka/security/config.ts';
-import { TestCluster } from '../../kafka/broker/cluster.ts';
-import { ForeignClients } from '../../node-runtime/clients/cluster.ts';
+import { confluentBinding } from '../../src/confluent/binding.ts';
+import { noSecurity } from '../../src/kafka/security/config.ts';
+import { TestCluster } from '../kafka/broker/cluster.ts';
+import { ForeignClients } from '../node-runtime/clients/cluster.ts';
 
 const recorded: Record<string, string[]> = JSON.parse(
   readFileSync(new URL('librdkafka.json', import.meta.url), 'utf8'),
@@ -22,7 +22,7 @@ class Clients extends ForeignClients {
 it.each(Object.keys(recorded))('behaves as librdkafka: %s', async (name) => {
   const clients = new Clients('1');
   await clients.createTopic('other', 1);
-  clients.startWith('app', '../../kafka-suite/confluent/programs/main.cjs', {
+  clients.startWith('app', '../../confluent/programs/main.cjs', {
     args: [name],
     addons: { 'confluent-kafka-javascript': (context) => confluentBinding(context, () => {}) },
   });

@@ -6,7 +6,7 @@ import { scenario } from '../../../src/index.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { postgres } from '../../../src/postgres.ts';
 import { redis } from '../../../src/redis.ts';
-import { base, billing, paid, passes, run, script } from '../services/kit.ts';
+import { base, billing, paid, passes, run, script } from '../../kafka-suite/services/kit.ts';
 
 const at = (point, action, more) => ({
   kind: 'at-point',

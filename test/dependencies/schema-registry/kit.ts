@@ -1,7 +1,7 @@
-import { settingsOf } from '../../../../src/dependencies/schema-registry/options.ts';
-import { respond } from '../../../../src/dependencies/schema-registry/respond.ts';
-import { declaredRegistry } from '../../../../src/dependencies/schema-registry/schema-registry.ts';
-import { wireCodec } from '../../../../src/dependencies/schema-registry/wire-format.ts';
+import { settingsOf } from '../../../src/dependencies/schema-registry/options.ts';
+import { respond } from '../../../src/dependencies/schema-registry/respond.ts';
+import { declaredRegistry } from '../../../src/dependencies/schema-registry/schema-registry.ts';
+import { wireCodec } from '../../../src/dependencies/schema-registry/wire-format.ts';
 
 export const record = (...fields) => ({ type: 'record', name: 'shop.Order', fields });
 export const idField = { name: 'id', type: 'string' };

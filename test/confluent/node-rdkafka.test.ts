@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { nodeRdkafkaBinding } from '../../../src/confluent/node-rdkafka.ts';
-import { ForeignClients } from '../../node-runtime/clients/cluster.ts';
+import { nodeRdkafkaBinding } from '../../src/confluent/node-rdkafka.ts';
+import { ForeignClients } from '../node-runtime/clients/cluster.ts';
 
 it('node-rdkafka creates a topic, produces and consumes', async () => {
   const clients = new ForeignClients('1');
   await clients.createTopic('other', 1);
-  clients.startWith('app', '../../kafka-suite/confluent/programs/node-rdkafka.cjs', {
+  clients.startWith('app', '../../confluent/programs/node-rdkafka.cjs', {
     addons: { 'node-librdkafka': (context) => nodeRdkafkaBinding(context, () => {}) },
   });
   await clients.runWhile(() => clients.exits.length === 0, 60);

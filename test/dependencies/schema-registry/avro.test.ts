@@ -1,6 +1,6 @@
 /** Which schemas are valid and compatible was compared with Apache Avro 1.12.0 for Java. */
 import { expect, it } from 'vitest';
-import { Digits } from '../../../../src/services/load/exact-json.ts';
+import { Digits } from '../../../src/services/load/exact-json.ts';
 import { bodyOf, open, record } from './kit.ts';
 
 const withDefault = (type, json: string): string =>

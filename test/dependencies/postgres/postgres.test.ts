@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { flow, scenario, trial } from '../../../src/index.ts';
 import { postgres } from '../../../src/postgres.ts';
-import { base, id, script } from '../services/kit.ts';
+import { base, id, script } from '../../kafka-suite/services/kit.ts';
 
 const here = (name) => new URL(name, import.meta.url);
 const init = `create extension "uuid-ossp"; create table t (id text, uuid uuid default uuid_generate_v4());
