@@ -34,6 +34,7 @@ const long = testFiles(
 /** `npm run test:slowest`: two fifths of all the time. CI runs them too. */
 const slowest = testFiles(
   'node-runtime/spinning',
+  'services/no-cluster/commands',
   '{third-party,kafkats-group-by,stream-bugs}',
   'cli/{init-entry,init-inputs,explore,kills,replay,search,shrink,signals,sweep/left-running}',
   '{deno-and-bun,stand-in-examples}',

@@ -3,6 +3,7 @@
  */
 import * as fastCheck from 'fast-check';
 import { Arbitrary, type Random, type Value } from 'fast-check';
+import type { ServiceScenarioInput } from './kafka-suite/config/no-cluster.ts';
 import type { Plan } from './kafka-suite/config/plan.ts';
 import type { Scenario, ScenarioInput } from './kafka-suite/config/scenario.ts';
 import { survivesAll } from './kafka-suite/config/survives.ts';
@@ -17,7 +18,7 @@ import { checkLibraryVersion } from './sweep/library-version.ts';
  * The plans that a scenario's seeds generate. They shrink as in `ordeal shrink`: towards fewer
  * faults, less load and the simplest configuration that tolerates the faults.
  */
-export function plans(given: Scenario | ScenarioInput): Arbitrary<Plan> {
+export function plans(given: Scenario | ScenarioInput | ServiceScenarioInput): Arbitrary<Plan> {
   checkLibraryVersion('fast-check', fastCheck.__version, '3.0');
   return new Plans(scenario(given));
 }

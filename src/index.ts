@@ -16,6 +16,7 @@ export type { Verdict } from './harness/run/result.ts';
 export { InvalidInputError } from './harness/scenario/input-error.ts';
 export { activityKindNames, groupActivityNames } from './kafka-suite/activities/registry.ts';
 export { type Property, property } from './kafka-suite/checks/property.ts';
+export type { ServiceScenarioInput } from './kafka-suite/config/no-cluster.ts';
 export type { Plan } from './kafka-suite/config/plan.ts';
 export type { Scenario, ScenarioInput } from './kafka-suite/config/scenario.ts';
 export type { FaultContext } from './kafka-suite/faults/arena.ts';

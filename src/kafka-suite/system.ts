@@ -5,14 +5,17 @@ import type { System } from '../harness/system.ts';
 import { checkEntries } from '../services/machines/lifecycle.ts';
 import { propertyLabel } from './checks/names.ts';
 import { propertyNames } from './checks/registry.ts';
+import { hasCluster, isPlanWithoutKafka } from './config/no-cluster.ts';
 import type { Plan } from './config/plan.ts';
 import { configured, planSchema } from './config/plan.ts';
 import { checkPlan, checkScenario } from './config/relations/check-plan.ts';
+import { kafkaFieldProblems } from './config/relations/needs-kafka.ts';
 import type { Scenario } from './config/scenario.ts';
 import { drawPlan } from './generate/draw.ts';
 import type { KafkaOptions } from './run/experiment.ts';
 import { checkClient } from './run/foreign-clients.ts';
 import { KafkaRunning } from './run/running.ts';
+import { ServicesRunning } from './run/services-running.ts';
 import { Coverage } from './search/coverage/coverage.ts';
 import { kafkaSearch } from './search/rules.ts';
 
@@ -23,13 +26,20 @@ export const kafka: System<Scenario, Plan> = {
   configure(scenario, plan) {
     if ('system' in plan)
       throw new InvalidInputError(`system: the plan is for "${plan.system}", not for Kafka`);
+    const [refused] = hasCluster(scenario) ? [] : kafkaFieldProblems(plan);
+    if (refused !== undefined) throw new InvalidInputError(`the plan's ${refused}`);
+    if (scenario.workload.producers > 0 && isPlanWithoutKafka(plan))
+      throw new InvalidInputError('workload: the plan has none, and the scenario needs it: add it');
     const whole = configured(scenario, plan);
     checkPlan(whole, plan);
     checkClient(whole);
     checkEntries(whole);
     return whole;
   },
-  create: (trial, options) => new KafkaRunning(trial, options as KafkaOptions),
+  create(trial, options: KafkaOptions) {
+    if (hasCluster(trial.scenario)) return new KafkaRunning(trial, options);
+    return new ServicesRunning(trial, options);
+  },
   builtInProperties: propertyNames,
   labelOf: propertyLabel,
   createCoverage: () => new Coverage(),

@@ -1,11 +1,13 @@
 /** The result of `ordeal explore` for the terminal. */
-import { type Cell, columns } from '../services/explore/experiments.ts';
+import { type Cell, type Column, columns } from '../services/explore/experiments.ts';
 import type { Outcome, Row } from '../services/explore/table.ts';
 import { counted, table } from './format.ts';
 
 export interface ExplorationReport {
   readonly scenario: string;
   readonly seed: string;
+  /** Set if the scenario has `cluster: false`. */
+  readonly cluster?: false | undefined;
   readonly rows: readonly Row[];
   readonly trials: number;
   readonly pairs: number;
@@ -27,6 +29,9 @@ export const legend = Object.entries(symbols)
   .map(([outcome, symbol]) => `${symbol} ${outcome}`)
   .join('   ');
 
+export const columnsOf = ({ cluster }: ExplorationReport): Column[] =>
+  columns.filter((column) => cluster !== false || column !== 'rebalance');
+
 export const placeOf = ({ source, service }: Pick<Row, 'source' | 'service'>): string =>
   source === null ? `${service} (no line)` : `${source.path}:${source.line}`;
 
@@ -47,11 +52,12 @@ export const summaryOf = ({ rows, trials, pairs, failures }: ExplorationReport):
 
 export function explorationTable(report: ExplorationReport): string {
   // Each column's name takes two lines, which keeps the table within a terminal.
-  const names = (part: number): string[] => columns.map((one) => one.split('-').at(part) ?? '');
+  const names = (part: number): string[] =>
+    columnsOf(report).map((one) => one.split('-').at(part) ?? '');
   const rows = inSourceOrder(report.rows).map((row) => [
     placeOf(row),
     row.point.operation,
-    ...columns.map((column) => (row.cells[column] ? symbols[row.cells[column]] : '')),
+    ...columnsOf(report).map((column) => (row.cells[column] ? symbols[row.cells[column]] : '')),
   ]);
   const [top, rule, second, ...others] = table(
     ['', '', ...names(-2)],

@@ -84,6 +84,7 @@ function runOf(record: RunRecord) {
     exercised: record.exercised,
     anomalies: record.anomalies,
     failedChecks: record.failedChecks,
+    cluster: record.cluster,
     partitionLoad: record.partitionLoad,
     ...(record.processes === undefined ? {} : { processes: record.processes }),
     ...(record.warnings === undefined ? {} : { warnings: record.warnings }),

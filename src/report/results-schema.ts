@@ -100,6 +100,7 @@ const run = z.looseObject({
     .array(z.looseObject({ check: z.string(), properties: z.array(z.string()), error: z.string() }))
     .optional()
     .describe('checks that threw; their properties are inconclusive'),
+  cluster: z.literal(false).optional().describe('set if the scenario runs without Kafka'),
   partitionLoad: z
     .array(z.looseObject({ topic: z.string(), skewed: z.boolean(), records: z.array(count) }))
     .optional()

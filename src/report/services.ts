@@ -34,6 +34,9 @@ export function storyLines(steps: readonly ServiceStep[]): string[] {
   return [...story, '', printable(siteInWords(site)), ...source];
 }
 
+export const lackCluster = (records: readonly TrialResult[]): boolean =>
+  records.length > 0 && records.every(({ cluster }) => cluster === false);
+
 /** A row for each machine of each scenario, summed over its trials. Empty if there is none. */
 export function serviceTable(records: readonly TrialResult[]): string {
   const rows = [...groupByScenario(records)].flatMap(([scenario, runs]) => {
@@ -65,7 +68,8 @@ export function serviceTable(records: readonly TrialResult[]): string {
     'acknowledged',
     'commits',
   ];
-  return rows.length === 0 ? '' : `${table(header, rows)}\n\n`;
+  const shown = (row: string[]): string[] => (lackCluster(records) ? row.slice(0, 4) : row);
+  return rows.length === 0 ? '' : `${table(shown(header), rows.map(shown))}\n\n`;
 }
 
 const mostInExample = 200;

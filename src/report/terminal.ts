@@ -33,7 +33,14 @@ import {
   type SweepEnd,
   type SweepProblem,
 } from './reporter.ts';
-import { serviceTable, standInLines, stepsOf, storyLines, warningLines } from './services.ts';
+import {
+  lackCluster,
+  serviceTable,
+  standInLines,
+  stepsOf,
+  storyLines,
+  warningLines,
+} from './services.ts';
 import {
   evidenceInWords,
   faultInWords,
@@ -228,7 +235,9 @@ export function scenarioRows(records: readonly RunRecord[]): {
     'faults that took effect',
   ];
   const rows = [...groupByScenario(records)].map(([name, runs]) => scenarioRow(name, runs));
-  return { header, rows };
+  const shown = (row: string[]): string[] =>
+    lackCluster(records) ? row.toSpliced(header.indexOf('acknowledged'), 1) : row;
+  return { header: shown(header), rows: rows.map(shown) };
 }
 
 function scenarioRow(name: string, runs: readonly RunRecord[]): string[] {

@@ -9,6 +9,7 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { BasePlan } from '../harness/scenario/plan.ts';
 import { readPlanJson } from '../harness/scenario/plan.ts';
 import type { Explanation } from '../harness/search/explain/explanation.ts';
+import type { ServiceScenarioInput } from '../kafka-suite/config/no-cluster.ts';
 import type { Plan } from '../kafka-suite/config/plan.ts';
 import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts';
 import type { TrialResult } from '../kafka-suite/run/result.ts';
@@ -45,7 +46,10 @@ export interface TrialInput {
  * InvalidInputError for an invalid scenario or plan.
  */
 export function trial(given: SystemScenarioInput, input?: TrialInput): Promise<AnyOutcome>;
-export function trial(given: Scenario | ScenarioInput, input?: TrialInput): Promise<TrialOutcome>;
+export function trial(
+  given: Scenario | ScenarioInput | ServiceScenarioInput,
+  input?: TrialInput,
+): Promise<TrialOutcome>;
 export function trial(given: AnyScenarioInput, input?: TrialInput): Promise<AnyOutcome> {
   return anyTrial(given, input);
 }
@@ -85,7 +89,7 @@ export interface HuntOptions {
  */
 export function hunt(given: SystemScenarioInput, options: HuntOptions): Promise<AnyOutcome | null>;
 export function hunt(
-  given: Scenario | ScenarioInput,
+  given: Scenario | ScenarioInput | ServiceScenarioInput,
   options: HuntOptions,
 ): Promise<TrialOutcome | null>;
 export async function hunt(

@@ -12,7 +12,9 @@ import type { BasePlan, SchemaOfPlan } from '../harness/scenario/plan.ts';
 import { planOfScenario } from '../harness/scenario/regression.ts';
 import type { SearchRules } from '../harness/search/rules.ts';
 import type { System } from '../harness/system.ts';
+import { hasCluster, type ServiceScenarioInput } from '../kafka-suite/config/no-cluster.ts';
 import type { Plan } from '../kafka-suite/config/plan.ts';
+import { planSchemaOf } from '../kafka-suite/config/plan.ts';
 import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts';
 import { scenario as kafkaScenario } from '../kafka-suite/config/validate.ts';
 import type { History } from '../kafka-suite/history/history.ts';
@@ -23,7 +25,11 @@ import { kafka } from '../kafka-suite/system.ts';
 import type { Survey } from '../services/explore/experiments.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
-export type AnyScenarioInput = AnyScenario | ScenarioInput | SystemScenarioInput;
+export type AnyScenarioInput =
+  | AnyScenario
+  | ScenarioInput
+  | ServiceScenarioInput
+  | SystemScenarioInput;
 
 const namesSystem = (given: unknown): boolean =>
   typeof given === 'object' && given !== null && 'system' in given;
@@ -42,13 +48,14 @@ export const searchRulesOf = (plan: BasePlan): SearchRules =>
   isKafkaPlan(plan) ? kafka.search : customSearch;
 
 export const schemaOfPlan: SchemaOfPlan = (json) =>
-  namesSystem(json) ? customPlanSchema : kafka.planSchema;
+  namesSystem(json) ? customPlanSchema : planSchemaOf(json);
 
 /**
  * Validates a scenario and fills in its defaults. Throws InvalidInputError naming each invalid
  * field.
  */
 export function scenario(input: SystemScenarioInput): SystemScenario;
+export function scenario(input: ServiceScenarioInput): Scenario;
 export function scenario(input: ScenarioInput): Scenario;
 export function scenario(input: AnyScenarioInput): AnyScenario {
   return anyScenario(input);
@@ -76,9 +83,10 @@ export function runAnyTrial(
   options: AnyOptions,
   locates = false,
 ): Promise<AnyOutcome> {
+  if (options.rules !== undefined && !(isKafka(given) && hasCluster(given)))
+    throw new InvalidInputError('--bug: it applies to Kafka only');
   if (isKafka(given))
     return (locates ? runLocated : runTrial)(given, seed, options as KafkaOptions);
-  if (options.rules !== undefined) throw new InvalidInputError('--bug: it applies to Kafka only');
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
 }
 

@@ -115,6 +115,7 @@ class Session {
     const about = { version: explorationVersion, scenario: scenario.name, code: scenario.code };
     const code = await this.conclude({
       ...about,
+      cluster: scenario.cluster,
       seed,
       shard,
       ...explored,

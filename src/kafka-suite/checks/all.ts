@@ -102,7 +102,10 @@ const checkers: readonly CheckDefinition[] = [
   quorum.bounded,
 ];
 
-/** `custom`: the scenario's own checks. `timing`: those that depend on when the trial became calm. */
+/**
+ * `custom`: the scenario's own checks. `timing`: those that depend on when the trial became calm.
+ * Without a cluster, only the custom checks run.
+ */
 export function createChecks(
   context: CheckContext,
   custom: OwnJudging,
@@ -110,15 +113,16 @@ export function createChecks(
   checksBrokers = true,
 ): Check<KafkaEvents>[] {
   const { properties } = custom;
+  const builtIn = (all: readonly CheckDefinition[]): readonly CheckDefinition[] =>
+    context.voters.length === 0 ? [] : all;
   return [
-    ...invariants.filter((one) => checksBrokers || essential.includes(one)),
+    ...builtIn(invariants).filter((one) => checksBrokers || essential.includes(one)),
     ...custom.invariants.map((create, at) =>
       invariant(`checks.invariants.${at}`, properties, ({ report }) => create(report)),
     ),
-    ...checkers,
+    ...builtIn(checkers),
     ...custom.checkers.map((check, at) => checker(`checks.checkers.${at}`, properties, check)),
-    ...timing,
-    delivery.survival,
+    ...builtIn([...timing, delivery.survival]),
   ].flatMap((define) => define(context));
 }
 

@@ -4,11 +4,17 @@
  */
 
 import * as z from 'zod';
-import { mostFaults, planFields, readPlanText } from '../../harness/scenario/plan.ts';
+import {
+  mostFaults,
+  planFields,
+  readPlanText,
+  type SchemaOfPlan,
+} from '../../harness/scenario/plan.ts';
 import { networkSchema, phasesSchema } from '../../harness/scenario/scenario.ts';
 import { activitySchema } from '../activities/registry.ts';
 import { faultSchema } from '../faults/registry.ts';
 import { pointSchema } from '../generate/points.ts';
+import { noWorkload } from './no-cluster.ts';
 import { clusterSchema, type Scenario, topicSchema, workloadSchema } from './scenario.ts';
 import { mostTopics } from './size.ts';
 
@@ -55,6 +61,12 @@ export function configured(scenario: Scenario, plan: Plan): Scenario {
   };
 }
 
+/** The file of a plan for `cluster: false` has no workload. */
+export const planSchemaOf: SchemaOfPlan = (json) =>
+  'cluster' in Object(json) || 'topics' in Object(json)
+    ? planSchema
+    : planSchema.extend({ workload: workloadSchema.prefault(noWorkload) });
+
 /** Reads the text of a plan for Kafka. Throws InvalidInputError. */
 export const parsePlan = (text: string, source: string): Plan =>
-  readPlanText(() => planSchema, text, source).plan as Plan;
+  readPlanText(planSchemaOf, text, source).plan as Plan;

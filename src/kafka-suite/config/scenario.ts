@@ -139,7 +139,7 @@ export const machinesSchema = z.record(
 
 export const scenarioSchema = z.strictObject({
   ...namingFields,
-  /** Brokers, controllers and their settings. */
+  /** Brokers, controllers and their settings. `false` runs the `machines` without Kafka. */
   cluster: clusterSchema.prefault({}),
   /** Topics that are created at the start. Default: `orders`. */
   topics: z

@@ -2,6 +2,8 @@
 
 import { explain, invalidScenario } from '../../harness/scenario/input-error.ts';
 import { resolveAliases } from './aliases.ts';
+import { isSame, type ServiceScenarioInput, withoutKafka } from './no-cluster.ts';
+import { kafkaFieldProblems } from './relations/needs-kafka.ts';
 import { relationProblems } from './relations/relations.ts';
 import type { Scenario, ScenarioInput } from './scenario.ts';
 import { scenarioSchema } from './scenario.ts';
@@ -11,9 +13,17 @@ import { withServiceDefaults } from './service-fields.ts';
  * Validates a scenario and fills in its defaults. Throws InvalidInputError naming each invalid
  * field.
  */
-export function scenario(input: ScenarioInput): Scenario {
-  const parsed = scenarioSchema.safeParse(withServiceDefaults(input));
+export function scenario(input: ScenarioInput | ServiceScenarioInput): Scenario {
+  const lacksCluster = input?.cluster === false || isSame(input?.cluster, withoutKafka.cluster);
+  const refused = lacksCluster ? kafkaFieldProblems(input) : [];
+  if (refused.length > 0) throw invalidScenario(input, refused);
+  const given = lacksCluster ? { ...input, cluster: undefined, topics: undefined } : input;
+  const parsed = scenarioSchema.safeParse(withServiceDefaults(given as ScenarioInput));
   if (parsed.success) parsed.data = resolveAliases(parsed.data);
+  if (parsed.success && lacksCluster) {
+    Object.assign(parsed.data, structuredClone(withoutKafka));
+    if (parsed.data.plan) parsed.data.plan.workload ??= withoutKafka.workload;
+  }
   const problems = parsed.success
     ? relationProblems(parsed.data)
     : explain(parsed.error, input).split('; ');

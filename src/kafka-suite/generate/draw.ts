@@ -5,6 +5,7 @@ import type { RandomSource, RandomStream } from '../../host/random.ts';
 import { castOf } from '../config/cluster.ts';
 import type { Guarantees } from '../config/guarantees.ts';
 import { guaranteesOf } from '../config/guarantees-of.ts';
+import { hasCluster } from '../config/no-cluster.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { withSmallInternalTopics } from '../config/service-fields.ts';
@@ -42,7 +43,7 @@ export function drawPlan(scenario: Scenario, seed: string, random: RandomSource)
     ...(faults.random === undefined ? [] : drawFaults(drawn, guaranteesUnder(drawn), random)),
     ...drawServiceFaults(drawn, castOf(drawn), random.stream('service-faults')),
   ];
-  const holds = faults.random !== undefined && faults.points === 'drawn';
+  const holds = hasCluster(scenario) && faults.random !== undefined && faults.points === 'drawn';
   const limp =
     shape.limp === 'drawn' && isFastNetwork(shape.network)
       ? drawLimp(castOf(drawn), guaranteesUnder(drawn), random.stream('limp'))
@@ -52,8 +53,7 @@ export function drawPlan(scenario: Scenario, seed: string, random: RandomSource)
   return {
     scenario: scenario.name,
     seed,
-    cluster,
-    topics,
+    ...(hasCluster(scenario) && { cluster, topics }),
     phases,
     network,
     workload,

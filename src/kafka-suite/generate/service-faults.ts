@@ -5,6 +5,7 @@ import type { RandomStream } from '../../host/random.ts';
 import type { MessagingFaults, Pattern } from '../../services/faults/mix.ts';
 import { generateMix } from '../../services/faults/mix.ts';
 import { serversOf } from '../config/addresses.ts';
+import { hasCluster } from '../config/no-cluster.ts';
 import type { Scenario } from '../config/scenario.ts';
 import type { Fault } from '../faults/registry.ts';
 import { faultSchema } from '../faults/registry.ts';
@@ -58,6 +59,12 @@ export function drawServiceFaults(
     withService: [crashWhileWaiting],
   };
   const loaded = load.flatMap(({ http }) => (http ? serversOf(scenario, http) : []));
-  const mix = { ...faults.service, chaosMs: phases.chaosMs, machines, loaded, messaging };
+  const mix = {
+    ...faults.service,
+    chaosMs: phases.chaosMs,
+    machines,
+    loaded,
+    messaging: hasCluster(scenario) ? messaging : null,
+  };
   return generateMix(mix, random).map((fault) => faultSchema.parse(fault));
 }

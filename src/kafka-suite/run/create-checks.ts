@@ -9,6 +9,7 @@ import type { CheckContext, Ending, NodeProbe } from '../checks/definition.ts';
 import type { Calm } from '../checks/liveness/calm.ts';
 import { whyUnhealthy } from '../checks/liveness/recovery.ts';
 import * as ofServices from '../checks/services/properties.ts';
+import { hasCluster } from '../config/no-cluster.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { testsBrokers } from '../config/service-fields.ts';
@@ -21,6 +22,8 @@ import type { FaultReport } from './result.ts';
 
 /** The checks only watch, so a replay that adds them has the same digest. */
 export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolean {
+  // Without brokers, a replay has no checks to add.
+  if (!hasCluster(scenario)) return true;
   const { callSites, trace, rules, until, brokerChecks = callSites === true || !!trace } = options;
   const isOfBrokers = (wanted: string | null | undefined): boolean =>
     !!wanted &&

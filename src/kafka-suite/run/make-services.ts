@@ -22,6 +22,7 @@ import { whyCommittedMayBeLost } from '../checks/given-up.ts';
 import { property } from '../checks/property.ts';
 import { clusterKey, routesOf } from '../config/addresses.ts';
 import { hasServices } from '../config/service-fields.ts';
+import { nodeSettings } from '../config/settings.ts';
 import type { KafkaContext } from '../services/context.ts';
 import { loadMachine } from '../services/load/load.ts';
 import { kafkaMessaging } from '../services/messaging.ts';
@@ -32,7 +33,7 @@ import type { Setting } from './experiment.ts';
 
 export function observerOf(experiment: Setting): Observer {
   const { world, history, model, view, cluster, scenario, guarantees } = experiment;
-  const { numPartitions, autoCreateTopicsEnable } = cluster.nodes[0]!.config.settings;
+  const { numPartitions, autoCreateTopicsEnable } = nodeSettings(scenario.cluster.settings);
   const own = [...instancesOf(scenario).values()].flat();
   return new Observer({
     ...{ world, history, view, guarantees, numPartitions, autoCreateTopicsEnable },

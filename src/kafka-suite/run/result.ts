@@ -28,6 +28,8 @@ export interface ViolationReport extends BaseViolationReport {
 export interface TrialResult extends BaseResult {
   readonly faults: readonly FaultReport[];
   readonly violations: readonly ViolationReport[];
+  /** Set if the scenario has `cluster: false`. */
+  readonly cluster?: false;
   /** The processes of the scenario's `machines`. */
   readonly processes?: readonly ProcessRecord[];
   /** Anomalies of services that fail no trial, and settings that have no effect. */

@@ -58,7 +58,7 @@ export class KafkaRunning implements Running {
   readonly promises: Promises;
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
-  readonly #options: KafkaOptions;
+  protected readonly options: KafkaOptions;
   readonly #calm: Calm;
   #hasRunOutOfMemory = false;
   #reportBacklogs = (): void => {};
@@ -72,7 +72,7 @@ export class KafkaRunning implements Running {
     const experiment = experimentOf(trial, options);
     const { services, arena, scenario } = experiment;
     this.experiment = experiment;
-    this.#options = options;
+    this.options = options;
     this.#calm = new Calm(experiment);
     this.checks = checksOf(experiment, this.#calm, checksBrokers(scenario, options));
     this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
@@ -83,7 +83,7 @@ export class KafkaRunning implements Running {
   }
 
   listen(): void {
-    subscribeObservers(this.experiment, this.#options);
+    subscribeObservers(this.experiment, this.options);
     overhear(this.experiment);
   }
 
@@ -151,7 +151,7 @@ export class KafkaRunning implements Running {
   async finish(): Promise<void> {
     const { experiment } = this;
     const { history, services, times, world } = experiment;
-    await finishServices(experiment, times.calmUs <= world.now, this.#options.shortWait);
+    await finishServices(experiment, times.calmUs <= world.now, this.options.shortWait);
     const isHealthy = this.whyUnhealthy() === null;
     if (isHealthy && history.groups.stays.length > 0)
       await lookAround(experiment, 'operator', ofGroups);
@@ -176,7 +176,7 @@ export class KafkaRunning implements Running {
   }
 
   #isOutOfMemory(): boolean {
-    this.#hasRunOutOfMemory ||= this.#options.memory?.isExhausted() === true;
+    this.#hasRunOutOfMemory ||= this.options.memory?.isExhausted() === true;
     return this.#hasRunOutOfMemory;
   }
 

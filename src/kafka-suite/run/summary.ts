@@ -3,8 +3,11 @@
 import { microsToMs } from '../../base/time.ts';
 import type { Summary } from '../../harness/system.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
+import { allEndsOf } from '../../services/flow/ends.ts';
 import { ownMachinesOf } from '../../services/machines/schema.ts';
+import { hasCluster } from '../config/no-cluster.ts';
 import type { History } from '../history/history.ts';
+import { isFlow } from '../services/results/declare.ts';
 import type { Experiment } from './experiment.ts';
 import { partitionLoadOf } from './partition-load.ts';
 import type { Traffic, TrialResult } from './result.ts';
@@ -21,11 +24,13 @@ export function summarize(experiment: Experiment): Summary {
     },
     whyUnchecked:
       services?.context.findings.inconclusive[0] ??
-      whyNothingWasDone(history) ??
+      whyIdle(experiment) ??
       experiment.arena.faultPoints.whyUnchecked ??
       unmetRequirement(experiment),
     extra: {
-      partitionLoad: partitionLoadOf(experiment),
+      ...(hasCluster(experiment.scenario)
+        ? { partitionLoad: partitionLoadOf(experiment) }
+        : { cluster: false }),
       ...processesOf(experiment),
       ...warningsOf(experiment),
       ...(standIns.length === 0 ? {} : { standIns }),
@@ -48,6 +53,16 @@ function warningsOf({ nodes, services, view }: Experiment): Pick<TrialResult, 'w
 
 export const whyNothingWasDone = (history: History): string | null =>
   gotAnythingDone(history) ? null : whyNothingWasAcknowledged(history);
+
+/** A flow that checked nothing, or a load with no accepted request, reports that itself. */
+function whyIdle({ scenario, history }: Experiment): string | null {
+  const ends = scenario.expect.filter(isFlow).flatMap(allEndsOf);
+  if (ends.some(({ kind }) => kind === 'dependency')) return null;
+  if (hasCluster(scenario)) return whyNothingWasDone(history);
+  return ends.length + history.observed.of('request').length > 0 || gotAnythingDone(history)
+    ? null
+    : 'no service accepted a request or had an effect: add a load or a flow';
+}
 
 function unmetRequirement({ scenario, model: { logs } }: Experiment): string | null {
   const { requires = [] } = scenario;
@@ -107,7 +122,7 @@ function processesOf(experiment: Experiment): Pick<TrialResult, 'processes'> {
       .filter((end) => end.machine === machine)
       .map(({ atUs, code, reason }) => ({ at: microsToMs(atUs), code, reason })),
     output: output.get(machine) ?? [],
-    traffic: trafficOf(experiment, (name) => name === machine),
+    ...(hasCluster(scenario) && { traffic: trafficOf(experiment, (name) => name === machine) }),
   }));
   return { processes };
 }

@@ -23,6 +23,7 @@ export function surroundingsOf(
   const { world, cluster, arena, observer, nodes } = experiment;
   const { operations } = experiment.history;
   const brokers = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`);
+  const variables = brokers.length === 0 ? [] : brokerVariables;
   const onStandIn = findings.standIn.bind(findings);
   return {
     Process: KafkaProcess,
@@ -33,7 +34,7 @@ export function surroundingsOf(
       const { nodeRdkafkaBinding } = await import('../../confluent/node-rdkafka.ts');
       const { streamsModule } = await import('./streams-module.ts');
       return {
-        defaultEnv: Object.fromEntries(brokerVariables.map((one) => [one, brokers.join(',')])),
+        defaultEnv: Object.fromEntries(variables.map((one) => [one, brokers.join(',')])),
         provide: { 'ordeal/streams': (_, realm) => streamsModule(realm, experiment.clientRules) },
         addons: {
           'node-librdkafka': (context) => nodeRdkafkaBinding(context, onStandIn),

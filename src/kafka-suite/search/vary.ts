@@ -2,6 +2,7 @@
 import type { EventsNear } from '../../harness/search/hunt/mutate.ts';
 import { varyFaults } from '../../harness/search/hunt/mutate.ts';
 import type { RandomStream } from '../../host/random.ts';
+import { isPlanWithoutKafka } from '../config/no-cluster.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Fault } from '../faults/registry.ts';
 import type { SightName } from '../faults/sights.ts';
@@ -20,12 +21,15 @@ const oneActivitiesIn = 3;
  * already waits for are offered. A response replaces a response: `trigger client` needs one.
  */
 const eventsNear =
-  ({ faults }: Plan): EventsNear =>
+  (plan: Plan): EventsNear =>
   (trigger) => {
+    if (isPlanWithoutKafka(plan)) return sightsOf('services');
     if (trigger === undefined) return sightsOf('partitions', 'nodes');
     const { field, kind } = sightOf(trigger.seen as SightName);
     const canOccur = (name: SightName): boolean =>
-      field === 'partitions' || field === 'nodes' || faults.some(({ when }) => when?.seen === name);
+      field === 'partitions' ||
+      field === 'nodes' ||
+      plan.faults.some(({ when }) => when?.seen === name);
     return sightsOf(field).filter(
       (name) => canOccur(name) && (kind !== 'answered' || sightOf(name).kind === kind),
     );

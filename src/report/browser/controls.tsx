@@ -7,11 +7,12 @@ import type { Cursor } from './use-cursor.ts';
 interface ControlsProps {
   readonly timeline: Timeline;
   readonly wanted: Wanted;
+  readonly hasCluster: boolean;
   readonly found: number;
   readonly cursor: Pick<Cursor, 'setWanted' | 'step' | 'zoom' | 'showAll'>;
 }
 
-export function Controls({ timeline, wanted, found, cursor }: ControlsProps) {
+export function Controls({ timeline, wanted, found, cursor, hasCluster }: ControlsProps) {
   const { setWanted, step, zoom, showAll } = cursor;
   return (
     <div class="controls" role="toolbar" aria-label="Search, filters and steps">
@@ -41,16 +42,17 @@ export function Controls({ timeline, wanted, found, cursor }: ControlsProps) {
           All
         </button>
       </span>
-      <Filters {...{ timeline, wanted, setWanted }} />
+      <Filters {...{ timeline, wanted, setWanted }} hasCluster={hasCluster} />
     </div>
   );
 }
 
-interface FiltersProps extends Pick<ControlsProps, 'timeline' | 'wanted'> {
+interface FiltersProps extends Pick<ControlsProps, 'timeline' | 'wanted' | 'hasCluster'> {
   setWanted(wanted: Wanted): void;
 }
 
-function Filters({ timeline, wanted, setWanted }: FiltersProps) {
+function Filters({ timeline, wanted, setWanted, hasCluster }: FiltersProps) {
+  const offered = sortNames.filter((sort) => hasCluster || !['cluster', 'messages'].includes(sort));
   const toggled = (sort: Sort): ReadonlySet<Sort> =>
     new Set(sortNames.filter((name) => wanted.sorts.has(name) !== (name === sort)));
   const choose = (field: 'machine' | 'partition' | 'group', names: readonly string[]) =>
@@ -71,7 +73,7 @@ function Filters({ timeline, wanted, setWanted }: FiltersProps) {
       {choose('machine', timeline.order)}
       {choose('partition', [...timeline.partitions].sort())}
       {choose('group', [...timeline.groups].sort())}
-      {sortNames.map((sort) => (
+      {offered.map((sort) => (
         <label key={sort}>
           <input
             type="checkbox"

@@ -6,6 +6,7 @@ import { ClusterPanel } from './cluster-panel.tsx';
 import { Controls } from './controls.tsx';
 import { EventList } from './event-list.tsx';
 import { inWords } from './selection.ts';
+import { ServicesTable } from './services-table.tsx';
 import type { Timeline } from './timeline.ts';
 import { Traffic } from './traffic/traffic.ts';
 import { TrafficChart } from './traffic/traffic-chart.tsx';
@@ -16,6 +17,8 @@ export interface Focus {
   readonly atUs: number;
   /** Of its record in the trace; −1 where none is meant. */
   readonly place: number;
+  /** Set if the scenario has `cluster: false`. */
+  readonly cluster?: false;
   /** The span in which the page has every record; absent if it has the whole trace. */
   readonly window?: { readonly fromUs: number; readonly toUs: number };
 }
@@ -32,6 +35,8 @@ export interface ExplorerProps {
 
 export function Explorer(props: ExplorerProps) {
   const { timeline, version, focus } = props;
+  const hasCluster = focus.cluster !== false;
+  const subject = hasCluster ? 'The cluster' : 'The services';
   const cursor = useCursor(props);
   const { wanted, matches, view, place, selected, cursorUs } = cursor;
   const traffic = useRef(new Traffic()).current;
@@ -42,7 +47,7 @@ export function Explorer(props: ExplorerProps) {
     // biome-ignore lint/a11y/noStaticElementInteractions: keys of all that is in it
     <div class="explorer" onKeyDown={cursor.onKeyDown}>
       <h2>{focus.window === undefined ? 'The whole trial' : 'The trial around the failure'}</h2>
-      <Controls {...{ timeline, wanted, cursor }} found={matches.length} />
+      <Controls {...{ timeline, wanted, cursor }} found={matches.length} hasCluster={hasCluster} />
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: arrow keys step through its events */}
       <section class="chart" tabIndex={0} aria-label="Timeline: ← and → step, + and − zoom">
         <Chart
@@ -51,18 +56,20 @@ export function Explorer(props: ExplorerProps) {
           onPoint={cursor.pointAt}
         />
       </section>
-      {timeline.hasServices && (
+      {hasCluster && timeline.hasServices && (
         <p class="legend">
           Rows of marks in a service's lane: <span class="received">records received</span>,{' '}
           <span class="committed">offsets committed</span>,{' '}
           <span class="good">records produced</span>
         </p>
       )}
-      <TrafficChart
-        curves={traffic.upTo(timeline.records)}
-        nameLength={timeline.nameLength}
-        {...{ view, version }}
-      />
+      {hasCluster && (
+        <TrafficChart
+          curves={traffic.upTo(timeline.records)}
+          nameLength={timeline.nameLength}
+          {...{ view, version }}
+        />
+      )}
       <p class="now" aria-live="polite">
         {selected !== null && (
           <>
@@ -76,9 +83,17 @@ export function Explorer(props: ExplorerProps) {
           <h3>Events</h3>
           <EventList {...{ timeline, matches, place }} onSelect={cursor.select} />
         </section>
-        <section aria-label="The cluster at this moment">
-          <h3>The cluster at {(cursorUs / 1e6).toFixed(3)} s</h3>
-          <ClusterPanel state={cursor.state} partition={partition} />
+        <section aria-label={`${subject} at this moment`}>
+          <h3>
+            {subject} at {(cursorUs / 1e6).toFixed(3)} s
+          </h3>
+          {hasCluster ? (
+            <ClusterPanel state={cursor.state} partition={partition} />
+          ) : (
+            <div class="cluster">
+              <ServicesTable state={cursor.state} hasCluster={false} />
+            </div>
+          )}
         </section>
       </div>
     </div>

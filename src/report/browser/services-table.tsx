@@ -6,7 +6,13 @@ const titles = ['Service', 'State', 'Partitions', 'Received', 'Produced'];
 /** `billing10` comes after `billing9`. */
 export const byName = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
 
-export function ServicesTable({ state }: { state: ClusterState }) {
+export function ServicesTable({
+  state,
+  hasCluster = true,
+}: {
+  state: ClusterState;
+  hasCluster?: boolean;
+}) {
   const { services } = state;
   if (services.all.size === 0) return null;
   return (
@@ -14,7 +20,7 @@ export function ServicesTable({ state }: { state: ClusterState }) {
       <table aria-label="Services">
         <thead>
           <tr>
-            {titles.map((title) => (
+            {(hasCluster ? titles : titles.slice(0, 2)).map((title) => (
               <th key={title} scope="col">
                 {title}
               </th>
@@ -36,9 +42,9 @@ export function ServicesTable({ state }: { state: ClusterState }) {
                     </small>
                   )}
                 </td>
-                <td>{services.ownedBy(name).join(', ') || 'none'}</td>
-                <td>{received}</td>
-                <td>{produced}</td>
+                {hasCluster && <td>{services.ownedBy(name).join(', ') || 'none'}</td>}
+                {hasCluster && <td>{received}</td>}
+                {hasCluster && <td>{produced}</td>}
               </tr>
             ))}
         </tbody>

@@ -2,6 +2,7 @@
 import { columns } from '../../services/explore/experiments.ts';
 import { type Outcome, outcomes, type Row } from '../../services/explore/table.ts';
 import {
+  columnsOf,
   type ExplorationReport,
   inSourceOrder,
   legend,
@@ -44,16 +45,16 @@ export function explorationPage(
 ${report.problems.map((one) => html`<p class="inconclusive">${one}</p>`)}
 ${failures}
 <section class="points"><table>
-<tr><th>line</th><th>effect</th>${columns.map((one) => html`<th>${one}</th>`)}</tr>
-${rows.map(tableRow)}
+<tr><th>line</th><th>effect</th>${columnsOf(report).map((one) => html`<th>${one}</th>`)}</tr>
+${rows.map((row) => tableRow(row, report))}
 </table><pre>${legend}</pre></section>
 ${paths.map((path) => annotated(path, linesOf(path), rows))}
 </main>`;
   return documentOf(title, body, { script: '', style: assets.style + style });
 }
 
-function tableRow(row: Row): Markup {
-  const cells = columns.map((column) => {
+function tableRow(row: Row, report: ExplorationReport): Markup {
+  const cells = columnsOf(report).map((column) => {
     const outcome = row.cells[column];
     if (outcome === undefined) return html`<td></td>`;
     return html`<td class="${classOf(outcome)}" title="${outcome}">${symbols[outcome]}</td>`;

@@ -69,7 +69,7 @@ ${loadSection(loadSums([record]))}
 ${checkedSection(checkedOf({ records: [record] }))}
 </main>
 <footer><p>${page.madeBy} · digest ${record.digest}</p></footer>
-${dataElement('page-data', { ...focusOf(page), window: page.window })}
+${dataElement('page-data', { ...focusOf(page), window: page.window, cluster: record.cluster })}
 <script type="application/gzip" id="payload">${new Markup(payload)}</script>`;
   return documentOf(`${title} · ${record.scenario} seed ${record.seed}`, body, assets);
 }
@@ -138,7 +138,10 @@ function badge({ verdict, expected }: RunRecord): Markup {
 function explanation({ record, summary }: FailurePage): Markup {
   const { reason, expected, violations } = record;
   const isMeant = expected !== null && violations[0]?.property === expected;
-  const beyond = isMeant ? ' Kafka does not guarantee this property in this configuration.' : '';
+  const beyond =
+    isMeant && record.cluster !== false
+      ? ' Kafka does not guarantee this property in this configuration.'
+      : '';
   return html`${reason === null ? null : html`<p>${sentence(reason)}</p>`}
 <p class="note">Scenario: ${summary}${beyond}</p>`;
 }

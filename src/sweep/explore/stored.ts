@@ -22,6 +22,7 @@ export interface StoredExploration extends ExplorationReport {
 
 const schema = z.object({
   ...{ version: z.int(), scenario: z.string(), seed: z.string(), code: z.string() },
+  cluster: z.literal(false).optional(),
   shard: z.object({ index: z.int().min(1), count: z.int().min(1).max(100_000) }),
   ...{ trials: z.int(), pairs: z.int(), problems: z.array(z.string()) },
   failures: z.array(z.object({ property: z.string(), faults: z.string(), reproduce: z.string() })),

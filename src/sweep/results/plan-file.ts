@@ -3,6 +3,8 @@
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { planVersion, type StoredPlan } from '../../harness/scenario/plan.ts';
+import { isPlanWithoutKafka } from '../../kafka-suite/config/no-cluster.ts';
+import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { readStoredPlan } from './read-plan.ts';
@@ -10,7 +12,8 @@ import { readStoredPlan } from './read-plan.ts';
 /** The content of a plan file. `digest` is that of a complete run of the plan, if there was one. */
 export function planText(plan: BasePlan, digest = ''): string {
   const recorded = { ordealVersion: packageVersion(), ...(digest === '' ? {} : { digest }) };
-  return `${JSON.stringify({ version: planVersion, ...recorded, ...plan }, null, 2)}\n`;
+  const shown = isPlanWithoutKafka(plan as Plan) ? { ...plan, workload: undefined } : plan;
+  return `${JSON.stringify({ version: planVersion, ...recorded, ...shown }, null, 2)}\n`;
 }
 
 /** The plan kept in a file, which must be for this scenario and seed. Throws a UsageError. */

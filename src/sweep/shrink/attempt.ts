@@ -6,6 +6,7 @@ import type { Timing } from '../../harness/search/shrink/attempts.ts';
 import type { OwnProperty } from '../../kafka-suite/checks/property.ts';
 import type { PropertyName } from '../../kafka-suite/checks/registry.ts';
 import { propertyOf } from '../../kafka-suite/checks/registry.ts';
+import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import type { Plan } from '../../kafka-suite/config/plan.ts';
 import { configured } from '../../kafka-suite/config/plan.ts';
 import type { Scenario } from '../../kafka-suite/config/scenario.ts';
@@ -146,6 +147,11 @@ function startOfKafka(
 ): Pick<Attempted, 'plan' | 'sent' | 'survives'> {
   const { cluster, topics, phases, network } = configured(scenario, outcome.plan);
   // A regression file has only the plan, and an old or edited one may omit these.
-  const plan: Plan = { ...outcome.plan, cluster, topics, phases, network };
+  const plan: Plan = {
+    ...outcome.plan,
+    ...(hasCluster(scenario) && { cluster, topics }),
+    phases,
+    network,
+  };
   return { plan, sent: sentIn(outcome), survives: survivesAll(scenario, outcome.plan) };
 }

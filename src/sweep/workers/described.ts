@@ -1,5 +1,6 @@
 /** What the parent process learns about a scenario without loading it. */
 import { createHash } from 'node:crypto';
+import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';
@@ -16,6 +17,8 @@ export interface DescribedScenario {
   /** Of a regression the seed under which it failed; null for others. */
   readonly seed: string | null;
   readonly isKafka: boolean;
+  /** Set if the scenario has `cluster: false`. */
+  readonly cluster?: false;
   /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
@@ -40,7 +43,8 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
   const about = { asked, file, name, summary, seed, breaks, allowed, configuration };
   return {
     ...about,
-    isKafka: isKafka(scenario),
+    isKafka: isKafka(scenario) && hasCluster(scenario),
+    ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     bringsCode: bringsCode(scenario),
     code: scenarioDigest(file, scenario),
   };

@@ -5,6 +5,7 @@ import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Reached } from '../../harness/search/coverage/coverage.ts';
 import { traceVersion } from '../../harness/trace/record.ts';
 import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
+import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { failureOf, isOfService, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
@@ -222,7 +223,10 @@ export async function searchJob(
     const coverage = systemOf(scenario).createCoverage();
     const dissent = new Dissent(beside.map((id) => exhibitOf(id)!));
     // Nobody learns from what an exhibit reaches.
-    const how = bug === null ? { coverage, ...(isKafka(scenario) && dissent.rules) } : rulesOf(bug);
+    const how =
+      bug === null
+        ? { coverage, ...(isKafka(scenario) && hasCluster(scenario) && dissent.rules) }
+        : rulesOf(bug);
     const options = { plan, watch, until: 'anything', ...how } as const;
     const { record, outcome, replay } = await sweepTrial(scenario, job, options);
     const { features, reached } = coverage;

@@ -6,6 +6,7 @@
 import type { Hand, Move } from '../../harness/run/options.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, type TraceRecord } from '../../harness/trace/record.ts';
+import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import type { Fault } from '../../kafka-suite/faults/registry.ts';
 import { metadataPartition } from '../../kafka-suite/model/partition-logs.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
@@ -107,7 +108,7 @@ let session: Session | null = null;
 export async function play(move: PlayMove): Promise<PlayNews> {
   if ('begin' in move) {
     const loaded = await loadScenario(move.begin.scenario);
-    if (!isKafka(loaded.scenario))
+    if (!isKafka(loaded.scenario) || !hasCluster(loaded.scenario))
       throw new UsageError('play shows a Kafka cluster, and this scenario has none');
     session = new Session(loaded, move.begin.seed);
     const problem = await session.go(0, null);

@@ -6,11 +6,11 @@ import { profileOf } from '../topology.ts';
 
 export type Whom = 'brokers' | 'nodes' | 'clients' | 'everybody';
 
-/** All of `whom` but the target itself. */
+/** All of `whom` but the target itself. In a trial without nodes, that is every other machine. */
 export function counterparts(target: string, whom: Whom, { topology }: BaseFaultContext): string[] {
   const { servers, nodes, clients } = topology;
   const groups = { brokers: servers, nodes, clients, everybody: [...nodes, ...clients] };
-  return groups[whom].filter((name) => name !== target);
+  return groups[nodes.length === 0 ? 'everybody' : whom].filter((name) => name !== target);
 }
 
 /** From each of the first to each of the second, that way only. */

@@ -12,7 +12,9 @@ import { failOverBoundMs, headlessPartition, obstacleToConvergence } from './con
 import { failsOverInTime } from './properties.ts';
 
 export const whyUnhealthy = ({ cluster, view, arena, history }: Setting): string | null =>
-  obstacleToConvergence(cluster, view, arena.health) ?? pendingVoterChange(history);
+  cluster.nodes.length === 0
+    ? null
+    : (obstacleToConvergence(cluster, view, arena.health) ?? pendingVoterChange(history));
 
 function pendingVoterChange({ operations }: Setting['history']): string | null {
   const pending = operations.all.find(

@@ -1,14 +1,17 @@
 /** Refuses a scenario and plan that do not fit together, before anything runs. */
 
+import { lastStruck, whoAsked } from '../../../harness/faults/targets/single.ts';
 import { listMachines } from '../../../harness/faults/topology.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import { currentName } from '../../faults/aliases.ts';
 import { isLoad, unsupportedPair, unsupportedTarget } from '../../faults/placement.ts';
 import { type Fault, kindOf } from '../../faults/registry.ts';
 import { targetProblem } from '../../faults/targets/registry.ts';
+import type { Cast } from '../../faults/targets/target.ts';
 import { contentTargets, isOfContent } from '../../generate/faults/content.ts';
 import { pointProblems } from '../../generate/points.ts';
 import { castOf } from '../cluster.ts';
+import { hasCluster } from '../no-cluster.ts';
 import type { Plan } from '../plan.ts';
 import type { Scenario } from '../scenario.ts';
 import { concernsNodes } from '../survives.ts';
@@ -123,10 +126,21 @@ function checkTargets(
 ): void {
   const cast = castOf(scenario);
   for (const [index, target] of targets.entries()) {
+    if (!hasCluster(scenario) && !machineTargets(cast).includes(currentName(target)))
+      throw new InvalidInputError(
+        `${fieldOf(index)}: "${target}" matches no machine: use one of ${machineTargets(cast).join(', ')}`,
+      );
     const problem = isLoad(target, cast.roster) ? null : targetProblem(target, cast);
     if (problem !== null) throw new InvalidInputError(`${fieldOf(index)}: ${problem}`);
   }
 }
+
+const machineTargets = ({ roster }: Cast): string[] => [
+  ...roster.clients,
+  ...[...roster.own.keys()].flatMap((name) => [`a ${name}`, `every ${name}`]),
+  lastStruck.form,
+  whoAsked.form,
+];
 
 const targetsOf = (faults: readonly { readonly target: string }[]): string[] =>
   faults.map(({ target }) => target);

@@ -17,6 +17,7 @@ import {
 } from '../../faults/registry.ts';
 import { securityProblems } from '../../security/schema.ts';
 import { groupsOf } from '../group.ts';
+import { hasCluster } from '../no-cluster.ts';
 import type { Scenario } from '../scenario.ts';
 import { serviceProblems } from '../service-fields.ts';
 import { nodeSettings, type SettingsOverrides } from '../settings.ts';
@@ -33,6 +34,7 @@ import { activityProblems, drawnActivityProblems, loadOf } from './activity-rela
 import { brokerChangeProblems } from './broker-changes.ts';
 import { clientProblems } from './foreign-relations.ts';
 import { groupProblems } from './group-problems.ts';
+import { noClusterProblems } from './needs-kafka.ts';
 
 /** The history and its checks live in memory, at some hundred bytes a record. */
 const mostRecords = 2_000_000;
@@ -51,6 +53,8 @@ export function relationProblems(
   faults: readonly Fault[] = scenario.faults.script,
   activities: readonly Activity[] = scenario.activities.script,
 ): string[] {
+  const refused = hasCluster(scenario) ? [] : [...noClusterProblems(scenario, faults)];
+  if (refused.length > 0) return refused;
   return [
     ...spareProblems(scenario),
     ...topicProblems(scenario),

@@ -1,9 +1,10 @@
-/** Generates the faults of content that `faults.random.kinds` names. */
+/** Generates the faults of content that `faults.random.kinds` names; without a cluster, all. */
 import { drawOne } from '../../../base/draw.ts';
 import { InvalidInputError } from '../../../harness/scenario/input-error.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import { ownMachinesOf } from '../../../services/machines/schema.ts';
 import { castOf } from '../../config/cluster.ts';
+import { hasCluster } from '../../config/no-cluster.ts';
 import type { Scenario } from '../../config/scenario.ts';
 import { unsupportedPair } from '../../faults/placement.ts';
 import { type Fault, faultSchema, kindOf } from '../../faults/registry.ts';
@@ -15,14 +16,36 @@ export const isOfContent =
     !faults.kinds.some(({ name }) => name === kind) &&
     ['bad-record', 'kafka-error', 'http-error', 'http-timeout'].includes(kind);
 
+/** The services, and the dependencies whose data survives the fault. */
+function machinesFor(scenario: Scenario, kind: string): string[] {
+  const { harm } = kindOf({ kind }, scenario.faults.kinds);
+  const isSurvived = harm === 'nothing' || ['crash', 'restart', 'power-loss'].includes(kind);
+  const isForDependency = isSurvived && !isOfContent(scenario)(kind);
+  return [...castOf(scenario).roster.own].flatMap(([name, instances]) => {
+    const { setUp, dependency } = scenario.machines[name]!;
+    return (dependency ? isForDependency && (dependency.isDurable || harm === 'nothing') : !setUp)
+      ? instances
+      : [];
+  });
+}
+
 /** Throws InvalidInputError if the scenario has no target for this kind. */
 export function contentTargets(scenario: Scenario, kind: string): string[] {
   const { roster } = castOf(scenario);
   const services = [...ownMachinesOf(scenario).values()].flat();
-  const { targets = [loadMachine, ...services] } = scenario.faults.random!;
-  const fitting = targets.filter((one) => unsupportedPair(kindOf({ kind }), one, roster) === null);
+  const {
+    targets = hasCluster(scenario) ? [loadMachine, ...services] : machinesFor(scenario, kind),
+  } = scenario.faults.random!;
+  const fitting = targets.filter(
+    (one) => unsupportedPair(kindOf({ kind }, scenario.faults.kinds), one, roster) === null,
+  );
   if (fitting.length > 0) return fitting;
-  const needed = kind === 'bad-record' ? 'a load' : 'a service in machines';
+  const needed =
+    kind === 'bad-record'
+      ? 'a load'
+      : isOfContent(scenario)(kind)
+        ? 'a service in machines'
+        : 'a machine that it applies to';
   throw new InvalidInputError(
     `faults.random.kinds: ${kind} needs ${needed}: add one, or remove the kind`,
   );
@@ -36,7 +59,7 @@ export function drawContentFaults(scenario: Scenario, random: RandomStream): Fau
   } = scenario.faults.random!;
   const { chaosMs } = scenario.phases;
   const choices = all
-    .filter(isOfContent(scenario))
+    .filter((kind) => !hasCluster(scenario) || isOfContent(scenario)(kind))
     .map((kind) => ({ kind, targets: contentTargets(scenario, kind) }));
   const meanMs = Math.ceil((everyMs * all.length) / choices.length);
   const step = (): number => Math.ceil(meanMs / 2) + random.int(meanMs);
@@ -45,9 +68,13 @@ export function drawContentFaults(scenario: Scenario, random: RandomStream): Fau
     const { kind, targets } = drawOne(choices, random);
     const durationMs = Math.min(shortest + random.int(longest - shortest + 1), chaosMs - atMs);
     const target = drawOne(targets, random);
-    faults.push(
-      faultSchema.parse({ ...kindOf({ kind }).draw(random), kind, target, atMs, durationMs }),
-    );
+    const fields = kindOf({ kind }, scenario.faults.kinds).draw(random);
+    const { data } = faultSchema.safeParse({ ...fields, kind, target, atMs, durationMs });
+    if (data === undefined)
+      throw new InvalidInputError(
+        `faults.random.kinds: ${kind} needs parameters: use faults.script`,
+      );
+    faults.push(data);
   }
   return faults;
 }

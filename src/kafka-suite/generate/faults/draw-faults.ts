@@ -2,6 +2,7 @@
 
 import type { RandomSource } from '../../../host/random.ts';
 import type { Guarantees } from '../../config/guarantees.ts';
+import { hasCluster } from '../../config/no-cluster.ts';
 import type { Scenario } from '../../config/scenario.ts';
 import { partitionError } from '../../faults/kinds/partition-error.ts';
 import { type Fault, kindOf } from '../../faults/registry.ts';
@@ -17,6 +18,7 @@ export function drawFaults(
   guarantees: Guarantees,
   random: RandomSource,
 ): readonly Fault[] {
+  if (!hasCluster(scenario)) return drawContentFaults(scenario, random.stream('faults'));
   const config = scenario.faults.random!;
   if (config.kinds.some(isOfContent(scenario))) {
     const kinds = config.kinds.filter((name) => !isOfContent(scenario)(name));

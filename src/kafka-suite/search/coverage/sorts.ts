@@ -155,5 +155,11 @@ const generalSorts: readonly Sort[] = [
   order,
 ].map((one) => ({ ...one, members: null }));
 
-export const tallyFor = (scenarios: Iterable<{ readonly isKafka: boolean }>): Tally =>
-  new Tally([...scenarios].some(({ isKafka }) => isKafka) ? sorts : generalSorts);
+export function tallyFor(
+  scenarios: Iterable<{ readonly isKafka: boolean; readonly cluster?: false }>,
+): Tally {
+  const all = [...scenarios];
+  if (all.some(({ isKafka }) => isKafka)) return new Tally(sorts);
+  const hasServices = all.some(({ cluster }) => cluster === false);
+  return new Tally(hasServices ? [...generalSorts, ...ofCode] : generalSorts);
+}

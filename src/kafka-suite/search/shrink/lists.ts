@@ -24,6 +24,6 @@ export const topicsOf: ListOf<NonNullable<Plan['topics']>[number], Plan> = {
   read: ({ topics = [] }) => topics,
   write: (plan, topics) => ({
     ...plan,
-    topics: topics.length > 0 ? [...topics] : plan.topics!.slice(0, 1),
+    topics: topics.length > 0 ? [...topics] : plan.topics?.slice(0, 1),
   }),
 };

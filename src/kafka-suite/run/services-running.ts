@@ -1,0 +1,19 @@
+/** A trial with `cluster: false`: only the phases of the services remain. */
+
+import { KafkaRunning } from './running.ts';
+import { finishServices } from './service-phases.ts';
+
+export class ServicesRunning extends KafkaRunning {
+  override async setUp(): Promise<void> {}
+
+  override onHealing(): () => void {
+    return () => {};
+  }
+
+  override async settle(): Promise<void> {}
+
+  override async finish(): Promise<void> {
+    await finishServices(this.experiment, true, this.options.shortWait);
+    this.experiment.services!.conclude(true);
+  }
+}
