@@ -7,7 +7,6 @@ import type { BaseOutcome } from '../harness/run/execute.ts';
 import { execute } from '../harness/run/execute.ts';
 import type { TrialOptions } from '../harness/run/options.ts';
 import { Trial } from '../harness/run/trial.ts';
-import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { BasePlan, SchemaOfPlan } from '../harness/scenario/plan.ts';
 import { planOfScenario } from '../harness/scenario/regression.ts';
 import type { SearchRules } from '../harness/search/rules.ts';
@@ -23,6 +22,7 @@ import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { runLocated, runTrial } from '../kafka-suite/run/trial.ts';
 import { kafka } from '../kafka-suite/system.ts';
 import type { Survey } from '../services/explore/experiments.ts';
+import { UsageError } from './exit.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
 export type AnyScenarioInput =
@@ -84,7 +84,7 @@ export function runAnyTrial(
   locates = false,
 ): Promise<AnyOutcome> {
   if (options.rules !== undefined && !(isKafka(given) && hasCluster(given)))
-    throw new InvalidInputError('--bug: it applies to Kafka only');
+    throw new UsageError('--bug: it applies to Kafka only');
   if (isKafka(given))
     return (locates ? runLocated : runTrial)(given, seed, options as KafkaOptions);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
