@@ -4,6 +4,7 @@ import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { MessagingFaults, Pattern } from '../../services/faults/mix.ts';
 import { generateMix } from '../../services/faults/mix.ts';
+import { dependenciesOf } from '../../services/machines/schema.ts';
 import { serversOf } from '../config/addresses.ts';
 import { hasCluster } from '../config/no-cluster.ts';
 import type { Scenario } from '../config/scenario.ts';
@@ -66,5 +67,9 @@ export function drawServiceFaults(
     loaded,
     messaging: hasCluster(scenario) ? messaging : null,
   };
-  return generateMix(mix, random).map((fault) => faultSchema.parse(fault));
+  // With no server to lose, isolation would never take effect, and a sweep would report that.
+  const hasServers = hasCluster(scenario) || dependenciesOf(scenario).size > 0;
+  return generateMix(mix, random)
+    .filter(({ kind }) => hasServers || kind !== 'isolate')
+    .map((fault) => faultSchema.parse(fault));
 }
