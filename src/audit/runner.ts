@@ -1,5 +1,6 @@
 /** Runs the trials of an audit on whichever worker is free. Equal jobs run once. */
 
+import { getOrCreate } from '../base/collections.ts';
 import type { AuditJob, AuditTrial } from '../sweep/workers/audit-job.ts';
 import type { Crew } from '../sweep/workers/workers.ts';
 
@@ -23,9 +24,7 @@ export class Runner {
 
   run(job: AuditJob): Promise<AuditTrial> {
     const key = JSON.stringify(job);
-    const result = this.#results.get(key) ?? this.#start(job);
-    this.#results.set(key, result);
-    return result;
+    return getOrCreate(this.#results, key, () => this.#start(job));
   }
 
   async #start(job: AuditJob): Promise<AuditTrial> {

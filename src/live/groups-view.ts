@@ -1,6 +1,7 @@
 /**
  * Consumer groups as their coordinators show them: how many members each has, and at rest or not.
  */
+import { getOrCreate } from '../base/collections.ts';
 import type { Observation } from '../kafka/observation.ts';
 
 export interface GroupState {
@@ -76,11 +77,6 @@ export class GroupsView {
   }
 
   #consumersOf(group: string): Consumers {
-    let consumers = this.#consumers.get(group);
-    if (consumers === undefined) {
-      consumers = { epoch: -1, members: new Map() };
-      this.#consumers.set(group, consumers);
-    }
-    return consumers;
+    return getOrCreate(this.#consumers, group, () => ({ epoch: -1, members: new Map() }));
   }
 }

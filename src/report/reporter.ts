@@ -3,6 +3,7 @@
  * nowhere: what it returns goes to the stream or file that its front door chose.
  */
 
+import { groupBy } from '../base/collections.ts';
 import type { CoverageSum } from '../harness/search/coverage/tally.ts';
 import type { RunRecord } from '../kafka-suite/run/result.ts';
 import type { Checked } from './checked.ts';
@@ -129,11 +130,5 @@ export interface Reporter {
 export function groupByScenario<Run extends Pick<RunRecord, 'scenario'>>(
   records: readonly Run[],
 ): Map<string, Run[]> {
-  const groups = new Map<string, Run[]>();
-  for (const record of records) {
-    const group = groups.get(record.scenario);
-    if (group === undefined) groups.set(record.scenario, [record]);
-    else group.push(record);
-  }
-  return groups;
+  return groupBy(records, (record) => record.scenario);
 }

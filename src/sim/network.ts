@@ -1,3 +1,4 @@
+import { getOrCreate } from '../base/collections.ts';
 import type { Micros } from '../base/ids.ts';
 import type { SimConnection } from './connection.ts';
 import type { EventKind, Kernel, KernelEvent } from './kernel.ts';
@@ -69,11 +70,7 @@ export class SimNetwork {
    * The link from one machine to another, or to itself: its loopback. Made when first asked for.
    */
   link(from: string, to: string): Link {
-    let links = this.#links.get(from);
-    if (links === undefined) {
-      links = new Map();
-      this.#links.set(from, links);
-    }
+    const links = getOrCreate(this.#links, from, () => new Map());
     let link = links.get(to);
     if (link === undefined) {
       const { latency, loopbackLatency, bytesPerSecond } = this.#options;

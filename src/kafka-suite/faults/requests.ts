@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../base/collections.ts';
 import type { Host } from '../../host/host.ts';
 import type { Intercept, Request } from '../../kafka/rpc/contract.ts';
 import { withEnds } from '../../kafka/rpc/request.ts';
@@ -59,9 +60,7 @@ export class RequestsUnderFault {
   }
 
   #of(machine: string): Set<Catcher> {
-    const catchers = this.#catchers.get(machine) ?? new Set();
-    this.#catchers.set(machine, catchers);
-    return catchers;
+    return getOrCreate(this.#catchers, machine, () => new Set());
   }
 }
 

@@ -5,6 +5,7 @@
  * by the same names.
  */
 
+import { getOrCreate } from '../../base/collections.ts';
 import { type Micros, type Uuid, zeroUuid } from '../../base/ids.ts';
 import { memoize } from '../../base/memoize.ts';
 
@@ -34,12 +35,7 @@ export class Incarnations {
   /** Of a partition as observations call it, `orders-0`. */
   nameOfPartition(partition: string, topicId: Uuid): string {
     const known = this.#known.get(topicId) ?? this.#meet(topicOf(partition), topicId);
-    let name = known.byPartition.get(partition);
-    if (name === undefined) {
-      name = this.#name(partition, known, topicId);
-      known.byPartition.set(partition, name);
-    }
-    return name;
+    return getOrCreate(known.byPartition, partition, () => this.#name(partition, known, topicId));
   }
 
   /** Of the newest topic of that name that anybody has seen, for who does not know which. */

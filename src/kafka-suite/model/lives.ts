@@ -3,6 +3,7 @@
  * registered, and whether the one before it had stopped in order. A process counts by its
  * incarnation id, since a registration may be committed when its sender is long gone.
  */
+import { getOrCreate } from '../../base/collections.ts';
 import type { NodeId, Offset, Uuid } from '../../base/ids.ts';
 import type { ProcessEnd } from '../../sim/machine.ts';
 import type { Handlers, SeenOf } from './seen.ts';
@@ -77,11 +78,6 @@ export class Lives {
   }
 
   #of(node: NodeId): Stopped {
-    let stopped = this.#stopped.get(node);
-    if (stopped === undefined) {
-      stopped = { uncleanly: false, hasOpened: false };
-      this.#stopped.set(node, stopped);
-    }
-    return stopped;
+    return getOrCreate(this.#stopped, node, () => ({ uncleanly: false, hasOpened: false }));
   }
 }

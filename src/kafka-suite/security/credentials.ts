@@ -2,6 +2,7 @@
  * The security of one trial: the brokers' configuration, and the state of the services' credentials
  * that faults change. Only services on the simulated Node runtime authenticate.
  */
+import { getOrCreate } from '../../base/collections.ts';
 import {
   type ConfiguredUser,
   type SaslSettings,
@@ -94,14 +95,12 @@ export class Credentials {
   }
 
   of(machine: string): MachineCredentials {
-    const found = this.#machines.get(machine) ?? {
+    return getOrCreate(this.#machines, machine, () => ({
       epoch: 0,
       revocations: 0,
       sessionsExpired: 0,
       loginsRejected: 0,
-    };
-    this.#machines.set(machine, found);
-    return found;
+    }));
   }
 
   /** A service has run PBKDF2. With its key a broker can complete SCRAM for any password. */

@@ -3,6 +3,7 @@
  * partitions it has, where it begins to read them, its commits, what it is handed and what is done
  * with it.
  */
+import { appendTo } from '../../base/collections.ts';
 import type { Micros, Uuid } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { ConsumedRecord } from '../../kafka/client/consume/consumer-types.ts';
@@ -243,9 +244,7 @@ function byPartition(records: readonly ConsumedRecord[]): ConsumedRecord[][] {
   const found = new Map<string, ConsumedRecord[]>();
   for (const record of records) {
     const key = `${keyOf(record)}:${record.topicId}`;
-    const known = found.get(key);
-    if (known === undefined) found.set(key, [record]);
-    else known.push(record);
+    appendTo(found, key, record);
   }
   return [...found.values()];
 }

@@ -3,6 +3,7 @@
  * to the size that the workload wants. A record without a value carries them in a header.
  */
 import { assert } from '../../base/assert.ts';
+import { sameItems } from '../../base/collections.ts';
 import { cutBytes } from '../../base/slab.ts';
 import type { RecordHeader } from '../../kafka/client/produce/producer-types.ts';
 import type { Changed, Send, Shape } from '../history/history.ts';
@@ -84,7 +85,7 @@ export function changedPart(
   if (shape.headers === 0 && shape.valueBytes >= 0) return headers.length === 0 ? null : 'headers';
   const due = contentOf(sent, shape).headers;
   const isSame = due.every(
-    (header, at) => headers[at]?.key === header.key && isSameBytes(headers[at].value, header.value),
+    (header, at) => headers[at]?.key === header.key && sameItems(headers[at].value, header.value),
   );
   return isSame && headers.length === due.length ? null : 'headers';
 }
@@ -94,9 +95,4 @@ function isText(bytes: Uint8Array | null, text: string | null): boolean {
   if (bytes.length !== text.length) return false;
   for (let i = 0; i < bytes.length; i++) if (bytes[i] !== text.charCodeAt(i)) return false;
   return true;
-}
-
-function isSameBytes(one: Uint8Array | null, other: Uint8Array | null): boolean {
-  if (one === null || other === null) return one === other;
-  return one.length === other.length && one.every((byte, at) => byte === other[at]);
 }

@@ -3,6 +3,7 @@
  * log last: decisions go by the former, clients are told the latter, so that nobody reads an offset
  * that a failover could take back. What a transaction commits is staged until its marker comes.
  */
+import { getOrCreate } from '../../base/collections.ts';
 import type { Offset, ProducerId } from '../../base/ids.ts';
 import type { Committer } from './committer.ts';
 import type { CommittedOffset } from './records.ts';
@@ -35,16 +36,15 @@ export class GroupOffsets {
 
   /** A record stands at `at` of the log. One that takes the offset away takes what is staged too. */
   apply(topic: string, partition: number, value: CommittedOffset | null, at: Offset): OffsetEntry {
-    let partitions = this.#topics.get(topic);
-    if (partitions === undefined) {
-      partitions = new Map();
-      this.#topics.set(topic, partitions);
-    }
-    let entry = partitions.get(partition);
-    if (entry === undefined) {
-      entry = { topic, partition, latest: null, committed: null, latestAt: at, ending: 0 };
-      partitions.set(partition, entry);
-    }
+    const partitions = getOrCreate(this.#topics, topic, () => new Map());
+    const entry = getOrCreate(partitions, partition, () => ({
+      topic,
+      partition,
+      latest: null,
+      committed: null,
+      latestAt: at,
+      ending: 0,
+    }));
     entry.latest = value;
     entry.latestAt = at;
     if (value === null) this.#unstage(topic, partition);
@@ -63,11 +63,7 @@ export class GroupOffsets {
 
   /** It counts once the transaction of this producer is committed. */
   stage(producer: ProducerId, offset: StagedOffset): void {
-    let staged = this.#staged.get(producer);
-    if (staged === undefined) {
-      staged = new Map();
-      this.#staged.set(producer, staged);
-    }
+    const staged = getOrCreate(this.#staged, producer, () => new Map());
     staged.set(`${offset.topic}-${offset.partition}`, offset);
   }
 

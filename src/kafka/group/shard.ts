@@ -5,6 +5,7 @@
  * lets go of all, and whoever waits hears NOT_COORDINATOR. Another epoch is another shard.
  */
 
+import { getOrCreate } from '../../base/collections.ts';
 import {
   type LeaderEpoch,
   type NodeId,
@@ -150,12 +151,7 @@ export class Shard {
 
   /** A group that is there, or comes to be. */
   groupOf(id: string): Group {
-    let group = this.groups.get(id);
-    if (group === undefined) {
-      group = new Group(id);
-      this.groups.set(id, group);
-    }
-    return group;
+    return getOrCreate(this.groups, id, () => new Group(id));
   }
 
   /**

@@ -3,6 +3,7 @@
  * records are told of them, so that they can leave out what came from them. By the offsets of their
  * markers, which rise.
  */
+import { prefixLength } from '../../base/collections.ts';
 import type { Offset, ProducerId } from '../../base/ids.ts';
 
 export interface AbortedTransaction {
@@ -86,13 +87,6 @@ export class AbortedTransactions {
 
   /** Place of the first whose marker is at or above `offset`. */
   #firstAt(offset: Offset): number {
-    let low = 0;
-    let high = this.#all.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#all[middle] as AbortedTransaction).lastOffset < offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return prefixLength(this.#all, ({ lastOffset }) => lastOffset < offset);
   }
 }

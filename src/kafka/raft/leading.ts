@@ -4,6 +4,7 @@
  * watermark or its deadline comes.
  */
 
+import { getOrCreate } from '../../base/collections.ts';
 import { type Micros, type Offset, zeroUuid } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import { errorCode } from '../protocol/errors.ts';
@@ -169,12 +170,7 @@ function progressOf(core: RaftCore, leader: Leader, { replica }: FetchRequest): 
   const voter = leader.voters.get(replica.id);
   if (voter !== undefined && core.isVoter(replica)) return voter;
   const name = observerName(replica);
-  let observer = leader.observers.get(name);
-  if (observer === undefined) {
-    observer = newProgress(replica);
-    leader.observers.set(name, observer);
-  }
-  return observer;
+  return getOrCreate(leader.observers, name, () => newProgress(replica));
 }
 
 function recordFetch(

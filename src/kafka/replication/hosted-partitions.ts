@@ -2,6 +2,7 @@
  * The partitions with a replica on this broker, by topic id and by name, and how a request finds
  * one.
  */
+import { getOrCreate } from '../../base/collections.ts';
 import type { Uuid } from '../../base/ids.ts';
 import { zeroUuid } from '../../base/ids.ts';
 import type { MetadataImage } from '../metadata/image.ts';
@@ -114,12 +115,7 @@ export class HostedPartitions {
 }
 
 function entry<K>(map: Map<K, ByIndex>, key: K): ByIndex {
-  let byIndex = map.get(key);
-  if (byIndex === undefined) {
-    byIndex = new Map();
-    map.set(key, byIndex);
-  }
-  return byIndex;
+  return getOrCreate(map, key, () => new Map());
 }
 
 function drop<K>(map: Map<K, ByIndex>, key: K, partition: Partition): void {

@@ -3,6 +3,7 @@
  * until its leader has written the marker, or until it is gone: this goes on for as long as the
  * coordinator is one, and the next one begins anew. A marker that is written twice does no harm.
  */
+import { appendTo } from '../../base/collections.ts';
 import type { Micros, NodeId, ProducerEpoch, ProducerId } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
 import type { Host } from '../../host/host.ts';
@@ -81,9 +82,7 @@ export class Markers {
       // Whoever added it to the transaction knew it: it is gone.
       if (state === undefined) this.#owed.delete(key);
       else if (!this.#asked.has(key)) {
-        const ofLeader = byLeader.get(state.leader);
-        if (ofLeader === undefined) byLeader.set(state.leader, [one]);
-        else ofLeader.push(one);
+        appendTo(byLeader, state.leader, one);
       }
     }
     for (const [leader, partitions] of byLeader) this.#ask(leader, partitions);

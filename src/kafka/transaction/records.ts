@@ -2,6 +2,7 @@
  * What stands in the log of transactions, in Kafka's own formats: the newest record of each
  * transactional id counts, a value of null takes the id away. Written is version 1 of the value.
  */
+import { appendTo } from '../../base/collections.ts';
 import { readVersioned, versionOf } from '../coordinator/versioned.ts';
 import { MalformedError } from '../protocol/malformed.ts';
 import { encodeVersioned } from '../protocol/message.ts';
@@ -55,9 +56,7 @@ function readTransaction(bytes: Uint8Array): Transaction {
 export function byTopic(partitions: readonly TransactionPartition[]) {
   const topics = new Map<string, number[]>();
   for (const { topic, index } of partitions) {
-    const indexes = topics.get(topic);
-    if (indexes === undefined) topics.set(topic, [index]);
-    else indexes.push(index);
+    appendTo(topics, topic, index);
   }
   return Array.from(topics, ([topic, partitionIds]) => ({ topic, partitionIds }));
 }

@@ -4,6 +4,7 @@
  * meanwhile travels together in the next, each transactional id once. A leader that adds asks again
  * for a while where the transaction before has not ended, which spares the producer its back-off.
  */
+import { getOrCreate } from '../../base/collections.ts';
 import type { Micros, NodeId } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
 import type { Clock } from '../../host/clock.ts';
@@ -71,11 +72,7 @@ export class Verifier {
       done(() => errorCode.coordinatorNotAvailable);
       return;
     }
-    let queue = this.#queues.get(leader);
-    if (queue === undefined) {
-      queue = { waiting: [], isBusy: false };
-      this.#queues.set(leader, queue);
-    }
+    const queue = getOrCreate(this.#queues, leader, () => ({ waiting: [], isBusy: false }));
     queue.waiting.push({ asked, done, untilUs: this.#clock.monotonicUs() + this.#patienceUs });
     this.#send(leader, queue);
   }

@@ -4,6 +4,7 @@
  * entry file: what it requires may be optional.
  */
 import { dirname, relative } from 'node:path';
+import { getOrCreate } from '../../base/collections.ts';
 import { detectRuntime, resolvers } from '../runtimes/detect.ts';
 import type { RuntimeName } from '../runtimes/markers.ts';
 import { isUserFile } from '../source/sites.ts';
@@ -141,9 +142,7 @@ class ImportCheck {
 
   #linksOf(path: string): Links {
     try {
-      const links = this.#links.get(path) ?? linksOf(path);
-      this.#links.set(path, links);
-      return links;
+      return getOrCreate(this.#links, path, () => linksOf(path));
     } catch (error) {
       const site = siteOfSyntaxError(error);
       if (site === null) throw error;

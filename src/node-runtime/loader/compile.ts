@@ -5,6 +5,7 @@
  */
 
 import MagicString from 'magic-string';
+import { getOrCreate } from '../../base/collections.ts';
 import { instrumented } from '../probe/instrument.ts';
 import { withCounters } from '../source/counters.ts';
 import { isUserFile } from '../source/sites.ts';
@@ -64,12 +65,7 @@ const cache = new Map<string, Compiled>();
 export function compile(path: string, isProbed = false, isCounted = false): Compiled {
   const wanted: Variant = `${isProbed ? 'probed' : ''}${isCounted ? 'counted' : ''}`;
   const variant = isUserFile(path) ? wanted : '';
-  let compiled = cache.get(variant + path);
-  if (compiled === undefined) {
-    compiled = compileFile(path, variant);
-    cache.set(variant + path, compiled);
-  }
-  return compiled;
+  return getOrCreate(cache, variant + path, () => compileFile(path, variant));
 }
 
 /** CommonJS text that a program supplies for a file, such as the output of a require hook. */

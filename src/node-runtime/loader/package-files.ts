@@ -10,6 +10,7 @@ const { readdirSync, readFileSync, realpathSync, statSync } = fs;
 
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getOrCreate } from '../../base/collections.ts';
 
 type Kind = 'file' | 'directory' | 'nothing';
 
@@ -27,12 +28,7 @@ export const foldersListed = (): ReadonlyMap<string, readonly string[]> => listi
 
 /** The bytes of a file; whoever gets them does not change them. */
 export function readBytes(path: string): Uint8Array {
-  let bytes = contents.get(path);
-  if (bytes === undefined) {
-    bytes = readFileSync(path);
-    contents.set(path, bytes);
-  }
-  return bytes;
+  return getOrCreate(contents, path, () => readFileSync(path));
 }
 
 /** Takes a file URL, or a path from the real working directory. */
@@ -57,22 +53,12 @@ export function readText(path: string): string {
 export const readOnce = (path: string): string => readFileSync(path, 'utf8');
 
 export function namesIn(directory: string): readonly string[] {
-  let names = listings.get(directory);
-  if (names === undefined) {
-    names = readdirSync(directory).sort();
-    listings.set(directory, names);
-  }
-  return names;
+  return getOrCreate(listings, directory, () => readdirSync(directory).sort());
 }
 
 /** The path without symbolic links, by which a module is known. */
 export function realPath(path: string): string {
-  let real = realPaths.get(path);
-  if (real === undefined) {
-    real = realpathSync(path);
-    realPaths.set(path, real);
-  }
-  return real;
+  return getOrCreate(realPaths, path, () => realpathSync(path));
 }
 
 /** A path that leads through a file, or may not be read, names nothing. */

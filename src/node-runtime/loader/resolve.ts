@@ -6,6 +6,7 @@
 import { dirname, extname, join, resolve as resolvePath } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { exports as exportsOf, imports as importsOf } from 'resolve.exports';
+import { getOrCreate } from '../../base/collections.ts';
 import { isUserFile } from '../source/sites.ts';
 import { isCompiled } from '../typescript/compiled-files.ts';
 import { aliasesOf } from '../typescript/tsconfig.ts';
@@ -48,11 +49,9 @@ const resolutions = new Map<string, Resolved | null>();
 export function resolve(specifier: string, from: string, way: Way): Resolved {
   const isTyped = isCompiled(from);
   const key = `${way}\n${isTyped ? from : dirname(from)}\n${specifier}`;
-  let resolved = resolutions.get(key);
-  if (resolved === undefined) {
-    resolved = isTyped ? lookFromTypeScript(specifier, from, way) : look(specifier, from, way);
-    resolutions.set(key, resolved);
-  }
+  const resolved = getOrCreate(resolutions, key, () =>
+    isTyped ? lookFromTypeScript(specifier, from, way) : look(specifier, from, way),
+  );
   if (resolved === null) throw notFound(specifier, from, way);
   return resolved;
 }

@@ -1,5 +1,6 @@
 /** node:diagnostics_channel with channels of this process alone. */
 import type { AsyncLocalStorage } from 'node:async_hooks';
+import { getOrCreate } from '../../base/collections.ts';
 import type { MakeModule } from './context.ts';
 
 type Message = Record<string, unknown>;
@@ -168,9 +169,7 @@ class TracingChannel {
 export const makeDiagnosticsChannel: MakeModule = () => {
   const channels = new Map<string | symbol, Channel>();
   const channel = (name: string | symbol): Channel => {
-    const known = channels.get(name) ?? new Channel(name);
-    channels.set(name, known);
-    return known;
+    return getOrCreate(channels, name, () => new Channel(name));
   };
   const tracing = (given: string | Stages): Stages =>
     typeof given === 'string'

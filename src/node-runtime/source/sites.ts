@@ -1,4 +1,5 @@
 /** Positions in the user's source files. User code is every file outside `node_modules`. */
+import { getOrCreate } from '../../base/collections.ts';
 import { isFile, readText } from '../loader/package-files.ts';
 import type { SourceSite } from '../probe/probe.ts';
 
@@ -23,19 +24,11 @@ export function siteAt(file: string, line: number, column?: number): SourceSite 
   const whole = linesOf(file)[line - 1] ?? '';
   column ??= whole.length - whole.trimStart().length + 1;
   const key = `${line}:${column}:${file}`;
-  let site = sites.get(key);
-  if (site === undefined) {
-    site = Object.freeze({ file, line, column, text: whole.trim().slice(0, maxTextLength) });
-    sites.set(key, site);
-  }
-  return site;
+  return getOrCreate(sites, key, () =>
+    Object.freeze({ file, line, column, text: whole.trim().slice(0, maxTextLength) }),
+  );
 }
 
 function linesOf(file: string): readonly string[] {
-  let found = lines.get(file);
-  if (found === undefined) {
-    found = (sourceText(file) ?? '').split('\n');
-    lines.set(file, found);
-  }
-  return found;
+  return getOrCreate(lines, file, () => (sourceText(file) ?? '').split('\n'));
 }

@@ -11,6 +11,7 @@ import {
   TraceMap,
 } from '@jridgewell/trace-mapping';
 import type MagicString from 'magic-string';
+import { getOrCreate } from '../../base/collections.ts';
 import { isFile, readText } from '../loader/package-files.ts';
 import { type Format, formatOf, packageAround } from '../loader/resolve.ts';
 import { withoutIdleTimer } from '../stand-ins/kafkajs-idle-timer.ts';
@@ -85,12 +86,9 @@ const sources = new Map<string, ReadSource>();
 
 /** Reads a file once, and transpiles it if it is TypeScript. */
 export function readSource(path: string): ReadSource {
-  let read = sources.get(path);
-  if (read === undefined) {
-    read = isCompiled(path) ? readTypeScript(path) : readJavaScript(path);
-    sources.set(path, read);
-  }
-  return read;
+  return getOrCreate(sources, path, () =>
+    isCompiled(path) ? readTypeScript(path) : readJavaScript(path),
+  );
 }
 
 function readTypeScript(path: string): ReadSource {

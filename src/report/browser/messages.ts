@@ -2,6 +2,7 @@
  * Joins both sides of each request. A third-party client's request is known only from the broker's
  * side, so it is shown as sent when it arrived, and its response as received when it was written.
  */
+import { appendTo } from '../../base/collections.ts';
 import { endsOf, type Rpc } from '../export/exchange.ts';
 
 export interface Message {
@@ -50,9 +51,7 @@ export class Messages {
 
   #add(key: string, message: Message): void {
     this.all.push(message);
-    const open = this.#open.get(key);
-    if (open === undefined) this.#open.set(key, [message]);
-    else open.push(message);
+    appendTo(this.#open, key, message);
   }
 
   #close(key: string, open: Message[], message: Message): void {

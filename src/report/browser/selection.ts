@@ -1,4 +1,5 @@
 /** Which records are wanted, and where they are: what search and filters leave of a timeline. */
+import { prefixLength } from '../../base/collections.ts';
 import { traceInWords } from '../trace.ts';
 import type { PageRecord } from './record.ts';
 import { observedInWords } from './service-events.ts';
@@ -68,11 +69,5 @@ function groupOf(record: PageRecord): unknown {
 
 /** The place in `matches` of the first that is at or after `place` among the records. */
 export function matchFrom(matches: readonly number[], place: number): number {
-  let [low, high] = [0, matches.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (matches[middle]! < place) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return prefixLength(matches, (match) => match < place);
 }

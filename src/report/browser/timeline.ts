@@ -3,6 +3,7 @@
  * that runs a few at a time.
  */
 
+import { prefixLength } from '../../base/collections.ts';
 import { eventOf, isOfService, type ObservedRecord } from '../cluster/service.ts';
 import type { FaultRecord } from '../cluster/state.ts';
 import { Messages } from './messages.ts';
@@ -58,13 +59,7 @@ export class Timeline {
 
   /** The place of the first record at or after this time; behind the last where there is none. */
   placeAt(atUs: number): number {
-    let [low, high] = [0, this.records.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.records[middle]!.atUs < atUs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return prefixLength(this.records, (record) => record.atUs < atUs);
   }
 
   /** The machines that have had a replica of the partition. */

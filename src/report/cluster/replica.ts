@@ -1,4 +1,5 @@
 /** One replica of a partition, as its observations tell it up to a moment. */
+import { prefixLength } from '../../base/collections.ts';
 import type { LogObservation } from '../../kafka/observation.ts';
 
 export interface Batch {
@@ -53,13 +54,7 @@ export class Replica {
   /** The batch that holds an offset; undefined where none does. */
   at(offset: number): Batch | undefined {
     const { batches } = this;
-    let [low, high] = [0, batches.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (batches[middle]!.lastOffset < offset) low = middle + 1;
-      else high = middle;
-    }
-    const found = batches[low];
+    const found = batches[prefixLength(batches, ({ lastOffset }) => lastOffset < offset)];
     return found !== undefined && found.baseOffset <= offset ? found : undefined;
   }
 

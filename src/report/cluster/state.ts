@@ -3,6 +3,7 @@
  * order. The page of a failure, its story and `replay --until` read it; nothing is asked of a node.
  */
 
+import { getOrCreate } from '../../base/collections.ts';
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import type {
   GroupObservation,
@@ -93,12 +94,11 @@ export class ClusterState {
   }
 
   machine(name: string): MachineState {
-    let machine = this.machines.get(name);
-    if (machine === undefined) {
-      machine = { state: 'down', quorum: null, diskTrouble: null };
-      this.machines.set(name, machine);
-    }
-    return machine;
+    return getOrCreate(this.machines, name, () => ({
+      state: 'down',
+      quorum: null,
+      diskTrouble: null,
+    }));
   }
 
   /** `b2`, or `node 2` where its machine has not been heard of; `nobody` for −1. */
@@ -156,11 +156,7 @@ export class ClusterState {
 
   #replica(machine: string, seen: LogObservation | PartitionObservation): void {
     const { replicas } = this.#partition(seen.partition, seen.topicId);
-    let replica = replicas.get(machine);
-    if (replica === undefined) {
-      replica = new Replica();
-      replicas.set(machine, replica);
-    }
+    const replica = getOrCreate(replicas, machine, () => new Replica());
     switch (seen.kind) {
       case 'leader-started':
       case 'follower-started':
@@ -202,11 +198,7 @@ export class ClusterState {
   }
 
   #group(seen: Extract<GroupObservation, { group: string }>, machine: string): void {
-    let group = this.groups.get(seen.group);
-    if (group === undefined) {
-      group = new Group();
-      this.groups.set(seen.group, group);
-    }
+    const group = getOrCreate(this.groups, seen.group, () => new Group());
     group.observe(seen, machine);
   }
 }

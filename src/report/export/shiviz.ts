@@ -2,6 +2,7 @@
  * A trace as ShiViz reads it: for each event a line with its host and vector clock, and one that
  * says what happened. https://bestchai.bitbucket.io/shiviz
  */
+import { appendTo } from '../../base/collections.ts';
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import { printable } from '../printable.ts';
 import { traceInWords } from '../trace.ts';
@@ -48,8 +49,6 @@ export class ShiViz {
     const direction = { asked: 'request', answered: 'answer' }[record.step as string];
     if (direction === undefined) return;
     const key = `${endsOf(record).key} ${direction}`;
-    const queue = this.#sent.get(key);
-    if (queue === undefined) this.#sent.set(key, [clock]);
-    else queue.push(clock);
+    appendTo(this.#sent, key, clock);
   }
 }

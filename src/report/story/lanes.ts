@@ -2,6 +2,7 @@
  * What each machine of a story was, and had, all along: the rows of its picture. Where the story is
  * of a record, who has a copy of it; of a partition, who leads or owns it; else who controls.
  */
+import { appendTo } from '../../base/collections.ts';
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import { memberName } from '../format.ts';
@@ -99,8 +100,6 @@ export class Lanes {
     }
     const bar = { is, what, fromUs: atUs, toUs: Number.POSITIVE_INFINITY };
     this.#open.set(key, bar);
-    const bars = this.#bars.get(machine);
-    if (bars === undefined) this.#bars.set(machine, [bar]);
-    else bars.push(bar);
+    appendTo(this.#bars, machine, bar);
   }
 }

@@ -3,6 +3,7 @@
  * leave in force: of each topic whether it is there, how many partitions it has and which settings
  * of its own, as sets of what may be the case.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { Uuid } from '../../../base/ids.ts';
 import { brokerConfig } from '../../../kafka/metadata/broker-configs.ts';
 import { canonical } from '../../../kafka/metadata/config-def.ts';
@@ -179,12 +180,7 @@ export class Expected {
   }
 
   #broker(name: string): { configs: Configs; late: Operation[] } {
-    let broker = this.#brokers.get(name);
-    if (broker === undefined) {
-      broker = { configs: new Map(), late: [] };
-      this.#brokers.set(name, broker);
-    }
-    return broker;
+    return getOrCreate(this.#brokers, name, () => ({ configs: new Map(), late: [] }));
   }
 }
 

@@ -4,6 +4,7 @@
  * was created again under the same name.
  */
 
+import { appendTo } from '../../../base/collections.ts';
 import type { Offset, WallMs } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
@@ -31,9 +32,7 @@ export const checkLookUps: Checker = (given, report) => {
   for (const send of given.history.sends) {
     const { partition } = send;
     if (partition === null || send.offset < 0 || !wanted.has(partition)) continue;
-    const sends = known.get(partition);
-    if (sends === undefined) known.set(partition, [send]);
-    else sends.push(send);
+    appendTo(known, partition, send);
   }
   for (const lookUp of lookUps) checkOne(lookUp, known.get(lookUp.partition) ?? [], given, report);
 };

@@ -3,6 +3,7 @@
  * committed. It does not verify nodes that are down.
  */
 
+import { getOrCreate } from '../../../base/collections.ts';
 import type { NodeId, Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { NodeConfig } from '../../../kafka/config.ts';
@@ -110,11 +111,7 @@ function checkMetadata(given: AtRest, report: Report): void {
   for (const node of live) {
     const copy = copies.of(node.config.nodeId);
     if (copy === undefined || copy.boot !== node.boot || copy.applied < 0) continue;
-    let replay = replays.get(copy.applied);
-    if (replay === undefined) {
-      replay = replayUpTo(given, copy.applied);
-      replays.set(copy.applied, replay);
-    }
+    const replay = getOrCreate(replays, copy.applied, () => replayUpTo(given, copy.applied));
     if (replay === null) continue;
     atRisk(metadataAsLogged);
     checkImage(node, copy, replay.lines, given.endUs, report);

@@ -3,6 +3,7 @@
  * broker, else for all brokers, else what the node's own file says. Worked out from the table of
  * settings and not by the broker's code.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { NodeId, Uuid } from '../../../base/ids.ts';
 import type { TopicSettings } from '../../../kafka/config.ts';
 import { configResource } from '../../../kafka/metadata/config-def.ts';
@@ -33,12 +34,7 @@ export class CommittedValues {
 
   of(resourceType: number, resourceName: string): Map<string, string> {
     const resource = `${resourceType} ${resourceName}`;
-    let values = this.#byResource.get(resource);
-    if (values === undefined) {
-      values = new Map();
-      this.#byResource.set(resource, values);
-    }
-    return values;
+    return getOrCreate(this.#byResource, resource, () => new Map());
   }
 
   /** As an image describes them. */

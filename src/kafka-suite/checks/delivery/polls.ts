@@ -2,6 +2,7 @@
  * Verifies that a consumer's offsets increase within a session, and skip no record that anybody
  * read. It does not verify where a new session starts.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
@@ -19,11 +20,7 @@ import { whyGone } from './removals.ts';
 export const checkPolls: Checker = (given, report) => {
   const lines = new Map<string, Map<number, Offset>>();
   for (const poll of given.history.polls) {
-    let positions = lines.get(poll.partition);
-    if (positions === undefined) {
-      positions = new Map();
-      lines.set(poll.partition, positions);
-    }
+    const positions = getOrCreate(lines, poll.partition, () => new Map());
     const line = lineOf(poll);
     let before = positions.get(line) ?? -1;
     if (before >= 0 && given.epochsOf(poll.partition) > 1) {

@@ -6,6 +6,7 @@
  * join again does so within a rebalance, a question that got lost is asked again after as long; all
  * of that may come twice, once more for a member that learns of new topics.
  */
+import { appendTo } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../../base/time.ts';
 import { type GroupHistory, type Stay, subscriptionOf } from '../../history/groups.ts';
@@ -54,9 +55,7 @@ export function liveStays({ stays }: GroupHistory): ReadonlyMap<string, readonly
   const live = new Map<string, Stay[]>();
   for (const stay of stays) {
     if (stay.ended !== null || subscriptionOf(stay) === null) continue;
-    const known = live.get(stay.group);
-    if (known === undefined) live.set(stay.group, [stay]);
-    else known.push(stay);
+    appendTo(live, stay.group, stay);
   }
   return live;
 }

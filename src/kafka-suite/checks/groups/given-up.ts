@@ -2,6 +2,7 @@
  * Verifies that a member with auto-commit has committed all it was delivered when it gives up a
  * partition. It does not verify partitions that a member loses.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { Offset } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Commit, OwnershipChange, Stay } from '../../history/groups.ts';
@@ -80,12 +81,7 @@ class Works {
 
   #of(stay: Stay['id'], partition: string): Work {
     const key = keyOf(stay, partition);
-    let work = this.#works.get(key);
-    if (work === undefined) {
-      work = { behind: -1, commit: null };
-      this.#works.set(key, work);
-    }
-    return work;
+    return getOrCreate(this.#works, key, () => ({ behind: -1, commit: null }));
   }
 }
 

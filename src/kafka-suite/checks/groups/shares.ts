@@ -1,4 +1,5 @@
 /** What an assignment of a group has to be, as plain questions about who gets what. */
+import { appendTo } from '../../../base/collections.ts';
 import { topicOf } from '../../model/incarnations.ts';
 
 export interface Share {
@@ -64,9 +65,7 @@ export function spreadByTopic(shares: readonly Share[]): Spread {
   for (const { gets, topics } of shares) {
     for (const topic of new Set(topics ?? [])) {
       const own = gets.filter((partition) => topicOf(partition) === topic).length;
-      const known = sizes.get(topic);
-      if (known === undefined) sizes.set(topic, [own]);
-      else known.push(own);
+      appendTo(sizes, topic, own);
     }
   }
   let worst: Spread = { most: 0, least: 0 };

@@ -2,6 +2,7 @@
  * Verifies that each epoch has one leader, that a voter votes once in it, and that epochs never
  * decrease. It does not verify that a leader exists.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { LeaderEpoch, NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import type { Seen, SeenOf } from '../../model/seen.ts';
@@ -51,16 +52,8 @@ class PartitionLeaders {
 
   started(seen: LeaderStarted): void {
     const { partition, topicId, leaderEpoch, node } = seen.observation;
-    let ofTopic = this.#known.get(topicId);
-    if (ofTopic === undefined) {
-      ofTopic = new Map();
-      this.#known.set(topicId, ofTopic);
-    }
-    let known = ofTopic.get(partition);
-    if (known === undefined) {
-      known = { byEpoch: new Map(), latest: -1 };
-      ofTopic.set(partition, known);
-    }
+    const ofTopic = getOrCreate(this.#known, topicId, () => new Map());
+    const known = getOrCreate(ofTopic, partition, () => ({ byEpoch: new Map(), latest: -1 }));
     const first = known.byEpoch.get(leaderEpoch);
     if (known.latest !== node && known.latest >= 0) atRisk(singleLeader);
     known.latest = node;
@@ -98,11 +91,7 @@ class Quorum {
 
   voted(seen: Vote): void {
     const { node, epoch, candidate } = seen.observation;
-    let ofNode = this.#votes.get(node);
-    if (ofNode === undefined) {
-      ofNode = new Map();
-      this.#votes.set(node, ofNode);
-    }
+    const ofNode = getOrCreate(this.#votes, node, () => new Map());
     const first = ofNode.get(epoch);
     ofNode.set(epoch, seen);
     if (first === undefined || first.observation.candidate === candidate) return;

@@ -2,6 +2,7 @@
  * Which members believe to own which partitions of their group, as they were told: from the moment
  * at which their application hears of a partition until it has given it up, lost it, or ended.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { GroupHistory, OwnershipChange, Stay } from '../../history/groups.ts';
 
 export interface Belief {
@@ -46,11 +47,7 @@ export class Beliefs {
     const stay = this.#history.stays[change.stay]!;
     for (const partition of change.partitions) {
       const key = `${stay.group}/${partition}`;
-      let beliefs = this.#believers.get(key);
-      if (beliefs === undefined) {
-        beliefs = new Map();
-        this.#believers.set(key, beliefs);
-      }
+      const beliefs = getOrCreate(this.#believers, key, () => new Map());
       if (change.does !== 'assigned') {
         beliefs.delete(stay.id);
         continue;

@@ -1,5 +1,6 @@
 /** What coordinators have told clients while they were deposed or still loading. */
 
+import { appendTo } from '../../../base/collections.ts';
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import type { Channel } from '../../../harness/check/channel.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
@@ -25,9 +26,7 @@ export class DeposedResponses {
     const note = (node: NodeId, group: string, told: Told, atUs: Micros): void => {
       const coordinator = groups.find(group)?.coordinator;
       if (coordinator === undefined || groups.coordinators.isCurrent(coordinator, node)) return;
-      const times = this.#times.get(keyOf(group, told)) ?? [];
-      this.#times.set(keyOf(group, told), times);
-      times.push(atUs);
+      appendTo(this.#times, keyOf(group, told), atUs);
     };
     const noteMember = ({ answer, atUs, node, request }: RpcMessage): void => {
       const code = codeOf(answer);

@@ -4,6 +4,7 @@
  * one.
  */
 
+import { appendTo, prefixLength } from '../../../base/collections.ts';
 import type { Micros, Offset } from '../../../base/ids.ts';
 import type { OffsetRemoval } from '../../../kafka/observation.ts';
 import type { Signature } from '../../history/groups.ts';
@@ -106,9 +107,7 @@ export class GroupLog {
     const isReset = offset < 0 || (!found && memberId === '');
     const removal = observation.removal?.why ?? null;
     const each = { atUs, at, offset, isReset, isLoaded: found, removal };
-    const told = this.#told.get(partition);
-    if (told === undefined) this.#told.set(partition, [each]);
-    else told.push(each);
+    appendTo(this.#told, partition, each);
   }
 
   /** What was told of a partition's offset from one moment to the other, both included. */
@@ -229,12 +228,5 @@ const never = Number.POSITIVE_INFINITY;
 
 /** The first that was told no earlier. */
 function firstFrom(told: readonly ToldOffset[], fromUs: Micros): number {
-  let low = 0;
-  let high = told.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (told[middle]!.atUs < fromUs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return prefixLength(told, ({ atUs }) => atUs < fromUs);
 }

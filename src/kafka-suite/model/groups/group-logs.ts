@@ -1,4 +1,5 @@
 /** All groups as coordinators have shown them, and who has coordinated them. */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import { topicOf } from '../incarnations.ts';
 import { type Handlers, isOf, type Seen, type SeenOf } from '../seen.ts';
@@ -82,11 +83,7 @@ export class GroupLogs {
     }
     if (!isKept(seen)) return;
     const { at, coordinator, group } = seen.observation;
-    let log = this.#groups.get(group);
-    if (log === undefined) {
-      log = new GroupLog(group, coordinator);
-      this.#groups.set(group, log);
-    }
+    const log = getOrCreate(this.#groups, group, () => new GroupLog(group, coordinator));
     for (const watch of this.#watches) watch.record?.(log, seen, this);
     if (isOf(seen, 'offset-committed')) log.tell(seen);
     const before = log.before(seen);

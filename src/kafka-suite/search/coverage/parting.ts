@@ -4,6 +4,7 @@
  * such records of another epoch. Most trials never get beyond one and none; what is dangerous
  * happens beyond, and a hunt that is told goes there step by step.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../../base/ids.ts';
 import type { Observation } from '../../../kafka/observation.ts';
 
@@ -89,22 +90,13 @@ export class Parting {
 
   #logsOf({ topicId, partition }: Where): Logs {
     const name = `${topicId} ${partition}`;
-    let logs = this.#partitions.get(name);
-    if (logs === undefined) {
-      logs = { committed: 0, runs: new Map() };
-      this.#partitions.set(name, logs);
-    }
-    return logs;
+    return getOrCreate(this.#partitions, name, () => ({ committed: 0, runs: new Map() }));
   }
 
   #runsOf(where: Where): Run[] {
     const { node } = where;
     const { runs, committed } = this.#logsOf(where);
-    let own = runs.get(node);
-    if (own === undefined) {
-      own = [];
-      runs.set(node, own);
-    }
+    const own = getOrCreate(runs, node, () => []);
     while (own.length > 1 && own[0]!.end <= committed) own.shift();
     return own;
   }

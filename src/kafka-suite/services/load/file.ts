@@ -1,5 +1,6 @@
 /** Reads the records of a load from a file: a sequence of JSON values, or one array of objects. */
 
+import { getOrCreate } from '../../../base/collections.ts';
 import { readDataFile } from '../../../node-runtime/loader/package-files.ts';
 import { checkEncoding, decodeText } from '../../../node-runtime/loader/text-encoding.ts';
 import { Digits, parseExact, stringifyExact } from '../../../services/load/exact-json.ts';
@@ -14,9 +15,7 @@ const parsed = new WeakMap<Uint8Array, readonly string[]>();
 /** The records, each as one line of JSON. Throws an Error that names the line. */
 export function recordsOfFile(file: string | URL): readonly string[] {
   const bytes = readDataFile(file, mostBytes);
-  const records = parsed.get(bytes) ?? parse(decodeText(bytes));
-  parsed.set(bytes, records);
-  return records;
+  return getOrCreate(parsed, bytes, () => parse(decodeText(bytes)));
 }
 
 /** Without a schema, a line that is only a value is sent exactly as it is written. */

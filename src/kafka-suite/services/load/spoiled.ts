@@ -1,5 +1,6 @@
 /** Recognizes the records that `bad-record` has spoiled, and the copies that services made. */
 
+import { getOrCreate } from '../../../base/collections.ts';
 import type { FlowRecord } from '../../../services/flow/flow.ts';
 import type { RecordContent } from '../../history/observed.ts';
 import type { KafkaContext } from '../context.ts';
@@ -44,13 +45,11 @@ export class SpoiledRecords {
     const textOf = (bytes: Uint8Array | null): string | null =>
       bytes && (this.#context.observer.codec?.decode(bytes) ?? decoder.decode(bytes));
     const { key: keyBytes, value: valueBytes } = record;
-    const content = this.#contents.get(record) ?? {
+    return getOrCreate(this.#contents, record, () => ({
       key: textOf(keyBytes),
       value: textOf(valueBytes),
       keyBytes,
       valueBytes,
-    };
-    this.#contents.set(record, content);
-    return content;
+    }));
   }
 }

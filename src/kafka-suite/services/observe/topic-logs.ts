@@ -3,6 +3,7 @@
  * comes from the checkers' model of its leader, so reading here costs no virtual time, and records
  * that retention or compaction removed are still known.
  */
+import { appendTo, getOrCreate } from '../../../base/collections.ts';
 import type { Offset } from '../../../base/ids.ts';
 import type { LogObservation } from '../../../kafka/observation.ts';
 import type { ProduceEvent, RecordContent } from '../../history/observed.ts';
@@ -59,9 +60,7 @@ export class TopicLogs {
 
   received(write: ProduceEvent, crc: number): void {
     const key = `${write.broker} ${write.partition}`;
-    const pending = this.#pending.get(key) ?? [];
-    pending.push({ write, crc });
-    this.#pending.set(key, pending);
+    appendTo(this.#pending, key, { write, crc });
   }
 
   responded(write: ProduceEvent): void {
@@ -76,8 +75,7 @@ export class TopicLogs {
     const pending = this.#pending.get(`${batch.node} ${partition}`);
     const isMarker = (batch.inTransaction ?? 'records') !== 'records';
     if (pending === undefined || isMarker) return;
-    const known = this.#appended.get(partition) ?? new Map<string, Appended>();
-    this.#appended.set(partition, known);
+    const known = getOrCreate(this.#appended, partition, () => new Map<string, Appended>());
     if (known.has(keyOf(batch))) return;
     // A broker changes the checksum when it recompresses a batch or sets its timestamps.
     const count = batch.lastOffset - batch.baseOffset + 1;

@@ -1,10 +1,11 @@
 /** How often the processor was delivered a record, and when it was done with it. */
 
+import { prefixLength } from '../../../base/collections.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
 import type { Targets } from '../../checks/services/progress.ts';
 import type { CommitEvent } from '../../history/observed.ts';
 import type { KafkaContext } from '../context.ts';
-import { groupsOf, type Input, prefixLength } from './model.ts';
+import { groupsOf, type Input } from './model.ts';
 
 export class Deliveries {
   /** By partition and offset: the deliveries to each service, and the time of the last. */

@@ -99,14 +99,3 @@ export function groupsOf<T>(all: readonly T[], keyOf: (one: T) => string): Map<s
   }
   return groups;
 }
-
-/** The length of the prefix for which `holds` is true. It must be false for all the rest. */
-export function prefixLength<T>(all: readonly T[], holds: (one: T) => boolean): number {
-  let [low, high] = [0, all.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (holds(all[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}

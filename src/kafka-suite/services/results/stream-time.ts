@@ -2,7 +2,8 @@
  * Bounds on stream time, the highest event time that a task has processed. A task reads the
  * partitions with one number. After a change of key, only equal keys are known to share a task.
  */
-import { groupsOf, type Input, prefixLength } from './model.ts';
+import { prefixLength } from '../../../base/collections.ts';
+import { groupsOf, type Input } from './model.ts';
 
 export interface Bounds {
   readonly least: number;

@@ -4,6 +4,7 @@
  * reached.
  */
 
+import { prefixLength } from '../../../base/collections.ts';
 import type { Offset } from '../../../base/ids.ts';
 import { isSameProcess } from '../../../services/effects/effects.ts';
 import type { Item, Matching } from '../../../services/flow/end.ts';
@@ -171,11 +172,5 @@ function commitHabit(given: KafkaCase, service: string): string | null {
 }
 
 function firstAbove(rising: readonly CommitEvent[], offset: Offset): CommitEvent | undefined {
-  let [low, high] = [0, rising.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (rising[middle]!.offset > offset) high = middle;
-    else low = middle + 1;
-  }
-  return rising[low];
+  return rising[prefixLength(rising, (commit) => commit.offset <= offset)];
 }

@@ -1,4 +1,5 @@
 /** The single requests of a transaction probe. None is retried, and none rejects. */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import type { ClientParts } from '../../../kafka/client/client-parts.ts';
 import { isCoordinatorError } from '../../../kafka/client/group/coordinator-errors.ts';
@@ -138,9 +139,7 @@ export class ProbeSession {
   }
 
   #linkOf(groupId: string): CoordinatorLink {
-    const link = this.#groups.get(groupId) ?? new CoordinatorLink(this.#client, groupId);
-    this.#groups.set(groupId, link);
-    return link;
+    return getOrCreate(this.#groups, groupId, () => new CoordinatorLink(this.#client, groupId));
   }
 
   #ask<A extends Api>(

@@ -11,6 +11,7 @@
  *   LEADER_NOT_AVAILABLE.
  * 2: isolation level; 4: leader epochs, for fencing and in the answer.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import { zeroUuid } from '../../../base/ids.ts';
 import { listOffsetsApi } from '../../protocol/apis/02-list-offsets.ts';
 import { errorCode } from '../../protocol/errors.ts';
@@ -38,11 +39,7 @@ const handleListOffsets: BrokerHandler<typeof listOffsetsApi> = (context, reques
   const { body, version } = request;
   const byTopic = new Map<string, Map<number, PartitionAnswer>>();
   for (const { name, partitions } of body.topics) {
-    let answers = byTopic.get(name);
-    if (answers === undefined) {
-      answers = new Map();
-      byTopic.set(name, answers);
-    }
+    const answers = getOrCreate(byTopic, name, () => new Map());
     for (const partition of partitions) {
       const { partitionIndex } = partition;
       const answer = answers.has(partitionIndex)

@@ -6,6 +6,7 @@
  * - How large the volume is nobody tells: −1, as Kafka has it.
  * 5: whether a directory is cordoned (KIP-1066), which none is.
  */
+import { appendTo } from '../../../base/collections.ts';
 import { logDirectoryName } from '../../config.ts';
 import type { Log } from '../../log/log.ts';
 import { describeLogDirsApi } from '../../protocol/apis/35-describe-log-dirs.ts';
@@ -29,9 +30,7 @@ const handleDescribeLogDirs: BrokerHandler<typeof describeLogDirsApi> = (
   const byPath = new Map(working.map(({ path }): [string, Topics] => [path, new Map()]));
   const add = (partition: Partition, { path }: LogDirectory, log: Log, isFutureKey: boolean) => {
     const topics = byPath.get(path) as Topics;
-    const sizes = topics.get(partition.topic) ?? [];
-    topics.set(partition.topic, sizes);
-    sizes.push(described(partition, log, isFutureKey));
+    appendTo(topics, partition.topic, described(partition, log, isFutureKey));
   };
   for (const partition of replicas.partitions) {
     const { index, log, store, topic } = partition;

@@ -6,6 +6,7 @@
  * (`#pump`), one per event that may have changed something.
  */
 import { assert } from '../../../base/assert.ts';
+import { getOrCreate } from '../../../base/collections.ts';
 import type { LeaderEpoch, Micros, Offset } from '../../../base/ids.ts';
 import type { FetchResponse } from '../../protocol/apis/01-fetch.ts';
 import { FetchSession } from '../../rpc/fetch-session.ts';
@@ -358,9 +359,7 @@ export class Consumer {
   }
 
   #sessionWith(connection: BrokerConnection): FetchSession {
-    const session = this.#sessions.get(connection) ?? new FetchSession();
-    this.#sessions.set(connection, session);
-    return session;
+    return getOrCreate(this.#sessions, connection, () => new FetchSession());
   }
 
   /** `goesOn`: who is not in the response has no news. */

@@ -1,4 +1,5 @@
 /** Questions to leaders about offsets, each for several partitions in one request. */
+import { groupBy } from '../../../base/collections.ts';
 import type { LeaderEpoch, Offset, WallMs } from '../../../base/ids.ts';
 import { listOffsetsApi } from '../../protocol/apis/02-list-offsets.ts';
 import { offsetForLeaderEpochApi } from '../../protocol/apis/23-offset-for-leader-epoch.ts';
@@ -136,11 +137,5 @@ function noteFailure(connection: { noteFailure(): void }, failure: RpcFailure | 
 }
 
 function byTopic<Q extends { readonly topic: string }>(queries: readonly Q[]): [string, Q[]][] {
-  const topics = new Map<string, Q[]>();
-  for (const query of queries) {
-    const ofTopic = topics.get(query.topic);
-    if (ofTopic === undefined) topics.set(query.topic, [query]);
-    else ofTopic.push(query);
-  }
-  return [...topics];
+  return [...groupBy(queries, (query) => query.topic)];
 }

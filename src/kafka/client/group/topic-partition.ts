@@ -1,4 +1,5 @@
 /** One partition by name, and the two shapes in which the wire and the assignors have many. */
+import { appendTo } from '../../../base/collections.ts';
 
 export interface TopicPartition {
   readonly topic: string;
@@ -17,9 +18,7 @@ export const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}
 export function groupedByTopic(partitions: readonly TopicPartition[]): TopicPartitions[] {
   const topics = new Map<string, number[]>();
   for (const { topic, partition } of partitions) {
-    const known = topics.get(topic);
-    if (known === undefined) topics.set(topic, [partition]);
-    else known.push(partition);
+    appendTo(topics, topic, partition);
   }
   return [...topics].map(([topic, ofTopic]) => ({ topic, partitions: ofTopic }));
 }

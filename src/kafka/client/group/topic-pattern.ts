@@ -3,6 +3,7 @@
  * refused, so that a pattern costs little whatever topics there are: repetitions within repeated
  * groups, back references, look-around. A name is matched once.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import { ClientError } from '../errors.ts';
 
 const maxLength = 1024;
@@ -23,12 +24,7 @@ export class TopicPattern {
   }
 
   matches(topic: string): boolean {
-    let found = this.#known.get(topic);
-    if (found === undefined) {
-      found = this.#regex.test(topic);
-      this.#known.set(topic, found);
-    }
-    return found;
+    return getOrCreate(this.#known, topic, () => this.#regex.test(topic));
   }
 }
 

@@ -6,6 +6,7 @@
  * before fenced ones, and only unfenced ones come first in a partition.
  */
 import { assert } from '../../../base/assert.ts';
+import { getOrCreate } from '../../../base/collections.ts';
 import type { NodeId } from '../../../base/ids.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { BrokerState } from '../../metadata/state.ts';
@@ -64,11 +65,7 @@ function racksOf(brokers: readonly BrokerState[], random: RandomStream): Rack[] 
   );
   for (const broker of sorted) {
     const name = broker.rack ?? '';
-    let rack = racks.get(name);
-    if (rack === undefined) {
-      rack = { unfenced: [], fenced: [], start: 0 };
-      racks.set(name, rack);
-    }
+    const rack = getOrCreate(racks, name, () => ({ unfenced: [], fenced: [], start: 0 }));
     (broker.fenced ? rack.fenced : rack.unfenced).push(broker.id);
   }
   for (const rack of racks.values()) shuffleRack(rack, random);

@@ -5,6 +5,7 @@
  * in which they came.
  */
 import { assert } from '../../../base/assert.ts';
+import { sameItems } from '../../../base/collections.ts';
 import type { JoinAnswer, JoinRequest, Protocol, Respond, SyncAnswer } from './contract.ts';
 
 export interface Member {
@@ -185,7 +186,7 @@ export function hasSameProtocols(member: Member, protocols: readonly Protocol[])
     other.length === member.protocols.length &&
     member.protocols.every(({ name, metadata }, i) => {
       const { name: otherName, metadata: otherMetadata } = other[i] as Protocol;
-      return name === otherName && sameBytes(metadata, otherMetadata);
+      return name === otherName && sameItems(metadata, otherMetadata);
     })
   );
 }
@@ -193,8 +194,4 @@ export function hasSameProtocols(member: Member, protocols: readonly Protocol[])
 function keptNames(protocols: readonly Protocol[]): readonly Protocol[] {
   const seen = new Set<string>();
   return protocols.filter(({ name }) => !seen.has(name) && seen.add(name));
-}
-
-function sameBytes(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, i) => byte === right[i]);
 }

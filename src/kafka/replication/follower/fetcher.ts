@@ -6,6 +6,7 @@
  * of sync while the follower-side rate is exceeded.
  */
 
+import { getOrCreate } from '../../../base/collections.ts';
 import type { BrokerEpoch, LeaderEpoch, Micros, NodeId, Offset, Uuid } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
@@ -91,11 +92,7 @@ export class Fetcher {
 
   /** Takes the partition in; one that is here already has its rest ended. */
   add(partition: Partition): void {
-    let byIndex = this.#entries.get(partition.topicId);
-    if (byIndex === undefined) {
-      byIndex = new Map();
-      this.#entries.set(partition.topicId, byIndex);
-    }
+    const byIndex = getOrCreate(this.#entries, partition.topicId, () => new Map());
     this.#isStale = true;
     const known = byIndex.get(partition.index);
     if (known !== undefined) {

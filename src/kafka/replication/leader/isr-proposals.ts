@@ -5,6 +5,7 @@
  * partition's business.
  */
 
+import { appendTo } from '../../../base/collections.ts';
 import type { NodeId, Uuid } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
@@ -145,12 +146,7 @@ function requestOf(
     AlterPartitionRequestInput['topics'][number]['partitions'][number][]
   >();
   for (const [partition, proposal] of proposals) {
-    let partitions = byTopic.get(partition.topicId);
-    if (partitions === undefined) {
-      partitions = [];
-      byTopic.set(partition.topicId, partitions);
-    }
-    partitions.push({
+    appendTo(byTopic, partition.topicId, {
       partitionIndex: partition.index,
       leaderEpoch: proposal.leaderEpoch,
       newIsrWithEpochs: proposal.isr.map((node, at) => ({

@@ -3,6 +3,7 @@
  * the partitions that they lead. Each change is told once, in the order in which roles change, in
  * the event in which the replica takes its role; a listener does what takes time in later events.
  */
+import { appendTo } from '../../../base/collections.ts';
 import type { LeaderEpoch } from '../../../base/ids.ts';
 
 export interface LeadershipListener {
@@ -16,9 +17,7 @@ export class Leaderships {
   readonly #listeners = new Map<string, LeadershipListener[]>();
 
   subscribe(topic: string, listener: LeadershipListener): void {
-    const listeners = this.#listeners.get(topic);
-    if (listeners === undefined) this.#listeners.set(topic, [listener]);
-    else listeners.push(listener);
+    appendTo(this.#listeners, topic, listener);
   }
 
   gained({ topic, index, leaderEpoch }: Led): void {

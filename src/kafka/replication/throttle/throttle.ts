@@ -3,6 +3,7 @@
  * and a topic setting lists the replicas that it applies to. All traffic of a listed replica counts
  * towards the rate, but callers hold back only replicas that are out of sync.
  */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { NodeId } from '../../../base/ids.ts';
 import type { Host } from '../../../host/host.ts';
 import type { ConfigOverrides, MetadataImage } from '../../metadata/image.ts';
@@ -71,11 +72,9 @@ export class ReplicationThrottle extends Throttle {
   covers({ topic, index }: Replica): boolean {
     const overrides = this.#options.image()?.topicConfigs.get(topic);
     if (overrides === undefined) return false;
-    let isListed = this.#lists.get(overrides);
-    if (isListed === undefined) {
-      isListed = throttledPartitions(overrides.get(this.#listName) ?? '', this.#options.node);
-      this.#lists.set(overrides, isListed);
-    }
+    const isListed = getOrCreate(this.#lists, overrides, () =>
+      throttledPartitions(overrides.get(this.#listName) ?? '', this.#options.node),
+    );
     return isListed(index);
   }
 }

@@ -1,4 +1,5 @@
 /** Messages as arrows between lanes, operations of clients as bars: once they can be told apart. */
+import { prefixLength } from '../../../base/collections.ts';
 import type { Message } from '../messages.ts';
 import type { Scene } from './scene.ts';
 import { type Place, thinHeight, xOf } from './view.ts';
@@ -20,8 +21,8 @@ export function drawOperations(scene: Scene): void {
   const { context, layout, view, colors } = scene;
   for (const { lane, y, height } of layout.places) {
     const { operations } = lane;
-    const first = firstAfter(operations, ({ atUs }) => atUs, view.fromUs - longestUs);
-    const end = firstAfter(operations, ({ atUs }) => atUs, view.toUs);
+    const first = prefixLength(operations, ({ atUs }) => atUs < view.fromUs - longestUs);
+    const end = prefixLength(operations, ({ atUs }) => atUs < view.toUs);
     if (end - first > mostBars) continue;
     for (const { atUs, untilUs, outcome, kind } of operations.slice(first, end)) {
       if (untilUs < view.fromUs) continue;
@@ -41,8 +42,8 @@ export function drawOperations(scene: Scene): void {
 export function drawMessages(scene: Scene): boolean {
   const { timeline, view, layout } = scene;
   const { all } = timeline.messages;
-  const first = firstAfter(all, ({ askedUs }) => askedUs, view.fromUs - longestUs);
-  const end = firstAfter(all, ({ askedUs }) => askedUs, view.toUs);
+  const first = prefixLength(all, ({ askedUs }) => askedUs < view.fromUs - longestUs);
+  const end = prefixLength(all, ({ askedUs }) => askedUs < view.toUs);
   // An arrow across the thin lanes of a large cluster hides many of them.
   const most = layout.places.some(({ height }) => height === thinHeight) ? mostNamed : mostArrows;
   const seen: Message[] = [];
@@ -122,15 +123,4 @@ function lost(scene: Scene, a: End, b: End, text: string): void {
   }
   context.stroke();
   context.fillText(text, x + 8, y);
-}
-
-/** The place of the first whose time is not before this; times rise. */
-function firstAfter<T>(all: readonly T[], timeOf: (one: T) => number, atUs: number): number {
-  let [low, high] = [0, all.length];
-  while (low < high) {
-    const half = (low + high) >> 1;
-    if (timeOf(all[half]!) < atUs) low = half + 1;
-    else high = half;
-  }
-  return low;
 }

@@ -1,4 +1,5 @@
 /** Who is in a group and has what, and what the group has committed. */
+import { appendTo } from '../../../../base/collections.ts';
 import type { NodeId, Offset } from '../../../../base/ids.ts';
 import type { TopicPartition } from '../../../../kafka/client/group/topic-partition.ts';
 import type { GroupHistory, Stay } from '../../../history/groups.ts';
@@ -33,9 +34,7 @@ export const whoIsInGroups: Question = async ({ groupAdmin }, truth) => {
   beliefs.advance();
   const owned = new Map<string, string[]>();
   for (const [partition, { stay }] of beliefs.all()) {
-    const own = owned.get(stay.by) ?? [];
-    owned.set(stay.by, own);
-    own.push(plain(partition));
+    appendTo(owned, stay.by, plain(partition));
   }
   return described.flatMap((group): Difference[] => {
     const { groupId, members, protocol, state } = group;

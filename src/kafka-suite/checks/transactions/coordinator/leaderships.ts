@@ -1,4 +1,5 @@
 /** Which node leads which partition of `__transaction_state`, and when leaders appended to it. */
+import { getOrCreate } from '../../../../base/collections.ts';
 import type { LeaderEpoch, Micros, NodeId, WallMs } from '../../../../base/ids.ts';
 import { msToMicros } from '../../../../base/time.ts';
 import { transactionsTopic } from '../../../../kafka/metadata/internal-topics.ts';
@@ -60,20 +61,14 @@ export class Leaderships {
       if (leadership === undefined) return;
       leadership.unapplied++;
       this.#lastAppendUs.set(node, atUs);
-      const appends = this.#appends.get(partition) ?? [];
-      this.#appends.set(partition, appends);
+      const appends = getOrCreate(this.#appends, partition, () => []);
       const expirationMs = this.#nodes.settings(node).transactionalIdExpirationMs;
       appends.push({ atUs, wallMs: this.#nodes.wallMs(node), expirationMs });
     },
   } satisfies Handlers;
 
   of(node: NodeId): Map<string, Leadership> {
-    let led = this.#current.get(node);
-    if (led === undefined) {
-      led = new Map();
-      this.#current.set(node, led);
-    }
-    return led;
+    return getOrCreate(this.#current, node, () => new Map());
   }
 
   /** How long the result of an append can be held up before the coordinator gets it. */

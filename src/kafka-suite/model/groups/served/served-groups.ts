@@ -3,6 +3,7 @@
  * checks about each response before applying it, and about each member that a coordinator removes.
  */
 
+import { getOrCreate } from '../../../../base/collections.ts';
 import type { Micros, NodeId } from '../../../../base/ids.ts';
 import type { Channel } from '../../../../harness/check/channel.ts';
 import type { NodeSettings } from '../../../../kafka/config.ts';
@@ -75,9 +76,7 @@ export class ServedGroups {
   }
 
   #identitiesOf(group: string): Identities {
-    const identities = this.#identities.get(group) ?? new Identities();
-    this.#identities.set(group, identities);
-    return identities;
+    return getOrCreate(this.#identities, group, () => new Identities());
   }
 
   #servedOf(node: NodeId, group: string, now: Moment): ServedGroup {
@@ -140,8 +139,7 @@ export class ServedGroups {
   #record(seen: SeenKept): void {
     const { coordinator, found, group, node } = seen.observation;
     if (found) {
-      const records = this.#loading.get(`${node} ${coordinator}`) ?? [];
-      this.#loading.set(`${node} ${coordinator}`, records);
+      const records = getOrCreate(this.#loading, `${node} ${coordinator}`, () => []);
       records.push(seen);
       return;
     }

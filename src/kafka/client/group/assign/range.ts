@@ -1,4 +1,5 @@
 /** Range: each topic by itself is cut into one piece a member; the first members get one more. */
+import { appendTo } from '../../../../base/collections.ts';
 import {
   type Assignor,
   emptyAssignments,
@@ -19,9 +20,7 @@ export const rangeAssignor: Assignor = {
     const readers = new Map<string, GroupMember[]>();
     for (const member of sortedMembers(members)) {
       for (const topic of new Set(member.topics)) {
-        const known = readers.get(topic);
-        if (known === undefined) readers.set(topic, [member]);
-        else known.push(member);
+        appendTo(readers, topic, member);
       }
     }
     for (const topic of sortedTopics(counts, members)) {

@@ -5,6 +5,7 @@
  * `cooperative-sticky` leaves out whatever another member has yet to give up.
  */
 import { ByteReader, ByteWriter } from '../../../../base/bytes.ts';
+import { appendTo } from '../../../../base/collections.ts';
 import { asRead, readTopics, type Subscription, writeTopics } from '../consumer-protocol.ts';
 import { groupedByTopic, keyOf, type TopicPartition, ungrouped } from '../topic-partition.ts';
 import {
@@ -82,9 +83,7 @@ function claimsOf(members: readonly GroupMember[]): Map<string, string[]> {
   for (const { memberId, owned } of members) {
     for (const partition of owned as readonly TopicPartition[]) {
       const key = keyOf(partition);
-      const known = claims.get(key);
-      if (known === undefined) claims.set(key, [memberId]);
-      else known.push(memberId);
+      appendTo(claims, key, memberId);
     }
   }
   return claims;

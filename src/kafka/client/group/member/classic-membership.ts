@@ -5,6 +5,7 @@
  * it owns is its own only as long as it hears that its coordinator lives.
  */
 
+import { sameItems } from '../../../../base/collections.ts';
 import type { Micros } from '../../../../base/ids.ts';
 import { mark } from '../../../../base/mark.ts';
 import { type JoinGroupResponse, joinGroupApi } from '../../../protocol/apis/11-join-group.ts';
@@ -98,7 +99,7 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
 
   subscribe(selection: TopicSelection | null): void {
     const topics = selection === null ? null : [...selection.topics].sort();
-    if (this.#state.is === 'failed' || sameTopics(topics, this.#topics)) return;
+    if (this.#state.is === 'failed' || sameItems(topics, this.#topics)) return;
     if (this.#topics === null) this.vigil.polled(this.world.nowUs());
     this.#topics = topics;
     if (this.#state.is === 'stable') this.#state.rejoin = true;
@@ -360,7 +361,7 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
       return;
     }
     this.vigil.heard(sentUs, this.world.nowUs());
-    const stable: Stable = { is: 'stable', assignedFor, rejoin: !sameTopics(topics, this.#topics) };
+    const stable: Stable = { is: 'stable', assignedFor, rejoin: !sameItems(topics, this.#topics) };
     this.#state = stable;
     this.#assignedGeneration = this.#generation;
     this.#had = { owned: assigned, generation: this.#generation };
@@ -510,9 +511,4 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
     const body = { groupId, memberId, members: [{ memberId, groupInstanceId: null }] };
     this.world.send(leaveGroupApi, body, { timeoutUs: requestTimeoutUs }, this.awaitLeave(then));
   }
-}
-
-function sameTopics(a: readonly string[] | null, b: readonly string[] | null): boolean {
-  if (a === null || b === null) return a === b;
-  return a.length === b.length && a.every((topic, at) => topic === b[at]);
 }

@@ -5,6 +5,7 @@
  * nothing else move (KAFKA-16198).
  */
 
+import { appendTo } from '../../../../base/collections.ts';
 import type { Micros, Uuid } from '../../../../base/ids.ts';
 import { mark } from '../../../../base/mark.ts';
 import { msToMicros } from '../../../../base/time.ts';
@@ -324,9 +325,7 @@ const idKeyOf = ({ topicId, partition }: OwnedPartition): string => `${topicId}:
 function grouped(owned: readonly OwnedPartition[]): { topicId: Uuid; partitions: number[] }[] {
   const topics = new Map<Uuid, number[]>();
   for (const { topicId, partition } of owned) {
-    const known = topics.get(topicId);
-    if (known === undefined) topics.set(topicId, [partition]);
-    else known.push(partition);
+    appendTo(topics, topicId, partition);
   }
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }

@@ -4,6 +4,7 @@
  * move, one by one, from who has most to who has least of its subscribers, while that makes the two
  * more even. Where all subscribe to the same, nobody has two more than another.
  */
+import { appendTo } from '../../../../base/collections.ts';
 import type { Uuid } from '../../../../base/ids.ts';
 import { ascending } from '../partitions.ts';
 import type { Assignment, AssignmentQuestion, Assignor } from './assignor.ts';
@@ -106,9 +107,7 @@ function extreme(
 }
 
 function give(taker: Taker, topicId: Uuid, partition: number): void {
-  const partitions = taker.has.get(topicId);
-  if (partitions === undefined) taker.has.set(topicId, [partition]);
-  else partitions.push(partition);
+  appendTo(taker.has, topicId, partition);
   taker.load += 1;
 }
 
