@@ -18,12 +18,15 @@ const twoTo32 = 0x1_0000_0000;
 /** Upper halves of the safe integers lie in [−2^21, 2^21). */
 const safeHighBound = 0x20_0000;
 
+/** The big-endian int32 at `at`. The caller has checked the bounds. */
+export function readInt32(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
+}
+
 /** The int64 at `at`, saturated to the safe integers. The caller has checked the bounds. */
 export function readInt64(bytes: Uint8Array, at: number): number {
-  const high = (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
-  const low =
-    ((bytes[at + 4]! << 24) | (bytes[at + 5]! << 16) | (bytes[at + 6]! << 8) | bytes[at + 7]!) >>>
-    0;
+  const high = readInt32(bytes, at);
+  const low = readInt32(bytes, at + 4) >>> 0;
   if (high === 0) return low;
   if (high >= safeHighBound) return Number.MAX_SAFE_INTEGER;
   if (high < -safeHighBound || (high === -safeHighBound && low === 0))

@@ -66,3 +66,6 @@ function sameText(text: string, bytes: Uint8Array, at: number): boolean {
 function decodeAscii(bytes: Uint8Array, at: number, end: number): string {
   return String.fromCharCode.apply(null, bytes.subarray(at, end) as unknown as number[]);
 }
+
+/** Code-unit order, which is the same in every locale. */
+export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

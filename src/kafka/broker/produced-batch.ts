@@ -5,14 +5,13 @@
  */
 import { problemError } from '../log/validate.ts';
 import { errorCode } from '../protocol/errors.ts';
-import { verifyHeader } from '../records/batch.ts';
+import { batchLength, verifyHeader } from '../records/batch.ts';
 
 export interface Problem {
   readonly code: number;
   readonly message: string | null;
 }
 
-const lengthAt = 8;
 const magicAt = 16;
 const attributesLowByteAt = 22;
 /** Bytes of the header up to its length, up to its magic, and up to all that we look at. */
@@ -63,15 +62,9 @@ export const isProblem = (found: Uint8Array | Problem): found is Problem => 'cod
 /** What the batch at `position` says of its size; null where there is too little to say. */
 function batchSize(bytes: Uint8Array, position: number): number | Problem | null {
   if (bytes.length < position + toLength) return null;
-  const length = lengthField(bytes, position);
+  const length = batchLength(bytes, position);
   if (length < shortestLength) return tooShort;
   if (bytes.length < position + toMagic) return null;
   if ((bytes[position + magicAt] as number) > currentMagic) return noMagic;
   return toLength + length;
 }
-
-const lengthField = (bytes: Uint8Array, position: number): number =>
-  ((bytes[position + lengthAt] as number) << 24) |
-  ((bytes[position + lengthAt + 1] as number) << 16) |
-  ((bytes[position + lengthAt + 2] as number) << 8) |
-  (bytes[position + lengthAt + 3] as number);

@@ -13,7 +13,11 @@ import type { OffsetRemoval } from '../observation.ts';
 import { encodeVersioned } from '../protocol/message.ts';
 import type { GroupRecord as ClassicRecord } from './classic/contract.ts';
 import type { ConsumerRecord } from './consumer/contract.ts';
-import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/records.ts';
+import {
+  decodeConsumerRecord,
+  encodeConsumerRecord,
+  type KeyAndValue,
+} from './consumer/records.ts';
 import {
   groupMetadataKey,
   groupMetadataValue,
@@ -50,11 +54,6 @@ export type GroupRecord =
   | { readonly kind: 'group'; readonly group: string; readonly value: StoredGroup | null }
   /** Of a group whose broker assigns (KIP-848). */
   | { readonly kind: 'consumer'; readonly group: string; readonly record: ConsumerRecord };
-
-export interface KeyAndValue {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array | null;
-}
 
 export function encodeGroupRecord(record: GroupRecord): KeyAndValue {
   const { group, kind } = record;

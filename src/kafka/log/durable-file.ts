@@ -5,6 +5,7 @@
  */
 import { crc32c } from '../../base/crc32c.ts';
 import type { Disk } from '../../host/disk.ts';
+import { readFile } from './checkpoint.ts';
 
 const encoder = new TextEncoder();
 
@@ -13,13 +14,8 @@ export const pathIn = (directory: string, name: string): string =>
   directory === '' ? name : `${directory}/${name}`;
 
 export function readText(disk: Disk, path: string): string | null {
-  if (!disk.exists(path)) return null;
-  const file = disk.open(path);
-  try {
-    return new TextDecoder().decode(file.read(0, file.size()));
-  } finally {
-    file.close();
-  }
+  const bytes = readFile(disk, path);
+  return bytes === null ? null : new TextDecoder().decode(bytes);
 }
 
 /** One line of text and, in the next one, its checksum. */

@@ -1,9 +1,9 @@
 /** Answers, which all carry the epoch and leader as this replica knows them. */
 import type { Offset } from '../../base/ids.ts';
+import type { EpochEnd } from '../log/rules.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { RaftCore } from './core.ts';
 import type {
-  EpochEnd,
   FetchResponse,
   FetchSnapshotResponse,
   RaftRequest,

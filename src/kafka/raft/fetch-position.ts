@@ -1,6 +1,6 @@
 /** Where a follower's log and its leader's part, and where the follower cuts (KIP-595). */
 import type { LeaderEpoch, Offset } from '../../base/ids.ts';
-import type { EpochEnd } from './messages.ts';
+import type { EpochEnd } from '../log/rules.ts';
 import type { RaftLog } from './raft-log.ts';
 
 /**

@@ -6,10 +6,11 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { mark } from '../../base/mark.ts';
+import type { EpochEnd } from '../log/rules.ts';
 import { errorCode } from '../protocol/errors.ts';
 import type { RaftCore } from './core.ts';
 import { truncationOffset } from './fetch-position.ts';
-import type { EpochEnd, FetchResponse } from './messages.ts';
+import type { FetchResponse } from './messages.ts';
 import type { Follower } from './roles.ts';
 
 /** False where the answer was of no use, so that the next fetch backs off. */

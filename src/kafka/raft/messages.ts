@@ -5,6 +5,7 @@
  * of elections travels.
  */
 import type { LeaderEpoch, NodeId, Offset } from '../../base/ids.ts';
+import type { EpochEnd } from '../log/rules.ts';
 import type { ReplicaKey } from './election-state.ts';
 import type { SnapshotId } from './snapshots/snapshot-format.ts';
 
@@ -118,11 +119,6 @@ export type RaftResponse =
   | EndQuorumEpochResponse
   | FetchResponse
   | FetchSnapshotResponse;
-
-export interface EpochEnd {
-  readonly leaderEpoch: LeaderEpoch;
-  readonly endOffset: Offset;
-}
 
 /** Where the answer to a request goes. */
 export type Respond = (response: RaftResponse) => void;

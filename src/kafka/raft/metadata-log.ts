@@ -8,6 +8,7 @@
 import type { LeaderEpoch, Offset, WallMs } from '../../base/ids.ts';
 import type { Voter } from '../config.ts';
 import type { Log } from '../log/log.ts';
+import type { EpochEnd } from '../log/rules.ts';
 import { KafkaError } from '../protocol/errors.ts';
 import { baseOffset, isControl, lastOffset } from '../records/batch.ts';
 import { buildBatch } from '../records/builder.ts';
@@ -21,7 +22,6 @@ import {
   readVoters,
   votersRecords,
 } from './control-records.ts';
-import type { EpochEnd } from './messages.ts';
 import type { RaftLog } from './raft-log.ts';
 import {
   type SnapshotContent,

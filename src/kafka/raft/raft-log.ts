@@ -4,8 +4,8 @@
  * positions in it.
  */
 import type { LeaderEpoch, Offset } from '../../base/ids.ts';
+import type { EpochEnd } from '../log/rules.ts';
 import type { LeaderChange } from './control-records.ts';
-import type { EpochEnd } from './messages.ts';
 import type { SnapshotId } from './snapshots/snapshot-format.ts';
 import type { SnapshotChunk } from './snapshots/snapshot-store.ts';
 import type { VoterSet } from './voters/voter-set.ts';

@@ -7,6 +7,7 @@
  * header at the position; numbers are in range in every batch that `verifyBatch` accepted.
  */
 import { assert } from '../../base/assert.ts';
+import { readInt32 } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch, ProducerId, WallMs } from '../../base/ids.ts';
 
@@ -41,21 +42,12 @@ function int16(bytes: Uint8Array, at: number): number {
   return (((bytes[at] as number) << 24) | ((bytes[at + 1] as number) << 16)) >> 16;
 }
 
-function int32(bytes: Uint8Array, at: number): number {
-  return (
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + 1] as number) << 16) |
-    ((bytes[at + 2] as number) << 8) |
-    (bytes[at + 3] as number)
-  );
-}
-
 function int64(bytes: Uint8Array, at: number): number {
-  const high = int32(bytes, at);
+  const high = readInt32(bytes, at);
   // The usual case stays an integer: a product would make a floating-point number of it.
-  if (high === 0) return int32(bytes, at + 4) >>> 0;
+  if (high === 0) return readInt32(bytes, at + 4) >>> 0;
   assert(isSafeHigh(high), 'a 64-bit field of a batch is a safe integer');
-  return high * twoTo32 + (int32(bytes, at + 4) >>> 0);
+  return high * twoTo32 + (readInt32(bytes, at + 4) >>> 0);
 }
 
 function isSafeHigh(high: number): boolean {
@@ -86,16 +78,16 @@ export function setBaseOffset(bytes: Uint8Array, position: number, offset: Offse
 
 /** Bytes behind the length field. */
 export function batchLength(bytes: Uint8Array, position = 0): number {
-  return int32(bytes, position + 8);
+  return readInt32(bytes, position + 8);
 }
 
 /** Bytes of the whole batch. */
 export function sizeInBytes(bytes: Uint8Array, position = 0): number {
-  return lengthOverhead + int32(bytes, position + 8);
+  return lengthOverhead + readInt32(bytes, position + 8);
 }
 
 export function leaderEpoch(bytes: Uint8Array, position = 0): LeaderEpoch {
-  return int32(bytes, position + 12);
+  return readInt32(bytes, position + 12);
 }
 
 export function setLeaderEpoch(bytes: Uint8Array, position: number, epoch: LeaderEpoch): void {
@@ -108,7 +100,7 @@ export function magic(bytes: Uint8Array, position = 0): number {
 
 /** The stored checksum, unsigned. */
 export function crc(bytes: Uint8Array, position = 0): number {
-  return int32(bytes, position + 17) >>> 0;
+  return readInt32(bytes, position + 17) >>> 0;
 }
 
 export function attributes(bytes: Uint8Array, position = 0): number {
@@ -116,11 +108,11 @@ export function attributes(bytes: Uint8Array, position = 0): number {
 }
 
 export function lastOffsetDelta(bytes: Uint8Array, position = 0): number {
-  return int32(bytes, position + 23);
+  return readInt32(bytes, position + 23);
 }
 
 export function lastOffset(bytes: Uint8Array, position = 0): Offset {
-  return int64(bytes, position) + int32(bytes, position + 23);
+  return int64(bytes, position) + readInt32(bytes, position + 23);
 }
 
 export function baseTimestamp(bytes: Uint8Array, position = 0): WallMs {
@@ -150,7 +142,7 @@ export function producerEpoch(bytes: Uint8Array, position = 0): ProducerEpoch {
 }
 
 export function baseSequence(bytes: Uint8Array, position = 0): number {
-  return int32(bytes, position + 53);
+  return readInt32(bytes, position + 53);
 }
 
 /** Sequence of the last record; wraps behind 2^31 − 1. −1 where the batch has no sequence. */
@@ -162,7 +154,7 @@ export function lastSequence(bytes: Uint8Array, position = 0): number {
 }
 
 export function recordCount(bytes: Uint8Array, position = 0): number {
-  return int32(bytes, position + 57);
+  return readInt32(bytes, position + 57);
 }
 
 export function isTransactional(bytes: Uint8Array, position = 0): boolean {
@@ -249,21 +241,21 @@ export function verifyHeader(
   limit: number,
 ): BatchProblem | null {
   if (position + 17 > limit) return 'partial';
-  const length = int32(bytes, position + 8);
+  const length = readInt32(bytes, position + 8);
   if (magic(bytes, position) !== 2) return 'magic';
   if (length < batchHeaderSize - lengthOverhead) return 'length';
   if (position + lengthOverhead + length > limit) return 'partial';
-  const high = int32(bytes, position);
+  const high = readInt32(bytes, position);
   // The sign of a number is the highest bit of its first byte.
   const numbersFit =
     high >= 0 &&
     high < maxSafeHigh &&
     (bytes[position + 23] as number) < 0x80 &&
     (bytes[position + 57] as number) < 0x80 &&
-    isSafeHigh(int32(bytes, position + 43));
+    isSafeHigh(readInt32(bytes, position + 43));
   if (!numbersFit) return 'number';
   const timesFit =
-    isSafeHigh(int32(bytes, position + 27)) && isSafeHigh(int32(bytes, position + 35));
+    isSafeHigh(readInt32(bytes, position + 27)) && isSafeHigh(readInt32(bytes, position + 35));
   return timesFit ? null : 'time';
 }
 
@@ -274,7 +266,7 @@ export function isAt(bytes: Uint8Array, position: number, offset: Offset): boole
   return (
     size >= batchHeaderSize &&
     position + size <= bytes.length &&
-    isSafeHigh(int32(bytes, position)) &&
+    isSafeHigh(readInt32(bytes, position)) &&
     int64(bytes, position) === offset &&
     lastOffsetDelta(bytes, position) >= 0
   );

@@ -3,6 +3,7 @@
  * value: version 16 bits, the transaction coordinator's epoch 32 bits. Other control records (those
  * of the quorum) have other types and no producer id.
  */
+import { readInt32 } from '../../base/bytes.ts';
 import type { ProducerEpoch, ProducerId, WallMs } from '../../base/ids.ts';
 import { isControl, isTransactional } from './batch.ts';
 import { buildBatch } from './builder.ts';
@@ -26,7 +27,7 @@ export function readEndMarker(bytes: Uint8Array, position: number): EndMarker | 
   if (type > 1) return null;
   return {
     type: type === 0 ? 'abort' : 'commit',
-    coordinatorEpoch: value === null || value.length < 6 ? -1 : int32(value, 2),
+    coordinatorEpoch: value === null || value.length < 6 ? -1 : readInt32(value, 2),
     timestamp: record.timestamp,
   };
 }
@@ -51,13 +52,4 @@ export function buildEndMarker(
   const value = Uint8Array.of(0, 0, epoch >>> 24, epoch >>> 16, epoch >>> 8, epoch);
   const records = [{ timestamp: marker.timestamp, key, value, headers: [] }];
   return buildBatch({ records, producerId, producerEpoch, transactional: true, control: true });
-}
-
-function int32(bytes: Uint8Array, at: number): number {
-  return (
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + 1] as number) << 16) |
-    ((bytes[at + 2] as number) << 8) |
-    (bytes[at + 3] as number)
-  );
 }

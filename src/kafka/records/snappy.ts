@@ -6,7 +6,7 @@
  * one never ends), so blocks are unpacked here.
  */
 import snappy from 'snappyjs';
-import { joinBytes, littleEndian } from '../../base/bytes.ts';
+import { joinBytes, littleEndian, readInt32 } from '../../base/bytes.ts';
 import { UnpackedBytes } from './unpacked-bytes.ts';
 import { RecordsError } from './varint.ts';
 
@@ -39,11 +39,7 @@ export function decompressSnappy(bytes: Uint8Array, limit: number): Uint8Array {
       continue;
     }
     check(at + 4 <= bytes.length, 'framing');
-    const size =
-      ((bytes[at] as number) << 24) |
-      ((bytes[at + 1] as number) << 16) |
-      ((bytes[at + 2] as number) << 8) |
-      (bytes[at + 3] as number);
+    const size = readInt32(bytes, at);
     at += 4;
     check(size >= 0 && at + size <= bytes.length, 'framing');
     unpackBlock(bytes, at, at + size, unpacked);

@@ -4,6 +4,7 @@
  * of Kafka's issue tracker.
  */
 import type { BrokerEpoch, LeaderEpoch, NodeId, Offset } from '../../base/ids.ts';
+import type { EpochEnd } from '../log/rules.ts';
 import { errorCode } from '../protocol/errors.ts';
 
 /** What a leader's metadata says of another broker; what it knows of itself is not asked. */
@@ -36,11 +37,6 @@ export interface LogOffsets {
   readonly logEndOffset: Offset;
 }
 
-export interface EndOfEpoch {
-  readonly leaderEpoch: LeaderEpoch;
-  readonly endOffset: Offset;
-}
-
 export type OutOfRangeMove =
   /** The leader's log ends below ours: cut there. */
   | { readonly kind: 'truncate'; readonly to: Offset }
@@ -59,7 +55,7 @@ export interface ReplicationRules {
    * 2. KIP-279: where a follower cuts, given the leader's end of some epoch and its own end of that
    * epoch.
    */
-  truncationOnDivergence(leaderEnd: EndOfEpoch, ownEnd: EndOfEpoch, logEndOffset: Offset): Offset;
+  truncationOnDivergence(leaderEnd: EpochEnd, ownEnd: EpochEnd, logEndOffset: Offset): Offset;
   /**
    * 2. KIP-279: the epoch by which the leader finds divergence; asked anew after each truncation.
    */
@@ -68,7 +64,7 @@ export interface ReplicationRules {
    * 2. Whether a follower whose last record is of `lastFetchedEpoch` and whose log ends at
    * `fetchOffset` diverges.
    */
-  diverges(lastFetchedEpoch: LeaderEpoch, fetchOffset: Offset, leaderEnd: EndOfEpoch): boolean;
+  diverges(lastFetchedEpoch: LeaderEpoch, fetchOffset: Offset, leaderEnd: EpochEnd): boolean;
   /** 4, 13, 14. KAFKA-7128, KIP-903, KIP-841. */
   mayJoinIsr(candidate: IsrCandidate): boolean;
   /** 5. KIP-320: the answer to a request that names a leader epoch (−1: it names none). */

@@ -3,8 +3,8 @@
  * All of it survives a crash of the process; of a power loss, what was flushed.
  */
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '../../../src/base/ids.ts';
+import type { EpochEnd } from '../../../src/kafka/log/rules.ts';
 import type { LeaderChange } from '../../../src/kafka/raft/control-records.ts';
-import type { EpochEnd } from '../../../src/kafka/raft/messages.ts';
 import type { RaftLog } from '../../../src/kafka/raft/raft-log.ts';
 import { configuredVoters, type VoterSet } from '../../../src/kafka/raft/voters/voter-set.ts';
 

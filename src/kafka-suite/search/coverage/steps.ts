@@ -5,6 +5,7 @@
  */
 import type { NodeId } from '../../../base/ids.ts';
 import type { Members } from '../../../harness/search/coverage/sort.ts';
+import { isReassigning } from '../../../kafka/metadata/state.ts';
 import type { MetadataObservation, Observation } from '../../../kafka/observation.ts';
 
 /** What a node of the quorum becomes, from what it was. */
@@ -171,12 +172,9 @@ export class Steps {
   }
 }
 
-const isMoving = ({ adding, removing }: Committed): boolean =>
-  adding.length > 0 || removing.length > 0;
-
 /** What became of a partition's replicas; null where nothing did, or not yet. */
 function moveOf(before: Committed, after: Committed): keyof typeof isrSteps | null {
-  if (isMoving(after)) return isMoving(before) ? null : 'moving';
+  if (isReassigning(after)) return isReassigning(before) ? null : 'moving';
   const has = (node: NodeId): boolean => after.replicas.includes(node);
   if (!before.adding.every(has)) return 'move cancelled';
   const isSame = before.replicas.every(has) && before.replicas.length === after.replicas.length;

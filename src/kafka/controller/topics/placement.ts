@@ -8,6 +8,7 @@
 import { assert } from '../../../base/assert.ts';
 import { getOrCreate } from '../../../base/collections.ts';
 import type { NodeId } from '../../../base/ids.ts';
+import { compareText } from '../../../base/text.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { BrokerState } from '../../metadata/state.ts';
 
@@ -112,5 +113,3 @@ function shuffle(nodes: NodeId[], random: RandomStream): void {
     nodes[j] = swapped;
   }
 }
-
-const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -3,18 +3,9 @@
  * - 1: directory ids of both sides, the intended voter (KIP-853)
  * - 2: pre-votes, and the asker is called replica, since it need not be a candidate yet (KIP-996)
  */
+import { nodeEndpoints } from '../quorum-fields.ts';
 import type { RequestOf, ResponseOf } from '../schema.ts';
-import {
-  arrayOfStructs,
-  bool,
-  defineApi,
-  int16,
-  int32,
-  int64,
-  string,
-  uint16,
-  uuid,
-} from '../schema.ts';
+import { arrayOfStructs, bool, defineApi, int16, int32, int64, string, uuid } from '../schema.ts';
 
 export const voteApi = defineApi({
   key: 52,
@@ -50,14 +41,7 @@ export const voteApi = defineApi({
         voteGranted: bool(),
       }),
     }),
-    nodeEndpoints: arrayOfStructs(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1, tag: 0 },
-    ),
+    nodeEndpoints,
   },
 });
 

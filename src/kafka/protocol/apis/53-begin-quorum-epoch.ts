@@ -2,8 +2,9 @@
  * BeginQuorumEpoch: a new quorum leader tells the voters that it leads. Versions 0–1.
  * - 1: flexible, the intended voter, endpoints of the leader (KIP-853)
  */
+import { leaderEndpoints, quorumEpochResponse } from '../quorum-fields.ts';
 import type { RequestOf, ResponseOf } from '../schema.ts';
-import { arrayOfStructs, defineApi, int16, int32, string, uint16, uuid } from '../schema.ts';
+import { arrayOfStructs, defineApi, int32, string, uuid } from '../schema.ts';
 
 export const beginQuorumEpochApi = defineApi({
   key: 53,
@@ -22,35 +23,9 @@ export const beginQuorumEpochApi = defineApi({
         leaderEpoch: int32(),
       }),
     }),
-    leaderEndpoints: arrayOfStructs(
-      {
-        name: string(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1 },
-    ),
+    leaderEndpoints,
   },
-  response: {
-    errorCode: int16(),
-    topics: arrayOfStructs({
-      topicName: string(),
-      partitions: arrayOfStructs({
-        partitionIndex: int32(),
-        errorCode: int16(),
-        leaderId: int32(),
-        leaderEpoch: int32(),
-      }),
-    }),
-    nodeEndpoints: arrayOfStructs(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1, tag: 0 },
-    ),
-  },
+  response: quorumEpochResponse,
 });
 
 export type BeginQuorumEpochRequest = RequestOf<typeof beginQuorumEpochApi>;

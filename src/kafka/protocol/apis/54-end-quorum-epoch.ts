@@ -2,17 +2,9 @@
  * EndQuorumEpoch: a quorum leader resigns and says who should stand next. Versions 0–1.
  * - 1: flexible, successors with directory ids, endpoints of the leader (KIP-853)
  */
+import { leaderEndpoints, quorumEpochResponse } from '../quorum-fields.ts';
 import type { RequestOf, ResponseOf } from '../schema.ts';
-import {
-  arrayOf,
-  arrayOfStructs,
-  defineApi,
-  int16,
-  int32,
-  string,
-  uint16,
-  uuid,
-} from '../schema.ts';
+import { arrayOf, arrayOfStructs, defineApi, int32, string, uuid } from '../schema.ts';
 
 export const endQuorumEpochApi = defineApi({
   key: 54,
@@ -37,35 +29,9 @@ export const endQuorumEpochApi = defineApi({
         ),
       }),
     }),
-    leaderEndpoints: arrayOfStructs(
-      {
-        name: string(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1 },
-    ),
+    leaderEndpoints,
   },
-  response: {
-    errorCode: int16(),
-    topics: arrayOfStructs({
-      topicName: string(),
-      partitions: arrayOfStructs({
-        partitionIndex: int32(),
-        errorCode: int16(),
-        leaderId: int32(),
-        leaderEpoch: int32(),
-      }),
-    }),
-    nodeEndpoints: arrayOfStructs(
-      {
-        nodeId: int32(),
-        host: string(),
-        port: uint16(),
-      },
-      { since: 1, tag: 0 },
-    ),
-  },
+  response: quorumEpochResponse,
 });
 
 export type EndQuorumEpochRequest = RequestOf<typeof endQuorumEpochApi>;

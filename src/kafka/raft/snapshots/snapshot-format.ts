@@ -2,6 +2,7 @@
  * A snapshot of the metadata log in Kafka's format (KIP-630): record batches with offsets from 0.
  * The first is a control batch with the header and the voters, and the last holds the footer.
  */
+import { joinBytes } from '../../../base/bytes.ts';
 import type { LeaderEpoch, Offset, WallMs } from '../../../base/ids.ts';
 import { KafkaError } from '../../protocol/errors.ts';
 import { MalformedError } from '../../protocol/malformed.ts';
@@ -67,17 +68,7 @@ export function encodeSnapshot({ epoch }: SnapshotId, content: SnapshotContent):
     size = 0;
   }
   add([snapshotFooterRecord()], true);
-  return joinChunks(batches);
-}
-
-export function joinChunks(chunks: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let position = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, position);
-    position += chunk.length;
-  }
-  return bytes;
+  return joinBytes(batches);
 }
 
 /** Null if the bytes are damaged or incomplete, or belong to a snapshot of another epoch. */

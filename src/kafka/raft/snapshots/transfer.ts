@@ -3,6 +3,7 @@
  * downloads the leader's newest snapshot in chunks. It fetches no records until the driver has
  * stored the snapshot, and then its log restarts at the snapshot's end.
  */
+import { joinBytes } from '../../../base/bytes.ts';
 import type { Micros } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
 import { errorCode } from '../../protocol/errors.ts';
@@ -11,7 +12,7 @@ import type { RaftCore } from '../core.ts';
 import { hearFrom, leaderError } from '../leading.ts';
 import type { FetchSnapshotRequest, FetchSnapshotResponse } from '../messages.ts';
 import type { Leader } from '../roles.ts';
-import { joinChunks, type SnapshotId, sameSnapshot } from './snapshot-format.ts';
+import { type SnapshotId, sameSnapshot } from './snapshot-format.ts';
 
 export function serveSnapshot(
   core: RaftCore,
@@ -48,7 +49,7 @@ export function takeChunk(core: RaftCore, response: FetchSnapshotResponse, nowUs
   if (download.position < size) return true;
   role.download = null;
   core.isStoringSnapshot = true;
-  core.emit({ kind: 'store-snapshot', id: snapshotId, bytes: joinChunks(download.chunks) });
+  core.emit({ kind: 'store-snapshot', id: snapshotId, bytes: joinBytes(download.chunks) });
   return true;
 }
 

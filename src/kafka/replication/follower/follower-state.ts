@@ -7,8 +7,9 @@
 
 import type { LeaderEpoch, NodeId, Offset } from '../../../base/ids.ts';
 import { mark } from '../../../base/mark.ts';
+import type { EpochEnd } from '../../log/rules.ts';
 import { errorCode } from '../../protocol/errors.ts';
-import type { EndOfEpoch, ReplicationRules } from '../rules.ts';
+import type { ReplicationRules } from '../rules.ts';
 
 /** What the fetch said of this partition. */
 export interface FetchAsked {
@@ -29,7 +30,7 @@ export interface FetchAnswer {
 /** What the decision needs to know of the follower's log. */
 export interface FollowerLog {
   readonly logEndOffset: Offset;
-  endOffsetForEpoch(epoch: LeaderEpoch): EndOfEpoch;
+  endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd;
 }
 
 export type FollowerMove =

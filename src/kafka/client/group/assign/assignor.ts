@@ -3,6 +3,7 @@
  * it once a generation. The same members and topics always give the same answer, in whatever order
  * they come.
  */
+import { compareText } from '../../../../base/text.ts';
 import type { Subscription } from '../consumer-protocol.ts';
 import type { TopicPartition } from '../topic-partition.ts';
 
@@ -66,10 +67,6 @@ export function sortedMembers(members: readonly GroupMember[]): GroupMember[] {
     if (b.instanceId !== null) return 1;
     return compareText(a.memberId, b.memberId);
   });
-}
-
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** Topics that anybody subscribed to and that exist, in order. */

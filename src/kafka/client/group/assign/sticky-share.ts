@@ -5,10 +5,10 @@
  * fuller to emptier readers while that evens out.
  */
 import { mark } from '../../../../base/mark.ts';
+import { compareText } from '../../../../base/text.ts';
 import type { TopicPartition } from '../topic-partition.ts';
 import {
   type Assignments,
-  compareText,
   type GroupMember,
   type PartitionCounts,
   sortedTopics,

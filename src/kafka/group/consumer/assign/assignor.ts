@@ -24,7 +24,3 @@ export interface Assignor {
   readonly name: string;
   assign(question: AssignmentQuestion): Assignment;
 }
-
-/** Code-unit order: the same everywhere. */
-export const byText = (one: string, other: string): number =>
-  one < other ? -1 : one > other ? 1 : 0;

@@ -4,8 +4,8 @@
  * same subscribers go to the same member. It keeps what members had as far as that order allows.
  */
 import type { Uuid } from '../../../../base/ids.ts';
+import { compareText } from '../../../../base/text.ts';
 import type { AssignedMember, Assignment, AssignmentQuestion, Assignor } from './assignor.ts';
-import { byText } from './assignor.ts';
 
 export const rangeAssignor: Assignor = { name: 'range', assign };
 
@@ -13,9 +13,9 @@ function assign({ members, partitionCounts }: AssignmentQuestion): Assignment {
   const all = new Map<string, Map<Uuid, readonly number[]>>();
   for (const { memberId } of members) all.set(memberId, new Map());
   const ordered = [...members].sort(
-    (a, b) => byText(nameOf(a), nameOf(b)) || byText(a.memberId, b.memberId),
+    (a, b) => compareText(nameOf(a), nameOf(b)) || compareText(a.memberId, b.memberId),
   );
-  for (const [topicId, count] of [...partitionCounts].sort(([a], [b]) => byText(a, b))) {
+  for (const [topicId, count] of [...partitionCounts].sort(([a], [b]) => compareText(a, b))) {
     const subscribers = ordered.filter(({ topics }) => topics.has(topicId));
     if (subscribers.length === 0) continue;
     const least = Math.floor(count / subscribers.length);

@@ -6,9 +6,9 @@
  */
 import { appendTo } from '../../../../base/collections.ts';
 import type { Uuid } from '../../../../base/ids.ts';
+import { compareText } from '../../../../base/text.ts';
 import { ascending } from '../partitions.ts';
 import type { Assignment, AssignmentQuestion, Assignor } from './assignor.ts';
-import { byText } from './assignor.ts';
 
 export const uniformAssignor: Assignor = { name: 'uniform', assign };
 
@@ -22,8 +22,8 @@ interface Taker {
 function assign(question: AssignmentQuestion): Assignment {
   const takers = question.members
     .map(({ memberId, topics }): Taker => ({ memberId, topics, has: new Map(), load: 0 }))
-    .sort((a, b) => byText(a.memberId, b.memberId));
-  const topics = [...question.partitionCounts].sort(([a], [b]) => byText(a, b));
+    .sort((a, b) => compareText(a.memberId, b.memberId));
+  const topics = [...question.partitionCounts].sort(([a], [b]) => compareText(a, b));
   const subscribers = new Map<Uuid, Taker[]>();
   for (const [topicId] of topics) {
     subscribers.set(

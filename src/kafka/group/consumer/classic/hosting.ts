@@ -14,6 +14,7 @@ import type {
   SyncAnswer,
   SyncRequest,
 } from '../../classic/contract.ts';
+import { failedJoin, failedSync } from '../../classic/core.ts';
 import type { ConsumerContext, Subscription } from '../contract.ts';
 import { type HeartbeatWork, replaceStatic, takePart } from '../heartbeating.ts';
 import { fence } from '../leaving.ts';
@@ -190,21 +191,3 @@ export function leaveAll(
   });
   return { errorCode: errorCode.none, members };
 }
-
-export const failedJoin = (memberId: string, code: number): JoinAnswer => ({
-  errorCode: code,
-  generation: -1,
-  protocolType: null,
-  protocol: null,
-  leader: '',
-  memberId,
-  skipAssignment: false,
-  members: [],
-});
-
-export const failedSync = (code: number): SyncAnswer => ({
-  errorCode: code,
-  protocolType: null,
-  protocol: null,
-  assignment: new Uint8Array(0),
-});

@@ -10,9 +10,10 @@ import type {
   SyncAnswer,
   SyncRequest,
 } from '../../classic/contract.ts';
+import { failedJoin, failedSync } from '../../classic/core.ts';
 import type { ClassicRequest, Respond } from '../contract.ts';
 import { type ConsumerCore, timerOf } from '../core.ts';
-import { classicHeartbeat, failedJoin, failedSync, join, leaveAll, sync } from './hosting.ts';
+import { classicHeartbeat, join, leaveAll, sync } from './hosting.ts';
 
 export function serveClassic(core: ConsumerCore, input: ClassicRequest): void {
   if (input.kind === 'join') serveJoin(core, input.request, input.respond);
