@@ -1,4 +1,5 @@
 import {
+  documentReporter,
   type Reporter,
   type Reproduce,
   runKey,
@@ -26,24 +27,16 @@ export type Files = Readonly<Record<string, string>>;
 
 /** One shard's part of a whole, for `ordeal report --merge`. */
 export function blobReporter(reproduce: Reproduce, storeOf: (id: string) => Files): Reporter {
-  let start: SweepStart | null = null;
-  return {
-    begin(sweep) {
-      start = sweep;
-      return '';
-    },
-    record: () => '',
-    end(end) {
-      const failed = end.records.filter(({ verdict }) => verdict !== 'pass');
-      const blob: Blob = {
-        is: 'ordeal-blob',
-        version: blobVersion,
-        start: start!,
-        end,
-        reproduce: Object.fromEntries(failed.map((one) => [runKey(one), reproduce(one, true)])),
-        store: Object.fromEntries(end.failures.map(({ id }) => [id, storeOf(id)])),
-      };
-      return `${JSON.stringify(blob)}\n`;
-    },
-  };
+  return documentReporter((start, end) => {
+    const failed = end.records.filter(({ verdict }) => verdict !== 'pass');
+    const blob: Blob = {
+      is: 'ordeal-blob',
+      version: blobVersion,
+      start,
+      end,
+      reproduce: Object.fromEntries(failed.map((one) => [runKey(one), reproduce(one, true)])),
+      store: Object.fromEntries(end.failures.map(({ id }) => [id, storeOf(id)])),
+    };
+    return `${JSON.stringify(blob)}\n`;
+  });
 }

@@ -1,7 +1,8 @@
 import type { RunRecord } from '../kafka-suite/run/result.ts';
 import { checkedOf } from './checked.ts';
 import { outcomeOf, problemsOf } from './outcome.ts';
-import type { Reporter, Reproduce, SweepStart } from './reporter.ts';
+import type { Reporter, Reproduce } from './reporter.ts';
+import { documentReporter } from './reporter.ts';
 import {
   evidenceLine,
   faultEffectInWords,
@@ -19,39 +20,31 @@ export const resultVersion = 3;
  * seed ran twice, `coverage` where it was asked for.
  */
 export function jsonReporter(reproduce: Reproduce): Reporter {
-  let start: SweepStart | null = null;
-  return {
-    begin(sweep) {
-      start = sweep;
-      return '';
-    },
-    record: () => '',
-    end(end) {
-      const { records, differences, coverage, failures, replayed, idle, cut } = end;
-      const { version, commit, runtime } = start!;
-      const runs = records.map((record) => ({ ...runOf(record), ...nextOf(record, reproduce) }));
-      const sweep = {
-        version,
-        formatVersion: resultVersion,
-        commit,
-        runtime,
-        cut,
-        runs,
-        failures,
-        replayed,
-        idle,
-      };
-      const document = {
-        ...sweep,
-        outcome: outcomeOf(end),
-        problems: problemsOf(end),
-        checked: checkedOf(end),
-        ...(differences === null ? {} : { differences }),
-        ...(coverage === null ? {} : { coverage }),
-      };
-      return `${JSON.stringify(document, null, 2)}\n`;
-    },
-  };
+  return documentReporter((start, end) => {
+    const { records, differences, coverage, failures, replayed, idle, cut } = end;
+    const { version, commit, runtime } = start;
+    const runs = records.map((record) => ({ ...runOf(record), ...nextOf(record, reproduce) }));
+    const sweep = {
+      version,
+      formatVersion: resultVersion,
+      commit,
+      runtime,
+      cut,
+      runs,
+      failures,
+      replayed,
+      idle,
+    };
+    const document = {
+      ...sweep,
+      outcome: outcomeOf(end),
+      problems: problemsOf(end),
+      checked: checkedOf(end),
+      ...(differences === null ? {} : { differences }),
+      ...(coverage === null ? {} : { coverage }),
+    };
+    return `${JSON.stringify(document, null, 2)}\n`;
+  });
 }
 
 /** What a reader may do about it, a person or a program: commands as they are typed. */

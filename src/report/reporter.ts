@@ -126,6 +126,19 @@ export interface Reporter {
   end(end: SweepEnd): string;
 }
 
+/** A reporter that writes nothing until the sweep ends. */
+export function documentReporter(write: (start: SweepStart, end: SweepEnd) => string): Reporter {
+  let start: SweepStart | null = null;
+  return {
+    begin(sweep) {
+      start = sweep;
+      return '';
+    },
+    record: () => '',
+    end: (end) => write(start!, end),
+  };
+}
+
 /** In the order in which scenarios first appear. */
 export function groupByScenario<Run extends Pick<RunRecord, 'scenario'>>(
   records: readonly Run[],

@@ -13,6 +13,7 @@ import { outcomeOf, problemsOf, type SweepOutcome } from '../outcome.ts';
 import { loadSums } from '../partition-load.ts';
 import {
   type DistinctFailure,
+  documentReporter,
   groupByScenario,
   type Reporter,
   type Reproduce,
@@ -30,15 +31,7 @@ import { loadSection } from './partition-load.ts';
 export type PageOf = (record: RunRecord) => string;
 
 export function htmlReporter(reproduce: Reproduce, pageOf: PageOf, assets: PageAssets): Reporter {
-  let start: SweepStart | null = null;
-  return {
-    begin(sweep) {
-      start = sweep;
-      return '';
-    },
-    record: () => '',
-    end: (end) => sweepPage(start!, end, { reproduce, pageOf, assets }),
-  };
+  return documentReporter((start, end) => sweepPage(start, end, { reproduce, pageOf, assets }));
 }
 
 interface Links {
