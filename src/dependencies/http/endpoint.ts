@@ -3,11 +3,8 @@
 import * as z from 'zod';
 import type { Program } from '../../host/host.ts';
 import type { Connection, ConnectionHandler } from '../../host/network.ts';
-import {
-  headersOf,
-  type MessageHead,
-  MessageParser,
-} from '../../node-runtime/modules/http/parse.ts';
+import { headersOf } from '../../node-runtime/modules/http/parse.ts';
+import { readRequests } from '../../node-runtime/modules/http/read-requests.ts';
 import type { HttpCall, HttpResponse, Respond, StubResponse } from '../../services/flow/calls.ts';
 import { addressName } from '../../services/machines/router.ts';
 import { addressOfUrl, headersSchema, parseResult } from './message.ts';
@@ -69,39 +66,24 @@ export function endpointProgram(role: EndpointRole): Program {
 }
 
 function serve(connection: Connection, origin: string, role: EndpointRole): ConnectionHandler {
-  let head: MessageHead;
-  let chunks: Uint8Array[] = [];
-  const parser = new MessageParser('request', {
-    onHead(received) {
-      [head, chunks] = [received, []];
-      return false;
-    },
-    onBody: (bytes) => void chunks.push(Uint8Array.from(bytes)),
-    onEnd() {
-      const pairs = Object.entries(headersOf(head.headers));
-      const call: HttpCall = {
-        method: head.method,
-        url: `${origin}${head.url.startsWith('/') ? head.url : '/'}`,
-        headers: Object.fromEntries(pairs.map(([name, value]) => [name, String(value)])),
-        body: Buffer.concat(chunks).toString(),
-      };
-      const { status, headers, body } = responseTo(call, role);
-      role.onCall(call, status, connection.peer);
-      const hasBody = status !== 204 && status !== 304 && call.method !== 'HEAD';
-      const length = `content-length: ${hasBody ? Buffer.byteLength(body) : 0}`;
-      const fields = { 'content-type': 'application/json', ...headers };
-      const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
-      const start = `HTTP/1.1 ${status} \r\n${lines.join('')}${length}\r\n\r\n`;
-      connection.write(new TextEncoder().encode(hasBody ? start + body : start));
-      if (!head.shouldKeepAlive) connection.close();
-    },
+  return readRequests(connection, (head, text) => {
+    const pairs = Object.entries(headersOf(head.headers));
+    const call: HttpCall = {
+      method: head.method,
+      url: `${origin}${head.url.startsWith('/') ? head.url : '/'}`,
+      headers: Object.fromEntries(pairs.map(([name, value]) => [name, String(value)])),
+      body: text,
+    };
+    const { status, headers, body } = responseTo(call, role);
+    role.onCall(call, status, connection.peer);
+    const hasBody = status !== 204 && status !== 304 && call.method !== 'HEAD';
+    const length = `content-length: ${hasBody ? Buffer.byteLength(body) : 0}`;
+    const fields = { 'content-type': 'application/json', ...headers };
+    const lines = Object.entries(fields).map(([name, value]) => `${name}: ${value}\r\n`);
+    const start = `HTTP/1.1 ${status} \r\n${lines.join('')}${length}\r\n\r\n`;
+    connection.write(new TextEncoder().encode(hasBody ? start + body : start));
+    if (!head.shouldKeepAlive) connection.close();
   });
-  return {
-    onData(bytes) {
-      if (parser.execute(Buffer.from(bytes)) instanceof Error) connection.close();
-    },
-    onClose() {},
-  };
 }
 
 function responseTo(call: HttpCall, role: EndpointRole): HttpResponse {
