@@ -87,10 +87,6 @@ export class ByteWriter {
     this.bytes[this.position++] = value;
   }
 
-  bool(value: boolean): void {
-    this.int8(value ? 1 : 0);
-  }
-
   int16(value: number): void {
     this.reserve(2);
     this.view.setInt16(this.position, value);
@@ -103,18 +99,6 @@ export class ByteWriter {
     this.position += 4;
   }
 
-  int64(value: number): void {
-    this.reserve(8);
-    writeInt64(this.view, this.position, value);
-    this.position += 8;
-  }
-
-  float64(value: number): void {
-    this.reserve(8);
-    this.view.setFloat64(this.position, value);
-    this.position += 8;
-  }
-
   /** 7 bits a byte, low ones first; `value` is taken as an unsigned 32-bit integer. */
   unsignedVarint(value: number): void {
     this.reserve(5);
@@ -124,32 +108,6 @@ export class ByteWriter {
       rest >>>= 7;
     }
     this.bytes[this.position++] = rest;
-  }
-
-  /** Zigzag int32. */
-  varint(value: number): void {
-    this.unsignedVarint((value << 1) ^ (value >> 31));
-  }
-
-  /** Zigzag int64 of a safe integer. */
-  varlong(value: number): void {
-    if ((value | 0) === value) {
-      this.varint(value);
-      return;
-    }
-    assert(Number.isSafeInteger(value), 'a varlong to write must be a safe integer');
-    this.reserve(10);
-    let high = Math.floor(value / twoTo32);
-    let low = value >>> 0;
-    const sign = high >> 31;
-    high = ((high << 1) | (low >>> 31)) ^ sign;
-    low = ((low << 1) ^ sign) >>> 0;
-    while (high !== 0 || low > 0x7f) {
-      this.bytes[this.position++] = (low & 0x7f) | 0x80;
-      low = ((low >>> 7) | (high << 25)) >>> 0;
-      high >>>= 7;
-    }
-    this.bytes[this.position++] = low;
   }
 
   /** Copies bytes as they are, without a length. */
@@ -202,10 +160,6 @@ export class ByteWriter {
   copy(): Uint8Array {
     return this.bytes.slice(this.start, this.position);
   }
-
-  clear(): void {
-    this.position = this.start;
-  }
 }
 
 export class ByteReader {
@@ -240,14 +194,6 @@ export class ByteReader {
     return at;
   }
 
-  int8(): number {
-    return (this.bytes[this.take(1)]! << 24) >> 24;
-  }
-
-  bool(): boolean {
-    return this.bytes[this.take(1)] !== 0;
-  }
-
   int16(): number {
     const at = this.take(2);
     return ((this.bytes[at]! << 24) >> 16) | this.bytes[at + 1]!;
@@ -257,10 +203,6 @@ export class ByteReader {
     const at = this.take(4);
     const bytes = this.bytes;
     return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
-  }
-
-  int64(): number {
-    return readInt64(this.bytes, this.take(8));
   }
 
   float64(): number {
@@ -278,28 +220,6 @@ export class ByteReader {
     throw new BoundsError(`a varint at ${this.position} is longer than 5 bytes`);
   }
 
-  varint(): number {
-    const value = this.unsignedVarint();
-    return (value >>> 1) ^ -(value & 1);
-  }
-
-  /** Zigzag int64, saturated to the safe integers. */
-  varlong(): number {
-    let low = 0;
-    let high = 0;
-    for (let shift = 0; shift < 70; shift += 7) {
-      const byte = this.bytes[this.take(1)]!;
-      const bits = byte & 0x7f;
-      if (shift < 28) low |= bits << shift;
-      else if (shift === 28) {
-        low |= bits << 28;
-        high = bits >>> 4;
-      } else high |= bits << (shift - 32);
-      if (byte < 0x80) return zigzagToNumber(high, low);
-    }
-    throw new BoundsError(`a varlong at ${this.position} is longer than 10 bytes`);
-  }
-
   /** A view of the next `count` bytes. */
   raw(count: number): Uint8Array {
     const at = this.take(count);
@@ -315,24 +235,6 @@ export class ByteReader {
     const length = this.int16();
     return length === -1 ? null : this.text(length);
   }
-
-  /** Length + 1 as an unsigned varint, 0 for null, then UTF-8. */
-  compactString(): string | null {
-    const length = this.unsignedVarint();
-    return length === 0 ? null : this.text(length - 1);
-  }
-}
-
-/** Undoes the zigzag of a 64-bit value in two halves. */
-function zigzagToNumber(high: number, low: number): number {
-  const sign = -(low & 1);
-  const signedHigh = (high >>> 1) ^ sign;
-  const signedLow = (((low >>> 1) | (high << 31)) ^ sign) >>> 0;
-  if (signedHigh >= safeHighBound) return Number.MAX_SAFE_INTEGER;
-  if (signedHigh < -safeHighBound || (signedHigh === -safeHighBound && signedLow === 0)) {
-    return Number.MIN_SAFE_INTEGER;
-  }
-  return signedHigh * twoTo32 + signedLow;
 }
 
 /** All of them behind one another, in bytes of their own. */

@@ -1,7 +1,13 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AssertionError } from '../../src/base/assert.ts';
-import { BoundsError, ByteReader, ByteWriter } from '../../src/base/bytes.ts';
+import {
+  BoundsError,
+  ByteReader,
+  ByteWriter,
+  readInt64,
+  writeInt64,
+} from '../../src/base/bytes.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 const fromHex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'));
@@ -12,18 +18,27 @@ function written(write: (writer: ByteWriter) => void): Uint8Array {
   return writer.copy();
 }
 
+function int64Bytes(value: number): Uint8Array {
+  const bytes = new Uint8Array(8);
+  writeInt64(new DataView(bytes.buffer), 0, value);
+  return bytes;
+}
+
+function compactString(reader: ByteReader): string | null {
+  const length = reader.unsignedVarint();
+  return length === 0 ? null : reader.text(length - 1);
+}
+
 describe('ByteWriter', () => {
   it('writes big-endian', () => {
     const bytes = written((w) => {
       w.int8(-2);
-      w.bool(true);
       w.int16(-2);
       w.int32(0x01020304);
-      w.int64(-1);
-      w.int64(0x1_0000_0001);
-      w.float64(1.5);
     });
-    expect(hex(bytes)).toBe('fe01fffe01020304ffffffffffffffff00000001000000013ff8000000000000');
+    expect(hex(bytes)).toBe('fefffe01020304');
+    expect(hex(int64Bytes(-1))).toBe('ffffffffffffffff');
+    expect(hex(int64Bytes(0x1_0000_0001))).toBe('0000000100000001');
   });
 
   it('writes varints as protocol buffers do', () => {
@@ -34,22 +49,6 @@ describe('ByteWriter', () => {
       '8001',
       'ac02',
       'ffffffff0f',
-    ]);
-    const zigzag = (value: number): string => hex(written((w) => w.varint(value)));
-    expect([0, -1, 1, -64, 64, -0x80000000].map(zigzag)).toEqual([
-      '00',
-      '01',
-      '02',
-      '7f',
-      '8001',
-      'ffffffff0f',
-    ]);
-    const long = (value: number): string => hex(written((w) => w.varlong(value)));
-    expect([0, -1, 0x8000_0000, -0x8000_0001].map(long)).toEqual([
-      '00',
-      '01',
-      '8080808010',
-      '8180808010',
     ]);
   });
 
@@ -65,12 +64,12 @@ describe('ByteWriter', () => {
     const text = 'x'.repeat(127);
     const bytes = written((w) => w.compactString(text));
     expect(hex(bytes.subarray(0, 3))).toBe('800178');
-    expect(new ByteReader(bytes).compactString()).toBe(text);
+    expect(compactString(new ByteReader(bytes))).toBe(text);
   });
 
   it('refuses what an int64 cannot be', () => {
     for (const value of [Number.NaN, 0.5, 2 ** 53, Number.POSITIVE_INFINITY]) {
-      expect(() => written((w) => w.int64(value))).toThrow(AssertionError);
+      expect(() => int64Bytes(value)).toThrow(AssertionError);
     }
   });
 
@@ -90,60 +89,49 @@ describe('ByteWriter', () => {
 describe('ByteReader', () => {
   it('reads what was written', () => {
     const value = fc.record({
-      int8: fc.integer({ min: -128, max: 127 }),
       int16: fc.integer({ min: -32768, max: 32767 }),
       int32: fc.integer(),
       int64: fc.maxSafeInteger(),
-      float64: fc.double(),
       unsigned: fc.nat({ max: 0xffffffff }),
-      varint: fc.integer(),
-      varlong: fc.maxSafeInteger(),
       string: fc.option(fc.string({ unit: 'grapheme' })),
       compact: fc.option(fc.string({ unit: 'grapheme', maxLength: 200 })),
     });
     fc.assert(
       fc.property(value, (v) => {
         const bytes = written((w) => {
-          w.int8(v.int8);
           w.int16(v.int16);
           w.int32(v.int32);
-          w.int64(v.int64);
-          w.float64(v.float64);
+          w.raw(int64Bytes(v.int64));
           w.unsignedVarint(v.unsigned);
-          w.varint(v.varint);
-          w.varlong(v.varlong);
           w.string(v.string);
           w.compactString(v.compact);
         });
         const r = new ByteReader(bytes);
         expect({
-          int8: r.int8(),
           int16: r.int16(),
           int32: r.int32(),
-          int64: r.int64(),
-          float64: r.float64(),
+          int64: readInt64(bytes, r.take(8)),
           unsigned: r.unsignedVarint(),
-          varint: r.varint(),
-          varlong: r.varlong(),
           string: r.string(),
-          compact: r.compactString(),
+          compact: compactString(r),
         }).toEqual(v);
         expect(r.remaining).toBe(0);
       }),
     );
   });
 
+  it('reads a big-endian float64', () => {
+    expect(new ByteReader(fromHex('003ff8000000000000').subarray(1)).float64()).toBe(1.5);
+  });
+
   it('saturates integers beyond the safe ones', () => {
-    const int64 = (text: string): number => new ByteReader(fromHex(text)).int64();
+    const int64 = (text: string): number => readInt64(fromHex(text), 0);
     expect(int64('7fffffffffffffff')).toBe(Number.MAX_SAFE_INTEGER);
     expect(int64('001fffffffffffff')).toBe(Number.MAX_SAFE_INTEGER);
     expect(int64('0020000000000000')).toBe(Number.MAX_SAFE_INTEGER);
     expect(int64('8000000000000000')).toBe(Number.MIN_SAFE_INTEGER);
     expect(int64('ffe0000000000001')).toBe(Number.MIN_SAFE_INTEGER);
     expect(int64('ffe0000000000000')).toBe(Number.MIN_SAFE_INTEGER);
-    const varlong = (text: string): number => new ByteReader(fromHex(text)).varlong();
-    expect(varlong('ffffffffffffffffff01')).toBe(Number.MIN_SAFE_INTEGER);
-    expect(varlong('feffffffffffffffff01')).toBe(Number.MAX_SAFE_INTEGER);
   });
 
   it('throws a BoundsError at the end, and for varints that do not end', () => {
@@ -152,7 +140,6 @@ describe('ByteReader', () => {
     expect(() => new ByteReader(fromHex('0005ab')).string()).toThrow(BoundsError);
     expect(() => new ByteReader(fromHex('8080')).unsignedVarint()).toThrow(BoundsError);
     expect(() => new ByteReader(fromHex('808080808001')).unsignedVarint()).toThrow(BoundsError);
-    expect(() => new ByteReader(fromHex('8080808080808080808001')).varlong()).toThrow(BoundsError);
     expect(() => new ByteReader(fromHex('fffe61')).string()).toThrow(BoundsError);
   });
 });

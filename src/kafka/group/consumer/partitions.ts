@@ -16,12 +16,6 @@ export function* each(held: Held): Generator<readonly [Uuid, number, Epoch]> {
   }
 }
 
-export const sizeOf = (held: Held): number => {
-  let size = 0;
-  for (const partitions of held.values()) size += partitions.size;
-  return size;
-};
-
 export const epochIn = (held: Held, topicId: Uuid, partition: number): Epoch | null =>
   held.get(topicId)?.get(partition) ?? null;
 

@@ -4,7 +4,6 @@
  * - 3: static members (KIP-345)
  * - 4: flexible
  */
-import type { RequestOf } from '../schema.ts';
 import { defineApi, int16, int32, string } from '../schema.ts';
 
 export const heartbeatApi = defineApi({
@@ -23,5 +22,3 @@ export const heartbeatApi = defineApi({
     errorCode: int16(),
   },
 });
-
-export type HeartbeatRequest = RequestOf<typeof heartbeatApi>;

@@ -4,7 +4,6 @@
  * - 2: pre-votes, and the asker is called replica, since it need not be a candidate yet (KIP-996)
  */
 import { nodeEndpoints } from '../quorum-fields.ts';
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOfStructs, bool, defineApi, int16, int32, int64, string, uuid } from '../schema.ts';
 
 export const voteApi = defineApi({
@@ -44,6 +43,3 @@ export const voteApi = defineApi({
     nodeEndpoints,
   },
 });
-
-export type VoteRequest = RequestOf<typeof voteApi>;
-export type VoteResponse = ResponseOf<typeof voteApi>;

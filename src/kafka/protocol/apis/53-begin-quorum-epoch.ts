@@ -3,7 +3,6 @@
  * - 1: flexible, the intended voter, endpoints of the leader (KIP-853)
  */
 import { leaderEndpoints, quorumEpochResponse } from '../quorum-fields.ts';
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOfStructs, defineApi, int32, string, uuid } from '../schema.ts';
 
 export const beginQuorumEpochApi = defineApi({
@@ -27,6 +26,3 @@ export const beginQuorumEpochApi = defineApi({
   },
   response: quorumEpochResponse,
 });
-
-export type BeginQuorumEpochRequest = RequestOf<typeof beginQuorumEpochApi>;
-export type BeginQuorumEpochResponse = ResponseOf<typeof beginQuorumEpochApi>;

@@ -3,7 +3,6 @@
  * - 1: flexible, successors with directory ids, endpoints of the leader (KIP-853)
  */
 import { leaderEndpoints, quorumEpochResponse } from '../quorum-fields.ts';
-import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOf, arrayOfStructs, defineApi, int32, string, uuid } from '../schema.ts';
 
 export const endQuorumEpochApi = defineApi({
@@ -33,6 +32,3 @@ export const endQuorumEpochApi = defineApi({
   },
   response: quorumEpochResponse,
 });
-
-export type EndQuorumEpochRequest = RequestOf<typeof endQuorumEpochApi>;
-export type EndQuorumEpochResponse = ResponseOf<typeof endQuorumEpochApi>;

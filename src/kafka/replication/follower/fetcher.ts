@@ -86,10 +86,6 @@ export class Fetcher {
     this.#options = options;
   }
 
-  get isEmpty(): boolean {
-    return this.#entries.size === 0;
-  }
-
   /** Takes the partition in; one that is here already has its rest ended. */
   add(partition: Partition): void {
     const byIndex = getOrCreate(this.#entries, partition.topicId, () => new Map());

@@ -15,8 +15,6 @@ export function commandsIn(text: string): string[][] {
   return commands;
 }
 
-export const wordsIn = (text: string): string[] => commandsIn(text).flat();
-
 /** Shell text that splits into `words` again. */
 export const quoted = (words: readonly string[]): string =>
   words.map((word) => `"${word.replace(/["\\]/g, '\\$&')}"`).join(' ');

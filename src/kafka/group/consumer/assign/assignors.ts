@@ -7,5 +7,3 @@ const known: readonly Assignor[] = [uniformAssignor, rangeAssignor];
 
 export const assignorNamed = (name: string): Assignor | undefined =>
   known.find((assignor) => assignor.name === name);
-
-export const assignorNames: readonly string[] = known.map(({ name }) => name);
