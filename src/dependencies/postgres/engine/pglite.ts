@@ -153,13 +153,17 @@ function copyOnWrite(fs: FileSystem): void {
   };
 }
 
+/** Emscripten keeps some files as an Int8Array, whose signed values would change the digest. */
+const bytesOf = ({ contents, usedBytes }: FsNode): Uint8Array =>
+  new Uint8Array(contents.buffer, contents.byteOffset, usedBytes);
+
 export function dataFilesOf(fs: FileSystem): Files {
   const files: Files = new Map();
   const visit = ({ contents }: FsNode, prefix: string): void => {
     for (const name of Object.keys(contents).sort()) {
       const node = contents[name]!;
       const isDirectory = fs.isDir(node.mode);
-      files.set(prefix + name, isDirectory ? null : node.contents.subarray(0, node.usedBytes));
+      files.set(prefix + name, isDirectory ? null : bytesOf(node));
       if (isDirectory) visit(node, `${prefix}${name}/`);
     }
   };
