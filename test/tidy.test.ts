@@ -28,6 +28,8 @@ const directlyBelow: Record<string, readonly string[]> = {
 const below = (layer: string): string[] =>
   directlyBelow[layer]!.flatMap((next) => [next, ...below(next)]);
 
+const registry = ['src/dependencies/events.ts', 'src/dependencies/registry.ts'];
+
 const deterministicWings = [
   'base',
   'host',
@@ -146,7 +148,7 @@ describe('tidiness', () => {
   it('only the registry and the entry points import a dependency', () => {
     const folderOf = (file: string) => /^src\/dependencies\/([\w-]+)\//.exec(file)?.[1];
     const found = sources
-      .filter((file) => wingOf(file) !== '' && file !== 'src/dependencies/registry.ts')
+      .filter((file) => wingOf(file) !== '' && !registry.includes(file))
       .flatMap((file) =>
         importsOf(file)
           .filter((target) => ![undefined, folderOf(file)].includes(folderOf(target)))
@@ -163,7 +165,7 @@ describe('tidiness', () => {
         !file.startsWith('src/dependencies/postgres/') &&
         linesOfCode(file).some(([line]) => /postgres|pglite/i.test(withoutSentences(line))),
     );
-    expect(naming.sort()).toEqual(['src/dependencies/registry.ts', 'src/postgres.ts']);
+    expect(naming.sort()).toEqual([...registry, 'src/postgres.ts']);
   });
 
   it('deterministic wings use nothing ambient', () => {

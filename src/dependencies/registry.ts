@@ -1,12 +1,10 @@
-/** The built-in dependencies. Higher layers import this file only. */
+/** The built-in dependencies. Higher layers import only this file and `events.ts`. */
 
 import type { DependencySigns } from '../services/discover/project.ts';
 import type { DeclaredEnd } from '../services/flow/ends.ts';
 import type { HasMachines } from '../services/machines/schema.ts';
 import { dependenciesOf } from '../services/machines/schema.ts';
 import { httpEnd } from './http/end.ts';
-import type { HttpEvent, HttpFacts, RequestEvent } from './http/events.ts';
-import type { SqlEvent, SqlFacts } from './postgres/events.ts';
 import { Rows } from './postgres/flow/rows.ts';
 import { postgresSigns } from './postgres/signs.ts';
 import { redisSigns } from './redis/signs.ts';
@@ -30,9 +28,6 @@ export { type HttpRoute, routesOfServer } from './http/routes.ts';
 export { sqlInvariant } from './postgres/checks/invariant.ts';
 export type { SqlEvent } from './postgres/events.ts';
 export { lostCommitResponse } from './postgres/lost-commit-response.ts';
-
-export type DependencyEvent = HttpEvent | RequestEvent | SqlEvent;
-export type DependencyFacts = HttpFacts | SqlFacts;
 
 export const dependencySigns: readonly DependencySigns[] = [
   schemaRegistrySigns,

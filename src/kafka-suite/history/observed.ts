@@ -5,7 +5,7 @@
  */
 
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
-import type { DependencyEvent } from '../../dependencies/registry.ts';
+import type { DependencyEvent } from '../../dependencies/events.ts';
 import type { EventOrigin, ProcessEvent } from '../../services/effects/effects.ts';
 import type { Change } from './operations.ts';
 

@@ -1,7 +1,7 @@
 /** The steps of a service's story, as data. `service-words.ts` turns them into sentences. */
 
 import type { Offset } from '../../base/ids.ts';
-import type { DependencyFacts } from '../../dependencies/registry.ts';
+import type { DependencyFacts } from '../../dependencies/events.ts';
 import type { ProcessFacts, StoryStep } from '../../services/story/steps.ts';
 
 /** What became of a produced batch. `not-stored`: no leader appended it. */

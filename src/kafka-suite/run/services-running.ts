@@ -14,6 +14,8 @@ export class ServicesRunning extends KafkaRunning {
 
   override async finish(): Promise<void> {
     await finishServices(this.experiment, true, this.options.shortWait);
+    // The checks hear of the last exit in an event of its own.
+    await this.experiment.runUntil(this.experiment.world.now + 1_000);
     this.experiment.services!.conclude(true);
   }
 }

@@ -5,6 +5,7 @@
 
 import type { Host } from '../../host/host.ts';
 import type { DependencyMachine } from '../dependency.ts';
+import type { NodeBuffer } from '../effects/protocol.ts';
 
 export interface Project {
   readonly root: string;
@@ -86,7 +87,7 @@ export interface Signs {
 /** What `init` needs to run a dependency that it has recognized. */
 export interface DependencySigns extends Signs {
   /** Whether these first bytes of a connection are in its protocol. */
-  speaks(bytes: Buffer): boolean;
+  speaks(bytes: NodeBuffer): boolean;
   declare(options: object): DependencyMachine;
   /** What the user must add to its declaration. */
   readonly todo?: string;

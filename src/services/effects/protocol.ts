@@ -1,6 +1,13 @@
 /** What fault points need to know about the protocol of one connection. */
 import type { Effect } from '../explore/point.ts';
 
+/** `Buffer`. The package's types must also compile in a project without Node's types. */
+export type NodeBuffer = typeof globalThis extends {
+  Buffer: { isBuffer(one: unknown): one is infer T };
+}
+  ? T
+  : Uint8Array;
+
 export interface Frame {
   readonly length: number;
   /** Equal for a request and its response. Null if there is no counterpart. */
@@ -26,9 +33,9 @@ export interface RequestFrame extends Frame {
 
 /** Each method reads the first frame of `bytes`, and returns null while that is incomplete. */
 export interface Protocol {
-  request(bytes: Buffer): RequestFrame | null;
-  response(bytes: Buffer): Frame | null;
+  request(bytes: NodeBuffer): RequestFrame | null;
+  response(bytes: NodeBuffer): Frame | null;
 }
 
 /** For bytes that are passed on unread. */
-export const opaque = ({ length }: Buffer): Frame => ({ length, id: null });
+export const opaque = ({ length }: NodeBuffer): Frame => ({ length, id: null });
