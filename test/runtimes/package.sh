@@ -134,9 +134,12 @@ npm install --prefer-offline --no-audit --no-fund --loglevel=error \
 npx ordeal init --example
 sed -n '/^```text$/,/^```$/{/^```/!p}' "$root/README.md" >shown.txt
 seed=$(sed -n '1s/.* seed \([0-9]*\) .*/\1/p' shown.txt)
-! npx ordeal run scenarios/orders.ts --seed "$seed" --no-shrink >output.txt 2>&1 ||
+! npx ordeal run scenarios/orders.ts --runs 5 -j 1 >output.txt 2>&1 ||
   fail 'the example service passes with its bug'
 ! grep -vxFf output.txt shown.txt || fail "the README shows those lines, but the output is: $(cat output.txt)"
+failing=$(sed -n 's/^✗ .* orders  seed \([0-9]*\) .*/\1/p; s/^✗ orders  seed \([0-9]*\) .*/and \1/p' output.txt | xargs)
+grep -q "seeds $failing find it" "$root/README.md" || fail "the README does not name seeds $failing"
+grep -q '1 fault: crash billing' output.txt || fail "not shrunk to one crash: $(cat output.txt)"
 [ -s "$(sed -n 's/^report: //p' output.txt)" ] || fail "no report: $(cat output.txt)"
 line=$(sed -n 's/^ *> \([0-9]*\) |.*/\1/p' shown.txt)
 sed -i "$line{h;d};$((line + 1))G" service/billing.ts
