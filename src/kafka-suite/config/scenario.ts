@@ -16,6 +16,7 @@ import {
   phasesSchema,
   randomFaultsSchema,
 } from '../../harness/scenario/scenario.ts';
+import { type Dependency, dependencySchema } from '../../services/dependency.ts';
 import { urlSchema } from '../../services/flow/calls.ts';
 import { addressSchema } from '../../services/machines/router.ts';
 import { machineName, machineSchema } from '../../services/machines/schema.ts';
@@ -27,6 +28,7 @@ import { machineProperties } from '../checks/services/properties.ts';
 import type { AnyFaultKind } from '../faults/kind.ts';
 import { type FaultKindName, faultSchema } from '../faults/registry.ts';
 import { securitySchema } from '../security/schema.ts';
+import type { KafkaContext } from '../services/context.ts';
 import { loadSchema } from '../services/load/load.ts';
 import { expectationSchema } from '../services/results/schema.ts';
 import { randomOrNone, withSmallSegments } from './aliases.ts';
@@ -129,9 +131,13 @@ const judgeSchema = z.strictObject({
   invariants: z.array(aFunction<OwnJudging['invariants'][number]>()).default([]),
 });
 
+type InKafka = Dependency<KafkaContext>;
+
 export const machinesSchema = z.record(
   machineName,
   machineSchema.extend({
+    /** A server beside the services: a built-in `Dependency` or your own, instead of `entry`. */
+    dependency: (dependencySchema as z.ZodType<InKafka, InKafka>).optional(),
     /** Properties that this service may violate. Each violation becomes a warning. */
     mayBreak: z.array(z.enum(machineProperties.map(({ name }) => name))).default([]),
   }),

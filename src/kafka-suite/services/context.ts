@@ -3,12 +3,17 @@
 import type { Offset } from '../../base/ids.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { Dependency } from '../../services/dependency.ts';
+import type { OwnMachine } from '../../services/machines/schema.ts';
 import type { History } from '../history/history.ts';
 import type { SpoiledRecord } from './load/spoil.ts';
 import type { Observer } from './observe/observer.ts';
 import type { PartitionLog } from './observe/topic-logs.ts';
 
 export interface KafkaContext extends ServiceContext {
+  readonly machines: Record<
+    string,
+    Omit<OwnMachine, 'dependency'> & { dependency?: Dependency<KafkaContext> | undefined }
+  >;
   /** The logs as they are now. A partition is read when it is first asked for. */
   logs(): (partition: string) => PartitionLog;
   readonly history: History;
