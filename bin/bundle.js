@@ -12,6 +12,8 @@ const programs = [
   'src/sweep/workers/spare-workers',
   'src/sweep/results/pages/build',
 ];
+/** Not public. Scripts that generate plans without running them import these by path. */
+const internal = ['src/kafka-suite/system', 'src/sim/random'];
 /** Our modules, the bundler's helpers, and zod: every process needs it, and it has a hundred files. */
 const inlined = /^(\.|@oxc-project\/runtime\/|zod$)/;
 
@@ -21,7 +23,10 @@ export async function bundle(root) {
   const scenarios = readdirSync(join(root, 'scenarios'))
     .filter((name) => name.endsWith('.ts'))
     .map((name) => `scenarios/${name.slice(0, -3)}`);
-  const entries = [...exported, ...programs, ...scenarios].map((name) => [name, `./${name}.ts`]);
+  const entries = [...exported, ...programs, ...internal, ...scenarios].map((name) => [
+    name,
+    `./${name}.ts`,
+  ]);
   await build({
     cwd: root,
     input: { ...Object.fromEntries(entries), 'cluster-process': './src/live/test-cluster/main.ts' },

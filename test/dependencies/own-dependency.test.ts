@@ -2,9 +2,11 @@ import { expect, it } from 'vitest';
 import respondFirst from '../../examples/own-dependency/respond-first.ts';
 import welcome from '../../examples/own-dependency/welcome.ts';
 import { scenario, trial } from '../../src/index.ts';
+import { drawPlan } from '../../src/kafka-suite/generate/draw.ts';
 import { causeOf } from '../../src/kafka-suite/history/steps.ts';
 import { runTrial } from '../../src/kafka-suite/run/trial.ts';
 import { redis } from '../../src/redis.ts';
+import { SimRandom } from '../../src/sim/random.ts';
 
 const crash = { kind: 'crash', target: 'api', when: { seen: 'http-response' }, durationMs: 100 };
 
@@ -48,4 +50,16 @@ it('isolates a check that throws, and runs the others', async () => {
     failedChecks: [{ check: 'flow http://api:3000/users -> mail' }],
   });
   expect(JSON.stringify(result.exercised)).toContain('service-stops');
+});
+
+it('is cut off from its service by the default mix, also beside a cluster', async () => {
+  const given = scenario({ ...welcome, cluster: {}, topics: undefined });
+  const cut = [...'123456789']
+    .flatMap((seed) => drawPlan(given, seed, new SimRandom(seed)).faults)
+    .find(({ kind, target }) => kind === 'isolate' && target === 'mail');
+  const script = [{ ...cut, atMs: 0, durationMs: 4_000 }];
+  const { result } = await trial({ ...given, faults: { script }, phases: { chaosMs: 4_000 } });
+  expect(result.warnings).toContainEqual(
+    expect.objectContaining({ message: expect.stringContaining('status 503') }),
+  );
 });

@@ -78,7 +78,7 @@ const onServices: readonly Pattern[] = [
 const onDependency = (target: string): Pattern[] => [
   (c) => [{ kind: 'lost-answer', target, answers: c.between(1, 4), durationMs: 5_000 }],
   (c) => [{ kind: 'pause', target, durationMs: c.between(500, 8_000) }],
-  (c) => [{ kind: 'isolate', target, durationMs: c.between(500, 8_000) }],
+  (c) => [{ kind: 'isolate', target, from: 'everybody', durationMs: c.between(500, 8_000) }],
 ];
 
 /** Not for a dependency with its data in memory: even a correct service would lose data. */
