@@ -20,8 +20,8 @@ export interface Messaging {
   tellUnfinished(story: Story, of: ServiceProcess): Micros | undefined;
   /** Adds that the process of `event` lost its input to another one, if it did until `toUs`. */
   tellEviction(story: Story, event: EventOrigin, toUs: Micros): StoryStep | undefined;
-  /** The writes that passed an id on between the ends of a flow. */
-  relays(given: Matching, input: Item, id: string): EventOrigin[];
+  /** The messages that passed an id on between the ends of a flow, in order of time. */
+  relays(given: Matching, input: Item, id: string): Item[];
   /** Adds the last message of a lost input. Undefined if it never was one. */
   lastHop(given: Matching, story: Story, input: Item, id: string): Hop | undefined;
 }

@@ -3,8 +3,9 @@
 import type { Messaging } from '../../services/messaging.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
-import { lastHop, relaysOf } from './story/last-hop.ts';
+import { lastHop } from './story/last-hop.ts';
 import { tellEviction, tellUnfinished } from './story/record-trail.ts';
+import { relaysOf } from './story/relays.ts';
 
 export function kafkaMessaging(context: KafkaContext, brokers: readonly string[]): Messaging {
   const { processes, transactions, unknownTopics } = context.observer;
@@ -27,7 +28,7 @@ export function kafkaMessaging(context: KafkaContext, brokers: readonly string[]
     },
     tellUnfinished: (story, of) => tellUnfinished(context, story, processes.of(of)!),
     tellEviction: (...rest) => tellEviction(context, ...rest),
-    relays: (given, ...rest) => relaysOf({ ...given, context }, ...rest).map(({ write }) => write),
+    relays: (given, ...rest) => relaysOf({ ...given, context }, ...rest),
     lastHop: (given, ...rest) => lastHop({ ...given, context }, ...rest),
   };
 }

@@ -80,6 +80,10 @@ export const flowAtMostOnce = serviceProperty({
 const reorderedBecause: Readonly<Record<string, string>> = {
   concurrent: 'did not finish one record before it sent the output of the next',
   delayed: 'sent later records while the earlier one was held up by a fault',
+  'different-paths': 'sent the two records on different paths, which do not keep their order',
+  'different-partitions':
+    'wrote the two records to different partitions, which do not keep their order',
+  'reordered-on-the-way': 'wrote the outputs. The history does not show where their order changed',
   'two-processes': 'handled the two records in different processes',
 };
 

@@ -14,14 +14,11 @@ import {
   flowProperties,
 } from '../checks/properties.ts';
 import type { ServiceContext } from '../context.ts';
-import type { FlowCase } from '../story/flow-stories.ts';
-import {
-  duplicateStory,
-  failedWrites,
-  orderStory,
-  unexpectedStory,
-} from '../story/flow-stories.ts';
+import { duplicateStory, unexpectedStory } from '../story/flow-stories.ts';
 import { typicalLoss } from '../story/lost-story.ts';
+import { orderStory } from '../story/order-story.ts';
+import type { FlowCase } from '../story/path.ts';
+import { failedWrites } from '../story/path.ts';
 import type { ById, End, EndSource, FailedWrite, Item } from './end.ts';
 import type { DeclaredEnd, Ends } from './ends.ts';
 import { endsOf, nameOfEnds } from './ends.ts';

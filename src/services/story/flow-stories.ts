@@ -1,54 +1,51 @@
-/** The stories of a duplicate, of outputs in the wrong order, and of an output without an input. */
+/** The stories of a duplicate and of an output without an input. */
 
-import type { ServiceContext } from '../context.ts';
 import { isSameProcess } from '../effects/effects.ts';
-import type { End, FailedWrite, Item, Matching, Tellable } from '../flow/end.ts';
-import { nameOfEnds } from '../flow/ends.ts';
-import type { Inversion } from '../flow/match.ts';
+import type { FailedWrite, Item } from '../flow/end.ts';
 import { tellInterruption } from './interruption.ts';
-import type { StoryStep } from './steps.ts';
+import type { FlowCase, Told } from './path.ts';
+import { deliveryFor, isIndirect, pathOf, serviceOf, tellItem } from './path.ts';
 import { Story } from './story.ts';
 
-export interface Told {
-  readonly story: Story;
-  readonly service: string;
-  readonly cause: string;
-}
-
-export interface FlowCase extends Matching {
-  readonly context: ServiceContext;
-}
-
-export const tellItem = (story: Story, item: Item, id: string): StoryStep =>
-  item.end.source.tell?.(story, item, id) ??
-  story.add(item.origin, { did: 'emit', record: id, to: nameOfEnds([item.end]) });
-
-export const serviceOf = ({ context }: FlowCase, { origin }: Item): string =>
-  context.processes.of(origin)?.service ?? origin.machine;
-
-/** The services that wrote outputs, the earliest first. */
-export const writersOf = (given: FlowCase): Set<string> =>
-  new Set([...given.outputs.values()].map(([first]) => serviceOf(given, first!)));
-
-const deliveryFor = (output: Item, input: Item, service: string): Tellable | undefined =>
-  input.end.source.deliveryBefore?.(input, service, output.origin);
-
-export const failedWrites = (ends: readonly End[], id: string): FailedWrite[] =>
-  ends
-    .flatMap(({ source }) => source.failedWrites?.(id) ?? [])
-    .sort((a, b) => a.origin.atUs - b.origin.atUs);
-
+/** Blames the first hop that wrote the id more than once. */
 export function duplicateStory(given: FlowCase, id: string): Told {
-  const inputs = given.inputs.get(id)!;
-  const [first, second] = given.outputs.get(id)!.slice(-2) as [Item, Item];
-  const service = serviceOf(given, second);
+  const [inputs, outputs] = [given.inputs.get(id)!, given.outputs.get(id)!];
+  const last = outputs.at(-1)!;
+  const path = pathOf(given, inputs[0]!, last, id);
+  const relays = given.context.messaging.relays(given, inputs[0]!, id);
+  const copies = path.map((hop) => {
+    if (hop === last || hop === inputs[0]) return hop === last ? outputs : inputs;
+    // A record that passes a topic again, as for a retry, is not duplicated there.
+    if (path.filter(({ end }) => end === hop.end).length > 1) return [hop];
+    return relays.filter(({ end, origin }) => end === hop.end && origin.atUs <= hop.origin.atUs);
+  });
+  const at = copies.findIndex(({ length }, index) => index > 0 && length > 1);
   const story = new Story(given.context);
-  tellItem(story, inputs[0]!, id);
+  for (const item of path.slice(0, at)) tellItem(story, item, id);
+  const told = repeatedAtHop(given, story, id, copies[at - 1]!, copies[at]!);
+  for (const item of outputs.slice(-2)) tellItem(story, item, id);
+  return told;
+}
+
+function repeatedAtHop(
+  given: FlowCase,
+  story: Story,
+  id: string,
+  inputs: readonly Item[],
+  outputs: readonly Item[],
+): Told {
+  const [first, second] = outputs.slice(-2) as [Item, Item];
+  const service = serviceOf(given, second);
   const [before, again] = [first, second].map((one) => deliveryFor(one, inputs[0]!, service));
   before?.tell(story);
   tellItem(story, first, id);
   story.blame(tellItem(story, second, id));
   const isResent = first.end.source.isUnacknowledged?.(first);
+  if (
+    [first, second].some((one) => isIndirect(given, inputs[0]!, one)) ||
+    serviceOf(given, first) !== service
+  )
+    return { story, service, cause: 'repeated-on-the-way' };
   if (before?.origin !== again?.origin) {
     const [earlier, later] = [again!.origin, before!.origin].sort((a, b) => a.atUs - b.atUs);
     tellInterruption(given.context, story, earlier!, later!.atUs);
@@ -60,43 +57,9 @@ export function duplicateStory(given: FlowCase, id: string): Told {
     return { story, service, cause: 'repeated-input' };
   }
   const fault = tellInterruption(given.context, story, first.origin, second.origin.atUs);
-  if (inputs[0]!.sentUs !== undefined && serviceOf(given, inputs[0]!) !== service)
-    return { story, service, cause: 'repeated-on-the-way' };
   const isRestarted = !isSameProcess(first.origin, second.origin);
   const wasCutOff = isResent || (fault !== undefined && !isRestarted);
   return { story, service, cause: wasCutOff ? 'resent' : 'sent-twice' };
-}
-
-/** Tells the simplest inversion: one that needs no fault, if there is one. */
-export function orderStory(
-  given: FlowCase,
-  inversions: readonly Inversion[],
-): Told & { inversion: Inversion } {
-  const { context } = given;
-  const faultsOf = ({ earlier }: Inversion) =>
-    context.disturbances(earlier.input.origin.atUs - 15_000_000, earlier.output.origin.atUs);
-  const inversion = inversions.find((one) => faultsOf(one).length === 0) ?? inversions[0]!;
-  const { earlier, later } = inversion;
-  const service = serviceOf(given, earlier.output);
-  const story = new Story(context);
-  tellItem(story, earlier.input, earlier.id);
-  tellItem(story, later.input, later.id);
-  const delivery = deliveryFor(later.output, earlier.input, service);
-  delivery?.tell(story);
-  const [failed] = failedWrites(given.destination, earlier.id);
-  failed?.tell(story);
-  tellItem(story, later.output, later.id);
-  story.blame(tellItem(story, earlier.output, earlier.id));
-  const sinceUs = delivery?.origin.atUs ?? earlier.input.origin.atUs;
-  const isOneProcess = isSameProcess(earlier.output.origin, later.output.origin);
-  const isHeldUp = failed !== undefined || earlier.output.origin.atUs - sinceUs > 500_000;
-  const isDelayed = isHeldUp && (failed !== undefined || faultsOf(inversion).length > 0);
-  if (isDelayed || !isOneProcess) {
-    const from = delivery?.origin ?? { ...earlier.output.origin, atUs: sinceUs };
-    tellInterruption(given.context, story, from, later.output.origin.atUs);
-  }
-  const cause = !isOneProcess ? 'two-processes' : isDelayed ? 'delayed' : 'concurrent';
-  return { story, service, cause, inversion };
 }
 
 /**

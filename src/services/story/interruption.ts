@@ -5,6 +5,7 @@ import { secondsToMicros } from '../../base/time.ts';
 import type { ServiceContext } from '../context.ts';
 import type { EventOrigin } from '../effects/effects.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
+import { faultsReaching } from '../faults/reach.ts';
 import type { StoryStep } from './steps.ts';
 import type { Story } from './story.ts';
 
@@ -29,11 +30,12 @@ export function tellInterruption(
   if (interrupted === undefined) return undefined;
   const { end, machine } = interrupted;
   if (end !== null && end.atUs <= toUs) return story.end(interrupted);
-  const faults = context.disturbances(event.atUs, toUs);
+  const signal = story.sigterm(interrupted, toUs);
+  const faults = faultsReaching(context, [machine], event.atUs, toUs);
   const own = faults.find(({ machines }) => machines.includes(machine));
   const fault = own ?? faultOnSends(context, event, toUs) ?? faults[0];
   const step = fault === undefined ? undefined : story.fault(fault, own && machine);
-  return context.messaging.tellEviction(story, event, toUs) ?? step;
+  return context.messaging.tellEviction(story, event, toUs) ?? step ?? signal;
 }
 
 /** A fault that could make the sends of `event`'s machine fail, from then until `toUs`. */
@@ -42,8 +44,8 @@ export function faultOnSends(
   event: EventOrigin,
   toUs: Micros,
 ): Disturbance | undefined {
-  const { disturbances, processes } = context;
-  return disturbances(event.atUs - serverAftermathUs, toUs).findLast(
+  const { processes } = context;
+  return faultsReaching(context, [event.machine], event.atUs - serverAftermathUs, toUs).findLast(
     ({ kind, machines, toUs: endUs }) => {
       if (processes.on(machines[0]!).length === 0) return true;
       return machines.includes(event.machine) && endUs >= event.atUs && !endsProcess.test(kind);

@@ -3,9 +3,9 @@
 import { kindsOf } from '../dependency.ts';
 import type { Item } from '../flow/end.ts';
 import { nameOfEnds } from '../flow/ends.ts';
-import type { FlowCase, Told } from './flow-stories.ts';
-import { failedWrites, serviceOf, tellItem, writersOf } from './flow-stories.ts';
 import { faultOnSends, interruptedWithinUs, tellInterruption } from './interruption.ts';
+import type { FlowCase, Told } from './path.ts';
+import { failedWrites, serviceOf, tellItem, writersOf } from './path.ts';
 import type { StoryStep } from './steps.ts';
 import { Story } from './story.ts';
 
@@ -72,7 +72,7 @@ function requestStory(given: FlowCase, story: Story, input: Item, suspects: Stor
   const [id, [output] = []] = [...given.outputs].find(([one]) => given.inputs.has(one)) ?? [];
   const isDirect = output !== undefined && serviceOf(given, output) === service;
   const relays = id === undefined ? [] : context.messaging.relays(given, input, id);
-  const isRelayed = relays.some((write) => context.processes.of(write)!.service === service);
+  const isRelayed = relays.some((one) => serviceOf(given, one) === service);
   if (!isDirect && !isRelayed) return { story, service, cause: 'lost-on-the-way' };
   const { atUs } = input.origin;
   const sent = { ...input.origin, atUs: input.sentUs! };

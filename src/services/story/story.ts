@@ -58,11 +58,18 @@ export class Story {
     return this.add({ machine, atUs: fromUs, site }, { did: 'fault', kind, durationMs });
   }
 
+  /** The SIGTERM of a process, if it came before `toUs`. */
+  sigterm({ machine, sigtermUs }: ServiceProcess, toUs: Micros): StoryStep | undefined {
+    if (sigtermUs === null || sigtermUs > toUs) return undefined;
+    return this.add({ machine, atUs: sigtermUs }, { did: 'sigterm' });
+  }
+
   /** How a process ended, if it has. */
   end(ended: ServiceProcess): StoryStep | undefined {
-    const { machine, end, crash, exitSite, sigtermUs } = ended;
+    const { machine, end, crash, exitSite } = ended;
     if (end === null) return undefined;
     const { atUs, code } = end;
+    this.sigterm(ended, atUs);
     if (code === null) {
       const faults = this.#context.disturbances(atUs - 1_000, atUs + 1_000);
       const fault = faults.findLast(({ machines }) => machines.includes(machine));
@@ -71,7 +78,6 @@ export class Story {
         { did: 'killed', fault: fault?.kind ?? null },
       );
     }
-    if (sigtermUs !== null) this.add({ machine, atUs: sigtermUs }, { did: 'sigterm' });
     const error = crash === null ? null : ended.error;
     return this.add({ machine, atUs, site: crash?.site ?? exitSite }, { did: 'exit', code, error });
   }

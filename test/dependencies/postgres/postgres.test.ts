@@ -162,6 +162,12 @@ describe('invariants', () => {
     });
   });
 
+  it('shows the commits that did not restore an invariant for the end', async () => {
+    const wrong = [transfer[0], transfer[1].replace('+ 1', '+ 0')];
+    const { steps } = await write(wrong, { db: { invariants: [{ name: 'sum', holds }] } });
+    expect(steps.flatMap(({ text }) => text ?? []).slice(0, 2)).toEqual(wrong);
+  });
+
   it.each([
     ['select false from accounts where id = 3', 'nothing was checked'],
     ['select balance from accounts', 'boolean'],

@@ -10,7 +10,7 @@ import type { DependencyTrial } from '../../../services/dependency.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
 import { tellInterruption } from '../../../services/story/interruption.ts';
 import { Story } from '../../../services/story/story.ts';
-import { tellTransaction } from '../flow/sql-steps.ts';
+import { isSql, tellTransaction } from '../flow/sql-steps.ts';
 import type { SqlInvariant } from '../options.ts';
 import type { Backend } from '../server/backend.ts';
 import { SqlError, subquery } from '../wire.ts';
@@ -26,6 +26,7 @@ export const sqlInvariant = serviceProperty({
 
 /** An undefined table, column or function: the service may not have run its migrations yet. */
 const notYetDefined = ['42P01', '42703', '42883'];
+const mostCommits = 4;
 const interruptedWithinUs = 1_000_000;
 
 export class InvariantCheck {
@@ -34,8 +35,8 @@ export class InvariantCheck {
   #hasHeld = false;
   #isDone = false;
   #problem: string | null = null;
-  /** The commit since which it has not held, and a row that shows that now. */
-  #broken: { readonly origin: EventOrigin; readonly row: string } | null = null;
+  /** The first commits since which it has not held, and a row that shows that now. */
+  #broken: { readonly since: readonly EventOrigin[]; readonly row: string } | null = null;
 
   constructor(trial: DependencyTrial, invariant: SqlInvariant) {
     this.#trial = trial;
@@ -54,8 +55,8 @@ export class InvariantCheck {
       this.#hasHeld ||= result === true;
       // A sum over a table that is still empty is null.
       const isBroken = result === false || (result === null && this.#hasHeld);
-      const since = this.#broken?.origin ?? origin;
-      this.#broken = isBroken ? { origin: since, row: JSON.stringify(others).slice(0, 300) } : null;
+      const since = [...(this.#broken?.since ?? []), origin].slice(0, mostCommits);
+      this.#broken = isBroken ? { since, row: JSON.stringify(others).slice(0, 300) } : null;
       if (isBroken && when === 'each-commit') this.#report();
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
@@ -77,12 +78,17 @@ export class InvariantCheck {
 
   #report(): void {
     const { name: database, context } = this.#trial;
-    const { origin, row } = this.#broken!;
+    const { since, row } = this.#broken!;
+    const origin = since[0]!;
     const service = context.processes.of(origin)?.service ?? database;
     const story = new Story(context);
-    story.blame(tellTransaction(context, story, origin, null));
+    const first = tellTransaction(context, story, origin, null);
     const toUs = Math.min(context.now(), origin.atUs + interruptedWithinUs);
-    tellInterruption(context, story, origin, toUs);
+    const isInterrupted = tellInterruption(context, story, origin, toUs) !== undefined;
+    // Correct code can break an invariant for a moment. A later commit should restore it.
+    const later = isInterrupted ? [] : since.slice(1).filter(isSql);
+    for (const commit of later) tellTransaction(context, story, commit, null);
+    if (later.every(({ site }) => site === origin.site)) story.blame(first);
     this.#isDone = true;
     atRisk(sqlInvariant);
     const about = { service, cause: this.#invariant.name, database, row };

@@ -4,41 +4,32 @@
  * reached.
  */
 
-import { prefixLength } from '../../../base/collections.ts';
-import type { Offset } from '../../../base/ids.ts';
 import { isSameProcess } from '../../../services/effects/effects.ts';
-import type { Item, Matching } from '../../../services/flow/end.ts';
+import type { Item } from '../../../services/flow/end.ts';
 import type { Hop } from '../../../services/messaging.ts';
-import { writersOf } from '../../../services/story/flow-stories.ts';
 import {
   faultOnSends,
   interruptedWithinUs,
   tellInterruption,
 } from '../../../services/story/interruption.ts';
+import { pathOf, tellItem, writersOf } from '../../../services/story/path.ts';
 import type { StoryStep } from '../../../services/story/steps.ts';
 import type { Story } from '../../../services/story/story.ts';
-import type { CommitEvent, DeliveryEvent, ProduceEvent } from '../../history/observed.ts';
-import type { KafkaContext } from '../context.ts';
-import { indexOfId, writeOf } from '../topic-end.ts';
-import { isStored, RecordTrail, tellCommit, tellProduce } from './record-trail.ts';
-
-interface Place {
-  readonly write: ProduceEvent;
-  readonly offset: Offset;
-}
-
-type KafkaCase = Matching & { readonly context: KafkaContext };
+import type { DeliveryEvent, ProduceEvent } from '../../history/observed.ts';
+import type { Handling } from './commit-habit.ts';
+import { commitHabit, handlingsOf } from './commit-habit.ts';
+import { RecordTrail, tellCommit } from './record-trail.ts';
+import type { KafkaCase } from './relays.ts';
+import { relaysOf } from './relays.ts';
 
 export function lastHop(given: KafkaCase, story: Story, input: Item, id: string): Hop | undefined {
   const { context } = given;
-  const relayed = relaysOf(given, input, id).at(-1);
-  if (relayed !== undefined) tellProduce(story, relayed.write, id, relayed.offset, 'committed');
-  const write = writeOf(input);
-  const place = relayed ?? (write && { write, offset: input.record.offset });
-  if (place === undefined) return undefined;
+  const place = relaysOf(given, input, id).at(-1) ?? input;
+  if (place.end.kind !== 'topic') return undefined;
+  for (const hop of pathOf(given, input, place, id)) tellItem(story, hop, id);
   const service = suspect(given, place);
   const explain: Hop['explain'] = (missing, failed, send) => {
-    const trail = new RecordTrail(context, service, place.write.partition, place.offset);
+    const trail = new RecordTrail(context, service, place.sequence, place.record.offset);
     const { deliveries, commit } = trail;
     const delivery = commit ? trail.deliveryBefore(commit) : deliveries.at(-1);
     const received = trail.tellDelivery(story, delivery);
@@ -57,7 +48,8 @@ export function lastHop(given: KafkaCase, story: Story, input: Item, id: string)
       return trail.resumed === undefined && commit === undefined ? 'unread' : 'skipped';
     }
     const steps = { received, committed, send, missing };
-    return whyDropped(given, story, trail, delivery, steps);
+    const handlings = handlingsOf(given, service, input.end, place.end);
+    return whyDropped(given, story, trail, delivery, steps, place, handlings);
   };
   return { service, explain };
 }
@@ -75,6 +67,8 @@ function whyDropped(
   trail: RecordTrail,
   delivery: DeliveryEvent,
   { received, committed, send, missing }: Steps,
+  lost: Item,
+  handlings: readonly Handling[],
 ): string {
   const { context } = given;
   const { deliveries, commit } = trail;
@@ -84,13 +78,27 @@ function whyDropped(
     story.blame(thrown, send, received);
     return 'unprocessed';
   }
-  const habit = commitHabit(given, holder.service);
+  story.sigterm(holder, commit.atUs);
+  const habit = commitHabit(given, holder.service, handlings);
   if (habit !== null) {
-    tellInterruption(context, story, commit, commit.atUs + interruptedWithinUs);
-    trail.tellResumed(story);
-    if (habit === 'commit-before-output') story.blame(committed);
-    else story.blame(send, missing, committed);
-    return habit;
+    // What happens after the process has gone on to later records cannot have lost this one.
+    const later = handlings.find(
+      ({ record, next }) =>
+        record.sequence === lost.sequence &&
+        record.record.offset > lost.record.offset &&
+        isSameProcess(next.origin, commit),
+    );
+    const wentOnUs = Math.max(
+      later?.next.origin.atUs ?? Infinity,
+      commit.atUs + 2 * habit.exposedUs,
+    );
+    const untilUs = Math.min(wentOnUs, commit.atUs + interruptedWithinUs);
+    if (tellInterruption(context, story, commit, untilUs) ?? send) {
+      trail.tellResumed(story);
+      if (habit.cause === 'commit-before-output') story.blame(committed);
+      else story.blame(send, missing, committed);
+      return habit.cause;
+    }
   }
   const [first] = deliveries;
   // A send that never reached a broker leaves no event, but the fault that blocked it does.
@@ -113,64 +121,14 @@ function whyDropped(
   return 'dropped';
 }
 
-/** The committed copies of the record that services wrote to topics between the flow's ends. */
-export function relaysOf({ context, ends }: KafkaCase, input: Item, id: string): Place[] {
-  const { history, observer } = context;
-  const own = new Set(
-    [...ends.from, ...ends.to.flat(), ...ends.deadLetter].map(({ name }) => name),
-  );
-  const read = new Set(observer.processes.all.flatMap(({ positions }) => [...positions.keys()]));
-  // The `id` of a request may not fit a record. A short number could be any other field.
-  const token = input.sentUs !== undefined && !/^\d{1,4}$/.test(id) ? JSON.stringify(id) : null;
-  return history.observed.of('produce').flatMap((write) => {
-    if (own.has(write.topic) || !read.has(write.partition) || !observer.processes.of(write))
-      return [];
-    let index = indexOfId(write, input.end.id, id);
-    if (index < 0 && token !== null)
-      index = write.records.findIndex(({ value }) => value === id || value?.includes(token));
-    const isCommitted = index >= 0 && context.logs()(write.partition).fateOf(write) === 'committed';
-    return isCommitted ? [{ write, offset: write.offset + index }] : [];
-  });
-}
-
 /** Of the services that read the partition: one that writes to the destination, or at all. */
-function suspect(given: KafkaCase, place: Place): string {
+function suspect(given: KafkaCase, place: Item): string {
   const { all } = given.context.observer.processes;
   const writers = writersOf(given);
-  const readers = all.filter(({ positions }) => positions.has(place.write.partition));
+  const readers = all.filter(({ positions }) => positions.has(place.sequence));
   const found =
     readers.find(({ service }) => writers.has(service)) ??
     readers.find(({ workedUs }) => workedUs >= 0) ??
     readers[0];
   return found?.service ?? [...writers][0] ?? all[0]?.service ?? 'no service';
-}
-
-/** A correct consumer does it for next to no record, and one with this bug for most. */
-const leastShare = 0.2;
-
-/** Whether the service usually commits before its output is safe, judged by the other records. */
-function commitHabit(given: KafkaCase, service: string): string | null {
-  const { history, observer } = given.context;
-  const commits = new Map<string, CommitEvent[]>();
-  for (const commit of history.observed.of('commit')) {
-    if (!isStored(commit) || observer.processes.of(commit)?.service !== service) continue;
-    const rising = commits.get(commit.partition) ?? [];
-    if (commit.offset > (rising.at(-1)?.offset ?? -1)) rising.push(commit);
-    commits.set(commit.partition, rising);
-  }
-  let [all, before, during] = [0, 0, 0];
-  for (const [id, [input]] of given.inputs) {
-    const output = given.outputs.get(id)?.[0];
-    const commit = firstAbove(commits.get(input!.sequence) ?? [], input!.record.offset);
-    if (output === undefined || commit === undefined || commit.transactionalId !== null) continue;
-    all++;
-    if (commit.respondedUs <= output.origin.atUs) before++;
-    else if (commit.atUs < (writeOf(output)?.respondedUs ?? output.origin.atUs)) during++;
-  }
-  if (all === 0 || before + during < leastShare * all) return null;
-  return before > during ? 'commit-before-output' : 'commit-before-ack';
-}
-
-function firstAbove(rising: readonly CommitEvent[], offset: Offset): CommitEvent | undefined {
-  return rising[prefixLength(rising, (commit) => commit.offset <= offset)];
 }

@@ -1,7 +1,7 @@
 /** The story of a wrong aggregate or join: its inputs, the faults around them, and the output. */
 
 import type { Item } from '../../../services/flow/end.ts';
-import { tellItem } from '../../../services/story/flow-stories.ts';
+import { tellItem } from '../../../services/story/path.ts';
 import { labelOf, Story } from '../../../services/story/story.ts';
 import type { WrongResult } from '../../checks/services/properties.ts';
 import type { KafkaContext } from '../context.ts';
