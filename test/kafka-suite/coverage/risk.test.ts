@@ -8,7 +8,7 @@ import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { Coverage } from '../../../src/kafka-suite/search/coverage/coverage.ts';
 
 const src = resolve(import.meta.dirname, '../../../src');
-const code = ['harness', 'kafka-suite']
+const code = ['harness', 'services', 'dependencies', 'kafka-suite']
   .flatMap((layer) => readdirSync(join(src, layer), { withFileTypes: true, recursive: true }))
   .filter((entry) => entry.isFile())
   .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))
@@ -40,9 +40,11 @@ const risksOf = async (of: typeof calm): Promise<string[]> => {
 describe('properties at risk', () => {
   it('are counted for each, by who checks it or by a mark', () => {
     const variables = new Map(
-      [...code.matchAll(/export const (\w+) = (?:property\()?\{\s*name: '([^']+)'/g)].map(
-        ([, variable, name]) => [name, variable],
-      ),
+      [
+        ...code.matchAll(
+          /export const (\w+) = (?:(?:property|serviceProperty)\()?\{\s*name: '([^']+)'/g,
+        ),
+      ].map(([, variable, name]) => [name, variable]),
     );
     const uncounted = properties.filter(
       ({ name, riskMark }) =>
