@@ -78,6 +78,7 @@ function runOf(record: RunRecord) {
     anomalies: record.anomalies,
     failedChecks: record.failedChecks,
     cluster: record.cluster,
+    regression: record.regression,
     partitionLoad: record.partitionLoad,
     ...(record.processes === undefined ? {} : { processes: record.processes }),
     ...(record.warnings === undefined ? {} : { warnings: record.warnings }),

@@ -123,6 +123,12 @@ const run = z.looseObject({
     )
     .optional()
     .describe('anomalies of services that fail no trial'),
+  regression: z
+    .looseObject({ trials: z.int(), held: z.int() })
+    .optional()
+    .describe(
+      "the trials of a service's regression, and those in which its situation occurred and held",
+    ),
   standIns: z
     .array(z.looseObject({ name: z.string(), message: z.string() }))
     .optional()

@@ -1,9 +1,10 @@
 /** The user's services in terminal output: a violation's story, their traffic, and warnings. */
+
 import { microsToMs } from '../base/time.ts';
 import type { ServiceStep } from '../kafka-suite/history/steps.ts';
 import type { TrialResult, ViolationReport } from '../kafka-suite/run/result.ts';
 import type { Warning } from '../services/checks/warnings.ts';
-import { atSecond, grouped, table } from './format.ts';
+import { atSecond, counted, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
 import { siteInWords, stepInWords } from './text/service-words.ts';
@@ -110,4 +111,16 @@ export function standInLines(records: readonly TrialResult[]): string {
   const all = records.flatMap(({ standIns = [] }) => standIns);
   const lines = all.map(({ name, message }) => printable(`stand-in: ${name}: ${message}`));
   return [...new Set(lines)].map((line) => `${line}\n`).join('');
+}
+
+/** A line for each regression of a service. An inconclusive one has its reason instead. */
+export function regressionLines(records: readonly TrialResult[]): string {
+  const lines = records.map(({ regression, scenario, verdict }) => {
+    if (regression === undefined || verdict === 'inconclusive') return '';
+    const { trials, held } = regression;
+    if (verdict === 'pass')
+      return `${scenario}: fixed: the situation occurred ${counted(held, 'time')} and held\n`;
+    return `${scenario}: still fails${trials > 1 ? ', with the same kind of fault at another moment' : ''}\n`;
+  });
+  return lines.join('');
 }

@@ -35,6 +35,7 @@ import {
 } from './reporter.ts';
 import {
   lackCluster,
+  regressionLines,
   serviceTable,
   standInLines,
   stepsOf,
@@ -86,7 +87,8 @@ export function terminalReporter(options: TerminalOptions): Reporter {
       const failures = end.failures.length === 0 ? '' : `${failureTable(end.failures)}\n\n`;
       const summary = end.records.length === 0 ? '' : `${summaryTable(end.records)}\n\n`;
       const skew = skewTable(end.records);
-      const warnings = warningLines(end.records) + standInLines(end.records);
+      const warnings =
+        warningLines(end.records) + standInLines(end.records) + regressionLines(end.records);
       const services = `${serviceTable(end.records)}${warnings}${warnings === '' ? '' : '\n'}`;
       return `\n${summary}${skew}${services}${coverage}${failures}${anomalies}${closing(end, planned)}`;
     },

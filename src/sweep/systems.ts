@@ -18,8 +18,9 @@ import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts'
 import { scenario as kafkaScenario } from '../kafka-suite/config/validate.ts';
 import type { History } from '../kafka-suite/history/history.ts';
 import type { KafkaOptions } from '../kafka-suite/run/experiment.ts';
+import { runRegression } from '../kafka-suite/run/regression.ts';
 import type { TrialResult } from '../kafka-suite/run/result.ts';
-import { runLocated, runTrial } from '../kafka-suite/run/trial.ts';
+import { runTrial } from '../kafka-suite/run/trial.ts';
 import { kafka } from '../kafka-suite/system.ts';
 import type { Survey } from '../services/explore/experiments.ts';
 import { UsageError } from './exit.ts';
@@ -86,7 +87,7 @@ export function runAnyTrial(
   if (options.rules !== undefined && !(isKafka(given) && hasCluster(given)))
     throw new UsageError('--bug: it applies to Kafka only');
   if (isKafka(given))
-    return (locates ? runLocated : runTrial)(given, seed, options as KafkaOptions);
+    return (locates ? runRegression : runTrial)(given, seed, options as KafkaOptions);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
 }
 

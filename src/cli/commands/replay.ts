@@ -116,6 +116,10 @@ async function replayIn(
   if (recorded !== null && record.digest !== '') {
     const comparison = compareRuns(recorded, record, bug);
     process.stdout.write(comparisonText(comparison, recorded));
+    if (record.verdict === 'pass' && record.processes && !comparison.matches)
+      process.stdout.write(
+        'A plan that passes does not prove a fix, because an edit can move the moment of a bug. A regression tries other moments too: see `ordeal docs debug`.\n',
+      );
     const problem = isKept ? saveComparison(folder, comparison) : null;
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
   }

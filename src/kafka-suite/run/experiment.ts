@@ -35,6 +35,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly brokerChecks?: boolean;
   /** Called before `runLocated` replays a failure. Null skips the replay. */
   readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
+  /** Runs only the saved plan of a regression, as a trial with a trace does. */
+  readonly isExact?: boolean;
   /** Lists the fault points that the services reach. The digest is the same. */
   readonly findsPoints?: boolean;
   /** Source paths in results are relative to this folder, if they are below it. */

@@ -28,6 +28,8 @@ export interface ViolationReport extends BaseViolationReport {
 export interface TrialResult extends BaseResult {
   readonly faults: readonly FaultReport[];
   readonly violations: readonly ViolationReport[];
+  /** For the regression of a service: its trials, and those in which its situation held. */
+  readonly regression?: { readonly trials: number; readonly held: number };
   /** Set if the scenario has `cluster: false`. */
   readonly cluster?: false;
   /** The processes of the scenario's `machines`. */

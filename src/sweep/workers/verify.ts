@@ -41,7 +41,7 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
   const { scenario } = await loadScenario(repetition.scenario);
   const { seed } = first;
   const plan = repetition.plan === null ? null : loadPlan(repetition.plan, scenario.name, seed);
-  const options = { plan, watch, brokerChecks, ...rulesOf(repetition.bug) };
+  const options = { plan, watch, brokerChecks, isExact: brokerChecks, ...rulesOf(repetition.bug) };
   // As the first run, with its source lines and without credentials.
   const recorded = { ...options, recordDigests: true };
   const { outcome: again } = await timedTrial(scenario, seed, recorded, true);
