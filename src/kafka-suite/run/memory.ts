@@ -1,5 +1,6 @@
 /** Ends a trial that uses up the real memory, and names the service that holds it. */
 import { secondsToMicros } from '../../base/time.ts';
+import { RefusedError } from '../../node-runtime/loader/refused.ts';
 import type { Experiment } from './experiment.ts';
 import type { MemoryGauge } from './memory-gauge.ts';
 
@@ -22,6 +23,8 @@ export async function whyOutOfMemory(experiment: Experiment, gauge: MemoryGauge)
     arena.supervisor.hold(world.machine(machine));
     world.machine(machine).pause();
   }
+  // It refers to the process that ran last.
+  RefusedError.observer = null;
   let left = all;
   for (const service of new Set(running.map((one) => one.service))) {
     for (const one of running) if (one.service === service) world.machine(one.machine).crash();
