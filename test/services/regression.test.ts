@@ -50,3 +50,9 @@ it('is inconclusive if its trigger never comes', async () => {
     reason: expect.stringContaining('the situation no longer occurs'),
   });
 });
+
+it('is inconclusive if a further trial had its fault but could not be checked', async () => {
+  let trials = 0;
+  const checks = { checkers: [() => ++trials === 2 && JSON.parse('')] };
+  expect((await trial({ ...regression(billing()), checks })).result.verdict).toBe('inconclusive');
+});

@@ -50,10 +50,11 @@ export async function runRegression(
   for (const other of [...plansAtEffects(plan, whole, survey!), ...nearby]) {
     const outcome = await runLocated(scenario, seed, { ...options, plan: other, coverage: null });
     trials++;
-    if (outcome.result.verdict === 'fail') return ending(outcome);
+    const { verdict, faults } = outcome.result;
+    const isUnchecked = verdict === 'inconclusive' && faults.some(({ tookEffect }) => tookEffect);
+    if (verdict === 'fail' || isUnchecked) return ending(outcome);
     const counts = isOnePoint || nearby.includes(other);
-    if (counts && outcome.result.verdict === 'pass' && hasOccurred(outcome.result))
-      held.push(outcome);
+    if (counts && verdict === 'pass' && hasOccurred(outcome.result)) held.push(outcome);
   }
   if (held.length > 0) return ending(held[0]!);
   const gone =
