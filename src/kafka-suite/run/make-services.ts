@@ -6,7 +6,6 @@ import { msToMicros } from '../../base/time.ts';
 import type { BaseReport } from '../../harness/check/check.ts';
 import type { Address } from '../../host/network.ts';
 import { Findings } from '../../services/checks/findings.ts';
-import { Effects } from '../../services/effects/effects.ts';
 import type { Disturbance } from '../../services/faults/disturbance.ts';
 import { allEndsOf } from '../../services/flow/ends.ts';
 import { queriesOf } from '../../services/flow/watched-query.ts';
@@ -65,7 +64,7 @@ export function servicesOf(
     history,
     observer,
     processes,
-    effects: new Effects(world, processes, history.observed.events),
+    effects: observer.effects,
     sourceRoot,
     loads: load,
     router: routerOf(experiment),

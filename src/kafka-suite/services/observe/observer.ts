@@ -9,6 +9,7 @@ import type { Observation } from '../../../kafka/observation.ts';
 import type { MetadataResponse } from '../../../kafka/protocol/apis/03-metadata.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Said } from '../../../kafka/rpc/tap.ts';
+import { Effects, type EventOrigin } from '../../../services/effects/effects.ts';
 import type { RecordCodec } from '../../../services/load/record-codec.ts';
 import { ServiceProcesses } from '../../../services/machines/processes.ts';
 import type { Machine } from '../../../sim/machine.ts';
@@ -46,6 +47,7 @@ const adminApis = [
 
 export class Observer {
   readonly processes = new ServiceProcesses<KafkaProcess>();
+  readonly effects: Effects;
   readonly recorder: Recorder;
   readonly topics: TopicLogs;
   readonly transactions: TransactionObserver;
@@ -66,6 +68,7 @@ export class Observer {
   constructor(options: ObserverOptions) {
     const { world, history, logs, view, own } = options;
     this.#options = options;
+    this.effects = new Effects(world, this.processes, history.observed.events);
     this.recorder = new Recorder(world, history, this.processes, (name) => own.includes(name));
     this.topics = new TopicLogs(logs, view);
     history.isWrittenByOthers = (partition, { offset, value }) =>
@@ -97,6 +100,11 @@ export class Observer {
         }
       }
     }
+  }
+
+  /** @deprecated Use `originOf` of the dependency's trial. */
+  originOfPeer(peer: string): EventOrigin {
+    return this.effects.originOfPeer(peer);
   }
 
   isWorkload(machine: string): boolean {
