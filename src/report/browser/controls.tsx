@@ -42,7 +42,7 @@ export function Controls({ timeline, wanted, found, cursor, hasCluster }: Contro
           All
         </button>
       </span>
-      <Filters {...{ timeline, wanted, setWanted }} hasCluster={hasCluster} />
+      <Filters timeline={timeline} wanted={wanted} setWanted={setWanted} hasCluster={hasCluster} />
     </div>
   );
 }

@@ -47,7 +47,13 @@ export function Explorer(props: ExplorerProps) {
     // biome-ignore lint/a11y/noStaticElementInteractions: keys of all that is in it
     <div class="explorer" onKeyDown={cursor.onKeyDown}>
       <h2>{focus.window === undefined ? 'The whole trial' : 'The trial around the failure'}</h2>
-      <Controls {...{ timeline, wanted, cursor }} found={matches.length} hasCluster={hasCluster} />
+      <Controls
+        timeline={timeline}
+        wanted={wanted}
+        cursor={cursor}
+        found={matches.length}
+        hasCluster={hasCluster}
+      />
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: arrow keys step through its events */}
       <section class="chart" tabIndex={0} aria-label="Timeline: ← and → step, + and − zoom">
         <Chart
@@ -67,7 +73,8 @@ export function Explorer(props: ExplorerProps) {
         <TrafficChart
           curves={traffic.upTo(timeline.records)}
           nameLength={timeline.nameLength}
-          {...{ view, version }}
+          view={view}
+          version={version}
         />
       )}
       <p class="now" aria-live="polite">
