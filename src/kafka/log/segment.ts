@@ -7,7 +7,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Offset, WallMs } from '../../base/ids.ts';
-import type { Disk, DiskFile } from '../../host/disk.ts';
+import { type Disk, DiskError, type DiskFile } from '../../host/disk.ts';
 import { errorCode, KafkaError } from '../protocol/errors.ts';
 import * as batch from '../records/batch.ts';
 import { type EpochCache, noEpochs } from './epoch-cache.ts';
@@ -350,11 +350,13 @@ export class Segment implements SegmentSummary {
     this.endOffset = this.baseOffset;
     this.maxTimestamp = this.index.lastMaxTimestamp;
     if (position === 0) this.firstTimestamp = -1;
-    this.scan(this.index.lastPosition, (bytes, at) => {
+    const scanned = this.scan(this.index.lastPosition, (bytes, at) => {
       this.maxTimestamp = Math.max(this.maxTimestamp, batch.newestTimestamp(bytes, at));
       this.endOffset = batch.lastOffset(bytes, at) + 1;
       return true;
     });
+    // The log must fail, or its replica would stay in the ISR without the records after the damage.
+    if (scanned < position) throw new DiskError('EIO', this.#file.path, 'truncate damaged segment');
   }
 
   /** Resolves once all that was written before the call is durable. */

@@ -11,6 +11,17 @@ function four() {
   return { disk, log };
 }
 
+it.each([
+  ['before', 0, true],
+  ['after', 77, false],
+])('truncates with a damaged header %s the new end', (_, at, fails) => {
+  const { disk, log } = four();
+  disk.bytes(fileOf(4))[at + 16] = 9;
+  if (fails) expect(() => log.truncateTo(6)).toThrow('cannot truncate damaged segment');
+  else log.truncateTo(6);
+  expect(log.hasFailed).toBe(fails);
+});
+
 const goOn = async () => true;
 
 describe('a search for damage', () => {
