@@ -262,12 +262,29 @@ export class Segment implements SegmentSummary {
 
   /** Of the first batch that ends at or above `offset`, or of damage before it; else `size`. */
   positionOf(offset: Offset): number {
-    if (offset >= this.endOffset) return this.size;
-    const recent = this.#recent.find(offset, this.size);
-    if (recent >= 0) return recent;
-    const isBelow = (bytes: Uint8Array, position: number): boolean =>
-      batch.lastOffset(bytes, position) < offset;
-    return this.scan(this.index.positionOf(offset), isBelow, lookUpBytes);
+    return this.#locate(offset).position;
+  }
+
+  #locate(offset: Offset): { readonly position: number; readonly isDamaged: boolean } {
+    const known = offset >= this.endOffset ? this.size : this.#recent.find(offset, this.size);
+    if (known >= 0) return { position: known, isDamaged: false };
+    let isFound = false;
+    const isBelow = (bytes: Uint8Array, position: number): boolean => {
+      isFound = batch.lastOffset(bytes, position) >= offset;
+      return !isFound;
+    };
+    const position = this.scan(this.index.positionOf(offset), isBelow, lookUpBytes);
+    return { position, isDamaged: !isFound };
+  }
+
+  /** Like `scan`, but throws KafkaError CORRUPT_MESSAGE at a damaged header. */
+  search(start: number, visit: (bytes: Uint8Array, position: number) => boolean): void {
+    let continues = true;
+    const stop = this.scan(start, (bytes, position) => {
+      continues = visit(bytes, position);
+      return continues;
+    });
+    if (continues && stop < this.size) throw damaged(this.#file.path, stop);
   }
 
   /** Cuts `bytes`, read at `start`, behind the last whole batch that ends below `upTo`. */
@@ -340,7 +357,7 @@ export class Segment implements SegmentSummary {
    * last batch, which may be below `offset`.
    */
   truncateTo(offset: Offset): void {
-    const position = this.positionOf(offset);
+    const { position, isDamaged } = this.#locate(offset);
     this.#file.truncate(position);
     this.#changes += 1;
     this.#recent.truncate(position);
@@ -356,7 +373,8 @@ export class Segment implements SegmentSummary {
       return true;
     });
     // The log must fail, or its replica would stay in the ISR without the records after the damage.
-    if (scanned < position) throw new DiskError('EIO', this.#file.path, 'truncate damaged segment');
+    if (scanned < position || (isDamaged && this.endOffset < offset))
+      throw new DiskError('EIO', this.#file.path, 'truncate damaged segment');
   }
 
   /** Resolves once all that was written before the call is durable. */

@@ -25,7 +25,7 @@ export function findByTimestamp(
     if (segment.baseOffset >= upTo) return null;
     if (segment.maxTimestamp < timestamp || segment.endOffset <= from) continue;
     let found: TimestampedOffset | null = null;
-    segment.scan(segment.index.positionBefore(timestamp), (bytes, position) => {
+    segment.search(segment.index.positionBefore(timestamp), (bytes, position) => {
       if (batch.baseOffset(bytes, position) >= upTo) return false;
       if (batch.maxTimestamp(bytes, position) < timestamp) return true;
       found = findInBatch(bytes, position, timestamp, from, upTo);
@@ -54,7 +54,7 @@ export function findMaxTimestamp(
 function maxTimestampIn(segment: Segment, from: Offset, upTo: Offset): WallMs {
   if (segment.baseOffset >= from && segment.endOffset <= upTo) return segment.maxTimestamp;
   let largest: WallMs = -1;
-  segment.scan(segment.positionOf(from), (bytes, position) => {
+  segment.search(segment.positionOf(from), (bytes, position) => {
     if (batch.baseOffset(bytes, position) >= upTo) return false;
     // The log may start inside a batch, and its largest time be that of a record before the start.
     const isWhole =

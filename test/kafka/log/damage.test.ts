@@ -22,6 +22,15 @@ it.each([
   expect(log.hasFailed).toBe(fails);
 });
 
+it('does not take a damaged header far from the end for the requested offset', () => {
+  const disk = new MemoryDisk();
+  const log = openLog(disk);
+  for (let i = 0; i < 100; i++) log.append(batchOf(['a', 'b']), 1);
+  disk.bytes(fileOf(0))[77 + 16] = 9;
+  expect(() => log.maxTimestampOffset(10)).toThrow('is damaged at 77');
+  expect(() => log.truncateTo(10)).toThrow('cannot truncate damaged segment');
+});
+
 const goOn = async () => true;
 
 describe('a search for damage', () => {
