@@ -4,8 +4,13 @@
  * batches that must be split, producers that brokers forget. Only the last takes a promise away.
  */
 import { drawOne } from '../../base/draw.ts';
+import { microsPerSecond } from '../../base/time.ts';
+import { latencyOf } from '../../harness/scenario/scenario.ts';
 import type { RandomStream } from '../../host/random.ts';
+import { batchHeaderSize } from '../../kafka/records/batch.ts';
+import { meanLatencyUs } from '../../sim/latency.ts';
 import type { Scenario } from '../config/scenario.ts';
+import { nodeSettings } from '../config/settings.ts';
 import { isFastNetwork } from './swarm.ts';
 
 /** Each limit is tight in one seed of so many. */
@@ -65,7 +70,7 @@ export function withLimits(scenario: Scenario, random: RandomStream): Scenario {
   const memory = random.int(2) === 0 ? someOf(ofMemory, random) : {};
   // Also where none is due: who takes away too much must show.
   const looks = { transactionRemoveExpiredTransactionCleanupIntervalMs: 2_000 };
-  return {
+  return withTimeToCatchUp({
     ...scenario,
     cluster: { ...cluster, settings: { ...settings, ...memory, ...looks } },
     topics: topics.map((topic, at) => ({
@@ -73,7 +78,22 @@ export function withLimits(scenario: Scenario, random: RandomStream): Scenario {
       configs: { ...topic.configs, ...limits[at], ...files, ...sizes },
     })),
     workload: { ...workload, fetch, recordsPerSecond },
-  };
+  });
+}
+
+/**
+ * A follower copies one response per round trip. If the load takes more than a third of that, the
+ * follower needs longer than usual to copy its backlog, so the deadline for healing grows with it.
+ */
+function withTimeToCatchUp(scenario: Scenario): Scenario {
+  const { cluster, network, phases, workload } = scenario;
+  const { fetchMaxBytes, replicaFetchResponseMaxBytes } = nodeSettings(cluster.settings);
+  const bytes = Math.min(fetchMaxBytes, replicaFetchResponseMaxBytes);
+  const records = Math.max(1, Math.floor(bytes / (workload.recordBytes + batchHeaderSize)));
+  const roundTripUs = 2 * meanLatencyUs(latencyOf(network));
+  const isBusy = 3 * workload.recordsPerSecond * roundTripUs > records * microsPerSecond;
+  if (!isBusy || phases.healsIdle) return scenario;
+  return { ...scenario, phases: { ...phases, healWithinMs: 5 * phases.healWithinMs } };
 }
 
 /** One record fits with all that it may carry, and a full batch of a producer does not. */
