@@ -82,6 +82,9 @@ export interface OwnRecord {
   readonly value: string | null;
 }
 
+/** The cause of a send that was acknowledged for a name that several topics have had. */
+export const acknowledgedByName = 'acknowledged by name';
+
 /** How far the final reader has to come: the partition's high watermark after healing. */
 export interface FinalRead {
   readonly partition: string;
@@ -159,7 +162,7 @@ export class History {
     if (partition !== null) this.acknowledge(send, atUs, partition, offset, timestamp);
     else {
       const error = 'acknowledged by one of several topics of that name';
-      this.failSend(send, atUs, 'info', { error, cause: 'acknowledged by name' });
+      this.failSend(send, atUs, 'info', { error, cause: acknowledgedByName });
     }
   }
 

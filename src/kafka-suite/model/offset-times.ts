@@ -1,5 +1,5 @@
 /** When the log end and the high watermark of each replica passed recent offsets. */
-import { type NodeId, type Offset, type Uuid, zeroUuid } from '../../base/ids.ts';
+import { type Micros, type NodeId, type Offset, type Uuid, zeroUuid } from '../../base/ids.ts';
 import type { Moment, MomentOf } from './node-time.ts';
 import type { ClusterLogs, PartitionLogs } from './partition-logs.ts';
 import type { Handlers, SeenOf } from './seen.ts';
@@ -36,6 +36,8 @@ export interface ReplicaTimes {
   /** Whether that change was a compaction, which changes sizes but wakes no request. */
   wasCompacted: boolean;
   hasTransactions: boolean;
+  /** The last truncation; −1 if there was none. */
+  truncatedUs: Micros;
   /** The end of the last flush, or the opening of the log. */
   flushed: Moment;
   /** The partition's replicas, if a metadata record has told this node. */
@@ -80,7 +82,9 @@ export class OffsetTimes {
     },
     'log-truncated': (seen) => {
       const times = this.#change(seen);
-      times?.end.set(seen.observation.to, times.changed);
+      if (times === undefined) return;
+      times.end.set(seen.observation.to, times.changed);
+      times.truncatedUs = seen.atUs;
     },
     'partition-committed': ({ observation }) => this.#assign(observation),
     'snapshot-loaded': ({ observation }) => {
@@ -128,6 +132,7 @@ export class OffsetTimes {
       flushed: changed,
       assigned: () => this.#assignments.get(`${node} ${topicId} ${partition}`),
       wasCompacted: false,
+      truncatedUs: -1,
       hasTransactions,
     };
     times.end.set(end, changed);

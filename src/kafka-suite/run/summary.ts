@@ -7,7 +7,7 @@ import { allEndsOf } from '../../services/flow/ends.ts';
 import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { whyGroupIsIdle } from '../checks/groups/members/idle.ts';
 import { hasCluster } from '../config/no-cluster.ts';
-import type { History } from '../history/history.ts';
+import { acknowledgedByName, type History } from '../history/history.ts';
 import { isFlow } from '../services/results/declare.ts';
 import { probeKey } from '../workload/values.ts';
 import type { Experiment } from './experiment.ts';
@@ -97,6 +97,11 @@ function whyNothingWasAcknowledged(history: History): string {
     const name = cause ?? 'no answer';
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
+  if (counts.has(acknowledgedByName))
+    return (
+      'no acknowledged write could be checked: the responses have no topic id, and several ' +
+      'topics had that name'
+    );
   let [dominant, most] = ['', 0];
   for (const [name, count] of counts) if (count > most) [dominant, most] = [name, count];
   return `nothing was acknowledged: ${most} of ${sends.length} sends ended in ${dominant}`;

@@ -174,6 +174,34 @@ describe('what clients saw', () => {
     expect(judgeClients(scene, false)).toEqual([]);
   });
 
+  it.each([
+    ['p0', true],
+    ['p0.1', false],
+  ])('record-order holds within a transactional id: p0, then %s', (second, isBroken) => {
+    const scene = new Scene();
+    for (const transactionalId of ['p0', second]) {
+      const transaction = scene.history.transactions.begin({
+        transactionalId,
+        by: 'p0',
+        beganUs: 0,
+      });
+      const from = {
+        producer: 0,
+        incarnation: 0,
+        topic: 'orders',
+        key: 'k',
+        acks: 'all',
+        invokedUs: 0,
+      };
+      scene.history.invokeSend(from, transaction);
+    }
+    scene.read([
+      [0, 1],
+      [1, 0],
+    ]);
+    expect(propertiesOf(judgeClients(scene)).includes('record-order')).toBe(isBroken);
+  });
+
   it('record-order says nothing of other keys, producers and incarnations', () => {
     const scene = new Scene();
     const senders = [

@@ -3,7 +3,7 @@
  * verify order across producers or partitions.
  */
 import { atRisk } from '../../../base/mark.ts';
-import type { Send } from '../../history/history.ts';
+import type { History, Send } from '../../history/history.ts';
 import type { Case, Checker, Report } from '../contract.ts';
 import { sendEvidence } from '../evidence.ts';
 import { nonmonotonicSend, recordOrder } from './properties.ts';
@@ -24,7 +24,7 @@ function checkSends({ history }: Case, report: Report): void {
     if (send.outcome !== 'ok' || send.offset < 0) continue;
     const { producer, completedUs } = send;
     const partition = send.partition!;
-    const line = `${producer}/${send.incarnation}/${partition}`;
+    const line = `${writerOf(history, send)}/${partition}`;
     const before = latest.get(line);
     latest.set(line, send);
     if (before !== undefined && send.invokedUs < before.completedUs)
@@ -55,7 +55,7 @@ function checkRecords({ history, order }: Case, report: Report): void {
       const seen = byOffset.get(offset);
       const send = seen === undefined ? undefined : history.sends[seen.value];
       if (seen === undefined || send === undefined) continue;
-      const line = `${send.producer}/${send.incarnation}/${send.key}`;
+      const line = `${writerOf(history, send)}/${send.key}`;
       const before = latest.get(line);
       // A repeated value is a duplicate, which is judged elsewhere; its first place counts here.
       const isElsewhere = order.placeOf[send.value]!.partition !== partition;
@@ -75,6 +75,12 @@ function checkRecords({ history, order }: Case, report: Report): void {
       });
     }
   }
+}
+
+/** A new transactional id does not fence the old one, whose delayed writes can still arrive. */
+function writerOf(history: History, { producer, incarnation, transaction }: Send): string {
+  const id = history.transactions.all[transaction ?? -1]?.transactionalId ?? '';
+  return `${producer}/${incarnation}/${id}`;
 }
 
 /** Both were under way at once; one that was never answered still is. */

@@ -1,5 +1,5 @@
 /** When a waiting request could have been answered, judged by its response. */
-import type { NodeId } from '../../../base/ids.ts';
+import type { Micros, NodeId } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { produceApi } from '../../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../../kafka/protocol/apis/01-fetch.ts';
@@ -81,6 +81,7 @@ function lastOffsetOf(records: Uint8Array): number {
 export function produceReady(
   times: OffsetTimes,
   { node, request, answer }: Statement<typeof produceApi>,
+  sinceUs: Micros,
 ): Ready | null {
   let ready: Ready | null = null;
   for (const { topicId, name, partitionResponses } of answer.responses) {
@@ -89,6 +90,8 @@ export function produceReady(
       const at =
         replica && (request.acks === 1 ? flushedAt : committedAt)(replica, node, code, baseOffset);
       if (replica === undefined || at === undefined) return null;
+      // After a truncation, the log may no longer contain the records that timed out.
+      if (code !== errorCode.none && replica.truncatedUs >= sinceUs) return null;
       if (ready === null || at.atUs > ready.at.atUs)
         ready = { at, partition: replica.logs.partition, isFlush: request.acks === 1 };
     }

@@ -78,7 +78,7 @@ export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'o
           statement.request.acks === -1 &&
           statement.request.transactionalId === null &&
           statement.answer.responses.some((topic) => hasTimeout(topic.partitionResponses));
-        requests.complete(message, timedOut, () => produceReady(times, statement));
+        requests.complete(message, timedOut, (sinceUs) => produceReady(times, statement, sinceUs));
       },
       'response DeleteRecords': (message) => {
         const { topics } = message.answer as { topics: readonly { partitions: Parts }[] };

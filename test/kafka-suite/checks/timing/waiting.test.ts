@@ -121,6 +121,18 @@ describe('wakes-waiting-requests', () => {
     expect(producer(900, timedOut)).toEqual(['wakes-waiting-requests']);
   });
 
+  it('a produce whose records were truncated is not committed with the rest of the log', () => {
+    const stage = leader()
+      .shows(appended(1, 0, 0), commit)
+      .receives('Produce', produce)
+      .shows(appended(1, 1, 0))
+      .wait(1_000)
+      .shows({ ...opened(1), kind: 'log-truncated', to: 1, highWatermark: 1 });
+    expect(stage.responds('Produce', produce, timedOut).found).not.toContain(
+      'wakes-waiting-requests',
+    );
+  });
+
   it('a transactional produce may still wait for its coordinator', () => {
     const request = { ...produce, transactionalId: 't' };
     expect(producer(0, produced(0), 0, request)).toEqual([]);
