@@ -38,10 +38,10 @@ import { Flushing } from './flushing.ts';
 import { LogMove } from './log-move.ts';
 import { knowledgeOf, LogObserver } from './log-observer.ts';
 import { offsetFileName } from './names.ts';
-import { type OpenedLog, openLog } from './open.ts';
+import { type OpenContext, type OpenedLog, openLog } from './open.ts';
 import type { LogParts } from './parts.ts';
 import type { ProducerEntry } from './producer-entry.ts';
-import { ProducerStore } from './producer-store.ts';
+import { DamagedReplay, ProducerStore } from './producer-store.ts';
 import { Producers } from './producers.ts';
 import { countDeletable } from './retention.ts';
 import { type EpochEnd, kafkaLogRules, type LogRules } from './rules.ts';
@@ -82,6 +82,11 @@ export class Log {
   #closing: Promise<void> | null = null;
 
   static open(options: LogOptions): Log {
+    return Log.#open(options, null);
+  }
+
+  /** If the producer state needs a damaged batch, opens the log again and verifies all of it. */
+  static #open(options: LogOptions, distrust: Partial<OpenContext> | null): Log {
     const rules = options.rules ?? kafkaLogRules;
     const durability = new Durability(options.disk, options.directory);
     const opened = openLog({
@@ -96,8 +101,16 @@ export class Log {
       keepsAll: options.keepsAll ?? false,
       report: options.report ?? (() => {}),
       nowMs: options.wallMs(),
+      ...distrust,
     });
-    return new Log(options, rules, durability, opened);
+    try {
+      return new Log(options, rules, durability, opened);
+    } catch (error) {
+      if (!(error instanceof DamagedReplay) || distrust !== null) throw error;
+      for (const segment of opened.segments) segment.retire();
+      const recoveryPoint = opened.segments.at(-1)!.endOffset;
+      return Log.#open(options, { cleanShutdown: false, verifiesAll: true, recoveryPoint });
+    }
   }
 
   private constructor(

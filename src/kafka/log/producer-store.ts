@@ -8,7 +8,8 @@
  * in common.
  */
 import type { Offset, WallMs } from '../../base/ids.ts';
-import type { Disk } from '../../host/disk.ts';
+import { type Disk, DiskError } from '../../host/disk.ts';
+import { baseOffset, lastOffset, verifyBatch } from '../records/batch.ts';
 import { decodeCheckpoint, encodeCheckpoint, type Row, readFile } from './checkpoint.ts';
 import type { Durability } from './durability.ts';
 import type { EpochCache } from './epoch-cache.ts';
@@ -25,6 +26,9 @@ interface Files {
   /** Offsets of the snapshots that were found, rising. */
   readonly snapshots: readonly Offset[];
 }
+
+/** A damaged batch could add a producer that never existed, or hide the end of a transaction. */
+export class DamagedReplay extends DiskError {}
 
 export class ProducerStore {
   readonly producers: Producers;
@@ -88,17 +92,27 @@ export class ProducerStore {
 
   /**
    * Brings the producers to the state at the log's end: newest snapshot, then the batches behind
-   * it.
+   * it. Throws DamagedReplay.
    */
   restore(segments: Segments, nowMs: WallMs): void {
     const from = this.#loadNewest(nowMs, segments.lacksAbortedFrom);
     this.#restoredFrom = from;
     for (const segment of segments.all) {
       if (segment.endOffset <= from) continue;
+      let next = Math.max(from, segment.baseOffset);
       segment.scan(segment.positionOf(from), (bytes, position) => {
+        if (verifyBatch(bytes, position) !== null || baseOffset(bytes, position) > next)
+          return false;
+        next = lastOffset(bytes, position) + 1;
         this.producers.record(bytes, position, nowMs);
         return true;
       });
+      if (next < segment.endOffset)
+        throw new DamagedReplay(
+          'EIO',
+          this.#path(segment.fileName('log')),
+          'replay damaged segment',
+        );
       if (segment.lacksAborted) this.#keepAborted(segment, segments);
     }
   }

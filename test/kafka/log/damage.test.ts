@@ -31,6 +31,18 @@ it('does not take a damaged header far from the end for the requested offset', (
   expect(() => log.truncateTo(10)).toThrow('cannot truncate damaged segment');
 });
 
+it('does not rebuild producer state from a damaged batch below the recovery point', async () => {
+  const { disk, log } = four();
+  await log.flush();
+  disk.remove(fileOf(4).replace(/log$/, 'snapshot'));
+  // The producer id of the second batch.
+  disk.bytes(fileOf(0)).fill(0, 77 + 43, 77 + 51);
+  const [observations, findings] = [[], []];
+  openLog(disk, { recoveryPoint: 8, observations, report: (one) => findings.push(one) });
+  expect(observations[0]).toMatchObject({ end: 2, knowledge: { producers: [] } });
+  expect(findings.join()).toContain('the rest is kept');
+});
+
 const goOn = async () => true;
 
 describe('a search for damage', () => {
