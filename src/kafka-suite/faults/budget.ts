@@ -89,7 +89,8 @@ export class Budget implements FaultBudget {
     // That of a dead process counts as an unclean return, and costs the living one its eligibility.
     if (this.#lateRegistrations.size > 0)
       return overBudget('registrations come late', 'broker registrations are delayed');
-    if (needs !== 'whole' && needs !== 'healthy') return this.#missingCopy(machines);
+    if (needs !== 'whole' && needs !== 'healthy')
+      return this.#missingCopy(machines) ?? this.#secondDamage(fault, machines);
     const threat = this.#threat(destroysData) ?? this.#threat((harm) => harm === 'ends-process');
     if (threat !== null)
       return overBudget(`${threat.kind} is in force`, `${threat.kind} is active`);
@@ -127,6 +128,24 @@ export class Budget implements FaultBudget {
           `${partition} has no other safe in-sync replica`,
         );
     }
+    return null;
+  }
+
+  /**
+   * A damaged replica can rejoin the ISR before its damage is found. Two of them could then hold
+   * the only copies of an acknowledged record.
+   */
+  #secondDamage(fault: Fault, machines: readonly string[]): Skip | null {
+    const damages = (one: Fault): boolean => kindOf(one, this.#kinds).harm === 'damages-records';
+    if (!damages(fault)) return null;
+    const { machineOf } = this.#roster;
+    const active = [...this.#inForce].flatMap(([one, names]) => (damages(one) ? names : []));
+    const isTarget = (node: NodeId): boolean => machines.includes(machineOf(node));
+    const isDamaged = (node: NodeId): boolean =>
+      !isTarget(node) && (active.includes(machineOf(node)) || this.#wholeness.isDamaged(node));
+    for (const { partition, replicas } of this.#view.partitions.values())
+      if (replicas.some(isTarget) && replicas.some(isDamaged))
+        return overBudget(`another replica of ${partition} may be damaged`);
     return null;
   }
 

@@ -57,6 +57,11 @@ export class Wholeness {
     if (node !== undefined && this.#healsDamage) this.#damaged.set(node.nodeId, 2);
   }
 
+  /** Whether a broker may have damage that it has not repaired. */
+  isDamaged(broker: NodeId): boolean {
+    return this.#damaged.has(broker);
+  }
+
   observe(observation: Observation): void {
     if (observation.kind === 'records-verified') {
       const left = (this.#damaged.get(observation.node) ?? 1) - 1;

@@ -13,7 +13,7 @@ function budgetWhile(adding: number[], removing: number[]): Budget {
 
 function budgetOf(state: object, isPresent: (node: number) => boolean): Budget {
   const arena = {
-    wholeness: { isInUse: () => true, isPresent },
+    wholeness: { isInUse: () => true, isPresent, isDamaged: (node) => !isPresent(node) },
     view: { partitions: new Map([['orders-0', state]]) },
     roster: { nodes: ['b1', 'b2', 'b3'], machineOf: (node: number) => `b${node}` },
   } as unknown as FaultContext;
@@ -45,6 +45,22 @@ it.each([
   const state = { partition: 'orders-0', replicas, isr: replicas, adding: [], removing: [] };
   const budget = budgetOf(state, (node) => node !== 3);
   expect(budget.unmetNeed(wipe, machines)?.label ?? null).toBe(why);
+});
+
+it.each([
+  ['b1', 3, 'beyond the budget while another replica of orders-0 may be damaged'],
+  ['b3', 3, null],
+  ['b1', 4, null],
+])('damages %s while node %i is damaged outside the ISR: %s', (machine, damaged, why) => {
+  const state = {
+    partition: 'orders-0',
+    replicas: [1, 2, 3],
+    isr: [1, 2],
+    adding: [],
+    removing: [],
+  };
+  const budget = budgetOf(state, (node) => node !== damaged);
+  expect(budget.unmetNeed({ kind: 'bit-rot', needs: 'copy' }, [machine])?.label ?? null).toBe(why);
 });
 
 describe('during a reassignment the budget', () => {
