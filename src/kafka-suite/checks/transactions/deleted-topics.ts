@@ -1,4 +1,5 @@
 /** Whether a coordinator could take a topic for deleted during a transaction. */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import type { SeenOf } from '../../model/seen.ts';
@@ -11,6 +12,18 @@ export class DeletedTopics {
   readonly #newest = new Map<string, Change>();
   /** By node and topic, the last one that the node applied. */
   readonly #applied = new Map<string, Change>();
+  /** By topic id and partition of a recreated topic, when each node first applied it. */
+  readonly #partitions = new Map<string, Map<NodeId, Micros>>();
+
+  /** A recreated topic can have fewer partitions at first. */
+  addPartition(
+    { node, topicId, partition }: SeenOf<'partition-committed'>['observation'],
+    atUs: Micros,
+  ): void {
+    if (!this.#everDeleted.has(topicOf(partition))) return;
+    const nodes = getOrCreate(this.#partitions, `${topicId} ${partition}`, () => new Map());
+    if (!nodes.has(node)) nodes.set(node, atUs);
+  }
 
   observe(change: Change): void {
     const { topic, node, offset, deleted } = change.observation;
@@ -23,6 +36,7 @@ export class DeletedTopics {
   /** The node now has the topics of a snapshot, whatever it had applied before. */
   loaded(seen: SeenOf<'snapshot-loaded'>): void {
     const { node, offset, partitions } = seen.observation;
+    for (const partition of partitions) this.addPartition(partition, seen.atUs);
     const present = new Set(partitions.map(({ partition }) => topicOf(partition)));
     for (const [topic, newest] of this.#newest) {
       const observation = { ...newest.observation, node, offset, deleted: !present.has(topic) };
@@ -30,8 +44,13 @@ export class DeletedTopics {
     }
   }
 
-  wasAbsent(topic: string, node: NodeId, sinceUs: Micros): boolean {
+  wasAbsent(partition: string, node: NodeId, sinceUs: Micros): boolean {
+    const topic = topicOf(partition);
     if (!this.#everDeleted.has(topic)) return false;
+    const nodes = this.#partitions.get(
+      `${this.#newest.get(topic)?.observation.topicId} ${partition}`,
+    );
+    if (nodes !== undefined && (nodes.get(node) ?? Infinity) >= sinceUs) return true;
     return [this.#newest.get(topic), this.#applied.get(`${node} ${topic}`)].some(
       (last) => last === undefined || last.observation.deleted || last.atUs >= sinceUs,
     );

@@ -5,7 +5,7 @@ export const markerTopicDeleted: Excuse = {
   name: 'marker-topic-deleted',
   reason: 'A coordinator writes no marker to a partition whose topic was deleted.',
   scope:
-    "Partitions that no longer exist, and those of a topic that was deleted, or not yet recreated in the coordinator's metadata, while the transaction was open.",
+    "Partitions that no longer exist, and those that were deleted, or not yet recreated in the coordinator's metadata, while the transaction was open.",
 };
 
 export const coordinatorWriting: Excuse = {

@@ -8,7 +8,6 @@ import { atRisk } from '../../../base/mark.ts';
 import type { offsetFetchApi } from '../../../kafka/protocol/apis/09-offset-fetch.ts';
 import type { writeTxnMarkersApi } from '../../../kafka/protocol/apis/27-write-txn-markers.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
-import { topicOf } from '../../model/incarnations.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
 import type { SeenOf } from '../../model/seen.ts';
 import type { Invariant, Report } from '../contract.ts';
@@ -57,6 +56,7 @@ function markers(logs: ClusterLogs, report: Report): Invariant {
           marked.highWatermark = Math.max(highWatermark, marked.highWatermark);
       },
       'topic-committed': (seen) => deleted.observe(seen),
+      'partition-committed': ({ observation, atUs }) => deleted.addPartition(observation, atUs),
       'snapshot-loaded': (seen) => deleted.loaded(seen),
       transaction(seen) {
         const { node, status, transactionalId } = seen.observation;
@@ -70,7 +70,7 @@ function markers(logs: ClusterLogs, report: Report): Invariant {
         if (seen.observation.leaderEpoch >= before.observation.leaderEpoch)
           openedUs.delete(transactionalId);
         const wasAbsent = (partition: string): boolean =>
-          isGone(logs, partition) || deleted.wasAbsent(topicOf(partition), node, sinceUs);
+          isGone(logs, partition) || deleted.wasAbsent(partition, node, sinceUs);
         checkComplete(before, seen, isMarked, wasAbsent, report);
       },
     },

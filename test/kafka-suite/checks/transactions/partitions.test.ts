@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
+import { DeletedTopics } from '../../../../src/kafka-suite/checks/transactions/deleted-topics.ts';
 import { leaderMark, leads, ordersLog, topicId } from '../scenes.ts';
 import { producer, Script } from './script.ts';
 
@@ -213,6 +214,23 @@ describe('the excuse marker-topic-deleted', () => {
     script.wait(100).open().commit().write('CompleteCommit', 1);
     return script;
   };
+
+  it.each([
+    [50, false],
+    [150, true],
+  ])(
+    'with a partition that is added again at %i, covers a transaction from 100: %s',
+    (atUs, covers) => {
+      const topics = new DeletedTopics();
+      for (const [offset, deleted] of [true, false].entries())
+        topics.observe({
+          atUs: 0,
+          observation: { node: 1, topic: 'orders', topicId, offset, deleted },
+        });
+      topics.addPartition({ node: 1, topicId, partition: 'orders-1' }, atUs);
+      expect(topics.wasAbsent('orders-1', 1, 100)).toBe(covers);
+    },
+  );
 
   it('covers a topic that is deleted', () => {
     const { found, judge } = completedWithoutMarker(false, true);
