@@ -197,8 +197,10 @@ export class GroupLog {
       if (seen.observation.isMember) this.subscribed.set(memberId, seen);
       else this.#gone(memberId, atUs);
     } else if (isOf(seen, 'member-assigned')) {
+      // A load reports a removal and the member's return at the same moment.
+      const returns = observation.found && this.assigned.get(memberId)?.observation.epoch === -1;
       this.assigned.set(memberId, seen);
-      if (seen.observation.epoch >= 0) this.#comes(memberId, atUs, seen.observation.epoch);
+      if (seen.observation.epoch >= 0) this.#comes(memberId, atUs, seen.observation.epoch, returns);
       else this.#leaves(memberId, atUs);
     }
   }
@@ -208,13 +210,13 @@ export class GroupLog {
     this.#leaves(memberId, atUs);
   }
 
-  #comes(memberId: string, atUs: Micros, firstEpoch: number): void {
+  #comes(memberId: string, atUs: Micros, firstEpoch: number, returns = false): void {
     const spans = this.#spans.get(memberId);
     const span = { fromUs: atUs, firstEpoch, untilUs: never };
     const last = spans?.at(-1);
     if (spans === undefined || last === undefined) this.#spans.set(memberId, [span]);
     // In one batch a group becomes one of the other protocol: its members go on.
-    else if (last.untilUs === atUs) last.untilUs = never;
+    else if (last.untilUs === atUs && !returns) last.untilUs = never;
     else if (last.untilUs < never) spans.push(span);
   }
 
