@@ -59,6 +59,8 @@ export interface AppendTerms {
    * and said yes; `any`: markers since then do not matter; not given: it was not asked (KIP-890).
    */
   readonly verifiedAt?: Offset | 'any' | undefined;
+  /** Markers since `verifiedAt` do not matter, as long as the log remembers their epochs. */
+  readonly isFencedByEpoch?: boolean | undefined;
 }
 
 /**

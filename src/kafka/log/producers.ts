@@ -230,10 +230,10 @@ export class Producers {
     entry: ProducerEntry | undefined,
     id: ProducerId,
     epoch: ProducerEpoch,
-    { verifiedAt }: AppendTerms,
+    { verifiedAt, isFencedByEpoch }: AppendTerms,
   ): void {
     if (entry?.hasOpen(epoch) || !this.#rules.demandsVerification()) return;
-    if (verifiedAt === 'any') return;
+    if (verifiedAt === 'any' || (isFencedByEpoch && entry !== undefined)) return;
     if (verifiedAt !== undefined && (entry?.lastMarker ?? -1) < verifiedAt) {
       if (this.#knowsMarkersFrom <= verifiedAt) return;
       const detail = `the transaction of producer ${id} may have ended since it was verified`;

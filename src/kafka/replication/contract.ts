@@ -47,6 +47,8 @@ export interface Verification {
   readonly leaderEpoch: LeaderEpoch;
   /** No marker of the producer may stand at this offset or behind it. */
   readonly logEnd: Offset | 'any';
+  /** See `AppendTerms.isFencedByEpoch`. */
+  readonly isFencedByEpoch?: boolean;
 }
 
 /**
@@ -54,7 +56,7 @@ export interface Verification {
  * before may come meanwhile. That of the batch's own has a higher epoch, which keeps the batch out.
  */
 export const byProtocol = (verified: Verification, adds: boolean): Verification =>
-  adds ? { ...verified, logEnd: 'any' } : verified;
+  adds ? { ...verified, isFencedByEpoch: true } : verified;
 
 /** How a transaction coordinator ended what stands in these batches, which are its markers. */
 export interface MarkerTerms {

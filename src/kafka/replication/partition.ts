@@ -163,6 +163,7 @@ export class Partition {
       origin: isOwn ? 'coordinator' : 'client',
       transactionVersion: marker?.transactionVersion,
       verifiedAt: verified?.logEnd,
+      isFencedByEpoch: verified?.isFencedByEpoch,
     });
     if (!result.duplicate) {
       this.flusher.afterAppend();

@@ -208,9 +208,25 @@ describe('a marker of the second protocol', () => {
   it('keeps a verified batch of its own transaction out, and lets one of the next in', () => {
     const log = openLog(new MemoryDisk());
     const verified = (epoch: number): number =>
-      codeOf(() => log.append(transactional(1, epoch), 0, { origin: 'client', verifiedAt: 'any' }));
+      codeOf(() =>
+        log.append(transactional(1, epoch), 0, {
+          origin: 'client',
+          verifiedAt: 0,
+          isFencedByEpoch: true,
+        }),
+      );
     end(log, 1, 'commit', 1, 2);
     expect([verified(0), verified(1)]).toEqual([errorCode.invalidProducerEpoch, errorCode.none]);
+  });
+
+  it('still keeps that batch out after its producer has expired', () => {
+    let now = startMs;
+    const log = openLog(new MemoryDisk(), { wallMs: () => now, producerIdExpirationMs: 1000 });
+    const terms = { origin: 'client', verifiedAt: 0, isFencedByEpoch: true };
+    end(log, 1, 'abort', 1, 2);
+    now += 1000;
+    log.expireProducers();
+    expect(codeOf(() => log.append(transactional(1), 0, terms))).toBe(errorCode.notEnoughReplicas);
   });
 
   it('has a higher epoch than what it ends, and is taken again where nothing is open', () => {
