@@ -86,6 +86,19 @@ describe('no-early-eviction', () => {
     expect(evicts(9)).toEqual(['no-early-eviction']);
   });
 
+  it.each([
+    [0, true],
+    [3, false],
+  ])('judges a removal written %i epochs before the load: %s', (epochs, isJudged) => {
+    const scene = new Classic();
+    // Every third epoch is on the same node.
+    scene.leaderEpoch += 2;
+    scene.loads([]).rebalances(2, 'a', 'b');
+    scene.leaderEpoch -= epochs;
+    scene.generation(3, 'range', share('b', parts(0, 1)));
+    expect(scene.beats('b', 0, 3).broken().includes('no-early-eviction')).toBe(isJudged);
+  });
+
   it('allows it after a whole rebalance timeout without a join', () => {
     const evicts = (seconds: number) =>
       new Classic().lasts(seconds, ['a', 'b'], rebalanceInProgress).rebalances(2, 'b').broken();

@@ -40,6 +40,8 @@ export class ServedGroups {
   readonly #served = new Map<string, ServedGroup>();
   /** By node and coordinator partition, the records of a load that has not finished. */
   readonly #loading = new Map<string, SeenKept[]>();
+  /** By node and coordinator partition, the leader epoch of the last load. */
+  readonly #loadedIn = new Map<string, number>();
   readonly #requests = new WeakMap<object, readonly [ServedGroup, GroupRequest]>();
   /** Members that records have dropped since the last request or response. */
   #dropped: (readonly [Removal, Moment])[] = [];
@@ -137,12 +139,14 @@ export class ServedGroups {
   }
 
   #record(seen: SeenKept): void {
-    const { coordinator, found, group, node } = seen.observation;
+    const { coordinator, found, group, leaderEpoch, node } = seen.observation;
     if (found) {
       const records = getOrCreate(this.#loading, `${node} ${coordinator}`, () => []);
       records.push(seen);
       return;
     }
+    // The load has already applied a write of an earlier epoch that completes late.
+    if (leaderEpoch < (this.#loadedIn.get(`${node} ${coordinator}`) ?? -1)) return;
     const now = this.now(node, seen.atUs);
     const served = this.#servedOf(node, group, now);
     for (const member of applyRecord(served, seen, now))
@@ -154,7 +158,8 @@ export class ServedGroups {
     );
   }
 
-  #load({ atUs, observation: { coordinator, node } }: SeenOf<'groups-loaded'>): void {
+  #load({ atUs, observation: { coordinator, leaderEpoch, node } }: SeenOf<'groups-loaded'>): void {
+    this.#loadedIn.set(`${node} ${coordinator}`, leaderEpoch);
     this.#judgeDropped();
     for (const [key, { group, node: own }] of this.#served) {
       const place = this.#logs.find(group)?.coordinator ?? coordinator;
