@@ -40,16 +40,19 @@ function verified(version: number, batches: ProducePartition[], code = 0) {
 
 describe('transactional batches', () => {
   it.each([
-    [11, false, 9],
-    [12, true, 'any'],
+    [11, false, {}],
+    [12, true, { isFencedByEpoch: true }],
   ] as const)(
     'of version %i are verified for the first producer, where nothing is open',
-    (version, adds, logEnd) => {
+    (version, adds, fencing) => {
       const batches = [part(0, 5, false), part(1), part(2), part(3, 6)];
       const partitions = [{ topic: 'orders', index: 1 }];
       expect(verified(version, batches)).toEqual({
         asked: [{ transactionalId: 't', producerId: 5, producerEpoch: 2, adds, partitions }],
-        checked: batches.with(1, { ...part(1), verified: { leaderEpoch: 1, logEnd } }),
+        checked: batches.with(1, {
+          ...part(1),
+          verified: { leaderEpoch: 1, logEnd: 9, ...fencing },
+        }),
       });
     },
   );
