@@ -24,7 +24,7 @@ function checkSends({ history }: Case, report: Report): void {
     if (send.outcome !== 'ok' || send.offset < 0) continue;
     const { producer, completedUs } = send;
     const partition = send.partition!;
-    const line = `${writerOf(history, send)}/${partition}`;
+    const line = `${producer}/${send.incarnation}/${partition}`;
     const before = latest.get(line);
     latest.set(line, send);
     if (before !== undefined && send.invokedUs < before.completedUs)
