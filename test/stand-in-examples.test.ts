@@ -8,7 +8,10 @@ import dualWrite from '../examples/nest-orders/dual-write.ts';
 import outbox from '../examples/nest-orders/outbox.ts';
 import markFirst from '../examples/redis-receipts/mark-first.ts';
 import receipts from '../examples/redis-receipts/receipts.ts';
+import { race } from '../examples/sql-races/race.ts';
 import { trial } from '../src/index.ts';
+import { stepsOf } from '../src/report/services.ts';
+import { lanesOf } from '../src/report/text/lanes.ts';
 
 it.each([
   ['redis-receipts', receipts, markFirst, '2', 'cache'],
@@ -31,4 +34,17 @@ it('nest-orders', async () => {
   expect(evidence.map(({ did }) => did)).toEqual(
     expect.arrayContaining(['sql-commit', 'no-output']),
   );
+});
+
+it.each([
+  ['lost-update', 1, 'sql-invariant'],
+  ['write-skew', 1, 'sql-invariant'],
+  ['swallowed-conflict', 2, 'flow-at-least-once'],
+  ['outbox-gap', 8, 'flow-at-least-once'],
+])('sql-races: %s', async (name, seed, property) => {
+  expect((await trial(race(name, false), { seed })).result.verdict).toBe('pass');
+  const [violation] = (await trial(race(name, true), { seed })).result.violations;
+  expect(violation.property).toBe(property);
+  expect(lanesOf(stepsOf(violation)).length).toBeGreaterThan(1);
+  expect(JSON.stringify(violation)).toContain('sql-races/handlers.mjs');
 });

@@ -26,8 +26,8 @@ export { checkRequests, recordAttempt, startEndpoint } from './http/observe.ts';
 export { httpProtocol } from './http/protocol.ts';
 export { type HttpRoute, routesOfServer } from './http/routes.ts';
 export { sqlInvariant } from './postgres/checks/invariant.ts';
+export { lostCommitResponse, slowCommit } from './postgres/commit-faults.ts';
 export type { SqlEvent } from './postgres/events.ts';
-export { lostCommitResponse } from './postgres/lost-commit-response.ts';
 
 export const dependencySigns: readonly DependencySigns[] = [
   schemaRegistrySigns,

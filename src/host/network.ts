@@ -89,6 +89,8 @@ export interface Connection {
   readonly peer: string;
   /** The port of this end. Only the simulated network tells it. */
   readonly port?: number;
+  /** The other end is gone, which a keepalive probe would find. Only in the simulated network. */
+  readonly isHalfOpen?: boolean;
   /** The RFC 2253 subject of the peer's verified TLS certificate. */
   readonly peerSubject?: string | undefined;
   /**

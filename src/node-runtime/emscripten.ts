@@ -2,6 +2,7 @@
  * Loads a CommonJS bundle that was built with Emscripten so that it is deterministic: it gets its
  * clock and randomness from the caller, sees no runtime, and its timers never fire.
  */
+import v8 from 'node:v8';
 import { readBytes, readText } from './loader/package-files.ts';
 
 export interface WasmMemory {
@@ -12,10 +13,8 @@ export interface Surroundings {
   /** Milliseconds since the epoch, with a fraction. It must advance between calls. */
   nowMs(): number;
   fillRandom(bytes: Uint8Array): void;
-  /** Supplies each memory, given a function that allocates a new one. */
-  memory?(allocate: () => WasmMemory): WasmMemory;
-  /** Receives the exports of each main module. */
-  onInstance?(exports: Record<string, unknown>): void;
+  /** Supplies the module for bytes that the bundle compiles; undefined for the usual one. */
+  compile?(bytes: Int8Array): object | undefined;
 }
 
 interface Wasm {
@@ -29,14 +28,28 @@ const modules = new Map<string, object>();
 const compiled = new Map<string, (...globals: unknown[]) => void>();
 
 /** Compiles a `.wasm` file once per process. */
-export function compileWasm(path: string): object {
-  if (!modules.has(path)) modules.set(path, new WebAssembly.Module(readBytes(path)));
+export function compileWasm(path: string, read: (path: string) => Uint8Array = readBytes): object {
+  if (modules.has(path)) return modules.get(path)!;
+  // Node 20 gives large functions stack frames of over 10 kB once it has optimized them. How deep
+  // they can recurse would then depend on timing.
+  if (process.versions.v8.startsWith('11.3.') && !('Bun' in globalThis))
+    v8.setFlagsFromString('--no-turbo-use-mid-tier-regalloc-for-huge-functions');
+  modules.set(path, new WebAssembly.Module(read(path)));
   return modules.get(path)!;
 }
 
+export const instantiateWasm = (
+  module: object,
+  imports: object,
+): { exports: Record<string, unknown> } => new WebAssembly.Instance(module, imports);
+
+/** A memory that never grows, so views of it stay valid. */
+export const newWasmMemory = (pages: number): WasmMemory =>
+  new WebAssembly.Memory({ initial: pages, maximum: pages });
+
 /** Each call returns new exports that share no state with earlier ones. */
 export function loadEmscripten(path: string, surroundings: Surroundings): unknown {
-  const { nowMs, fillRandom, onInstance, memory = (allocate) => allocate() } = surroundings;
+  const { nowMs, fillRandom, compile } = surroundings;
   const module = { exports: {} };
   const random = (): number => {
     const word = new Uint32Array(1);
@@ -56,9 +69,9 @@ export function loadEmscripten(path: string, surroundings: Surroundings): unknow
     setTimeout: (): number => 0,
     clearTimeout: (): void => {},
     WebAssembly: Object.create(WebAssembly, {
-      Memory: {
-        value: new Proxy(WebAssembly.Memory, {
-          construct: (Real, [limits]) => memory(() => new Real(limits)),
+      Module: {
+        value: new Proxy(WebAssembly.Module, {
+          construct: (Real, [bytes]) => compile?.(bytes) ?? new Real(bytes),
         }),
       },
       // The real one resolves in a later turn of the real event loop.
@@ -67,7 +80,6 @@ export function loadEmscripten(path: string, surroundings: Surroundings): unknow
           const module = code instanceof WebAssembly.Module ? code : new WebAssembly.Module(code);
           const instance = new WebAssembly.Instance(module, imports);
           if (module !== code) return { module, instance };
-          onInstance?.(instance.exports);
           return instance;
         },
       },

@@ -9,6 +9,7 @@ import type { ViolationReport } from '../kafka-suite/run/result.ts';
 export const fixes: Readonly<Record<string, RegExp>> = {
   'Commit order': /^flow-at-least-once (commit-before-|call-failed|output-lost|row-lost)/,
   'Dual write': /^flow-at-least-once (skipped-on-redelivery|(row|taken)-without-output)/,
+  'Overlapping transactions': /^flow-at-least-once committed-out-of-order/,
   'Early response': /^flow-at-least-once accepted-without-output/,
   Deduplication: /^flow-at-most-once (redelivered|read-again|repeated-input|resent)/,
   'Retries and order': /^flow-order (concurrent|delayed|different-paths)/,

@@ -7,6 +7,7 @@ import type { Warning } from '../services/checks/warnings.ts';
 import { atSecond, counted, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
+import { laneLines, laneOf, lanesOf, laneText } from './text/lanes.ts';
 import { siteInWords, stepInWords } from './text/service-words.ts';
 
 /** The steps of a violation by a service; empty for any other violation. */
@@ -15,8 +16,17 @@ export const stepsOf = ({ evidence }: Pick<ViolationReport, 'evidence'>): Servic
 
 /** The story, and then the source around the line at fault. */
 export function storyLines(steps: readonly ServiceStep[]): string[] {
+  const lanes = lanesOf(steps);
+  const opening = steps.find((step) => lanes.includes(laneOf(step)));
   const story = steps.flatMap((step) => {
     const time = step.did === 'no-output' ? 'at the end' : atSecond(microsToMs(step.atUs));
+    if (lanes.includes(laneOf(step))) {
+      const head = step === opening ? laneLines(lanes) : [];
+      const row = laneLines(lanes.map((lane) => (lane === laneOf(step) ? laneText(step) : '')));
+      return [...head, ...row].map(
+        (line, at) => `${(at === head.length ? time : '').padEnd(11)}  ${line}`,
+      );
+    }
     const text = stepInWords(step);
     const [first, ...more] = step.did === 'print' ? text.split('\n') : [text];
     return [

@@ -6,6 +6,7 @@
 
 import * as z from 'zod';
 import type { Program } from '../host/host.ts';
+import type { RandomStream } from '../host/random.ts';
 import type { ServiceContext } from './context.ts';
 import type { EventOrigin, Exchange } from './effects/effects.ts';
 import type { Protocol } from './effects/protocol.ts';
@@ -30,6 +31,8 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   readonly isDurable?: boolean;
   /** More faults for the service mix, which sets their target and time. */
   readonly faults?: readonly MixedFault[];
+  /** Like `faults`, but they only slow it down, so the mix injects them more often. */
+  readonly delays?: readonly MixedFault[];
   /** Splits one connection into requests, which become fault points. Default: HTTP. */
   protocol?(): Protocol;
   /** Reads what services asked of the machine `server`, for stories. Default: HTTP. */
@@ -65,6 +68,8 @@ export interface DependencyTrial<Context extends ServiceContext = ServiceContext
   originOf(peer: string): EventOrigin;
   /** Whether a fault drops the response to this commit of `client`. */
   losesCommitResponse(client: string): boolean;
+  /** How long a fault delays this commit of `client`. */
+  commitDelayMs?(client: string, random: RandomStream): number;
   /** Ends the trial as inconclusive, before a limit of the stand-in causes a false alarm. */
   giveUp(reason: string): void;
 }

@@ -116,6 +116,10 @@ export class SimConnection implements Connection, LinkWaiter {
     return Math.max(this.#lastArrival, this.other === null ? 0 : this.other.#lastArrival);
   }
 
+  get isHalfOpen(): boolean {
+    return this.state === 'open' && this.other?.state === 'closed';
+  }
+
   pauseReading(): void {
     if (this.state === 'closed' || this.state === 'closing') return;
     this.#readingPaused = true;

@@ -1,50 +1,41 @@
 /** One PostgreSQL machine in one trial, through all of its processes. */
 
-import { secondsToMicros } from '../../base/time.ts';
+import { msToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { DiskError } from '../../host/disk.ts';
 import type { Host, Program } from '../../host/host.ts';
 import type { DependencyTrial, RunningDependency } from '../../services/dependency.ts';
-import type { EventOrigin } from '../../services/effects/effects.ts';
-import { faultsReaching } from '../../services/faults/reach.ts';
 import { DatabaseChecks } from './checks/database-checks.ts';
+import { changesCatalog } from './checks/tables.ts';
+import { stackDepthExceeded } from './engine/connection.ts';
 import { DataDirectory } from './engine/data-directory.ts';
-import { Engine, EngineDown } from './engine/engine.ts';
 import { imageOf, install } from './engine/image.ts';
-import { type Files, startPglite } from './engine/pglite.ts';
 import type { SqlEvent } from './events.ts';
 import { defaultDatabase } from './init-scripts.ts';
 import type { PostgresSettings } from './options.ts';
-import { Backend } from './server/backend.ts';
+import { EngineDown, EngineLimit } from './pglite/errors.ts';
+import type { Files } from './pglite/files.ts';
+import { signal } from './pglite/kernel.ts';
+import { type Engine, type StartOptions, startEngine } from './pglite/postmaster.ts';
+import { Inspectors } from './server/inspectors.ts';
 import { Server, type ServerRole } from './server/server.ts';
+import type { Session } from './server/session.ts';
 import { SqlError } from './wire.ts';
 
-/** A request of a transaction's client can fail or be retried for this long after a fault. */
-const aftermathUs = secondsToMicros(15);
-
-/** A database of the machine. Each has its own engine and data directory. */
-interface Stored {
-  readonly name: string;
-  readonly image: Files;
-  readonly checks: DatabaseChecks;
-}
-
-interface Opened {
-  readonly server: Server;
-  /** Both end all sessions first. */
-  finish(): Promise<void>;
-  shutDown(): Promise<void>;
-}
+/** PostgreSQL's default. Ordeal's own connections are added to it. */
+const mostConnections = 100;
 
 export class Database implements RunningDependency {
   readonly #trial: DependencyTrial;
-  readonly #settings: PostgresSettings;
-  readonly #databases: readonly Stored[];
+  readonly #listed: readonly string[];
+  readonly #image: Files;
   readonly #port: number;
-  readonly #engines: Engine[] = [];
+  readonly #checks = new Map<string, DatabaseChecks>();
   /** The names under which services have changed rows of the default database. */
   readonly #sharedNames = new Set<string>();
-  #running: { host: Host; opened: readonly Opened[] } | null = null;
+  #transactions = 0;
+  #engine: Engine | null = null;
+  #running: { finish(done: () => void): void; stop(): void } | null = null;
 
   static async create(
     trial: DependencyTrial,
@@ -52,45 +43,36 @@ export class Database implements RunningDependency {
     port: number,
   ): Promise<Database> {
     const field = `machines.${trial.name}`;
+    if (settings.hasMaxWait) {
+      const message = `${field}.maxWaitMs is no longer needed, because transactions overlap: remove it`;
+      trial.context.findings.warnings.add('setting-without-effect', trial.name, message);
+    }
     try {
-      const names = settings.databases.slice(1).map(({ name }) => name);
-      const images: Files[] = [];
-      for (const database of settings.databases) images.push(await imageOf(database, names));
-      return new Database(trial, settings, images, port);
+      return new Database(trial, settings, await imageOf(settings), port);
     } catch (error) {
       throw error instanceof SqlError ? new InvalidInputError(`${field}.${error.message}`) : error;
     }
   }
 
-  constructor(trial: DependencyTrial, settings: PostgresSettings, images: Files[], port: number) {
+  constructor(trial: DependencyTrial, settings: PostgresSettings, image: Files, port: number) {
     this.#trial = trial;
-    this.#settings = settings;
+    this.#listed = settings.listed;
+    this.#image = image;
     this.#port = port;
-    this.#databases = settings.databases.map(({ name, invariants }, at) => {
+    for (const key of [defaultDatabase, ...settings.listed]) {
       const queries = trial.queries.filter(
-        ({ database = '' }) => this.#indexOf(database.slice(trial.name.length + 1)) === at,
+        ({ database = '' }) => this.#keyOf(database.slice(trial.name.length + 1)) === key,
       );
-      return {
-        name,
-        image: images[at]!,
-        checks: new DatabaseChecks({ ...trial, queries }, invariants),
-      };
-    });
+      const invariants = settings.invariants.get(key) ?? [];
+      this.#checks.set(key, new DatabaseChecks({ ...trial, queries }, invariants));
+    }
   }
 
   readonly program: Program = (host) => {
     this.#running = null;
     this.dispose();
-    const onFailure = (error: unknown): void => {
-      if (!(error instanceof DiskError || error instanceof EngineDown)) throw error;
-      host.log('error', `PANIC: ${error.message}`);
-      host.exit(1, error.message);
-    };
-    let stop = (): void => host.exit(0, 'asked to stop');
-    this.#start(host, onFailure).then((shutDown) => {
-      stop = shutDown;
-    }, onFailure);
-    return { stop: () => stop() };
+    this.#start(host).catch((error) => this.#fail(host, error));
+    return { stop: () => (this.#running ? this.#running.stop() : host.exit(0, 'asked to stop')) };
   };
 
   isReady(): boolean {
@@ -98,142 +80,143 @@ export class Database implements RunningDependency {
   }
 
   dispose(): void {
-    for (const engine of this.#engines.splice(0)) engine.dispose();
+    this.#engine?.kernel.memory.dispose();
+    this.#engine = null;
   }
 
   finish(done: () => void): void {
-    const { host, opened } = this.#running!;
-    host.timers.after(0, () => void Promise.all(opened.map((one) => one.finish())).then(done));
+    this.#running!.finish(done);
   }
 
-  #indexOf(database: string): number {
-    const at = this.#settings.databases.findIndex(({ name }) => name === database);
-    return Math.max(0, at);
+  #keyOf(database: string): string {
+    return this.#listed.includes(database) ? database : defaultDatabase;
   }
 
-  /** Resolves to the function that shuts the process down. */
-  async #start(host: Host, onFailure: (error: unknown) => void): Promise<() => void> {
-    const opened: Opened[] = [];
-    for (const database of this.#databases)
-      opened.push(await this.#open(host, database, onFailure));
-    const serverOf = (name: string): Server => opened[this.#indexOf(name)]!.server;
+  #fail(host: Host, error: unknown): void {
+    if (error instanceof EngineLimit) this.#giveUp(error);
+    else if (!(error instanceof DiskError || error instanceof EngineDown)) throw error;
+    host.log('error', `PANIC: ${error.message}`);
+    host.exit(1, error.message);
+  }
+
+  #giveUp({ message }: EngineLimit): void {
+    this.#trial.giveUp(`${this.#trial.name} reached the limit ${message}`);
+  }
+
+  async #start(host: Host): Promise<void> {
+    const directory = new DataDirectory(host.disk, 'data');
+    const files = await directory.open(this.#image);
+    const engine = await startEngine({
+      ...surroundingsOf(host),
+      maxConnections: mostConnections + this.#checks.size + 1,
+      prepare(fs) {
+        install(fs, files);
+        directory.mirror(fs);
+      },
+    });
+    this.#engine = engine;
+    await directory.flush();
+    if (!engine.kernel.processes.has(engine.postmaster.pid))
+      throw new EngineDown('PostgreSQL cannot start on its files');
+    const inspectors = new Inspectors(engine, this.#listed);
+    for (const [key, checks] of this.#checks) checks.update(inspectors.reader(key), null);
+    const server = new Server(host, engine, directory, this.#role(host, inspectors));
+    const closeAll = (then: () => void): void => {
+      listener.close();
+      server.closeAll(then);
+    };
+    const finish = (done: () => void): void => {
+      for (const [key, checks] of this.#checks) checks.conclude(inspectors.reader(key));
+      done();
+    };
+    const stop = (): void => {
+      this.#running = null;
+      closeAll(() => engine.postmaster.signals.add(signal.INT));
+    };
     const listener = host.network.listen(
       this.#port,
-      (connection) => serverOf(defaultDatabase).accept(connection, serverOf),
+      (connection) => server.accept(connection),
       () => {
-        this.#running = { host, opened };
-      },
-    );
-    return () => {
-      this.#running = null;
-      listener.close();
-      Promise.all(opened.map((one) => one.shutDown())).then(
-        () => host.exit(0, 'asked to stop'),
-        onFailure,
-      );
-    };
-  }
-
-  async #open(
-    host: Host,
-    { name, image, checks }: Stored,
-    onFailure: ServerRole['onFailure'],
-  ): Promise<Opened> {
-    const directory = new DataDirectory(host.disk, `data${this.#indexOf(name) || ''}`);
-    const engine = await startEngine(host, name, directory, await directory.open(image));
-    this.#engines.push(engine);
-    const backend = new Backend(engine, name || 'postgres', (problem) =>
-      this.#trial.giveUp(`${this.#trial.name} does not support ${problem} (ORDEAL_UNSUPPORTED)`),
-    );
-    await directory.flush();
-    checks.afterStart(backend);
-    const server = new Server(host, backend, directory, {
-      ...this.#role(backend, checks),
-      onFailure,
-    });
-    const closeAll = (): Promise<void> => new Promise((closed) => server.closeAll(closed));
-    return {
-      server,
-      finish: () => closeAll().then(() => checks.atEnd(backend)),
-      async shutDown() {
-        await closeAll();
-        engine.shutDown();
-        await directory.flush();
-      },
-    };
-  }
-
-  #role(backend: Backend, checks: DatabaseChecks): Omit<ServerRole, 'onFailure'> {
-    const { name: database, context, losesCommitResponse } = this.#trial;
-    return {
-      maxWaitMs: this.#settings.maxWaitMs,
-      originOf: this.#trial.originOf,
-      onSteps: (origin, { id: connection, database: databaseName }, steps) => {
-        const common = { ...origin, atUs: context.now(), database, databaseName, connection };
-        const events = steps.map(
-          (step): SqlEvent => ({ is: 'sql', ...common, ...step, isAcknowledged: false }),
-        );
-        for (const event of events) {
-          context.effects.add(event);
-          if (event.step === 'commit') checks.committed(event);
-          if (/^(INSERT|UPDATE|DELETE)/.test(event.result ?? '')) this.#noteSharing(databaseName);
-        }
-        return () => {
-          for (const event of events) event.isAcknowledged = true;
+        this.#running = {
+          stop,
+          finish: (done) => host.timers.after(0, () => closeAll(() => finish(done))),
         };
       },
-      onIdle: () => checks.betweenTransactions(backend),
-      losesCommitResponse: ({ machine }) => losesCommitResponse(machine),
-      onStall: (holder, waiter) => this.#stalled(holder, waiter),
+    );
+  }
+
+  #role(host: Host, inspectors: Inspectors): ServerRole {
+    const { name, context, originOf, losesCommitResponse, commitDelayMs } = this.#trial;
+    const random = host.random.stream('backends');
+    return {
+      random,
+      originOf,
+      losesCommitResponse,
+      now: () => context.now(),
+      nextTransaction: () => ++this.#transactions,
+      keepsRows: () => context.effects.traffic.bytesLeft >= 0,
+      commitDelayUs: (client) => msToMicros(commitDelayMs?.(client, random) ?? 0),
+      logIn: (user, database) => inspectors.logIn(user, database),
+      blockersOf: (pid) => inspectors.blockersOf(pid),
+      record: (session) => this.#record(session),
+      afterCommit: ({ committed, database }) => {
+        const key = this.#keyOf(database!);
+        for (const changed of committed.splice(0)) {
+          if (changesCatalog(changed)) inspectors.forgetLogins();
+          this.#checks.get(key)!.update(inspectors.reader(key), changed);
+        }
+      },
+      onAbandoned({ machine }) {
+        const message = `${machine} lost a connection during a transaction, which ${name} rolled back after at most 10 s. A real server needs idle_in_transaction_session_timeout or TCP keepalive for that`;
+        context.findings.warnings.add('blocking-transaction-ended', name, message);
+      },
+      onExit: () =>
+        this.#running
+          ? host.exit(1, 'a process of PostgreSQL crashed')
+          : host.exit(0, 'asked to stop'),
+      onFailure: (error) => this.#fail(host, error),
     };
+  }
+
+  #record(session: Session): SqlEvent[] {
+    const { name: database, context, giveUp } = this.#trial;
+    const [databaseName, connection] = [session.database!, session.backend!.pid];
+    return session.log.take().map((step) => {
+      const event: SqlEvent = {
+        is: 'sql',
+        ...step,
+        database,
+        databaseName,
+        connection,
+        isAcknowledged: false,
+      };
+      context.effects.add(event);
+      if (event.step === 'commit') this.#checks.get(this.#keyOf(databaseName))!.committed(event);
+      if (/^(INSERT|UPDATE|DELETE)/.test(event.result ?? '')) this.#noteSharing(databaseName);
+      if (event.error?.startsWith(stackDepthExceeded))
+        this.#giveUp(new EngineLimit('ORDEAL_POSTGRES_STACK'));
+      if (/^\s*drop\s+database\b/i.test(event.result ?? event.text))
+        giveUp(
+          `${database} does not support DROP DATABASE: drop its tables or schemas (ORDEAL_UNSUPPORTED)`,
+        );
+      return event;
+    });
   }
 
   #noteSharing(database: string): void {
-    if (this.#indexOf(database) > 0 || this.#sharedNames.has(database)) return;
+    if (this.#listed.includes(database) || this.#sharedNames.has(database)) return;
     const [first] = this.#sharedNames.add(database);
     if (first === database) return;
     const message = `The databases "${first}" and "${database}" shared their tables. To keep them apart, list them in postgres({ databases }).`;
     this.#trial.context.findings.standIn(`${this.#trial.name}/${database}`, message);
   }
-
-  #stalled(holder: EventOrigin, waiter: EventOrigin | null): SqlError {
-    const { name, context, giveUp } = this.#trial;
-    const last = context.effects
-      .of<SqlEvent>('sql')
-      .findLast(({ database, machine }) => database === name && machine === holder.machine);
-    const transaction = `a transaction of ${holder.machine} (last statement: ${last?.text.replace(/\s+/g, ' ').trim().slice(0, 80)})`;
-    const problem =
-      waiter === null
-        ? `${transaction} waits for an advisory lock of another connection`
-        : `${transaction} kept a query of ${waiter.machine} waiting for ${this.#settings.maxWaitMs} ms`;
-    if (
-      waiter !== null &&
-      faultsReaching(context, [holder.machine], holder.atUs - aftermathUs, context.now()).length > 0
-    ) {
-      const message = `${problem} during a fault, so its connection was closed`;
-      context.findings.warnings.add('blocking-transaction-ended', name, message);
-    } else {
-      const remedy =
-        waiter === null
-          ? 'Take the lock before BEGIN'
-          : "Run a transaction's queries on its own connection and always end it, or raise maxWaitMs";
-      giveUp(
-        `${name} runs one transaction at a time, and ${problem} (ORDEAL_SERIAL_TRANSACTIONS). ${remedy}`,
-      );
-    }
-    return new SqlError('25P03', `ORDEAL_SERIAL_TRANSACTIONS: ${problem}`);
-  }
 }
 
-async function startEngine(
-  host: Host,
-  database: string,
-  directory: DataDirectory,
-  files: Files,
-): Promise<Engine> {
-  const random = host.random.stream(`postgres${database}`);
+function surroundingsOf(host: Host): Omit<StartOptions, 'prepare' | 'maxConnections'> {
+  const random = host.random.stream('postgres');
   let [wallMs, nowUs] = [0, 0];
-  const started = await startPglite({
+  return {
+    monotonicUs: () => host.clock.monotonicUs(),
     // Two transactions never have the same timestamp, also within one virtual millisecond.
     nowMs() {
       const before = wallMs;
@@ -243,12 +226,5 @@ async function startEngine(
     },
     fillRandom: (bytes) => bytes.set(bytes.map(() => random.int(256))),
     log: (line) => host.log('info', line),
-    prepare(fs) {
-      install(fs, files);
-      directory.mirror(fs);
-    },
-  }).catch((cause: unknown) => {
-    throw new EngineDown('PostgreSQL cannot start on its files', { cause });
-  });
-  return new Engine(started);
+  };
 }

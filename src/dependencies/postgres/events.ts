@@ -1,6 +1,13 @@
 /** SQL in the observed history and in stories. */
 
+import type { Micros } from '../../base/ids.ts';
 import type { EventOrigin } from '../../services/effects/effects.ts';
+
+export interface LockWait {
+  readonly fromUs: Micros;
+  /** The transactions that held the lock, or were ahead in its queue. */
+  readonly blockers: readonly number[];
+}
 
 /** A statement on a `postgres()` machine, or the end of a transaction that wrote. */
 export interface SqlEvent extends EventOrigin {
@@ -18,6 +25,16 @@ export interface SqlEvent extends EventOrigin {
   readonly result: string | null;
   /** The SQLSTATE and the message of one that failed. */
   readonly error: string | null;
+  /** Unique on its machine. The transactions of one multi-statement query share a number. */
+  readonly transaction?: number;
+  /** When a statement began. `atUs` is when it ended. */
+  readonly startedUs?: Micros;
+  /** Its last wait for a lock. */
+  readonly wait?: LockWait;
+  /** With tabs between the values. Missing after the first 32 MB of a trial's traffic. */
+  readonly rows?: readonly string[];
+  /** A fault caused its error. */
+  readonly isInjected?: boolean;
   /** Whether the database sent a response. */
   isAcknowledged: boolean;
 }
@@ -32,11 +49,17 @@ export type SqlFacts =
       readonly reply?: string | null;
       /** It wrote in a transaction that did not commit. */
       readonly isUndone?: boolean;
+      readonly transaction?: number | undefined;
+      /** The start of the rows that it returned. */
+      readonly rows?: string;
+      /** The step is the start of a wait for these transactions. */
+      readonly waitsFor?: readonly number[];
     }
   | {
       readonly did: 'sql-commit';
       readonly database: string;
       readonly record: string | null;
+      readonly transaction?: number | undefined;
       readonly isAcknowledged: boolean;
     }
   | { readonly did: 'row-lost'; readonly record: string };

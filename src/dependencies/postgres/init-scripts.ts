@@ -16,14 +16,12 @@ export interface InitScript {
 type Init = readonly (string | URL)[];
 
 const mostScriptBytes = 32 << 20;
-/** Roles and the list of databases belong to the whole server. */
-const serverWide = [
-  /^(create|alter|drop)\s+(role|user(?!\s+mapping\b)|group|database)\b/i,
-  /^(grant|revoke)\b(?!.*\son\s+(?!\s|database\b))/is,
-];
 
-/** `inits` has the default database first, as has the result. Throws an Error naming the field. */
-export function scriptsByDatabase(inits: ReadonlyMap<string, Init>): Map<string, InitScript[]> {
+/** `listed` names the databases with their own tables. Throws an Error naming the field. */
+export function readInits(inits: ReadonlyMap<string, Init>): {
+  scripts: InitScript[];
+  listed: string[];
+} {
   const scripts = [...inits].flatMap(([database, init]) =>
     init.flatMap((given) => readScripts(given, database)),
   );
@@ -35,16 +33,7 @@ export function scriptsByDatabase(inits: ReadonlyMap<string, Init>): Map<string,
   const keys = new Set(inits.keys());
   // Tables that the scripts keep apart must not end up in one database.
   if (new Set(withTables).size > 1) for (const name of withTables) if (name) keys.add(name);
-  const keyOf = ({ database }: ScriptStatement): string =>
-    database !== null && keys.has(database) ? database : defaultDatabase;
-  const scriptsOf = (key: string): InitScript[] =>
-    scripts.map(({ name, statements }) => ({
-      name,
-      statements: statements.filter(
-        (one) => keyOf(one) === key || serverWide.some((kind) => kind.test(one.sql)),
-      ),
-    }));
-  return new Map([...keys].map((key) => [key, scriptsOf(key)]));
+  return { scripts, listed: [...keys].filter((key) => key !== defaultDatabase) };
 }
 
 function readScripts(given: string | URL, database: string): InitScript[] {

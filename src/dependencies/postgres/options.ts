@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
 import type { FileAddress } from '../../services/machines/schema.ts';
-import { defaultDatabase, type InitScript, scriptsByDatabase } from './init-scripts.ts';
+import { defaultDatabase, type InitScript, readInits } from './init-scripts.ts';
 
 export interface SqlInvariant {
   /** Shown in reports. */
@@ -23,20 +23,17 @@ export interface DatabaseOptions {
 export interface PostgresOptions extends DatabaseOptions {
   /** Databases with their own tables, by name. Any other name leads to the default database. */
   readonly databases?: Readonly<Record<string, DatabaseOptions>>;
-  /** How long an idle transaction may keep other connections waiting. The default is 10,000. */
+  /** @deprecated It has no effect, because transactions overlap. */
   readonly maxWaitMs?: number;
 }
 
-export interface DatabaseSettings {
-  readonly name: string;
-  readonly scripts: readonly InitScript[];
-  readonly invariants: readonly SqlInvariant[];
-}
-
 export interface PostgresSettings {
-  /** The default database is the first. */
-  readonly databases: readonly DatabaseSettings[];
-  readonly maxWaitMs: number;
+  readonly scripts: readonly InitScript[];
+  /** The databases with their own tables, without the default one. */
+  readonly listed: readonly string[];
+  /** By database. */
+  readonly invariants: ReadonlyMap<string, readonly SqlInvariant[]>;
+  readonly hasMaxWait: boolean;
 }
 
 const mostDatabases = 16;
@@ -64,7 +61,7 @@ const schema = database.extend({
       'expected names of 1 to 63 characters',
     )
     .default({}),
-  maxWaitMs: z.int().min(100).max(3_600_000).default(10_000),
+  maxWaitMs: z.int().min(100).max(3_600_000).optional(),
 });
 
 /** Throws InvalidInputError. */
@@ -75,14 +72,11 @@ export function settingsOf(options: PostgresOptions): PostgresSettings {
   const given = new Map([[defaultDatabase, data], ...Object.entries(data.databases)]);
   try {
     const inits = new Map([...given].map(([name, { init }]) => [name, [init].flat()]));
-    const databases = [...scriptsByDatabase(inits)].map(([name, scripts]) => ({
-      name,
-      scripts,
-      invariants: given.get(name)?.invariants ?? [],
-    }));
-    if (databases.length > mostDatabases + 1)
+    const { scripts, listed } = readInits(inits);
+    const invariants = new Map([...given].map(([name, one]) => [name, one.invariants]));
+    if (listed.length > mostDatabases)
       throw new Error(`databases: more than ${mostDatabases}: keep those that the services use`);
-    return { databases, maxWaitMs: data.maxWaitMs };
+    return { scripts, listed, invariants, hasMaxWait: data.maxWaitMs !== undefined };
   } catch (problem) {
     throw new InvalidInputError(`postgres(): ${(problem as Error).message}`);
   }

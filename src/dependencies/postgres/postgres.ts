@@ -14,11 +14,11 @@ export function postgres(options: PostgresOptions = {}): DependencyMachine {
     kind: 'postgres',
     port,
     standIn:
-      'PostgreSQL ran as PGlite, which runs transactions one after another. Bugs that need ' +
-      'overlapping transactions cannot be found: lost updates within transactions, deadlocks, ' +
-      'serialization failures, competing SKIP LOCKED workers and ids that commit out of order.',
+      'PostgreSQL ran as WebAssembly. Transactions overlap, but a statement runs alone from its ' +
+      'first row until it waits, so a race inside one statement cannot be found.',
     packages: [],
     isDurable: true,
+    delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
     protocol: postgresProtocol,
     calls: sqlCalls,
     failingOperations: failingStatements,

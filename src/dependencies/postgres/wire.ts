@@ -37,21 +37,26 @@ export function messageOf(type: string, ...fields: (string | number | Uint8Array
 
 export const query = (sql: string): Message => messageOf('Q', sql);
 
-/** `status` is I for idle, T in a transaction and E in a failed one. */
-export const readyForQuery = (status: string): Message => messageOf('Z', encoder.encode(status));
+/** It has no type byte. The default is protocol 3.0. */
+export const startUpPacket = (
+  parameters: Readonly<Record<string, string>>,
+  version = 3 << 16,
+): Message => messageOf(' ', version, ...Object.entries(parameters).flat(), '').subarray(1);
 
 export const errorResponse = (severity: string, { code, message }: SqlError): Message =>
   messageOf('E', `S${severity}`, `V${severity}`, `C${code}`, `M${message}`, '');
 
 /** Throws SqlError for an impossible length. */
-export function splitMessages(bytes: Uint8Array): { messages: Message[]; rest: Uint8Array } {
+export function splitMessages(
+  bytes: Uint8Array,
+  mostBytes = mostMessageBytes,
+): { messages: Message[]; rest: Uint8Array } {
   const view = viewOf(bytes);
   const messages: Message[] = [];
   let at = 0;
   while (at + 5 <= bytes.length) {
     const length = view.getInt32(at + 1);
-    if (length < 4 || length > mostMessageBytes)
-      throw new SqlError('08P01', 'invalid message length');
+    if (length < 4 || length > mostBytes) throw new SqlError('08P01', 'invalid message length');
     if (at + 1 + length > bytes.length) break;
     messages.push(bytes.subarray(at, at + 1 + length));
     at += 1 + length;
@@ -92,6 +97,14 @@ function valuesAt(message: Message, from: number): (string | null)[] {
 
 export const rowsOf = (responses: readonly Message[]): (string | null)[][] =>
   responses.filter((one) => typeOf(one) === 'D').map((row) => valuesAt(row, 5));
+
+/** The column names of a RowDescription. */
+export function columnsOf(description: Message): string[] {
+  const names: string[] = [];
+  for (let at = 7; at < description.length; at = description.indexOf(0, at) + 19)
+    names.push(stringsOf(description, 1, at)[0]!);
+  return names;
+}
 
 /** The parameters of a Bind message; none if it is malformed, which the backend rejects. */
 export function parametersOf(bind: Message): (string | null)[] {

@@ -2,6 +2,7 @@
 
 import type { BaseFaultContext } from '../../harness/faults/context.ts';
 import type { FaultPoints } from '../../services/explore/fault-points.ts';
+import type { CommitDelay } from '../../services/faults/disturbance.ts';
 import type { Machine } from '../../sim/machine.ts';
 import type { SettingsOverrides } from '../config/settings.ts';
 import type { ClusterView } from '../model/cluster-view.ts';
@@ -23,6 +24,7 @@ export interface FaultContext extends BaseFaultContext {
   readonly credentials: Pick<Credentials, 'of'>;
   /** Active faults that drop the responses to SQL commits on or from a machine. */
   readonly commitLosses: Set<{ readonly machine: string; left: number }>;
+  readonly commitDelays: Set<CommitDelay>;
   readonly faultPoints: FaultPoints;
   /** The next process on a node's machine has these settings in place of the scenario's. */
   readonly reconfigure: (machine: Machine, settings: SettingsOverrides) => void;

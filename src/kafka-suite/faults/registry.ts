@@ -5,7 +5,12 @@
  */
 
 import * as z from 'zod';
-import { httpError, httpTimeout, lostCommitResponse } from '../../dependencies/registry.ts';
+import {
+  httpError,
+  httpTimeout,
+  lostCommitResponse,
+  slowCommit,
+} from '../../dependencies/registry.ts';
 import * as general from '../../harness/faults/general-kinds.ts';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { atPoint } from '../../services/explore/at-point.ts';
@@ -79,6 +84,7 @@ const kinds = [
 const forServices = [
   onKafka(atPoint),
   onKafka(lostCommitResponse),
+  onKafka(slowCommit),
   badRecord,
   kafkaError,
   onKafka(httpError),

@@ -85,6 +85,7 @@ export function clusterParts(
       content: new ContentFaults(),
       requests: nodes.requests,
       commitLosses: new Set(),
+      commitDelays: new Set(),
       faultPoints: new FaultPoints(world, trial.times),
       credentials: nodes.credentials,
       reconfigure: (machine, settings) => nodes.reconfigure(machine, settings),

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
 
-const { mkdirSync, readFileSync, renameSync, writeFileSync } = fs;
+const { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } = fs;
 const packages = join(createRequire(import.meta.url).resolve('acorn/package.json'), '../..');
 
 /** The path of an entry in `node_modules/.cache/ordeal`. Null if there is no `node_modules`. */
@@ -25,6 +25,17 @@ export function readCached(path: string): Uint8Array | null {
   }
 }
 
+/** Prints that an entry is being computed. Of several workers, only the first prints it. */
+export function announceEntry(path: string, message: string): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(`${path}.announced`, '', { flag: 'wx' });
+    writeSync(2, `${message}\n`);
+  } catch {
+    // Another worker has printed it, or the installation is read-only.
+  }
+}
+
 export function writeCached(path: string, bytes: Uint8Array): void {
   try {
     const checksum = Buffer.alloc(4);
@@ -34,6 +45,7 @@ export function writeCached(path: string, bytes: Uint8Array): void {
     const temporary = `${path}.${process.pid}`;
     writeFileSync(temporary, Buffer.concat([checksum, bytes]));
     renameSync(temporary, path);
+    rmSync(`${path}.announced`, { force: true });
   } catch {
     // A read-only installation computes the bytes in each run.
   }

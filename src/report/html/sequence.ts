@@ -1,5 +1,6 @@
 /** A story as a sequence diagram: a column for each machine or topic, and a row for each step. */
 import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+import { laneOf, lanesOf, laneText } from '../text/lanes.ts';
 import { withoutSite } from '../text/service-words.ts';
 import { html, type Markup } from './markup.ts';
 
@@ -33,7 +34,11 @@ function arrowOf(step: ServiceStep): Arrow {
 }
 
 export function sequenceSection(steps: readonly ServiceStep[]): Markup | null {
-  const arrows = steps.map(arrowOf);
+  const lanes = lanesOf(steps);
+  const arrows = steps.map((step): Arrow => {
+    const lane = laneOf(step);
+    return lanes.includes(lane) ? [lane, lane, laneText(step)] : arrowOf(step);
+  });
   const names = [...new Set(arrows.flatMap((arrow) => arrow.slice(0, 2)))];
   if (names.length < 2) return null;
   // Each name has two grid columns, with its lifeline between them.

@@ -98,8 +98,11 @@ function sqlInWords(step: Of<'sql' | 'sql-commit' | 'row-lost'>): string {
   if (step.did === 'row-lost') return `${machine} recovers without the row of ${step.record}`;
   if (step.did === 'sql') {
     const values = step.parameters.length === 0 ? '' : ` with ${JSON.stringify(step.parameters)}`;
+    if (step.waitsFor)
+      return `${machine} waits for transaction ${step.waitsFor.join(' and ')} in ${step.text}${values}`;
+    const rows = step.rows === undefined ? '' : `: ${step.rows}`;
     const reply = step.reply === undefined ? '' : ` → ${step.reply ?? 'no response'}`;
-    return `${machine} runs ${step.text}${values}${reply}${step.isUndone ? ', not committed' : ''}`;
+    return `${machine} runs ${step.text}${values}${reply}${rows}${step.isUndone ? ', not committed' : ''}`;
   }
   const row = step.record === null ? '' : ` with ${step.record}`;
   const response = step.isAcknowledged ? '' : ', but gets no response';

@@ -48,6 +48,8 @@ const lostBecause: Readonly<Record<string, string>> = {
   unprocessed: 'was delivered the record, and neither sent an output nor committed',
   unread: 'never fetched the record',
   'row-without-output': 'wrote no output for the committed row',
+  'committed-out-of-order':
+    'never read the row, which was committed after a poll had returned a later one',
   'row-deleted': 'committed the row, and a later transaction removed it',
   'row-lost': 'committed the row, but the database had not synced it and lost it',
   'accepted-without-output': 'accepted the request, but its output was never stored',

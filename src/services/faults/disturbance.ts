@@ -27,3 +27,11 @@ export interface ServiceTopology extends Topology {
   /** The dependencies that run SQL. */
   readonly databases?: ReadonlySet<string>;
 }
+
+/** An active fault that delays SQL commits on or from a machine. */
+export interface CommitDelay {
+  readonly machine: string;
+  readonly oneIn: number;
+  readonly holdMs: number;
+  held: number;
+}

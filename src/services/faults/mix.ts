@@ -8,7 +8,7 @@ import type { RandomStream } from '../../host/random.ts';
 import type { HasMachines } from '../machines/schema.ts';
 import { dependenciesOf, ownMachinesOf } from '../machines/schema.ts';
 import type { MixPart, Pattern, PatternFault } from './patterns.ts';
-import { deploy, lateStart, outagesOf, scaleOut, serviceParts } from './patterns.ts';
+import { delaysOf, deploy, lateStart, outagesOf, scaleOut, serviceParts } from './patterns.ts';
 
 export interface Mix extends HasMachines {
   readonly everyMs: number;
@@ -53,6 +53,7 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
     ...(names.length > 0 ? serviceParts : []),
     ...[...dependenciesOf(given)].map(([name, one]) => outagesOf(name, one)),
     ...given.parts,
+    ...[...dependenciesOf(given)].flatMap(([name, one]) => delaysOf(name, one)),
   ].filter(({ name }) => !without.includes(name));
   const chosen = parts
     .filter(({ share }) => random.next() < share)

@@ -167,3 +167,10 @@ export function outagesOf(target: string, dependency: Dependency): MixPart {
   const others = [...unread, ...faults].map((fault) => () => [{ ...fault, target }]);
   return { name: 'dependency-outages', share: 0.5, rest: 0.7, patterns: [...outages, ...others] };
 }
+
+export function delaysOf(target: string, { delays = [] }: Dependency): MixPart[] {
+  const patterns = delays.map((fault) => () => [{ ...fault, target }]);
+  return patterns.length === 0
+    ? []
+    : [{ name: 'delays', share: 0.6, weight: 2, rest: 0.1, most: 2, patterns }];
+}

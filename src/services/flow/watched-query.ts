@@ -31,14 +31,24 @@ export class WatchedQuery {
 
   /** In `text`, each row ends with U+0001. */
   update(text: string, origin: EventOrigin, isRecovery: boolean): void {
-    const before = this.#text;
+    this.replace(rowsOf(this.#text), rowsOf(text), origin, isRecovery);
     this.#text = text;
+  }
+
+  /** Like `update`, for a part of the result. Use only one of the two. */
+  replace(
+    before: readonly string[],
+    after: readonly string[],
+    origin: EventOrigin,
+    isRecovery: boolean,
+  ): void {
     this.problem = null;
-    const common = text.slice(0, before.length) === before ? before.length : 0;
+    let common = 0;
+    while (common < before.length && before[common] === after[common]) common++;
     const left = new Map<string, number>();
-    for (const row of rowsOf(before.slice(common))) left.set(row, (left.get(row) ?? 0) + 1);
+    for (const row of before.slice(common)) left.set(row, (left.get(row) ?? 0) + 1);
     const added: string[] = [];
-    for (const row of rowsOf(text.slice(common))) {
+    for (const row of after.slice(common)) {
       const count = left.get(row) ?? 0;
       if (count > 0) left.set(row, count - 1);
       else added.push(detached(row));

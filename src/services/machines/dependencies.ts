@@ -25,6 +25,13 @@ export async function startDependencies(trial: ServiceTrial, services: Services)
         [...arena.commitLosses].some(
           (loss) => loss.left > 0 && [name, client].includes(loss.machine) && loss.left-- > 0,
         ),
+      commitDelayMs(client, random) {
+        const delay = [...arena.commitDelays].find(
+          ({ machine, oneIn }) => [name, client].includes(machine) && random.int(oneIn) === 0,
+        );
+        if (delay !== undefined) delay.held++;
+        return delay?.holdMs ?? 0;
+      },
       giveUp(reason) {
         findings.inconclusive.push(reason);
         services.isHopeless = true;

@@ -9,6 +9,7 @@ import type { CodeCounts } from '../../node-runtime/source/counters.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
 import type { Protocol } from '../effects/protocol.ts';
 import type { FaultPoints } from '../explore/fault-points.ts';
+import type { CommitDelay } from '../faults/disturbance.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { OpenOperation, ProcessTrial, Told } from './process-trial.ts';
 import type { ServiceProcess } from './processes.ts';
@@ -21,6 +22,7 @@ export interface ServiceTrial
     readonly supervisor: Supervisor;
     readonly faultPoints: FaultPoints;
     readonly commitLosses: Set<{ readonly machine: string; left: number }>;
+    readonly commitDelays: Set<CommitDelay>;
   };
   readonly history: { readonly processes: ProcessHistory };
   /** The faults of a built-in kind that the plan has for an instance. */

@@ -93,6 +93,7 @@ function explain(given: FlowCase, loss: Loss): string {
   const { context } = given;
   const { story, id, place, service, missing, failed } = loss;
   if (place.end.kind === 'topic') return context.messaging.explainLoss(given, loss);
+  if (failed === undefined && wasOvertaken(given, loss)) return 'committed-out-of-order';
   const send = failed?.tell(story);
   if (failed?.fate !== 'lost') {
     if (callOf(place)?.addsTo !== undefined) return lostFromStore(given, loss);
@@ -113,6 +114,16 @@ function explain(given: FlowCase, loss: Loss): string {
     source.causeOfLoss ? tellItem(story, place, id) : undefined,
   );
   return failed?.fate === 'lost' ? causeOfLostWrite(failed) : (source.causeOfLoss ?? 'unobserved');
+}
+
+function wasOvertaken({ context }: FlowCase, { story, id }: Loss): boolean {
+  for (const call of callsIn(context).mentioning(id)) {
+    const poll = call.addsTo === undefined ? undefined : call.tellOvertaking?.(story, id);
+    if (poll === undefined) continue;
+    story.blame(poll);
+    return true;
+  }
+  return false;
 }
 
 /** When the process passed on a record that came after `event`. Later faults did not matter. */

@@ -50,6 +50,13 @@ export class Story {
     return same ?? step;
   }
 
+  /** A step that has all of these fields. */
+  find(fields: object): StoryStep | undefined {
+    return this.#steps.find((step) =>
+      Object.entries(fields).every(([name, value]) => Reflect.get(step, name) === value),
+    );
+  }
+
   /** Marks the first candidate that has a source line as the cause, or else the first of all. */
   blame(...candidates: (StoryStep | undefined)[]): void {
     const steps = candidates.filter((step) => step !== undefined);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { dataFilesOf } from '../../../src/dependencies/postgres/engine/pglite.ts';
+import { dataFilesOf } from '../../../src/dependencies/postgres/pglite/files.ts';
 
 it('gives a new image the same bytes as one from the cache', () => {
   const file = { contents: Int8Array.of(7, -1, 2, 9).subarray(1), usedBytes: 2 };

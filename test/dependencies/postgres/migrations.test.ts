@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { scriptsByDatabase } from '../../../src/dependencies/postgres/init-scripts.ts';
+import { readInits } from '../../../src/dependencies/postgres/init-scripts.ts';
 import {
   migrationFiles,
   withoutDownSections,
@@ -40,7 +40,7 @@ it.each([
 it('reads SQL as editors save it, or names the encoding', () => {
   const read = (content) => {
     const file = pathToFileURL(join(writePackage({ 'a.sql': content }), 'a.sql'));
-    return scriptsByDatabase(new Map([['', [file]]])).get('')[0].statements;
+    return readInits(new Map([['', [file]]])).scripts[0].statements;
   };
   const sql = "-- é\nselect 'é';\n";
   for (const content of [Buffer.from(`\ufeff${sql}`, 'utf16le'), sql.replaceAll('\n', '\r')])

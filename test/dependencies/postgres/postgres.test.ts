@@ -2,10 +2,13 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { flow, scenario, trial } from '../../../src/index.ts';
 import { postgres } from '../../../src/postgres.ts';
+import { sequenceSection } from '../../../src/report/html/sequence.ts';
+import { stepsOf, storyLines } from '../../../src/report/services.ts';
 import { base, id, script } from '../../kafka-suite/services/kit.ts';
 
 const here = (name) => new URL(name, import.meta.url);
-const init = `create extension "uuid-ossp"; create table t (id text, uuid uuid default uuid_generate_v4());
+// The sleep outlasts the timers of the other backends that run during `init`.
+const init = `select pg_sleep(11); create extension "uuid-ossp"; create table t (id text, uuid uuid default uuid_generate_v4());
   create table accounts (id int, balance int); insert into accounts values (1, 100), (2, 0)`;
 const given = (file, args = [], { db = {}, ...more } = {}) => ({
   ...base,
@@ -42,9 +45,17 @@ it('keeps the state of connections apart, as PostgreSQL does', async () => {
   );
 });
 
-it('serves the pools of pg, postgres.js, Drizzle, Kysely and TypeORM', async () => {
+it('serves the pools of pg, postgres.js, Prisma, Drizzle, Kysely, Knex and TypeORM', async () => {
   expect(await factsOf('clients.mjs')).toEqual([
-    { drizzle: 15, kysely: 15, 'postgres.js': 15, unprepared: 15, typeorm: 15 },
+    {
+      drizzle: 15,
+      kysely: 15,
+      knex: 15,
+      prisma: 15,
+      'postgres.js': 15,
+      unprepared: 15,
+      typeorm: 15,
+    },
   ]);
 });
 
@@ -83,32 +94,75 @@ describe('faults', () => {
     const { violations, steps } = await write(['begin', insert, 'commit'], more);
     expect(violations).toMatchObject([{ property: 'flow-at-most-once', about: { count: 1 } }]);
     expect(steps.filter(({ did }) => did === 'sql-commit')).toMatchObject([
-      { isAcknowledged: false, site: { line: 14 } },
+      { isAcknowledged: false, site: { line: 15 } },
       { isAcknowledged: true },
     ]);
   });
 });
 
-describe('a wait that only the single backend causes', () => {
-  const db = { maxWaitMs: 500 };
-
-  it('makes the trial inconclusive', async () => {
-    const result = await write(['begin', 'pool:select 1', 'commit'], { db });
-    expect(result).toMatchObject(inconclusive('ORDEAL_SERIAL_TRANSACTIONS'));
+describe('overlapping transactions', () => {
+  it('have the outcomes that tools/postgres recorded on a real server', async () => {
+    const phases = { ...base.phases, chaosMs: 20_000 };
+    const facts = await factsOf('interleavings.mjs', [], { db: { init: [] }, phases });
+    const recorded = readFileSync(here('interleavings.txt'), 'utf8').split('\n').slice(1, -1);
+    expect(recorded.length).toBeGreaterThan(40);
+    expect(facts.map(({ line }) => line)).toEqual(recorded);
   });
 
-  it('ends the transaction of a frozen client, with a warning', async () => {
-    const input = given('writer.mjs', ['begin', insert, 'select pg_sleep(0.1)', 'commit'], {
-      db,
-      ...script(...[1_000, 3_070, 5_140].map((atMs) => ({ kind: 'pause', target: 'app1', atMs }))),
+  it('let a service query its pool inside a transaction, whatever maxWaitMs says', async () => {
+    const result = await write(['begin', insert, 'pool:select 1', 'commit'], {
+      ...stored(),
+      db: { maxWaitMs: 500 },
     });
-    input.machines.app.count = 2;
-    const { result } = await trial(input, { seed: 1 });
-    expect(result).toMatchObject({
-      verdict: 'pass',
-      warnings: [{ rule: 'blocking-transaction-ended' }, { rule: 'loss-not-checked' }],
-    });
+    expect(result).toMatchObject({ ...passes, warnings: [{ rule: 'setting-without-effect' }] });
   });
+
+  it('hide uncommitted rows from checks, which do not wait for a locked table', async () => {
+    const invariants = [
+      {
+        name: 'kept',
+        holds: 'select count(*) = 2, (select count(*) from t) from accounts',
+        when: 'each-commit',
+      },
+    ];
+    const result = await write(['begin', 'truncate accounts', `pool:${insert}`, 'rollback'], {
+      ...stored(),
+      db: { invariants },
+    });
+    expect(result).toMatchObject(passes);
+  });
+
+  it.each([
+    ['power-loss', true],
+    ['pause', false],
+  ])('are rolled back after a %s of their client: %s', async (kind, isEnded) => {
+    const faults = script({ kind, target: 'app', atMs: 500, durationMs: 11_000 });
+    const { warnings } = await write(['begin', insert, 'sleep', 'commit'], faults);
+    expect(warnings.some(({ rule }) => rule === 'blocking-transaction-ended')).toBe(isEnded);
+  });
+
+  it('are shown side by side when they deadlock', async () => {
+    const { result } = await trial(given('deadlock.mjs', [], stored()), { seed: 1 });
+    const steps = stepsOf(result.violations[0]);
+    expect(storyLines(steps).join('\n')).toMatch(
+      /\| transaction \d+ of app +\| transaction \d+ of app.*waits for.*waits for.*40P01/s,
+    );
+    expect(JSON.stringify(sequenceSection(steps))).toMatch(/transaction \d+ of app.*40P01/);
+  });
+
+  it('stay open during a slow-commit', async () => {
+    const slow = script({ kind: 'slow-commit', target: 'db', oneIn: 1, holdMs: 700 });
+    const { history, faults } = await write([insert], slow);
+    const held = history.observed.of('sql').filter((one) => one.atUs - one.startedUs > 700_000);
+    expect([held.length, faults[0].struck[0].effect]).toEqual([2, { commitsHeld: 2 }]);
+  });
+});
+
+it('streams COPY in both directions, and cancels a query', async () => {
+  const { history } = await trial(given('streams.mjs'), { seed: 1 });
+  expect(history.processes.reports[0].facts).toEqual({ copied: 'a\nb\n', code: '57014' });
+  const copy = history.observed.of('sql').filter(({ text }) => text.startsWith('copy'));
+  expect(copy.map(({ result }) => result)).toEqual(['COPY 2', 'COPY 2']);
 });
 
 describe('flows', () => {
@@ -179,9 +233,8 @@ describe('invariants', () => {
 
 describe('errors', () => {
   it.each([
-    ['copy t from stdin', 'use INSERT'],
-    ['create temp table u (n int)', 'ON COMMIT DROP'],
-    ['declare c cursor with hold for select 1', 'WITH HOLD'],
+    ['drop database if exists other', 'ORDEAL_UNSUPPORTED'],
+    ["select repeat('[', 100000)::jsonb", 'ORDEAL_POSTGRES_STACK'],
   ])('names what is not supported: %s', async (statement, remedy) => {
     expect(await write([statement])).toMatchObject(inconclusive(remedy));
   });

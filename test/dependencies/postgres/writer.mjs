@@ -11,7 +11,8 @@ for (let n = 0; n < 40; await sleep(100)) {
     client = await pool.connect();
     for (const step of process.argv.slice(2)) {
       const sql = step.replaceAll('$n', n);
-      await (sql.startsWith('pool:') ? pool.query(sql.slice(5)) : client.query(sql));
+      if (sql === 'sleep') await sleep(2_000);
+      else await (sql.startsWith('pool:') ? pool.query(sql.slice(5)) : client.query(sql));
     }
     report('stored', { id: n++ });
     client.release();

@@ -27,6 +27,12 @@ describe('a scenario with cluster: false', () => {
     expect(scenario({ ...shop })).toEqual(shop);
   });
 
+  it('sends a burst of requests', async () => {
+    const burst = fault({ kind: 'burst', target: 'load', durationMs: 2_000 });
+    const { result } = await trial(echo(burst), { seed: 1 });
+    expect(result).toMatchObject({ verdict: 'pass', faults: [{ tookEffect: true }] });
+  });
+
   it.each([
     [/cluster.brokers/, { cluster: { brokers: 0 } }],
     [/topics: it needs Kafka.*remove it/, { topics: [{ name: 'orders' }] }],

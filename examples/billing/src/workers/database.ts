@@ -1,5 +1,4 @@
 import { Socket } from 'node:net';
-// @ts-expect-error pg ships no type declarations.
 import pg from 'pg';
 
 export interface Queryable {

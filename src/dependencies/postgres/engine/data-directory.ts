@@ -1,16 +1,18 @@
 /**
  * PostgreSQL's files on the simulated disk. Its `fsync` is synchronous and the disk's is not, so it
  * works on a copy in memory. Each change and each sync is then applied to the disk in its original
- * order, and responses wait for `flush`. The disk only ever has a state that a real one could have.
+ * order, and all backends wait for `flush`. The disk only has states that a real one could have.
  */
 import { type Disk, DiskError, type DiskFile } from '../../../host/disk.ts';
-import { dataPath, type FileSystem, type Files, type FsNode } from './pglite.ts';
+import {
+  dataPath,
+  type FileSystem,
+  type Files,
+  type FsNode,
+  type Stream,
+} from '../pglite/files.ts';
 
 const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
-
-interface Stream {
-  readonly node: FsNode;
-}
 
 export class DataDirectory {
   readonly #disk: Disk;

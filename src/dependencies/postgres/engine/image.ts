@@ -4,24 +4,18 @@
  */
 import { inflate } from 'pako';
 import seedrandom from 'seedrandom';
+import { assert } from '../../../base/assert.ts';
 import { joinBytes } from '../../../base/bytes.ts';
-import { readCached, writeCached } from '../../../node-runtime/loader/disk-cache.ts';
+import { announceEntry, readCached, writeCached } from '../../../node-runtime/loader/disk-cache.ts';
 import { readBytes } from '../../../node-runtime/loader/package-files.ts';
-import { peerDirectory, peerVersion } from '../../../services/machines/packages.ts';
-import type { DatabaseSettings } from '../options.ts';
-import { ensureDatabase } from './catalog.ts';
-import { Engine } from './engine.ts';
-import {
-  dataFilesOf,
-  dataPath,
-  type FileSystem,
-  type Files,
-  pgliteFile,
-  pglitePackage,
-  putFiles,
-  type StartOptions,
-  startPglite,
-} from './pglite.ts';
+import type { PostgresSettings } from '../options.ts';
+import { dataFilesOf, dataPath, type FileSystem, type Files, putFiles } from '../pglite/files.ts';
+import { signal } from '../pglite/kernel.ts';
+import { cachePath, initdb, mainModule, pgliteFile } from '../pglite/package.ts';
+import { type StartOptions, settle, startEngine } from '../pglite/postmaster.ts';
+import { identifier } from '../wire.ts';
+import { logIn, storedIn } from './catalog.ts';
+import { OwnConnection, plainSettings } from './connection.ts';
 import { ScriptRunner } from './run-script.ts';
 
 export const extensions: readonly string[] = [
@@ -30,7 +24,7 @@ export const extensions: readonly string[] = [
 ];
 
 /** Raise it when the image would be built differently. */
-const imageVersion = 2;
+const imageVersion = 3;
 
 /**
  * The template databases are two thirds of the files. They keep only their file map and an empty
@@ -38,6 +32,9 @@ const imageVersion = 2;
  */
 const unused = /^(base\/[14]\/(?!(pg_filenode\.map|1259)$)|postmaster\.pid)/;
 const emptied = ['base/1/1259', 'base/4/1259'];
+
+/** A script that has waited for this long in virtual time is cancelled. */
+const mostWaitUs = 3_600_000_000;
 
 let extensionFiles: Files | undefined;
 let empty: Promise<Files> | undefined;
@@ -52,60 +49,88 @@ export function install(fs: FileSystem, data: Files): void {
   putFiles(fs, dataPath, data);
 }
 
-/** `names` are added to `pg_database`. Rejects with an SqlError that names the failed script. */
-export function imageOf(database: DatabaseSettings, names: readonly string[]): Promise<Files> {
+type Contents = Pick<PostgresSettings, 'scripts' | 'listed'>;
+
+/** Rejects with an SqlError that names the failed script. */
+export async function imageOf({ scripts, listed }: Contents): Promise<Files> {
+  mainModule();
   empty ??= emptyImage();
-  if (database.scripts.length + names.length === 0) return empty;
-  const key = JSON.stringify([database.name, database.scripts, names]);
+  if (scripts.length + listed.length === 0) return empty;
+  const key = JSON.stringify([scripts, listed]);
   if (!initialized.has(key))
     initialized.set(
       key,
-      empty.then((files) => runScripts(files, database, names)),
+      empty.then((files) => runScripts(files, { scripts, listed })),
     );
   return initialized.get(key)!;
 }
 
 async function emptyImage(): Promise<Files> {
-  const name = `postgres-${peerVersion(pglitePackage)}-${imageVersion}`;
-  const path = `${peerDirectory(pglitePackage).replace(/(\/@[^/]+)?\/[^/]+$/, '')}/.cache/ordeal/${name}`;
+  const path = cachePath(String(imageVersion));
   const cached = readCached(path);
   if (cached !== null) return unpack(cached);
-  const files = filesAfterShutdown(new Engine(await startPglite(beforeTrials('initdb'))));
+  announceEntry(path, 'Setting up PostgreSQL (first run only): running initdb');
+  const files = await runScripts(await initdb(beforeTrials('initdb', () => 0)), {
+    scripts: [],
+    listed: [],
+  });
   writeCached(path, pack(files));
   return files;
 }
 
-async function runScripts(
-  files: Files,
-  { name, scripts }: DatabaseSettings,
-  names: readonly string[],
-): Promise<Files> {
-  const prepare = (fs: FileSystem): void => install(fs, files);
-  const engine = new Engine(await startPglite({ ...beforeTrials(`init${name}`), prepare }));
-  const runner = new ScriptRunner(engine);
-  for (const script of scripts) runner.run(script);
-  for (const one of names) ensureDatabase(engine, one);
-  return filesAfterShutdown(engine);
+async function runScripts(files: Files, { scripts, listed }: Contents): Promise<Files> {
+  let waitedUs = 0;
+  const engine = await startEngine({
+    ...beforeTrials('init', () => waitedUs),
+    prepare: (fs) => install(fs, files),
+    log() {},
+    maxConnections: 100,
+  });
+  const { kernel, postmaster } = engine;
+  const passTime = (): boolean => {
+    waitedUs = kernel.nextTimerUs;
+    // The timer may belong to the backend of another connection.
+    settle(engine, () => true);
+    return waitedUs < mostWaitUs;
+  };
+  try {
+    const admin = new OwnConnection(engine, { parameters: plainSettings, alias: 0, passTime });
+    for (const name of listed)
+      admin.query(
+        `create database ${identifier(storedIn(listed, name))} template postgres strategy file_copy`,
+      );
+    const runner = new ScriptRunner((name) => {
+      const login = logIn(admin, 'postgres', name ?? 'postgres', storedIn(listed, name ?? ''));
+      return new OwnConnection(engine, { ...login, passTime });
+    });
+    for (const script of scripts) runner.run(script);
+    const segment = admin.query('select pg_walfile_name(pg_current_wal_insert_lsn())')[0]![0]!;
+    postmaster.signals.add(signal.INT);
+    settle(engine, () => true);
+    assert(kernel.processes.size === 0, 'PostgreSQL has shut down');
+    return withoutUnused(dataFilesOf(kernel.runtime.FS), segment);
+  } finally {
+    kernel.memory.dispose();
+  }
 }
 
-function beforeTrials(seed: string): StartOptions {
+function beforeTrials(
+  seed: string,
+  monotonicUs: () => number,
+): Pick<StartOptions, 'nowMs' | 'monotonicUs' | 'fillRandom'> {
   const random = seedrandom.xorwow(seed);
   let nowUs = Date.UTC(2025, 11, 31) * 1000;
   return {
-    nowMs: () => nowUs++ / 1000,
+    monotonicUs,
+    nowMs: () => (nowUs++ + monotonicUs()) / 1000,
     fillRandom: (bytes) => bytes.set(bytes.map(() => random.int32())),
-    log() {},
   };
 }
 
-function filesAfterShutdown(engine: Engine): Files {
-  const [[current]] = engine.query('select pg_walfile_name(pg_current_wal_lsn())') as [[string]];
-  engine.shutDown();
-  const files = dataFilesOf(engine.module.FS);
-  engine.dispose();
+function withoutUnused(files: Files, segment: string): Files {
   for (const path of emptied) files.set(path, new Uint8Array(0));
   // Segments after the next one are only kept for reuse.
-  const spare = [...files.keys()].filter((one) => /^pg_wal\/0/.test(one) && one.slice(7) > current);
+  const spare = [...files.keys()].filter((one) => /^pg_wal\/0/.test(one) && one.slice(7) > segment);
   return new Map([...files].filter(([path]) => !unused.test(path) && spare.indexOf(path) < 1));
 }
 

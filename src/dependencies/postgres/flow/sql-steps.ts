@@ -8,7 +8,10 @@ import type { Story } from '../../../services/story/story.ts';
 import type { SqlEvent, SqlFacts } from '../events.ts';
 
 const mostStatements = 4;
-export const changesRows = /^(INSERT|UPDATE|DELETE|MERGE|TRUNCATE|CALL|DO)/;
+const changesRows = /^(INSERT|UPDATE|DELETE|MERGE|TRUNCATE|CALL|DO)/;
+
+export const isWrite = ({ result }: SqlEvent): boolean =>
+  changesRows.test(result ?? '') && !result!.endsWith(' 0');
 
 export const isSql = (origin: EventOrigin): origin is SqlEvent =>
   (origin as Partial<SqlEvent>).is === 'sql';
@@ -21,26 +24,31 @@ export function tellTransaction(
   record: string | null,
 ): StoryStep {
   if (!isSql(commit)) return story.add(commit, { did: 'start' });
-  const { database, connection, machine, isAcknowledged } = commit;
-  const own = context.effects
+  const writes = context.effects
     .of<SqlEvent>('sql')
-    .filter((one) => one.database === database && one.connection === connection)
-    .filter((one) => one.machine === machine);
-  const before = own.slice(0, own.indexOf(commit));
-  const start = before.findLastIndex(
-    ({ step, result }) => step !== 'statement' || /^(BEGIN|START)/.test(result ?? ''),
-  );
-  const writes = before.slice(start + 1).filter(({ result }) => changesRows.test(result ?? ''));
+    .filter((one) => one.database === commit.database && one.transaction === commit.transaction)
+    .filter(({ result }) => changesRows.test(result ?? ''));
   for (const statement of writes.slice(-mostStatements)) tellStatement(story, statement);
-  return story.add<SqlFacts>(commit, { did: 'sql-commit', database, record, isAcknowledged });
+  return tellCommit(story, commit, record);
+}
+
+export function tellCommit(story: Story, commit: SqlEvent, record: string | null): StoryStep {
+  const { database, transaction, isAcknowledged, atUs } = commit;
+  const facts = { did: 'sql-commit', database, transaction } as const;
+  const known = record === null ? story.find({ ...facts, atUs }) : undefined;
+  return known ?? story.add<SqlFacts>(commit, { ...facts, record, isAcknowledged });
 }
 
 export function tellStatement(story: Story, event: SqlEvent, isUndone = false): StoryStep {
-  const { database, error, result, isAcknowledged } = event;
+  const { database, transaction, wait, error, result, isAcknowledged } = event;
   const text = brief(event.text, 160);
   const parameters = event.parameters.slice(0, 6).map((one) => one && brief(one, 40));
   const reply = isAcknowledged ? brief(error ?? result ?? '') : null;
-  return story.add<SqlFacts>(event, { did: 'sql', text, parameters, database, reply, isUndone });
+  const facts = { did: 'sql', text, parameters, database, transaction } as const;
+  if (wait)
+    story.add<SqlFacts>({ ...event, atUs: wait.fromUs }, { ...facts, waitsFor: wait.blockers });
+  const rows = isAcknowledged && brief(event.rows?.slice(0, 8).join('; ') ?? '', 60);
+  return story.add<SqlFacts>(event, { ...facts, reply, isUndone, ...(rows && { rows }) });
 }
 
 /** Adds the fault of the database that kept a commit from being acknowledged, if there is one. */

@@ -126,11 +126,12 @@ function checkTargets(
 ): void {
   const cast = castOf(scenario);
   for (const [index, target] of targets.entries()) {
+    if (isLoad(target, cast.roster)) continue;
     if (!hasCluster(scenario) && !machineTargets(cast).includes(currentName(target)))
       throw new InvalidInputError(
         `${fieldOf(index)}: "${target}" matches no machine: use one of ${machineTargets(cast).join(', ')}`,
       );
-    const problem = isLoad(target, cast.roster) ? null : targetProblem(target, cast);
+    const problem = targetProblem(target, cast);
     if (problem !== null) throw new InvalidInputError(`${fieldOf(index)}: ${problem}`);
   }
 }

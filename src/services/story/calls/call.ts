@@ -21,6 +21,8 @@ export interface Call {
   /** The table or queue to which it added something. */
   readonly addsTo?: string | undefined;
   tell(story: Story, id: string): StoryStep;
+  /** For one with `addsTo`: adds how a reader passed it before its commit, if that happened. */
+  tellOvertaking?(story: Story, id: string): StoryStep | undefined;
   /** Adds the response of the service that accepted it. */
   tellResponse?(story: Story, id: string): StoryStep;
 }

@@ -1,0 +1,3 @@
+import { race } from './race.ts';
+
+export default race('lost-update');

@@ -1,0 +1,143 @@
+/** Finds the transactions that interfered with one, and adds them to a story side by side. */
+import { groupBy } from '../../../base/collections.ts';
+import type { Micros } from '../../../base/ids.ts';
+import { hasWord, mentions } from '../../../services/story/calls/mentions.ts';
+import type { StoryStep } from '../../../services/story/steps.ts';
+import type { Story } from '../../../services/story/story.ts';
+import type { SqlEvent } from '../events.ts';
+import { effectOf } from '../protocol.ts';
+import { isWrite, tellCommit, tellStatement } from './sql-steps.ts';
+
+export type Transaction = readonly SqlEvent[];
+
+const mostStatements = 6;
+
+const tableOf = ({ text }: SqlEvent): string =>
+  effectOf(text)?.operation.split(/[ .]/).slice(1).at(-1) ?? '';
+const isRead = ({ result }: SqlEvent): boolean => result?.startsWith('SELECT') === true;
+export const commitOf = (own: Transaction): SqlEvent | undefined =>
+  own.findLast(({ step }) => step === 'commit');
+const commitUs = (own: Transaction): Micros => commitOf(own)?.atUs ?? Infinity;
+
+/** A read cannot have seen what was committed after this. */
+function snapshotUs([begin, first]: Transaction, read: SqlEvent): Micros {
+  if (/isolation level (repeatable|serializable)/i.test(begin!.text))
+    return first!.startedUs ?? first!.atUs;
+  return read.wait ? read.atUs : read.startedUs!;
+}
+
+/** Its parameters and literals. */
+const valuesOf = ({ parameters, text }: SqlEvent): string[] => [
+  ...parameters.filter((one) => one !== null),
+  ...(text.match(/(?<=')[\w-]+(?=')|(?<==\s*)\d+/g) ?? []),
+];
+
+/** The history does not have the rows of a write, so this goes by table and values. */
+function mayShareRows(statement: SqlEvent, write: SqlEvent): boolean {
+  const table = tableOf(write);
+  if (!isWrite(write) || table === '' || !hasWord(statement.text, table)) return false;
+  const values = valuesOf(statement);
+  return values.length === 0 || valuesOf(write).some((one) => values.includes(one));
+}
+
+export class Transactions {
+  readonly #events: readonly SqlEvent[];
+  readonly #all: ReadonlyMap<number | undefined, Transaction>;
+
+  /** `events` are those of one machine. */
+  constructor(events: readonly SqlEvent[]) {
+    this.#events = events;
+    this.#all = groupBy(events, ({ transaction }) => transaction);
+  }
+
+  of({ transaction }: SqlEvent): Transaction {
+    return this.#all.get(transaction)!;
+  }
+
+  /** Adds a transaction that failed, and those that it waited for or conflicted with. */
+  tellFailure(story: Story, failed: SqlEvent): StoryStep {
+    const own = this.of(failed).filter(({ atUs }) => atUs <= failed.atUs);
+    const rivals = new Set(this.#blockersOf(failed));
+    // A deadlock can be a cycle of more than two.
+    if (failed.error!.startsWith('40P01'))
+      for (const rival of rivals)
+        for (const one of rival)
+          if (one.wait && one.wait.fromUs <= failed.atUs && one.atUs >= failed.atUs)
+            for (const next of this.#blockersOf(one)) rivals.add(next);
+    if (rivals.size === 0 && !failed.isInjected && failed.error!.startsWith('40001'))
+      rivals.add(this.#writerDuring(own, own[0]!.startedUs!, failed) ?? []);
+    for (const one of [own, ...rivals]) tellWhole(story, one);
+    return tellStatement(story, failed);
+  }
+
+  /**
+   * If a transaction read rows, and committed after another one had changed them, adds both.
+   * Returns its write to that table.
+   */
+  tellStaleRead(story: Story, commit: SqlEvent): StoryStep | undefined {
+    const own = this.of(commit);
+    for (const [at, read] of own.entries()) {
+      const rival = isRead(read) && this.#writerDuring([read], snapshotUs(own, read), commit);
+      const write = own.slice(at).find((one) => mayShareRows(read, one));
+      if (!rival || write === undefined) continue;
+      for (const one of [rival, own]) tellWhole(story, one);
+      tellStatement(story, read);
+      return tellStatement(story, write);
+    }
+    return undefined;
+  }
+
+  /**
+   * If no query ever returned the row of `insert`, and a poll moved past a later row before that
+   * one was committed, adds all of that. Returns the first poll that missed the committed row.
+   */
+  tellOvertaking(story: Story, insert: SqlEvent, id: string): StoryStep | undefined {
+    const [table, untilUs] = [tableOf(insert), commitUs(this.of(insert))];
+    const reads = this.#events.filter((one) => isRead(one) && tableOf(one) === table);
+    const returns = ({ rows = [] }: SqlEvent, value: string): boolean =>
+      rows.some((row) => mentions(row, value));
+    const position = insert.parameters.findIndex((one) => one !== null && mentions(one, id));
+    if (position < 0 || reads.some((one) => returns(one, id))) return undefined;
+    const later = this.#events.filter(
+      (one) =>
+        one.text === insert.text &&
+        one.startedUs! > insert.startedUs! &&
+        commitUs(this.of(one)) < untilUs,
+    );
+    for (const poll of reads.filter((one) => one.startedUs! < untilUs && /[^<-]>/.test(one.text))) {
+      const rival = later.find(
+        (one) => one.atUs < poll.atUs && returns(poll, one.parameters[position] || id),
+      );
+      const next = rival && reads.find((one) => one.text === poll.text && one.startedUs! > untilUs);
+      if (!rival || !next) continue;
+      for (const one of [insert, rival]) tellWhole(story, this.of(one));
+      tellStatement(story, poll);
+      return tellStatement(story, next);
+    }
+    return undefined;
+  }
+
+  #blockersOf({ wait }: SqlEvent): Transaction[] {
+    return wait?.blockers.map((one) => this.#all.get(one) ?? []) ?? [];
+  }
+
+  /** The last other transaction that changed the rows of these statements, and committed then. */
+  #writerDuring(statements: Transaction, fromUs: Micros, end: SqlEvent): Transaction | undefined {
+    return this.#events
+      .filter(({ step, atUs }) => step === 'commit' && atUs > fromUs && atUs <= end.atUs)
+      .filter((one) => one.transaction !== end.transaction && one.databaseName === end.databaseName)
+      .map((commit) => this.of(commit))
+      .findLast((other) =>
+        other.some((write) => statements.some((one) => mayShareRows(one, write))),
+      );
+  }
+}
+
+function tellWhole(story: Story, own: Transaction): void {
+  const commit = commitOf(own);
+  const statements = own.filter(({ step, result }) => step === 'statement' && result !== 'COMMIT');
+  for (const [at, one] of statements.entries())
+    if (at === 0 || one.wait || at >= statements.length - mostStatements)
+      tellStatement(story, one, isWrite(one) && commit === undefined);
+  if (commit !== undefined) tellCommit(story, commit, null);
+}
