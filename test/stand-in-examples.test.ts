@@ -27,9 +27,9 @@ it.each([
 });
 
 it('nest-orders', async () => {
-  const passing = await trial({ ...outbox, name: dualWrite.name }, { seed: 2 });
+  const passing = await trial({ ...outbox, name: dualWrite.name }, { seed: 1 });
   expect(passing.result.verdict).toBe('pass');
-  const [{ about, evidence }] = (await trial(dualWrite, { seed: 2 })).result.violations;
+  const [{ about, evidence }] = (await trial(dualWrite, { seed: 1 })).result.violations;
   expect(about.cause).toBe('row-without-output');
   expect(evidence.map(({ did }) => did)).toEqual(
     expect.arrayContaining(['sql-commit', 'no-output']),

@@ -30,11 +30,13 @@ const compiled = new Map<string, (...globals: unknown[]) => void>();
 /** Compiles a `.wasm` file once per process. */
 export function compileWasm(path: string, read: (path: string) => Uint8Array = readBytes): object {
   if (modules.has(path)) return modules.get(path)!;
-  // Node 20 gives large functions stack frames of over 10 kB once it has optimized them. How deep
-  // they can recurse would then depend on timing.
-  if (process.versions.v8.startsWith('11.3.') && !('Bun' in globalThis))
-    v8.setFlagsFromString('--no-turbo-use-mid-tier-regalloc-for-huge-functions');
-  modules.set(path, new WebAssembly.Module(read(path)));
+  const bytes = read(path);
+  // Node 20's optimizer gives large functions stack frames of over 10 kB, so the depth of a
+  // recursion would depend on timing. Its other register allocator needs 700 MB for them.
+  const skipsOptimizer = process.versions.v8.startsWith('11.3.') && !('Bun' in globalThis);
+  if (skipsOptimizer) v8.setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
+  modules.set(path, new WebAssembly.Module(bytes));
+  if (skipsOptimizer) v8.setFlagsFromString('--wasm-dynamic-tiering');
   return modules.get(path)!;
 }
 
