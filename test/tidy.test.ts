@@ -9,7 +9,8 @@ const root = resolve(import.meta.dirname, '..');
 const directlyBelow: Record<string, readonly string[]> = {
   cli: ['audit', 'live'],
   audit: ['sweep'],
-  sweep: ['report'],
+  sweep: ['report', 'processes'],
+  processes: ['services'],
   report: ['kafka-suite'],
   live: ['kafka-suite', 'real'],
   'kafka-suite': ['dependencies', 'confluent'],

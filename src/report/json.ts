@@ -78,6 +78,7 @@ function runOf(record: RunRecord) {
     anomalies: record.anomalies,
     failedChecks: record.failedChecks,
     cluster: record.cluster,
+    realTime: record.realTime,
     regression: record.regression,
     effects: record.effects,
     partitionLoad: record.partitionLoad,

@@ -101,6 +101,10 @@ const run = z.looseObject({
     .optional()
     .describe('checks that threw; their properties are inconclusive'),
   cluster: z.literal(false).optional().describe('set if the scenario runs without Kafka'),
+  realTime: z
+    .literal(true)
+    .optional()
+    .describe('set if it ran real processes in real time, and does not replay exactly'),
   partitionLoad: z
     .array(z.looseObject({ topic: z.string(), skewed: z.boolean(), records: z.array(count) }))
     .optional()

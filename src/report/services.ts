@@ -118,10 +118,16 @@ export function warningLines(records: readonly TrialResult[]): string {
   return lines.join('');
 }
 
-/** A line for each part that was not the real one. */
+const inexact = 'ran in real time, and does not replay exactly';
+
+export const identityOf = ({ digest, realTime }: TrialResult): string =>
+  realTime ? inexact : `digest ${digest}`;
+
+/** A line for each part that was not the real one, and for each scenario with real processes. */
 export function standInLines(records: readonly TrialResult[]): string {
   const all = records.flatMap(({ standIns = [] }) => standIns);
   const lines = all.map(({ name, message }) => printable(`stand-in: ${name}: ${message}`));
+  for (const { scenario, realTime } of records) if (realTime) lines.push(`${scenario} ${inexact}`);
   return [...new Set(lines)].map((line) => `${line}\n`).join('');
 }
 

@@ -36,6 +36,7 @@ import {
   type SweepProblem,
 } from './reporter.ts';
 import {
+  identityOf,
   lackCluster,
   regressionLines,
   serviceTable,
@@ -115,7 +116,7 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
     heads.push(`  broker log: ${printable(message)}\n`);
   const faults = record.faults.length;
   const effective = record.faults.filter((fault) => fault.tookEffect).length;
-  const plan = `  plan: ${counted(faults, 'fault')}, ${effective} took effect   digest ${record.digest}\n`;
+  const plan = `  plan: ${counted(faults, 'fault')}, ${effective} took effect   ${identityOf(record)}\n`;
   return `\n${heads.join('')}${record.digest === '' ? '' : plan}  reproduce: ${reproduce}\n`;
 }
 
@@ -180,7 +181,7 @@ function mark(record: TrialResult): string {
 function passLine(record: RunRecord): string {
   const note = passNote([record]);
   const broke = note === null ? '' : `, ${note}`;
-  return `✓ ${record.scenario}  seed ${record.seed}  ${record.digest}  ${duration(record.wallMs)}${broke}`;
+  return `✓ ${record.scenario}  seed ${record.seed}  ${record.realTime ? 'real time' : record.digest}  ${duration(record.wallMs)}${broke}`;
 }
 
 function replayedLine({ outcome, muted, id, scenario, reproduce }: Replayed): string {

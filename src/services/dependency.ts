@@ -45,6 +45,8 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
   failingOperations?(context: ServiceContext, service: string): FailingOperation[];
   /** The variables that services get. `host` is the machine's name. */
   env(host: string): Readonly<Record<string, string>>;
+  /** More variables for real processes, such as Spring's. */
+  commandEnv?(host: string): Readonly<Record<string, string>>;
   /** Called once per trial, outside simulated time. It may load packages. */
   create(trial: DependencyTrial<Context>): Promise<RunningDependency>;
 }
@@ -80,6 +82,8 @@ export interface RunningDependency {
   readonly program: Program;
   /** Whether it serves requests. Services and final checks wait for it. */
   isReady(): boolean;
+  /** For the reason of a trial that gives up waiting. */
+  whyNotReady?(): string;
   /** Serves a `{ dependency }` end of a flow. Called once for each, before `program` runs. */
   end?(declared: DeclaredEnd): EndSource;
   /** Frees what it holds. Called when the trial has its result. */

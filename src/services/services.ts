@@ -6,6 +6,8 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import { serviceRuns, serviceStops } from './checks/properties.ts';
 import { RunsCheck } from './checks/runs.ts';
 import { reportNotStopped } from './checks/stops.ts';
+import { ReadEnd } from './commands/read-end.ts';
+import type { CommandRunner } from './commands/runner.ts';
 import type { ReportedFact, ServiceContext } from './context.ts';
 import type { EndSource, Entry } from './flow/end.ts';
 import { keyOfFields, oncePer } from './flow/end.ts';
@@ -23,6 +25,7 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   /** Set when the services get their last SIGTERM; `checked` if the cluster is healthy then. */
   finalStop: 'checked' | 'unchecked' | null = null;
   readonly load = new LoadState();
+  readonly readEnds: ReadEnd[] = [];
   /** Machines that exited with 0 and are not started again. */
   readonly completed = new Set<string>();
   /** Services with a reported failure to make progress. */
@@ -37,9 +40,13 @@ export class Services<Context extends ServiceContext = ServiceContext> {
     this.runs = new RunsCheck(context);
   }
 
-  /** The source of an end that is a reported fact or in a dependency. Throws InvalidInputError. */
-  sourceOf(end: DeclaredEnd): EndSource {
+  /** The source of a reported fact, a function or an end in a dependency. Throws InvalidInputError. */
+  sourceOf(end: DeclaredEnd, commands: CommandRunner | null): EndSource {
     const { reports, dependencies } = this.context;
+    if (end.read !== undefined) {
+      this.readEnds.push(new ReadEnd(this.context, end, commands!.machines));
+      return this.readEnds.at(-1)!;
+    }
     if (end.kind === 'report') {
       const entryOf = oncePer((origin: ReportedFact): Entry => {
         const { facts } = origin;

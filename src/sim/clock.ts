@@ -86,7 +86,8 @@ export class SimClock {
   }
 
   wallAt(time: Micros): WallMs {
-    return wallEpochMs + this.#offsetMs + Math.floor(this.#elapsedAt(time) / 1000);
+    const epochMs = this.#kernel.epochMs ?? wallEpochMs;
+    return epochMs + this.#offsetMs + Math.floor(this.#elapsedAt(time) / 1000);
   }
 
   /** The first virtual time at which monotonic time has reached `due`, with today's drift. */

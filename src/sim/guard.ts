@@ -47,6 +47,7 @@ const facingOutside = [
   '../audit/',
   '../sweep/',
   '../real/',
+  '../processes/',
   '../report/',
   './pump.',
   readsPackages,

@@ -79,6 +79,8 @@ const noCondition = (): boolean => true;
 
 export class Kernel implements Pumped {
   now: Micros = 0;
+  /** The wall time of virtual time 0 in a run with the real date. */
+  epochMs: number | null = null;
   /** Events run so far. */
   events = 0;
   failure: Error | null = null;
@@ -118,6 +120,11 @@ export class Kernel implements Pumped {
 
   get pending(): number {
     return this.#near.size + this.#far.size - this.#cancelled;
+  }
+
+  /** No event is due before this. */
+  get nextUs(): Micros {
+    return Math.min(this.#near.minTime, this.#far.minTime);
   }
 
   /** Schedules an event at `time`, which must be an integer and not lie before now. */

@@ -63,6 +63,8 @@ export class Machine {
   onExit: ((code: number, reason: string) => void) | null = null;
   /** Called synchronously when the process ends for any reason. */
   onEnd: (() => void) | null = null;
+  /** Called synchronously when the process is paused or resumed, and when it ends. */
+  onState: ((state: 'paused' | 'running' | 'ended') => void) | null = null;
   readonly #world: Surroundings;
   readonly #node: SimNode;
   #owner: SimProcess | null = null;
@@ -195,12 +197,14 @@ export class Machine {
   pause(): void {
     this.#fold('pause');
     this.#owner?.pause();
+    this.onState?.('paused');
   }
 
   resume(): void {
     if (this.#owner?.paused !== true) return;
     this.#fold('resume');
     this.#owner.resume();
+    this.onState?.('running');
   }
 
   /** Starts this program, by default the previous one. A running process is killed first. */
@@ -238,6 +242,7 @@ export class Machine {
     this.#running = null;
     this.#lastEnd = this.#isStopping ? 'killed-stopping' : 'killed';
     this.#isStopping = false;
+    this.onState?.('ended');
     this.onEnd?.();
   }
 

@@ -35,6 +35,8 @@ export class World {
   readonly points: WorldPoints;
   /** The `tap` of the hosts of machines that are added from now on. */
   tap: object | undefined;
+  /** If set, it runs the events in place of the kernel, in step with the wall clock. */
+  pacer: Pick<Kernel, 'run'> | null = null;
   readonly #kernel: Kernel;
   readonly #machines = new Map<string, Machine>();
   #processes = 0;
@@ -126,12 +128,12 @@ export class World {
 
   /** Runs all events up to and including `time`, then sets the clock to it. Stops at a failure. */
   runUntil(time: Micros): Promise<void> {
-    return this.#kernel.run(time);
+    return (this.pacer ?? this.#kernel).run(time);
   }
 
   /** Runs events while `condition` holds (checked after each), at most until `limit`. */
   async runWhile(condition: () => boolean, limit: Micros): Promise<void> {
-    if (condition()) await this.#kernel.run(limit, condition);
+    if (condition()) await (this.pacer ?? this.#kernel).run(limit, condition);
   }
 
   /** Adds a note to the digest and the trace. `about` adds details to the trace only. */

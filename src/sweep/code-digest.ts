@@ -11,6 +11,8 @@ import { dirname, join, resolve as resolvePath, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isFile, readText, realPath } from '../node-runtime/loader/package-files.ts';
 import { packageAround, resolve } from '../node-runtime/loader/resolve.ts';
+import { cwdOf } from '../processes/launch.ts';
+import { projectOf } from './real-time.ts';
 import { packageRoot, stockFolder } from './self.ts';
 import type { AnyScenario } from './systems.ts';
 import { isKafka } from './systems.ts';
@@ -41,6 +43,7 @@ export function scenarioDigest(file: string, scenario: AnyScenario): string {
     one.entry,
     one.previousEntry,
     ...envFiles,
+    ...(one.command ?? []).map((word) => resolvePath(cwdOf(one, projectOf(scenario)), word)),
     ...Object.values(modules),
   ]);
   const data = load.map((one) => one.file);

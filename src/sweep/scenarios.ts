@@ -3,12 +3,14 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { installGuard } from '../sim/guard.ts';
 import { UsageError } from './exit.ts';
+import { projects } from './real-time.ts';
 import { latest } from './results/output.ts';
 import { stockExtension, stockFolder, stockModule, userModules } from './self.ts';
 import type { AnyScenario, AnyScenarioInput } from './systems.ts';
-import { anyScenario } from './systems.ts';
+import { anyScenario, isRealTime } from './systems.ts';
 
 export interface LoadedScenario {
   /** The name or path that the user gave. */
@@ -49,7 +51,10 @@ export async function loadScenario(nameOrPath: string): Promise<LoadedScenario> 
     loaded.catch(() => {});
     throw new UsageError(`${file}: its default export is a promise; write export default await …`);
   }
-  return { asked: nameOrPath, file, scenario: check(file, loaded) };
+  const scenario = check(file, loaded);
+  const project = isRealTime(scenario) && packageAround(file)?.directory;
+  if (project) projects.set(scenario, project);
+  return { asked: nameOrPath, file, scenario };
 }
 
 /** An ES module that was compiled to CommonJS has its default export one level deeper. */

@@ -22,8 +22,11 @@ import { runRegression } from '../kafka-suite/run/regression.ts';
 import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { runTrial } from '../kafka-suite/run/trial.ts';
 import { kafka } from '../kafka-suite/system.ts';
+import { checkCommands } from '../processes/launch.ts';
 import type { Survey } from '../services/explore/experiments.ts';
+import { hasCommands } from '../services/machines/schema.ts';
 import { UsageError } from './exit.ts';
+import { projectOf, withRealProcesses } from './real-time.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
 export type AnyScenarioInput =
@@ -37,6 +40,8 @@ const namesSystem = (given: unknown): boolean =>
 
 export const isKafka = (given: AnyScenario): given is Scenario => !namesSystem(given);
 export const isKafkaPlan = (plan: BasePlan): plan is Plan => !namesSystem(plan);
+
+export const isRealTime = (given: AnyScenario): boolean => isKafka(given) && hasCommands(given);
 
 export const systemOf = (given: AnyScenario): System => (isKafka(given) ? kafka : given.system);
 
@@ -86,12 +91,18 @@ export function runAnyTrial(
 ): Promise<AnyOutcome> {
   if (options.rules !== undefined && !(isKafka(given) && hasCluster(given)))
     throw new UsageError('--bug: it applies to Kafka only');
-  if (isKafka(given))
-    return (locates ? runRegression : runTrial)(given, seed, options as KafkaOptions);
+  if (isRealTime(given) && options.recordDigests)
+    throw new UsageError(
+      `--verify: ${given.name} has a command, so it does not replay exactly: remove the option`,
+    );
+  const own = options as KafkaOptions;
+  const all = isRealTime(given) ? withRealProcesses(given, own) : own;
+  if (isKafka(given)) return (locates ? runRegression : runTrial)(given, seed, all);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
 }
 
 /** Throws InvalidInputError if the trial cannot run. Runs nothing. */
 export function checkTrial(given: AnyScenario, seed: string, options: TrialOptions = {}): void {
   new Trial(systemOf(given), given, seed, options);
+  if (isKafka(given)) checkCommands(given, projectOf(given));
 }

@@ -7,7 +7,7 @@ import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { anomalyLine, verdictInWords } from '../../report/anomalies.ts';
 import { checkedOf } from '../../report/checked.ts';
 import { atSecond } from '../../report/format.ts';
-import { serviceTable, stepsOf, warningLines } from '../../report/services.ts';
+import { identityOf, serviceTable, stepsOf, warningLines } from '../../report/services.ts';
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
 import { faultInWords } from '../../report/text/words.ts';
 import { clusterAt } from '../../report/walk.ts';
@@ -123,6 +123,10 @@ async function replayIn(
     const problem = isKept ? saveComparison(folder, comparison) : null;
     if (problem !== null) process.stderr.write(`ordeal: could not save the results: ${problem}\n`);
   }
+  if (recorded === null && record.realTime && plan !== null && record.verdict !== 'inconclusive')
+    process.stdout.write(
+      `${record.verdict === 'fail' ? 'A failure recurred' : 'No failure recurred'} with this plan.\n`,
+    );
   if (isKept && record.violations.length > 0)
     await explainOnPage({
       ...{ record, folder, trace, reproduce },
@@ -188,7 +192,7 @@ function told(record: RunRecord, reproduce: string): string {
   const failed = record.violations.length > 0 || record.reason !== null;
   const failure = failed ? describeFailure(record, reproduce) : '';
   const { scenario, seed, digest } = record;
-  const sum = digest === '' ? '' : `, digest ${digest}`;
+  const sum = digest === '' ? '' : `, ${identityOf(record)}`;
   // The story of a service has the faults that matter, and must fit the first screen.
   const isOfService = record.violations.some((one) => stepsOf(one).length > 0);
   const services = `${serviceTable([record])}${warningLines([record])}`;

@@ -27,6 +27,11 @@ export function postgres(options: PostgresOptions = {}): DependencyMachine {
       ...{ PGHOST: host, PGPORT: String(port) },
       ...{ PGUSER: 'postgres', PGPASSWORD: 'postgres', PGDATABASE: 'postgres' },
     }),
+    commandEnv: (host) => ({
+      SPRING_DATASOURCE_URL: `jdbc:postgresql://${host}:${port}/postgres`,
+      SPRING_DATASOURCE_USERNAME: 'postgres',
+      SPRING_DATASOURCE_PASSWORD: 'postgres',
+    }),
     create: async (trial) => (await import('./database.ts')).Database.create(trial, settings, port),
   };
   return { dependency };

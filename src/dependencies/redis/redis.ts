@@ -23,6 +23,7 @@ const dependency: Dependency = {
     'loses all of it. Bugs that need replication, failover or persistence cannot be found.',
   packages: [],
   env: (host) => ({ REDIS_URL: `redis://${host}:${port}` }),
+  commandEnv: (host) => ({ SPRING_DATA_REDIS_URL: `redis://${host}:${port}` }),
   protocol: redisProtocol,
   calls: (name, connections) => connections.flatMap((one) => redisCalls(name, one)),
   create,

@@ -7,6 +7,8 @@ export interface Topology {
   readonly clients: readonly string[];
   /** The instances of each of the user's services. They are among the clients. */
   readonly own: ReadonlyMap<string, readonly string[]>;
+  /** Those of them that run as real processes. */
+  readonly real?: ReadonlySet<string>;
 }
 
 /** What a fault kind needs to know about a machine to decide whether it applies. */
@@ -19,15 +21,18 @@ export interface MachineProfile {
   readonly role: 'server' | 'internal' | 'client' | 'service';
   /** All machines that run the same service, starting with this one. Otherwise only this one. */
   readonly instances: readonly string[];
+  /** Set for a real process, which uses the disk and the clock of the host. */
+  readonly isReal?: true;
 }
 
-export function profileOf(name: string, { servers, nodes, own }: Topology): MachineProfile {
+export function profileOf(name: string, { servers, nodes, own, real }: Topology): MachineProfile {
   if (nodes.includes(name))
     return { name, role: servers.includes(name) ? 'server' : 'internal', instances: [name] };
   const all = [...own.values()].find((machines) => machines.includes(name));
   if (all === undefined) return { name, role: 'client', instances: [name] };
   const at = all.indexOf(name);
-  return { name, role: 'service', instances: [...all.slice(at), ...all.slice(0, at)] };
+  const instances = [...all.slice(at), ...all.slice(0, at)];
+  return { name, role: 'service', instances, ...(real?.has(name) && { isReal: true }) };
 }
 
 export const isNode = ({ role }: MachineProfile): boolean =>

@@ -5,7 +5,7 @@ import { addressOfUrl, respondOf } from '../../dependencies/registry.ts';
 import type { Address } from '../../host/network.ts';
 import { allEndsOf, endsOf } from '../../services/flow/ends.ts';
 import { addressName, parseAddress } from '../../services/machines/router.ts';
-import { instancesOf, ownMachinesOf } from '../../services/machines/schema.ts';
+import { dependenciesOf, instancesOf, ownMachinesOf } from '../../services/machines/schema.ts';
 import { isFlow } from '../services/results/declare.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -23,7 +23,7 @@ export interface Route {
 export function routesOf({ addresses = {}, machines }: Scenario): Route[] {
   return Object.entries(addresses).flatMap(([key, all]) => {
     const [host, given] = key.split(':') as [string, string?];
-    const port = given === undefined ? machines[host]?.dependency?.port : Number(given);
+    const port = given === undefined ? dependenciesOf({ machines }).get(host)?.port : Number(given);
     return all.map(parseAddress).map((address) => ({
       key,
       address,

@@ -93,6 +93,9 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
       own,
+      real: new Set(
+        [...own].flatMap(([name, all]) => (scenario.machines[name]!.command ? all : [])),
+      ),
       ...(scenario.load?.length ? { loadTopics } : {}),
       databases: new Set(databasesOf(scenario)),
       dependencies: new Set(dependenciesOf(scenario).keys()),

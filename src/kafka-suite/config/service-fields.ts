@@ -1,8 +1,9 @@
 /** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
 
 import { databasesOf } from '../../dependencies/registry.ts';
+import { commandProblems } from '../../services/commands/problems.ts';
 import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
-import { dependenciesOf, ownMachinesOf } from '../../services/machines/schema.ts';
+import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
 import { recordsOfFile } from '../services/load/file.ts';
 import { fieldsOnlyFor, loadMachine } from '../services/load/load.ts';
 import { isFlow, sourcesOf } from '../services/results/declare.ts';
@@ -56,6 +57,7 @@ export function serviceProblems(scenario: Scenario): string[] {
     ...schemaProblems(scenario),
     ...flowProblems(scenario),
     ...addressProblems(scenario),
+    ...commandProblems(scenario),
   ];
   const { service, script } = scenario.faults;
   const deploys = service !== undefined || script.some(({ kind }) => kind === 'rolling-restart');
@@ -78,8 +80,15 @@ function topicProblem({ topics }: Scenario, field: string, topic: string): strin
 function databaseProblem(
   scenario: Scenario,
   field: string,
-  { kind, at: database }: DeclaredEnd,
+  { kind, at: database, read, isInput }: DeclaredEnd,
 ): string[] {
+  if (read && isInput)
+    return [`${field}: { read } returns final records: use it only as an output`];
+  if (read && !hasCommands(scenario))
+    return [`${field}: { read } needs a machine with a command: use { sql } or { report }`];
+  if (read) return [];
+  if (kind === 'dependency' && scenario.machines[database!]?.server)
+    return [`${field}: "${database}" is a real server: use { read }`];
   if (kind === 'dependency' && !dependenciesOf(scenario).has(database!))
     return [`${field}: "${database}" is not a dependency: add it to machines`];
   if (kind === 'dependency' && databasesOf(scenario).includes(database!))

@@ -6,6 +6,8 @@ import type { TrialContext } from '../../harness/system.ts';
 import type { ClientRules } from '../../kafka/client/rules.ts';
 import type { RpcTap } from '../../kafka/rpc/tap.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
+import type { CommandRunner } from '../../services/commands/runner.ts';
+import type { World } from '../../sim/world.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
 import type { Report } from '../checks/contract.ts';
 import type { ClusterPlan } from '../config/cluster.ts';
@@ -45,6 +47,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   /** Source paths in results are relative to this folder, if they are below it. */
   readonly sourceRoot?: string;
   readonly memory?: MemoryGauge;
+  /** Required to run a scenario that has a `command`. */
+  readonly commands?: (world: World) => CommandRunner;
 }
 
 /** The cluster and what is known about it. */
@@ -80,6 +84,7 @@ export interface Setting
 
 export interface Experiment extends Setting {
   readonly observer: Observer;
+  readonly commands: CommandRunner | null;
   /** Null for a scenario without `machines`, `load` or `expect`. */
   readonly services: KafkaServices | null;
   readonly findsCallSites: boolean;

@@ -33,6 +33,8 @@ export interface TrialResult extends BaseResult {
   readonly regression?: { readonly trials: number; readonly held: number };
   /** Set if the scenario has `cluster: false`. */
   readonly cluster?: false;
+  /** Set if it ran real processes in real time. Such a trial does not replay exactly. */
+  readonly realTime?: true;
   /** The processes of the scenario's `machines`. */
   readonly processes?: readonly ProcessRecord[];
   /** Anomalies of services that fail no trial, and settings that have no effect. */

@@ -224,6 +224,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
   return Object.assign(setting, {
     observer,
     services,
+    commands: options.commands?.(trial.world) ?? null,
     findsPoints,
     codeCounts: options.coverage?.countCode(options.sourceRoot),
     findsCallSites: findsPoints || options.callSites === true,

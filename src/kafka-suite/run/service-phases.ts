@@ -20,6 +20,7 @@ import type { KafkaServices } from '../services/services.ts';
 import { abortProgram } from '../workload/abort-transactions.ts';
 import { brokersOf, type Orders } from './clients.ts';
 import type { Experiment } from './experiment.ts';
+import { wiringOf } from './real-time.ts';
 import { startLoad } from './start-load.ts';
 import { surroundingsOf } from './surroundings.ts';
 
@@ -43,16 +44,14 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
     );
   for (const url of Object.keys(scenario.stubs ?? {}))
     services.context.findings.standIn(url, 'A stub responded in place of this service.');
-  await startDependencies(experiment, services);
-  services.openFlows();
+  const surroundings = surroundingsOf(experiment, services.context, orders);
+  await experiment.commands?.open(wiringOf(experiment));
+  await startDependencies(experiment, services, surroundings.commandEnv);
+  services.openFlows(experiment.commands);
   await awaitDependencies(experiment, services);
   const codec = [...services.context.dependencies.values()].find((one) => one.codec)?.codec;
   services.context.observer.codec = codec;
-  await startOwnMachines(
-    experiment,
-    services,
-    surroundingsOf(experiment, services.context, orders),
-  );
+  await startOwnMachines(experiment, services, surroundings);
   if (scenario.load.length > 0) await startLoad(experiment, services, orders);
 }
 

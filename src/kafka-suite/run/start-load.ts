@@ -2,6 +2,7 @@
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { HttpLoads, httpFaults, recordAttempt } from '../../dependencies/registry.ts';
+import { awaitCommands } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import { nodeSettings } from '../config/settings.ts';
@@ -29,7 +30,11 @@ export async function startLoad(
   const machines = Object.values(context.machines);
   const startUpMs = Math.max(0, ...machines.map((one) => one.startUpMs ?? 0));
   await pollWhile(experiment, () => true, msToMicros(startUpMs));
-  await pollWhile(experiment, () => machines.length > 0 && !services.areListening, listenWithinUs);
+  const isRealTime = experiment.commands !== null;
+  if (isRealTime) await awaitCommands(experiment, context);
+  // In real time, nobody should wait for services that all start late.
+  const awaited = isRealTime ? context.processes.all : machines;
+  await pollWhile(experiment, () => awaited.length > 0 && !services.areListening, listenWithinUs);
   const isPaused = (): boolean => orders.producersIdle;
   const seconds = (scenario.phases.warmUpMs + scenario.phases.chaosMs) / 1000;
   world.addMachine(loadMachine).start((host) => {

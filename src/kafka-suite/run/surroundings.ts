@@ -6,6 +6,7 @@ import { plainFacts } from '../../services/machines/process-history.ts';
 import type { OpenOperation } from '../../services/machines/process-trial.ts';
 import type { Surroundings } from '../../services/machines/trial.ts';
 import { onForeignExit } from '../checks/services/exits.ts';
+import { advertising } from '../services/advertise.ts';
 import type { KafkaContext } from '../services/context.ts';
 import { KafkaProcess } from '../services/observe/process-state.ts';
 import { kafkaProtocol } from '../services/protocol.ts';
@@ -14,16 +15,23 @@ import type { Experiment } from './experiment.ts';
 
 /** The variables in which services commonly look for their brokers. */
 const brokerVariables = ['BROKERS', 'KAFKA_BROKERS', 'KAFKA_BOOTSTRAP_SERVERS'];
+const commandVariables = [
+  ...brokerVariables,
+  'BOOTSTRAP_SERVERS',
+  'SPRING_KAFKA_BOOTSTRAP_SERVERS',
+  'SPRING_CLOUD_STREAM_KAFKA_BINDER_BROKERS',
+];
 
 export function surroundingsOf(
   experiment: Experiment,
-  { findings, messaging }: KafkaContext,
+  { findings, messaging, router }: KafkaContext,
   orders: Orders,
 ): Surroundings {
   const { world, cluster, arena, observer, nodes } = experiment;
   const { operations } = experiment.history;
   const brokers = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`);
-  const variables = brokers.length === 0 ? [] : brokerVariables;
+  const envOf = (names: readonly string[]): Record<string, string> =>
+    brokers.length === 0 ? {} : Object.fromEntries(names.map((one) => [one, brokers.join(',')]));
   const onStandIn = findings.standIn.bind(findings);
   return {
     Process: KafkaProcess,
@@ -34,7 +42,7 @@ export function surroundingsOf(
       const { nodeRdkafkaBinding } = await import('../../confluent/node-rdkafka.ts');
       const { streamsModule } = await import('./streams-module.ts');
       return {
-        defaultEnv: Object.fromEntries(variables.map((one) => [one, brokers.join(',')])),
+        defaultEnv: envOf(brokerVariables),
         provide: { 'ordeal/streams': (_, realm) => streamsModule(realm, experiment.clientRules) },
         addons: {
           'node-librdkafka': (context) => nodeRdkafkaBinding(context, onStandIn),
@@ -43,6 +51,13 @@ export function surroundingsOf(
         onKeyDerived: (salt, key) => nodes.credentials.keyDerived(salt, key),
       };
     },
+    commandEnv: envOf(commandVariables),
+    advertise: (localOf) => ({
+      connect: (address) =>
+        messaging.isServer(router.targetsOf(address, 'localhost')[0]!.host)
+          ? advertising(localOf)
+          : undefined,
+    }),
     proxy: (host) => httpFaults(host, arena.content.http, messaging.isServer),
     protocolOf: (machine) =>
       messaging.isServer(machine)

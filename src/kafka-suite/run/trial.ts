@@ -12,6 +12,7 @@ import { kafka } from '../system.ts';
 import { checksBrokers } from './create-checks.ts';
 import type { KafkaOptions } from './experiment.ts';
 import { outOfMemory, whyOutOfMemory } from './memory.ts';
+import { inRealTime, KeptTrace } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
 
@@ -37,9 +38,13 @@ export async function runTrial(
 ): Promise<TrialOutcome> {
   const trial = new Trial(kafka, scenario, seed, options);
   const { experiment } = trial.running as KafkaRunning;
-  const { history, services, findsCallSites, findsPoints } = experiment;
-  const outcome = await execute(trial).finally(() => findsCallSites && stopTrackingSites());
-  const { result } = outcome;
+  const { history, services, findsCallSites, findsPoints, commands } = experiment;
+  const outcome = await execute(trial).finally(() => {
+    if (findsCallSites) stopTrackingSites();
+    return commands?.close();
+  });
+  const plain = outcome.result as TrialResult;
+  const result = commands ? inRealTime(plain, commands.strain(outcome.chaosUs)) : plain;
   const reason =
     result.reason === outOfMemory
       ? await whyOutOfMemory(experiment, options.memory!)
@@ -62,6 +67,7 @@ export async function runLocated(
   seed: string,
   options: KafkaOptions,
 ): Promise<TrialOutcome> {
+  if (options.commands !== undefined) return runOnce(scenario, seed, options);
   const outcome = await runTrial(scenario, seed, options);
   const { result } = outcome;
   const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
@@ -93,4 +99,19 @@ export async function runLocated(
     result: { ...result, violations, verdict, reason },
     ...(more && { replayDigest: digest }),
   };
+}
+
+/** A trial in real time cannot be run again, so its only run records source lines and a trace. */
+async function runOnce(
+  scenario: Scenario,
+  seed: string,
+  options: KafkaOptions,
+): Promise<TrialOutcome> {
+  const kept = new KeptTrace();
+  const { replayWith, trace = replayWith ? kept : null } = options;
+  const outcome = await runTrial(scenario, seed, { ...options, trace, callSites: true });
+  const sink = outcome.result.violations.length > 0 && replayWith?.(outcome.result)?.trace;
+  if (!sink) return outcome;
+  for (const entry of kept.entries) sink.write(entry);
+  return { ...outcome, replayDigest: outcome.result.digest };
 }

@@ -77,7 +77,7 @@ export class Credentials {
 
   constructor(scenario: HasMachines & { readonly security?: ScenarioSecurity | undefined }) {
     for (const [service, names] of ownMachinesOf(scenario)) {
-      if (scenario.machines[service]!.entry === undefined) continue;
+      if (scenario.machines[service]!.program !== undefined) continue;
       for (const name of names) this.#serviceOf.set(name, service);
     }
     const { security } = scenario;

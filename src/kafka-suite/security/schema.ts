@@ -89,15 +89,19 @@ export type ScenarioSecurity = z.output<typeof securitySchema>;
 
 interface Secured {
   readonly security?: ScenarioSecurity | undefined;
-  readonly machines: Readonly<Record<string, { readonly entry?: unknown }>>;
+  readonly machines: Readonly<
+    Record<string, { readonly entry?: unknown; readonly command?: unknown }>
+  >;
 }
 
 export function securityProblems({ security, machines }: Secured): string[] {
   if (security === undefined) return [];
   const { users, mechanisms, acls = [], quotas } = security;
   const problems: string[] = [];
-  if (Object.values(machines).every(({ entry }) => entry === undefined)) {
-    problems.push('security: it applies only to machines with an entry: add one, or remove it');
+  if (Object.values(machines).every(({ entry, command }) => (entry ?? command) === undefined)) {
+    problems.push(
+      'security: it applies only to machines with an entry or a command: add one, or remove it',
+    );
   }
   if (users === undefined && mechanisms?.some((mechanism) => mechanism !== 'OAUTHBEARER')) {
     problems.push('security.users: PLAIN and SCRAM need users: list them with their passwords');

@@ -11,6 +11,7 @@ import { addressOfUrl, builtInEnds, checkRequests } from '../../dependencies/reg
 import { serviceRuns } from '../../services/checks/properties.ts';
 import type { Warning } from '../../services/checks/warnings.ts';
 import { checkWork } from '../../services/checks/works.ts';
+import type { CommandRunner } from '../../services/commands/runner.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
 import type { EndSource } from '../../services/flow/end.ts';
 import type { DeclaredEnd } from '../../services/flow/ends.ts';
@@ -69,11 +70,11 @@ export class KafkaServices extends Services<KafkaContext> {
   }
 
   /** Call it when the dependencies exist, before they run. */
-  openFlows(): void {
+  openFlows(commands: CommandRunner | null): void {
     const { context } = this;
     const sourceOf = (end: DeclaredEnd): EndSource => {
       if (end.kind === 'topic') return topicEnd(context, end);
-      return builtInEnds[end.kind]?.(context, end) ?? this.sourceOf(end);
+      return builtInEnds[end.kind]?.(context, end) ?? this.sourceOf(end, commands);
     };
     this.flows = this.#expected.map((one) =>
       isFlow(one) ? new FlowCheck(context, one, sourceOf) : new ResultCheck(context, one),

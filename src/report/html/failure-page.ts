@@ -11,7 +11,7 @@ import { checkedOf } from '../checked.ts';
 import { explanationInWords } from '../explanation.ts';
 import { counted } from '../format.ts';
 import { loadSums } from '../partition-load.ts';
-import { stepsOf } from '../services.ts';
+import { identityOf, stepsOf } from '../services.ts';
 import type { Story } from '../story/moment.ts';
 import { momentInWords } from '../story/words.ts';
 import {
@@ -70,7 +70,7 @@ ${windowNote(page)}
 ${loadSection(loadSums([record]))}
 ${checkedSection(checkedOf({ records: [record] }))}
 </main>
-<footer><p>${page.madeBy} · digest ${record.digest}</p></footer>
+<footer><p>${page.madeBy} · ${identityOf(record)}</p></footer>
 ${dataElement('page-data', { ...focusOf(page), window: page.window, cluster: record.cluster })}
 <script type="application/gzip" id="payload">${new Markup(payload)}</script>`;
   return documentOf(`${title} · ${record.scenario} seed ${record.seed}`, body, assets);

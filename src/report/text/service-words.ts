@@ -82,7 +82,11 @@ export function withoutSite(step: ServiceStep): string {
     case 'keep-alive':
       return `${machine} is kept alive by its ${step.handle}`;
     case 'print':
-      return `last output of ${machine}:\n${step.lines.join('\n')}`;
+      return `${step.isAround ? `output of ${machine} around then` : `last output of ${machine}`}:\n${step.lines.join('\n')}`;
+    case 'mention':
+      return `${machine} sends a request with ${step.record} to ${step.server}`;
+    case 'has':
+      return `${machine} has ${step.record} at the end`;
     case 'no-output':
       return `${step.to} never gets ${step.record}`;
   }

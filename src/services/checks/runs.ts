@@ -5,6 +5,7 @@
 
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
+import { isUnconnected, unconnectedHint } from '../commands/start-up.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
 import { faultsReaching } from '../faults/reach.ts';
@@ -143,6 +144,7 @@ export class RunsCheck {
   /** The two usual mistakes of a first scenario. */
   #hint(last: ServiceProcess | undefined): string {
     if (last === undefined) return '';
+    if (isUnconnected(last) && /broker|connect/i.test(last.error)) return ` (${unconnectedHint})`;
     const hint = this.#context.messaging.hint(last.service);
     if (hint !== undefined) return ` (${hint})`;
     const addresses = unreachedBy(this.#context, last.service).slice(0, 3).join(', ');

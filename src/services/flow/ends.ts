@@ -1,7 +1,7 @@
 /** The places that a flow connects, in one shape. */
 
 import type { Respond } from './calls.ts';
-import type { Flow, FlowDestination, FlowEnd, IdOf } from './flow.ts';
+import type { Flow, FlowDestination, FlowEnd, IdOf, ReadRecords } from './flow.ts';
 
 export interface DeclaredEnd {
   readonly kind: 'topic' | 'report' | 'http' | 'sql' | 'dependency';
@@ -13,6 +13,8 @@ export interface DeclaredEnd {
   readonly at?: string | undefined;
   readonly method?: string | undefined;
   readonly respond?: Respond | undefined;
+  /** Set for a `dependency` end that the scenario reads itself. */
+  readonly read?: ReadRecords;
 }
 
 export interface Ends<One = DeclaredEnd> {
@@ -41,6 +43,8 @@ export function endsOf(flow: Flow): Ends {
     if ('topic' in given) return { kind: 'topic', name: given.topic, id };
     if ('report' in given) return { kind: 'report', name: given.report, id };
     if ('sql' in given) return { kind: 'sql', name: given.sql, id, at: given.database };
+    if ('read' in given)
+      return { kind: 'dependency', name: given.name ?? 'read()', id, at: '', read: given.read };
     if ('dependency' in given)
       return { kind: 'dependency', name: given.name ?? given.dependency, id, at: given.dependency };
     return { kind: 'http', name: given.http, id, method: given.method, respond: given.respond };

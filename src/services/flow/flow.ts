@@ -1,6 +1,7 @@
 /** `flow()`: declares which outputs a service must write for its inputs. */
 
 import * as z from 'zod';
+import type { RealMachine } from '../commands/fields.ts';
 import type { HttpResponse, Respond } from './calls.ts';
 import { urlSchema as url } from './calls.ts';
 
@@ -33,6 +34,11 @@ export interface FlowRecord {
 /** Returns the id of a record, several ids, or null for a record that is not part of the flow. */
 export type IdOf = (record: FlowRecord) => string | number | null | readonly (string | number)[];
 
+/** Returns all records that real processes have stored. One that is no string becomes JSON. */
+export type ReadRecords = (
+  machines: Readonly<Record<string, RealMachine>>,
+) => readonly unknown[] | Promise<readonly unknown[]>;
+
 interface OwnId {
   /** Replaces the flow's `id` for this side. */
   readonly id?: IdOf;
@@ -40,7 +46,7 @@ interface OwnId {
 
 /**
  * A topic, the facts of one kind from `report()`, the requests of a load or to a recording
- * endpoint, the rows of a query, or what a dependency of your own has stored.
+ * endpoint, the rows of a query, what a dependency of your own has stored, or what `read` returns.
  * `database` names the machine if there are several databases.
  */
 export type FlowEnd =
@@ -48,6 +54,7 @@ export type FlowEnd =
   | (OwnId & { readonly topic: string })
   | (OwnId & { readonly report: string })
   | (OwnId & { readonly dependency: string; readonly name?: string })
+  | (OwnId & { readonly read: ReadRecords; readonly name?: string })
   | (OwnId & { readonly sql: string; readonly database?: string })
   | (OwnId & { readonly http: string; readonly method?: string; readonly respond?: Respond });
 
@@ -90,15 +97,16 @@ const end = z.union(
     z.strictObject({ topic: name, id }),
     z.strictObject({ report: name, id }),
     z.strictObject({ dependency: name, name: name.optional(), id }),
+    z.strictObject({ read: aFunction(), name: name.optional(), id }),
     z.strictObject({ sql: z.string().min(1).max(10_000), database: name.optional(), id }),
     z.strictObject({ http: url, method: name.optional(), respond: aFunction().optional(), id }),
   ],
-  'expected a topic name, { topic }, { report }, { sql }, { http } or { dependency }',
+  'expected a topic name, { topic }, { report }, { sql }, { http }, { read } or { dependency }',
 );
 const some = <T extends z.ZodType>(one: T) =>
   z.union(
     [one, z.array(one).min(1).max(20)],
-    'expected a topic name, { topic }, { report }, { sql }, { http }, { dependency }, or a list of them',
+    'expected a topic name, { topic }, { report }, { sql }, { http }, { read }, { dependency }, or a list of them',
   );
 
 export const flowSchema = z.strictObject({

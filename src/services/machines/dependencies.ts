@@ -2,6 +2,7 @@
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
+import { startServer } from '../commands/server.ts';
 import type { Services } from '../services.ts';
 import { dependenciesOf } from './schema.ts';
 import type { ServiceTrial } from './trial.ts';
@@ -10,11 +11,22 @@ const readyWithinUs = secondsToMicros(60);
 const stepUs = msToMicros(50);
 
 /** No event runs here. */
-export async function startDependencies(trial: ServiceTrial, services: Services): Promise<void> {
+export async function startDependencies(
+  trial: ServiceTrial,
+  services: Services,
+  commandEnv: Readonly<Record<string, string>>,
+): Promise<void> {
   const { scenario, world, arena } = trial;
   const { context } = services;
   const { findings, dependencies } = context;
   for (const [name, dependency] of dependenciesOf(scenario)) {
+    if (scenario.machines[name]!.server !== undefined) {
+      dependencies.set(
+        name,
+        await startServer(trial, services, world.addMachine(name), commandEnv),
+      );
+      continue;
+    }
     findings.standIn(name, dependency.standIn);
     const running = await dependency.create({
       name,
@@ -57,6 +69,13 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
     await trial.runWhile(() => !isDone, trial.world.now + readyWithinUs);
     if (!isDone) throw new Inconclusive(`${name} did not finish its checks within 60 s`);
   }
+  if (trial.commands === null) return;
+  for (const end of services.readEnds) await end.finish(trial);
+  for (const name of Object.keys(trial.commands.machines)) {
+    trial.arena.supervisor.hold(trial.world.machine(name));
+    trial.world.machine(name).crash();
+  }
+  await trial.commands.close();
 }
 
 /** Throws Inconclusive if one does not become ready. */
@@ -66,12 +85,20 @@ export async function awaitDependencies(trial: ServiceTrial, { context }: Servic
   for (const [name, running] of context.dependencies) {
     while (world.machine(name).state !== 'running' || !running.isReady()) {
       if (world.now >= deadlineUs)
-        throw new Inconclusive(`${name} was not ready within 60 s: see its log with replay --logs`);
+        throw new Inconclusive(
+          `${name} was not ready within 60 s: ${running.whyNotReady?.() ?? 'see its log with replay --logs'}`,
+        );
       await trial.runUntil(world.now + stepUs);
     }
   }
 }
 
 /** The variables through which services find the dependencies. The first of a kind wins. */
-export const dependencyEnv = ({ scenario }: ServiceTrial): Record<string, string> =>
-  Object.assign({}, ...[...dependenciesOf(scenario)].reverse().map(([name, one]) => one.env(name)));
+export const dependencyEnv = (
+  { scenario }: ServiceTrial,
+  of: 'env' | 'commandEnv' = 'env',
+): Record<string, string> =>
+  Object.assign(
+    {},
+    ...[...dependenciesOf(scenario)].reverse().map(([name, one]) => one[of]?.(name)),
+  );

@@ -92,6 +92,7 @@ export class Instance {
         machine.incarnation,
         context.now(),
       );
+      if (this.#settings.command !== undefined) watched.log = [];
       this.#current = watched;
       context.processes.add(watched);
       this.#record('start');
@@ -153,7 +154,8 @@ export class Instance {
   /** In a plan with a rolling restart, processes run `previousEntry` until that begins. */
   async #deployed(instance: number): Promise<Program> {
     const { trial, machine } = this.#parts;
-    const { entry, previousEntry } = this.#settings;
+    const { entry, previousEntry, command } = this.#settings;
+    if (command !== undefined) return this.#command(instance);
     const current = await this.#program(instance, entry);
     const [deploy] = trial.plannedFor(machine.name, 'rolling-restart');
     if (previousEntry === undefined || deploy === undefined) return current;
@@ -162,6 +164,28 @@ export class Instance {
     const isDeployed = (): boolean =>
       times.chaosUs >= 0 && world.now >= times.chaosUs + msToMicros(deploy.atMs);
     return (host) => (isDeployed() ? current : previous)(host);
+  }
+
+  async #command(instance: number): Promise<Program> {
+    const { trial, services, surroundings, service, machine } = this.#parts;
+    const { processes, now } = services.context;
+    const { program, localOf } = await trial.commands!.add({
+      machine,
+      name: service,
+      settings: this.#settings,
+      defaultEnv: {
+        ...surroundings.commandEnv,
+        ...dependencyEnv(trial),
+        ...dependencyEnv(trial, 'commandEnv'),
+        MACHINE: machine.name,
+        INSTANCE: String(instance),
+      },
+      onOutput(line, incarnation) {
+        trial.history.processes.said(machine.name, line);
+        processes.of({ machine: machine.name, incarnation })!.printed(line, now());
+      },
+    });
+    return (host) => program(intercepted(host, [surroundings.advertise(localOf)]));
   }
 
   async #program(instance: number, entry: OwnMachine['entry']): Promise<Program> {

@@ -17,10 +17,9 @@ import type { ServiceTrial, Surroundings } from './trial.ts';
 /** Throws InvalidInputError where a machine has an entry, import or env file that cannot load. */
 export function checkEntries({ machines }: HasMachines): void {
   for (const [name, machine] of Object.entries(machines)) {
-    const { entry, runtime, modules, envFiles = [], dependency } = machine;
+    const { runtime, modules, envFiles = [], dependency } = machine;
     const missing = dependency && missingPackages(dependency.kind, dependency.packages);
     if (missing) throw new InvalidInputError(`machines.${name}: ${missing}`);
-    if (entry === undefined) continue;
     try {
       readEnvFiles(envFiles);
     } catch (error) {

@@ -12,6 +12,7 @@ export interface ProcessEnding {
 }
 
 const mostLines = 5;
+const mostLogLines = 50_000;
 const mostColumns = 300;
 /** A process that logs a fatal error exits within this time. */
 const exitsWithinUs = 2_000_000;
@@ -41,6 +42,8 @@ export abstract class ServiceProcess {
   exitSite: SourceSite | null = null;
   /** The last lines that it printed. */
   output: { readonly atUs: Micros; readonly text: string }[] = [];
+  /** The output of a real process, which stories show in place of source lines; otherwise null. */
+  log: ServiceProcess['output'] | null = null;
   /** When it last produced, reported, administered or served something; -1 if it never did. */
   workedUs: Micros = -1;
   /** It has produced, reported, or been sent something on a port of its own. */
@@ -103,6 +106,10 @@ export abstract class ServiceProcess {
     for (const line of lines.slice(-mostLines))
       this.output.push({ atUs, text: line.slice(0, mostColumns) });
     this.output = this.output.slice(-mostLines);
+    if (this.log === null) return;
+    for (const line of lines)
+      this.log.push({ atUs, text: line.replace(colors, '').slice(0, mostColumns) });
+    if (this.log.length > mostLogLines) this.log.splice(0, mostLogLines / 2);
   }
 }
 

@@ -4,8 +4,10 @@
  */
 
 import * as z from 'zod';
+import { AssertionError } from '../../base/assert.ts';
 import type { Host, RunningProgram } from '../../host/host.ts';
 import { nodeVersionAdvice, nodeVersionPattern } from '../../node-runtime/process/node-version.ts';
+import { commandSchema, serverSchema } from '../commands/fields.ts';
 import { type Dependency, dependencySchema } from '../dependency.ts';
 import type { ProcessTrial } from './process-trial.ts';
 import { addressSchema } from './router.ts';
@@ -29,13 +31,20 @@ const fileSchema = z.union([
   z.string().min(1),
 ]);
 
-/** One of `entry`, `program` and `dependency` says what runs. */
+/** One of `entry`, `command`, `program` and `dependency` says what runs. */
 export const machineSchema = z.strictObject({
   /** A JavaScript or TypeScript file: `new URL('../src/main.ts', import.meta.url)`, or a path. */
   entry: fileSchema.optional(),
   /** An older version. It runs until a `rolling-restart` deploys `entry`, if the plan has one. */
   previousEntry: fileSchema.optional(),
-  /** The working directory. The default is the nearest folder above `entry` with a package.json. */
+  /** A program and its arguments, which run as a real process in real time, instead of `entry`. */
+  command: commandSchema.optional(),
+  /** Makes the `command` a server that services depend on, such as a database. */
+  server: serverSchema.optional(),
+  /**
+   * The working directory. The default is the nearest folder with a package.json above `entry`, or
+   * for a `command` above the scenario.
+   */
   cwd: fileSchema.optional(),
   /** The arguments in `process.argv`. */
   args: z.array(z.string()).max(100).default([]),
@@ -90,14 +99,29 @@ export interface HasMachines {
 
 /** The entries that are not dependencies. */
 export const servicesIn = ({ machines }: HasMachines): OwnMachines =>
-  Object.fromEntries(Object.entries(machines).filter(([, one]) => one.dependency === undefined));
+  Object.fromEntries(Object.entries(machines).filter(([, one]) => !one.dependency && !one.server));
+
+/** Whether its trials run in real time. */
+export const hasCommands = ({ machines }: HasMachines): boolean =>
+  Object.values(machines).some(({ command }) => command !== undefined);
 
 export const dependenciesOf = ({ machines }: HasMachines): ReadonlyMap<string, Dependency> =>
   new Map(
-    Object.entries(machines).flatMap(([name, { dependency }]) =>
-      dependency === undefined ? [] : [[name, dependency]],
-    ),
+    Object.entries(machines).flatMap(([name, { dependency, server }]) => {
+      const declared = dependency ?? (server && dependencyOf(server));
+      return declared === undefined ? [] : [[name, declared]];
+    }),
   );
+
+const dependencyOf = ({ port, isDurable = false }: z.output<typeof serverSchema>): Dependency => ({
+  kind: 'command',
+  standIn: '',
+  packages: [],
+  port,
+  isDurable,
+  env: () => ({}),
+  create: () => Promise.reject(new AssertionError('`startServer` starts a real server')),
+});
 
 /** The instances of each service, in the order in which they were written. */
 export const ownMachinesOf = (given: HasMachines): ReadonlyMap<string, readonly string[]> =>
@@ -128,9 +152,11 @@ export function machineProblems(given: HasMachines): string[] {
     const before = all.findIndex((other) => other.machine === machine);
     return before === index ? [] : [`machines.${name}: "${machine}" is there twice`];
   });
-  for (const [name, { entry, program }] of Object.entries(servicesIn(given)))
-    if ((entry === undefined) === (program === undefined))
-      problems.push(`machines.${name}: give either entry or program`);
+  for (const [name, { entry, program, command }] of Object.entries(servicesIn(given)))
+    if ([entry, program, command].filter((one) => one !== undefined).length !== 1)
+      problems.push(
+        `machines.${name}: give either entry or program, or a command for a real process`,
+      );
   for (const [name, machine] of Object.entries(given.machines))
     for (const field of ['nodeVersion', 'runtime', 'envFiles', 'modules', 'previousEntry'] as const)
       if (machine.program !== undefined && machine[field] !== undefined)
@@ -148,12 +174,13 @@ export function machineProblems(given: HasMachines): string[] {
 function unusedFields({ machines }: HasMachines, name: string): string[] {
   const defaults: Record<string, unknown> = machineSchema.parse({});
   const { dependency, ...fields } = machines[name]!;
+  const used = dependency ? [] : ['command', 'server', 'args', 'cwd', 'env', 'envFiles'];
+  const kind = dependency ? `${dependency.kind}()` : 'a server';
   return Object.entries(fields)
+    .filter(([field]) => !used.includes(field))
     .filter(
       ([field, value]) =>
         String(JSON.stringify(value) ?? value) !== String(JSON.stringify(defaults[field])),
     )
-    .map(
-      ([field]) => `machines.${name}.${field}: ${dependency!.kind}() does not use it: remove it`,
-    );
+    .map(([field]) => `machines.${name}.${field}: ${kind} does not use it: remove it`);
 }

@@ -6,6 +6,7 @@ import type { TrialContext } from '../../harness/system.ts';
 import type { Host } from '../../host/host.ts';
 import type { NodeProgramOptions } from '../../node-runtime/node-program.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
+import type { CommandRunner, RunningCommand } from '../commands/runner.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
 import type { Protocol } from '../effects/protocol.ts';
 import type { FaultPoints } from '../explore/fault-points.ts';
@@ -27,6 +28,8 @@ export interface ServiceTrial
   readonly history: { readonly processes: ProcessHistory };
   /** The faults of a built-in kind that the plan has for an instance. */
   plannedFor(machine: string, kind: string): readonly BaseFault[];
+  /** Null unless a machine has a `command`. */
+  readonly commands: CommandRunner | null;
   readonly findsPoints: boolean;
   readonly findsCallSites: boolean;
   readonly codeCounts: CodeCounts | undefined;
@@ -38,6 +41,10 @@ export interface Surroundings extends Pick<ProcessTrial, 'brokers' | 'finished'>
   programOptions(): Promise<
     Pick<NodeProgramOptions, 'defaultEnv' | 'provide' | 'addons' | 'onKeyDerived'>
   >;
+  /** The variables through which a real process finds the system. */
+  readonly commandEnv: Readonly<Record<string, string>>;
+  /** Translates the addresses that the system sends to a real process. */
+  advertise(localOf: RunningCommand['localOf']): HostSubscriber;
   /** Injects faults between the process and the network. */
   proxy(host: Host): HostSubscriber;
   /** For a machine that is no dependency with a protocol of its own. */

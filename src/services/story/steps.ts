@@ -33,7 +33,12 @@ export type ProcessFacts =
   | { readonly did: 'await'; readonly ms: number | null }
   | { readonly did: 'assert'; readonly call: string }
   | { readonly did: 'keep-alive'; readonly handle: string }
-  | { readonly did: 'print'; readonly lines: readonly string[] }
+  /** `isAround`: the lines are from around this time, and need not be the last. */
+  | { readonly did: 'print'; readonly lines: readonly string[]; readonly isAround?: true }
+  /** A request in an unknown protocol that contains the id. */
+  | { readonly did: 'mention'; readonly record: string; readonly server: string }
+  /** A final record whose writer is unknown. `machine` is the name of the flow's end. */
+  | { readonly did: 'has'; readonly record: string }
   | { readonly did: 'no-output'; readonly record: string; readonly to: string };
 
 /** Source lines around a site; `lines[0]` has the number `firstLine`. */

@@ -7,13 +7,14 @@ import { readText } from '../../node-runtime/loader/package-files.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { longWaitUs } from '../effects/code-log.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
-import type { ServiceProcess } from '../machines/processes.ts';
+import type { ServiceProcess, ServiceProcesses } from '../machines/processes.ts';
 import type { ProcessFacts, SourceExcerpt, StoryStep } from './steps.ts';
 
 /** What a story needs to know about its trial. */
 export interface Scene {
   /** Source paths in stories are relative to it, if they are below it. */
   readonly sourceRoot: string | null;
+  readonly processes?: ServiceProcesses;
   now(): Micros;
   /** The faults so far that were in effect at some time in this span. */
   disturbances(fromUs: Micros, toUs: Micros): Disturbance[];
@@ -28,6 +29,7 @@ interface Where {
 /** All but the first need an instrumented run, in which a failure must have the same time. */
 const untimed = ['no-output', 'throw', 'await', 'last-call', 'keep-alive'];
 const linesAround = 2;
+const outputWithinUs = 5_000_000;
 const mostColumns = 160;
 
 export class Story {
@@ -139,8 +141,25 @@ export class Story {
   }
 
   proof(): BaseFinding['evidence'] {
+    this.#outputAround();
     const steps = this.#steps.toSorted((a, b) => a.atUs - b.atUs).map((step) => this.#shown(step));
     return steps as unknown as BaseFinding['evidence'];
+  }
+
+  /** A real process has no source lines, so the story gets what it printed around the cause. */
+  #outputAround(): void {
+    if (this.find({ did: 'print' })) return;
+    for (const step of [this.#cause, ...this.#steps.toReversed()]) {
+      if (step === undefined || step.did === 'no-output') continue;
+      const { machine, atUs } = step;
+      const own = this.#context.processes?.on(machine).findLast((one) => one.startedUs <= atUs);
+      const near = own?.log?.filter((line) => Math.abs(line.atUs - atUs) <= outputWithinUs) ?? [];
+      if (near.length === 0) continue;
+      const at = near.findLastIndex((line) => line.atUs <= atUs) + 1;
+      const lines = near.slice(Math.max(0, at - 4), at + 3).map(({ text }) => text);
+      this.add({ machine, atUs }, { did: 'print', lines, isAround: true });
+      return;
+    }
   }
 
   #shown(step: StoryStep): StoryStep {

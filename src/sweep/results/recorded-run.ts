@@ -73,6 +73,7 @@ export function runIn(folder: string): RecordedRun | null {
 
 export function compareRuns(recorded: RecordedRun, now: RunRecord, bug: string | null): Comparison {
   const { source, ordealVersion, digest } = recorded;
+  if (now.realTime) return { source, ordealVersion, digest, ...recurrence(recorded, now) };
   const matches = digest === now.digest;
   const message = matches
     ? `This run matches the one recorded in ${source}.`
@@ -81,7 +82,23 @@ export function compareRuns(recorded: RecordedRun, now: RunRecord, bug: string |
   return { source, ordealVersion, digest, matches, message };
 }
 
-function causeOf({ ordealVersion }: RecordedRun, bug: string | null): string {
+/** In real time, two runs match if they violate the same property, or have the same verdict. */
+function recurrence(
+  { source, record }: RecordedRun,
+  now: RunRecord,
+): Pick<Comparison, 'matches' | 'message'> {
+  const property = record?.violations[0]?.property;
+  if (record !== null && property === undefined) {
+    const message = `The verdict recorded in ${source} is ${record.verdict}.`;
+    return { matches: record.verdict === now.verdict, message };
+  }
+  const matches = now.violations.some((one) => one.property === (property ?? one.property));
+  const what = matches ? 'recurred' : 'did not recur. In real time, that can be chance';
+  return { matches, message: `The failure recorded in ${source} ${what}.` };
+}
+
+function causeOf({ ordealVersion, record }: RecordedRun, bug: string | null): string {
+  if (record?.realTime) return 'It ran in real time, so its failure need not recur.';
   if (ordealVersion !== packageVersion())
     return (
       `Ordeal ${ordealVersion} recorded it, and this is ${packageVersion()}. A seed gives the ` +

@@ -86,7 +86,9 @@ export async function conduct(prepared: Prepared): Promise<number> {
   const bailsEach = settings.bailsEach && known.every(({ muted }) => muted === null);
   const replays = new Replays();
   const hasTime = (): boolean =>
-    time.allowsTrial(shrinks && sum.failures.all.some((one) => isUnshrunk(one, known)));
+    time.allowsTrial(
+      shrinks && sum.failures.all.some((one) => !one.record.realTime && isUnshrunk(one, known)),
+    );
   await runAll(prepared, { sum, reports, journal, bailsEach, replays, time, hasTime });
   const records = inOrder(sum.records, [...scenarios.keys()]);
   const pages = new FailurePages(prepared, { records, traces: replays.traces, reproduce, time });

@@ -11,6 +11,7 @@ import {
   isOfService,
   type Signature,
 } from '../../kafka-suite/search/shrink/signature.ts';
+import { UsageError } from '../exit.ts';
 import { searchRulesOf } from '../systems.ts';
 import type { Crew } from '../workers/workers.ts';
 import type { Examined, Start, Subject } from './attempt.ts';
@@ -94,7 +95,7 @@ export async function shrinkFailure(
     runs += attempts.runs;
     const cut = attempts.isOver;
     const last = { ...subject, plan };
-    const { record, atRisk, marks } = await (hasStory
+    const { record, atRisk, marks } = await (hasStory || first.record.realTime
       ? workers.ask(0, 'examine', last)
       : proven(workers, last, signature));
     if (!breaks(record, signature)) continue;
@@ -110,6 +111,10 @@ export async function shrinkFailure(
       cut,
     };
   }
+  if (first.record.realTime)
+    throw new UsageError(
+      'the failure recurs too rarely in real time to be shrunk: use ordeal explore',
+    );
   throw new Error('the smallest plan violates a different property');
 }
 

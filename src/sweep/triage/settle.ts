@@ -156,6 +156,8 @@ async function smallestOf(
 ): Promise<Smallest> {
   const wallMs = Math.min(shareMs, time.leftMs - (closingRuns + (start ? 0 : 1)) * record.wallMs);
   const whole = { plan, record, isShrunk: false, atRisk: false, marks: [] };
+  // In real time each attempt takes minutes, so only `ordeal shrink` does it.
+  if (record.realTime) return whole;
   if (!shrinks || wallMs <= 0 || interrupted.aborted || record.violations.length === 0)
     return whole;
   const progress = shrinkingLine();

@@ -11,7 +11,7 @@ import { type Redact, redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import type { loadScenario } from '../scenarios.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
-import { isKafka, runAnyTrial } from '../systems.ts';
+import { isKafka, isRealTime, runAnyTrial } from '../systems.ts';
 import { freeLargeTrials } from './engine-flags.ts';
 import { memoryGauge } from './memory-gauge.ts';
 
@@ -33,9 +33,10 @@ export async function timedTrial(
   if (isKafka(scenario) && Object.keys(scenario.machines).length > 0) freeLargeTrials();
   const begun = performance.now();
   const sourceRoot = process.cwd();
-  const raw = await guarded(() =>
-    runAnyTrial(scenario, seed, { sourceRoot, memory: memoryGauge, ...options }, locates),
-  );
+  const run = (): Promise<AnyOutcome> =>
+    runAnyTrial(scenario, seed, { sourceRoot, memory: memoryGauge, ...options }, locates);
+  // In real time, the scenario's own functions use real drivers.
+  const raw = await (isRealTime(scenario) ? run() : guarded(run));
   const outcome = withoutCredentials(raw, redactFor(scenario));
   const wallMs = Math.round(performance.now() - begun);
   const strikes = strikesOf(outcome.result.faults);

@@ -21,7 +21,7 @@ export async function keepsHouse(experiment: Experiment): Promise<void> {
   const settingsOf = (node: NodeId) => settings.get(node);
   const restedUs = world.now;
   const left = (): Chore[] => {
-    const nowMs = wallEpochMs + microsToMs(world.now);
+    const nowMs = (world.network.kernel.epochMs ?? wallEpochMs) + microsToMs(world.now);
     return choresLeft({ copies, logs, settingsOf, view, nowMs });
   };
   let chores = left();

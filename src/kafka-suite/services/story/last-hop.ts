@@ -100,6 +100,9 @@ function whyDropped(
     return 'unprocessed';
   }
   story.sigterm(holder, commit.atUs);
+  // Without the times of other outputs the cause stays unknown, but this fact is of use.
+  const endsAtOnce = holder.end !== null && holder.end.atUs - commit.atUs < 1_000_000;
+  if (endsAtOnce && handlings.length === 0 && holder.log !== null) story.end(holder);
   const habit = commitHabit(given, holder.service, handlings);
   if (habit !== null) {
     // What happens after the process has gone on to later records cannot have lost this one.

@@ -4,6 +4,7 @@
  */
 import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { traceVersion } from '../../../harness/trace/record.ts';
 import type { RunRecord } from '../../../kafka-suite/run/result.ts';
 import { distinctFailures } from '../../../report/html/sweep-page.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
@@ -20,6 +21,7 @@ import {
   runFolder,
 } from '../output.ts';
 import { keptTrial } from '../result-folder.ts';
+import { openTraceFile } from '../trace-file.ts';
 import { pageName, type Replayed, writeFailurePage } from './failure-file.ts';
 
 export interface PagesWanted {
@@ -81,12 +83,17 @@ export async function pageFor(
   const trace = join(folder, pageTraceName);
   try {
     makeFolder(folder);
+    const { summary } = await describe(workers, kept.scenario);
+    if (record.realTime) {
+      // A replay would be another run, so the page shows this one without a trace.
+      openTraceFile(trace, { is: 'trace', version: traceVersion, scenario: name, seed }).close();
+      return await pageFromTrace({ record, folder, trace, reproduce: reproduce(record), summary });
+    }
     const asRun = { bug: null, digestsFile: null };
     const job = { scenario: kept.scenario, name, seed, plan: kept.plan, trace, folder, ...asRun };
     const again = await workers.ask(0, 'replay', job);
     if (again.record.digest !== record.digest) return replayDiffered;
     if (again.unsaved !== null) return again.unsaved;
-    const { summary } = await describe(workers, kept.scenario);
     return await writeFailurePage({
       record: again.record,
       folder,

@@ -1,0 +1,49 @@
+/** What real processes add to a Kafka trial. */
+
+import { addressOfUrl } from '../../dependencies/registry.ts';
+import type { Strain } from '../../services/commands/runner.ts';
+import { Wiring } from '../../services/commands/wiring.ts';
+import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
+import { endpointsOf, routesOf } from '../config/addresses.ts';
+import { brokersOf } from './clients.ts';
+import type { Experiment } from './experiment.ts';
+import type { TrialResult, ViolationReport } from './result.ts';
+
+export function wiringOf(experiment: Experiment): Wiring {
+  const { scenario } = experiment;
+  return new Wiring({
+    machines: scenario.machines,
+    brokers: brokersOf(experiment).map(({ address }) => address),
+    routes: routesOf(scenario),
+    endpoints: [...endpointsOf(scenario).values()].flat().map(({ name }) => addressOfUrl(name)),
+    loaded: scenario.load.flatMap(({ http }) => (http === undefined ? [] : addressOfUrl(http))),
+  });
+}
+
+/** Whether a service that got too little CPU could show it without having a bug. */
+const isTimeout = ({ property, about }: ViolationReport): boolean =>
+  /^service-(stops|makes-progress|keeps-up|ends-transactions)$/.test(property) ||
+  /^(unread|unprocessed|left-in-store|output-open|crash-loop.*)$/.test(String(about.cause));
+
+export function inRealTime(given: TrialResult, strain: Strain | null): TrialResult {
+  const result = { ...given, realTime: true } as const;
+  const { violations } = result;
+  if (strain === null || (strain.level === 'busy' && !violations.some(isTimeout))) return result;
+  const names = [...new Set(violations.map(({ property }) => property))].join(', ');
+  const unjudged = names && ` That may explain the violation of ${names}.`;
+  const reason = `the host was too slow for real time: ${strain.reason}.${unjudged} Use fewer --workers, or a lower load`;
+  return { ...result, verdict: 'inconclusive', reason, violations: [] };
+}
+
+const mostEntries = 500_000;
+
+/** A failure cannot be replayed for its trace, so the trial keeps one, without kernel events. */
+export class KeptTrace implements TraceSink {
+  readonly entries: TraceEntry[] = [];
+
+  write(entry: TraceEntry): void {
+    const { is } = entry.fact;
+    if (is !== 'event' && is !== 'disk' && this.entries.length < mostEntries)
+      this.entries.push(entry);
+  }
+}

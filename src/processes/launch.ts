@@ -1,0 +1,73 @@
+/** The directory, program and inherited variables of a `command`. */
+
+import { accessSync, constants, statSync } from 'node:fs';
+import { delimiter, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import { launchOf } from '../services/commands/wiring.ts';
+import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
+
+/** What finds a toolchain. Any other variable of the shell could lead to production. */
+const inherited = [
+  /^(PATH|HOME|USER|LOGNAME|LANG|LC_\w+|TZ|(DY)?LD_LIBRARY_PATH|XDG_CACHE_HOME|CONDA_PREFIX)$/,
+  /^(JAVA_HOME|CLASSPATH|VIRTUAL_ENV|PYTHON(PATH|HOME|USERBASE)|PYENV_\w+|NODE_PATH|DENO_DIR)$/,
+  /^(GO(ROOT|PATH|CACHE|MODCACHE|FLAGS)|DOTNET_ROOT|GEM_(HOME|PATH)|(CARGO|RUSTUP)_HOME)$/,
+];
+
+export const inheritedEnv = (): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(process.env).flatMap(([name, value = '']) =>
+      inherited.some((one) => one.test(name)) ? [[name, value]] : [],
+    ),
+  );
+
+export const cwdOf = ({ cwd = '.' }: Pick<OwnMachine, 'cwd'>, project: string): string =>
+  String(cwd).startsWith('file:') ? fileURLToPath(String(cwd)) : resolve(project, String(cwd));
+
+/** The absolute path of a program. The runtimes differ in how they look for it. */
+export function findProgram(
+  name: string,
+  cwd: string,
+  path = process.env.PATH,
+): string | undefined {
+  const folders = name.includes('/') ? ['.'] : (path ?? '').split(delimiter);
+  return folders.map((folder) => resolve(cwd, folder, name)).find(isExecutable);
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/** Throws InvalidInputError for a command that cannot start. */
+export function checkCommands({ machines }: HasMachines, project: string): void {
+  for (const [name, settings] of Object.entries(machines)) {
+    const [problem] = settings.command ? problemsOf(settings, cwdOf(settings, project)) : [];
+    if (problem !== undefined) throw new InvalidInputError(`machines.${name}.${problem}`);
+  }
+}
+
+function* problemsOf(settings: OwnMachine, cwd: string): Iterable<string> {
+  if (process.platform === 'win32') yield 'command: it needs POSIX signals: run Ordeal in WSL';
+  if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
+    yield `cwd: ${cwd} is not a directory: correct it`;
+  const commands = { command: settings.command, 'server.prepare': settings.server?.prepare };
+  for (const [field, [program, ...args] = []] of Object.entries(commands)) {
+    if (program === undefined || program.includes('{{')) continue;
+    if (findProgram(program, cwd, launchOf(settings).env.PATH) === undefined) {
+      const place = program.includes('/') ? `an executable file in ${cwd}` : 'on the PATH';
+      const remedy = program.includes(' ')
+        ? 'list each argument separately'
+        : 'install or build it';
+      yield `${field}: "${program}" is not ${place}: ${remedy}`;
+    }
+    const main = args[args.indexOf('-jar') + 1] ?? '';
+    const isScript = /^[\w./][\w./-]*\.(jar|py|[cm]?[jt]s)$/.test(main);
+    if (isScript && !statSync(resolve(cwd, main), { throwIfNoEntry: false }))
+      yield `${field}: ${resolve(cwd, main)} does not exist: build it, or set cwd`;
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * The temporary directory of a trial. A separate process removes it and ends the trial's processes
+ * when its input closes, so that also happens if this process is killed.
+ */
+
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const root = import.meta.url.endsWith('.js') ? '../../..' : '../..';
+const script = fileURLToPath(new URL(`${root}/bin/clean-up.js`, import.meta.url));
+const denoFlags = 'Deno' in globalThis ? ['run', '-A', '--no-config', '--no-lock'] : [];
+
+export class Workspace {
+  /** Short, because the path of a Unix socket in it is limited to about 100 bytes. */
+  readonly directory = join(tmpdir(), `ordeal-${randomUUID().slice(-12)}`);
+  readonly #cleaner = spawn(process.execPath, [...denoFlags, script, this.directory], {
+    detached: true,
+    env: { ...process.env, NODE_OPTIONS: '' },
+    stdio: ['pipe', 'ignore', 'inherit'],
+  });
+  readonly #cleaned = new Promise((done) => this.#cleaner.on('exit', done).on('error', done));
+
+  constructor() {
+    this.#cleaner.stdin.on('error', () => {});
+  }
+
+  folder(name: string): string {
+    const path = join(this.directory, name);
+    mkdirSync(path, { recursive: true, mode: 0o700 });
+    return path;
+  }
+
+  /** Call the result when the process group has ended, because its id can then be reused. */
+  adopt(group: number | undefined): () => void {
+    const send = (sign: string): void => {
+      if (group !== undefined) this.#cleaner.stdin.write(`${sign}${group}\n`);
+    };
+    send('+');
+    return () => send('-');
+  }
+
+  async close(): Promise<void> {
+    this.#cleaner.stdin.end();
+    await this.#cleaned;
+  }
+}

@@ -1,0 +1,35 @@
+/** The fields of a machine that runs as a real process. */
+
+import * as z from 'zod';
+
+/** Where a scenario's own code finds a real process. No fault affects this address. */
+export interface RealMachine {
+  /** `host:port`. */
+  readonly address: string;
+  readonly host: string;
+  /** The value of `{{port}}`. */
+  readonly port: number;
+  /** The value of `{{scratch}}`. */
+  readonly scratch: string;
+}
+
+export type ReadyCheck = (server: RealMachine) => unknown;
+
+const asList = "expected the program and its arguments as a list, such as ['python3', 'main.py']";
+
+export const commandSchema = z.array(z.string().max(100_000), asList).min(1, asList).max(200);
+
+export const serverSchema = z.strictObject({
+  /** Services reach it at `<machine>:<port>`. The process itself must listen on `{{port}}`. */
+  port: z.int().min(1).max(65_535),
+  /** A command that runs once before the first start, such as `mariadb-install-db`. */
+  prepare: commandSchema.optional(),
+  /** Called after each start, once the port is open, until it neither throws nor returns false. */
+  ready: z
+    .custom<ReadyCheck>((given) => typeof given === 'function', 'expected a function')
+    .optional(),
+  /** What it has acknowledged survives SIGKILL, so the default faults also crash and restart it. */
+  isDurable: z.boolean().optional(),
+});
+
+export const placeholder = /\{\{([a-z][\w:-]*)\}\}/g;

@@ -1,0 +1,27 @@
+/** What the fields of a `command` must agree with. */
+
+import type { HasMachines } from '../machines/schema.ts';
+import { dependenciesOf } from '../machines/schema.ts';
+import { placeholder } from './fields.ts';
+
+export function* commandProblems(given: HasMachines): Iterable<string> {
+  const servers = [...dependenciesOf(given)].filter(([, { port }]) => port !== undefined);
+  const known = ['brokers', 'scratch', 'port', ...servers.map(([name]) => `port:${name}`)];
+  for (const [name, machine] of Object.entries(given.machines)) {
+    const { command, args, env, server } = machine;
+    if (command === undefined) {
+      if (server !== undefined) yield `machines.${name}.server: it needs a command: add one`;
+      continue;
+    }
+    for (const field of ['nodeVersion', 'runtime', 'modules', 'previousEntry'] as const)
+      if (machine[field] !== undefined)
+        yield `machines.${name}.${field}: it applies to an entry, not to a command: remove it`;
+    const texts = { command, args, env: Object.entries(env), 'server.prepare': server?.prepare };
+    for (const [field, text = []] of Object.entries(texts)) {
+      if (text.join().includes('\0')) yield `machines.${name}.${field}: remove its NUL character`;
+      for (const [whole, word] of text.join().matchAll(placeholder))
+        if (!known.includes(word!.replace(/^port[2-9]$/, 'port')))
+          yield `machines.${name}.${field}: ${whole} is unknown: use ${known.map((one) => `{{${one}}}`).join(', ')}`;
+    }
+  }
+}

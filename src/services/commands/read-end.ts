@@ -1,0 +1,99 @@
+/**
+ * The end of a flow whose records a function of the scenario reads. Nothing shows when they were
+ * written, so a story uses the requests to real servers that contain their ids.
+ */
+
+import { groupBy } from '../../base/collections.ts';
+import { secondsToMicros } from '../../base/time.ts';
+import type { ServiceContext } from '../context.ts';
+import type { EventOrigin } from '../effects/effects.ts';
+import { type EndSource, type Entry, type Item, keyOfFields } from '../flow/end.ts';
+import type { DeclaredEnd } from '../flow/ends.ts';
+import { pollWhile } from '../machines/poll.ts';
+import type { ServiceTrial } from '../machines/trial.ts';
+import { byMention } from '../story/calls/mentions.ts';
+import type { StoryStep } from '../story/steps.ts';
+import type { Story } from '../story/story.ts';
+import type { CommandRunner } from './runner.ts';
+
+type Request = EventOrigin & { readonly server?: string };
+
+const readsWithinUs = secondsToMicros(30);
+
+export class ReadEnd implements EndSource {
+  problem: string | null = null;
+  readonly #context: ServiceContext;
+  readonly #end: DeclaredEnd;
+  readonly #machines: CommandRunner['machines'];
+  #entries: readonly Entry[] = [];
+  #state: 'idle' | 'reading' | 'final' | 'located' = 'idle';
+
+  constructor(context: ServiceContext, end: DeclaredEnd, machines: CommandRunner['machines']) {
+    this.#context = context;
+    this.#end = end;
+    this.#machines = machines;
+  }
+
+  /** Until `finish`, it returns what the previous call has caused to be read. */
+  entries(itemOf: (entry: Entry) => Item): readonly Entry[] {
+    if (this.#state === 'idle') {
+      this.#state = 'reading';
+      // The final read reports an error that lasts.
+      void this.#read()
+        .catch(() => this.#entries)
+        .then((entries) => {
+          if (this.#state === 'reading') [this.#entries, this.#state] = [entries, 'idle'];
+        });
+    }
+    if (this.#state === 'final') [this.#entries, this.#state] = [this.#located(itemOf), 'located'];
+    return this.#entries;
+  }
+
+  /** Call it when the services have stopped. */
+  async finish(trial: ServiceTrial): Promise<void> {
+    const results: (Entry[] | string)[] = [];
+    this.#state = 'final';
+    void this.#read()
+      .catch(String)
+      .then((result) => results.push(result));
+    await pollWhile(trial, () => results.length === 0, readsWithinUs);
+    const [result = 'it did not return within 30 s'] = results;
+    if (typeof result === 'string') this.problem = result;
+    else this.#entries = result;
+  }
+
+  tell(story: Story, { origin }: Item, record: string): StoryStep {
+    const { server }: Request = origin;
+    return story.add(origin, server ? { did: 'mention', record, server } : { did: 'has', record });
+  }
+
+  async #read(): Promise<Entry[]> {
+    const rows = await this.#end.read!(this.#machines);
+    if (!Array.isArray(rows)) throw new Error('read must return an array of records');
+    const origin = { machine: this.#end.name, incarnation: 0, atUs: this.#context.now() };
+    const exact = (_: string, one: unknown): unknown => (typeof one === 'bigint' ? `${one}` : one);
+    return rows.map((row) => {
+      const value = typeof row === 'string' ? row : JSON.stringify(row ?? null, exact);
+      return { origin, record: { key: keyOfFields(row ?? {}), value } };
+    });
+  }
+
+  /** A record was not written before its first request. Copies need exactly one request each. */
+  #located(itemOf: (entry: Entry) => Item): Entry[] {
+    const { effects, declared } = this.#context;
+    const requests = effects.traffic.connections
+      .filter(({ server }) => declared.get(server)?.kind === 'command')
+      .flatMap(({ server, exchanges }) =>
+        exchanges.map(({ origin, sent }) => ({ origin: { ...origin, server }, sent })),
+      )
+      .sort((a, b) => a.origin.atUs - b.origin.atUs);
+    const mentioning = byMention(requests, ({ sent }) => sent);
+    const origins = new Map<Entry, Request | undefined>();
+    for (const [id, copies] of groupBy(this.#entries, (one) => itemOf(one).ids[0] ?? '')) {
+      const found = mentioning(id);
+      if (copies.length > 1 && copies.length !== found.length) continue;
+      for (const [at, copy] of copies.entries()) origins.set(copy, found[at]?.origin);
+    }
+    return this.#entries.map((one) => ({ ...one, origin: origins.get(one) ?? one.origin }));
+  }
+}

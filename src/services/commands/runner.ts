@@ -1,0 +1,48 @@
+/** What a trial needs from the code that runs real processes, which is outside the simulation. */
+
+import type { Program } from '../../host/host.ts';
+import type { Address } from '../../host/network.ts';
+import type { Machine } from '../../sim/machine.ts';
+import type { OwnMachine } from '../machines/schema.ts';
+import type { RealMachine } from './fields.ts';
+import type { Wiring } from './wiring.ts';
+
+export interface CommandMachine {
+  readonly machine: Machine;
+  /** Its entry of `machines`. */
+  readonly name: string;
+  readonly settings: OwnMachine;
+  /** With the addresses of the simulated network. */
+  readonly defaultEnv: Readonly<Record<string, string>>;
+  onOutput(line: string, incarnation: number): void;
+}
+
+export interface RunningCommand {
+  /** Starts the process, and carries its traffic. Signals follow the state of the machine. */
+  readonly program: Program;
+  /** The loopback address at which this machine reaches a broker. */
+  localOf(address: Address): Address | undefined;
+  /** Null while the current process accepts connections. */
+  whyNotReady(): string | null;
+}
+
+/** `behind`: no verdict can be trusted. `busy`: no timeout can. */
+export interface Strain {
+  readonly level: 'behind' | 'busy';
+  readonly reason: string;
+}
+
+export interface CommandRunner {
+  /** By instance. */
+  readonly machines: Readonly<Record<string, RealMachine>>;
+  /** The addresses of `Wiring.fixed` to which a process has connected. */
+  readonly usedFixed: ReadonlySet<string>;
+  /** Throws InvalidInputError if a fixed port is taken. */
+  open(wiring: Wiring): Promise<void>;
+  /** From the first call on, virtual time follows the wall clock. */
+  add(machine: CommandMachine): Promise<RunningCommand>;
+  /** Stalls before `chaosUs`, when code is loaded, weigh less. */
+  strain(chaosUs: number): Strain | null;
+  /** Ends all processes and frees their ports and files. Virtual time runs freely again. */
+  close(): Promise<void>;
+}

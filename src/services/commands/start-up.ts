@@ -1,0 +1,40 @@
+/** Waits for real processes to start, and ends a trial early if one cannot take part. */
+
+import { secondsToMicros } from '../../base/time.ts';
+import { Inconclusive } from '../../harness/system.ts';
+import type { ServiceContext } from '../context.ts';
+import { pollWhile } from '../machines/poll.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+import type { ServiceTrial } from '../machines/trial.ts';
+
+const startsWithinUs = secondsToMicros(60);
+/** A client may log its defaults before it applies its settings. */
+const connectsWithinUs = secondsToMicros(10);
+const usualBroker = /(localhost|127\.0\.0\.1|\[::1\]):9092\b/;
+
+export const unconnectedHint =
+  "it used none of the trial's addresses: pass '{{brokers}}' or '{{port}}' in env or command, or list a broker address of its source, as in addresses: { cluster: ['localhost:9092'] }";
+
+export const isUnconnected = ({ log, peers, ports }: ServiceProcess): boolean =>
+  log !== null && peers.size + ports.size === 0;
+
+/** Throws Inconclusive. */
+export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
+  const { processes, machines, now } = context;
+  const starting = (): ServiceProcess[] =>
+    processes.all.filter(
+      (one) => one.end === null && isUnconnected(one) && !machines[one.service]!.mayIdle,
+    );
+  const misled = (): ServiceProcess | undefined =>
+    starting().find(({ log }) =>
+      log!.some(({ atUs, text }) => now() - atUs > connectsWithinUs && usualBroker.test(text)),
+    );
+  await trial.runUntil(now() + 1);
+  await pollWhile(trial, () => starting().length > 0 && !misled(), startsWithinUs);
+  const stuck = misled() ?? starting()[0];
+  if (stuck === undefined) return;
+  const output = stuck.output.at(-1)?.text ?? 'none';
+  throw new Inconclusive(
+    `${stuck.machine} runs, but ${unconnectedHint}. If it starts slowly, set startUpMs. Its last output: ${output}`,
+  );
+}
