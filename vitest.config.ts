@@ -24,6 +24,7 @@ const long = testFiles(
   'cli/{audit,codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
   'cli/{bare-run,credentials,memory,read-files,serve-settings,transactions,usage}',
   'cli/{museum/dissent,museum/shrunk,queue/*,sweep/false-pass,sweep/replays}',
+  'processes/{trials,commands}',
   'browser/{custom-system,play,trace-viewer}',
   'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',
   'live/{cluster,security,serve-stored,service,streams}',

@@ -476,6 +476,12 @@ function addFirstSteps(ordeal: Command, done: Done): void {
       ).conflicts(['entry', 'env', 'sql']),
     )
     .addOption(single('--entry <file>', 'write the scenario for this service alone'))
+    .addOption(
+      single(
+        '--command <line>',
+        'start this command as a real process, and write the scenario for it',
+      ).conflicts(['example', 'entry', 'sql']),
+    )
     .option(
       '--env <NAME=value>',
       'an environment variable for the services (repeatable)',

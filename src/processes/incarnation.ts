@@ -49,7 +49,8 @@ export class Incarnation {
         return 126;
       })
       .then((code) => {
-        const reason = `exit code ${code}${this.#isStopping ? ' after SIGTERM' : ''}`;
+        const reason =
+          this.#isStopping && [0, 143].includes(code) ? 'SIGTERM' : `exit code ${code}`;
         // Its last output and bytes come first.
         this.#post(() => host.timers.after(1_000, () => host.exit(code, reason)));
       });

@@ -21,7 +21,7 @@ export const inheritedEnv = (): Record<string, string> =>
     ),
   );
 
-export const cwdOf = ({ cwd = '.' }: Pick<OwnMachine, 'cwd'>, project: string): string =>
+export const cwdOf = ({ cwd = '.' }: Pick<OwnMachine, 'cwd'>, project = '.'): string =>
   String(cwd).startsWith('file:') ? fileURLToPath(String(cwd)) : resolve(project, String(cwd));
 
 /** The absolute path of a program. The runtimes differ in how they look for it. */
@@ -44,9 +44,9 @@ function isExecutable(path: string): boolean {
 }
 
 /** Throws InvalidInputError for a command that cannot start. */
-export function checkCommands({ machines }: HasMachines, project: string): void {
+export function checkCommands({ machines }: HasMachines): void {
   for (const [name, settings] of Object.entries(machines)) {
-    const [problem] = settings.command ? problemsOf(settings, cwdOf(settings, project)) : [];
+    const [problem] = settings.command ? problemsOf(settings, cwdOf(settings)) : [];
     if (problem !== undefined) throw new InvalidInputError(`machines.${name}.${problem}`);
   }
 }

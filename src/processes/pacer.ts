@@ -37,7 +37,7 @@ export class Pacer {
     kernel.epochMs = Date.now() - Math.floor(kernel.now / 1000);
   }
 
-  /** Returns a function that runs its callbacks in order, each in an event at the time of its call. */
+  /** The result runs its callbacks in order, each in an event at the time of its call. */
   queue(after: (delayUs: Micros, run: () => void) => unknown): (callback: () => void) => void {
     const waiting: (() => void)[] = [];
     return (callback) => {

@@ -31,8 +31,8 @@ export class Ports {
   }
 
   /**
-   * A free even port for a process. The trial holds the next one, so that no other trial chooses the
-   * port while the process is down.
+   * A free even port for a process. The trial holds the next one, so that no other trial chooses
+   * the port while the process is down.
    */
   async reserve(): Promise<number> {
     for (let tries = 0; tries < 200; tries++) {

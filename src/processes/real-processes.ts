@@ -31,7 +31,6 @@ export class RealProcesses implements CommandRunner {
   /** Grows while it waits for a fixed port, as a sign of life. */
   waits = 0;
   readonly #world: World;
-  readonly #project: string;
   readonly #ports = new Ports();
   /** The latest one of each machine. */
   readonly #running = new Map<string, Incarnation>();
@@ -39,16 +38,15 @@ export class RealProcesses implements CommandRunner {
   #workspace: Workspace | undefined;
   #pacer: Pacer | undefined;
 
-  /** It starts nothing. `project` is the default directory of commands. */
-  constructor(world: World, project: string) {
+  /** It starts nothing. */
+  constructor(world: World) {
     this.#world = world;
-    this.#project = project;
     world.network.kernel.epochMs = Date.now() - setUpMs;
   }
 
   async open(wiring: Wiring): Promise<void> {
     this.#wiring = wiring;
-    checkCommands(wiring.layout, this.#project);
+    checkCommands(wiring.layout);
     if (wiring.fixed.length > 0) await this.#openFixed(wiring);
     this.#workspace = new Workspace();
   }
@@ -64,7 +62,7 @@ export class RealProcesses implements CommandRunner {
     const launches = launchesOf(given, served);
     const localOf = await this.#openBridges(machine.name, launches, served);
     const fill = await this.#placeholders(launches, real);
-    const cwd = cwdOf(settings, this.#project);
+    const cwd = cwdOf(settings);
     const base = { ...inheritedEnv(), TMPDIR: this.#workspace!.folder(`${machine.name}.tmp`) };
     const steps = launches.map((launch) => (onLine: (line: string) => void) => {
       const local = this.#wiring.replace(launch, (address) => localOf(address)!);

@@ -40,7 +40,7 @@ export class Services<Context extends ServiceContext = ServiceContext> {
     this.runs = new RunsCheck(context);
   }
 
-  /** The source of a reported fact, a function or an end in a dependency. Throws InvalidInputError. */
+  /** The source of a `report`, `read` or `dependency` end. Throws InvalidInputError. */
   sourceOf(end: DeclaredEnd, commands: CommandRunner | null): EndSource {
     const { reports, dependencies } = this.context;
     if (end.read !== undefined) {

@@ -12,7 +12,6 @@ import { fileURLToPath } from 'node:url';
 import { isFile, readText, realPath } from '../node-runtime/loader/package-files.ts';
 import { packageAround, resolve } from '../node-runtime/loader/resolve.ts';
 import { cwdOf } from '../processes/launch.ts';
-import { projectOf } from './real-time.ts';
 import { packageRoot, stockFolder } from './self.ts';
 import type { AnyScenario } from './systems.ts';
 import { isKafka } from './systems.ts';
@@ -43,7 +42,7 @@ export function scenarioDigest(file: string, scenario: AnyScenario): string {
     one.entry,
     one.previousEntry,
     ...envFiles,
-    ...(one.command ?? []).map((word) => resolvePath(cwdOf(one, projectOf(scenario)), word)),
+    ...(one.command ?? []).map((word) => resolvePath(cwdOf(one), word)),
     ...Object.values(modules),
   ]);
   const data = load.map((one) => one.file);

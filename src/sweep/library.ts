@@ -18,14 +18,14 @@ import { failureOf } from '../kafka-suite/search/shrink/signature.ts';
 import { describeFailure } from '../report/terminal.ts';
 import { timeOf } from '../report/text/words.ts';
 import { UsageError } from './exit.ts';
-import { explainFailure, hitsNodes } from './explain/explain-failure.ts';
+import { explainFailure, hitsNodes, needsExactReplays } from './explain/explain-failure.ts';
 import { probe } from './explain/probe.ts';
 import type { Found } from './hunt/search.ts';
 import { runSearch } from './hunt/search.ts';
 import { attempt, examine } from './shrink/attempt.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import type { AnyOutcome, AnyScenario, AnyScenarioInput } from './systems.ts';
-import { anyScenario, ownSeedOf, schemaOfPlan } from './systems.ts';
+import { anyScenario, isRealTime, ownSeedOf, schemaOfPlan } from './systems.ts';
 import { runJob, searchJob } from './workers/job.ts';
 import { runSweep } from './workers/sweep.ts';
 import type { Load } from './workers/timed-trial.ts';
@@ -42,8 +42,8 @@ export interface TrialInput {
 }
 
 /**
- * Runs one trial. The same scenario, seed and plan always give the same result. Throws
- * InvalidInputError for an invalid scenario or plan.
+ * Runs one trial. The same scenario, seed and plan give the same result, unless a machine has a
+ * `command`. Throws InvalidInputError for an invalid scenario or plan.
  */
 export function trial(given: SystemScenarioInput, input?: TrialInput): Promise<AnyOutcome>;
 export function trial(
@@ -201,6 +201,7 @@ async function explainScenario(
   given: AnyScenarioInput,
   options: ExplainOptions,
 ): Promise<Explained | null> {
+  if (isRealTime(anyScenario(given))) throw new InvalidInputError(needsExactReplays);
   const outcome = await shrink(given, options);
   if (outcome === null) return null;
   const { workers, name } = inProcess(given);

@@ -1,19 +1,23 @@
 /** Connects scenarios that have a `command` to the code that runs real processes. */
 
 import type { KafkaOptions } from '../kafka-suite/run/experiment.ts';
+import { packageAround } from '../node-runtime/loader/resolve.ts';
+import { cwdOf } from '../processes/launch.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
+import type { HasMachines } from '../services/machines/schema.ts';
 
-/** By scenario, for those that were loaded from a file. */
-export const projects = new WeakMap<object, string>();
+/** Makes the `cwd` of each command absolute, from the project of the scenario's file. */
+export function placeCommands({ machines }: HasMachines, file: string): void {
+  for (const machine of Object.values(machines))
+    if (machine.command) machine.cwd = cwdOf(machine, packageAround(file)?.directory);
+}
 
-export const projectOf = (scenario: object): string => projects.get(scenario) ?? process.cwd();
-
-export function withRealProcesses(scenario: object, options: KafkaOptions): KafkaOptions {
+export function withRealProcesses(options: KafkaOptions): KafkaOptions {
   let runner: RealProcesses;
   return {
     ...options,
     commands(world) {
-      runner = new RealProcesses(world, projectOf(scenario));
+      runner = new RealProcesses(world);
       return runner;
     },
     // A trial that waits for its turn at a fixed port has not stalled.

@@ -3,14 +3,13 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
-import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { installGuard } from '../sim/guard.ts';
 import { UsageError } from './exit.ts';
-import { projects } from './real-time.ts';
+import { placeCommands } from './real-time.ts';
 import { latest } from './results/output.ts';
 import { stockExtension, stockFolder, stockModule, userModules } from './self.ts';
 import type { AnyScenario, AnyScenarioInput } from './systems.ts';
-import { anyScenario, isRealTime } from './systems.ts';
+import { anyScenario, isKafka } from './systems.ts';
 
 export interface LoadedScenario {
   /** The name or path that the user gave. */
@@ -52,8 +51,7 @@ export async function loadScenario(nameOrPath: string): Promise<LoadedScenario> 
     throw new UsageError(`${file}: its default export is a promise; write export default await …`);
   }
   const scenario = check(file, loaded);
-  const project = isRealTime(scenario) && packageAround(file)?.directory;
-  if (project) projects.set(scenario, project);
+  if (isKafka(scenario)) placeCommands(scenario, file);
   return { asked: nameOrPath, file, scenario };
 }
 

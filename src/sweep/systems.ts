@@ -26,7 +26,7 @@ import { checkCommands } from '../processes/launch.ts';
 import type { Survey } from '../services/explore/experiments.ts';
 import { hasCommands } from '../services/machines/schema.ts';
 import { UsageError } from './exit.ts';
-import { projectOf, withRealProcesses } from './real-time.ts';
+import { withRealProcesses } from './real-time.ts';
 
 export type AnyScenario = Scenario | SystemScenario;
 export type AnyScenarioInput =
@@ -96,7 +96,7 @@ export function runAnyTrial(
       `--verify: ${given.name} has a command, so it does not replay exactly: remove the option`,
     );
   const own = options as KafkaOptions;
-  const all = isRealTime(given) ? withRealProcesses(given, own) : own;
+  const all = isRealTime(given) ? withRealProcesses(own) : own;
   if (isKafka(given)) return (locates ? runRegression : runTrial)(given, seed, all);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
 }
@@ -104,5 +104,5 @@ export function runAnyTrial(
 /** Throws InvalidInputError if the trial cannot run. Runs nothing. */
 export function checkTrial(given: AnyScenario, seed: string, options: TrialOptions = {}): void {
   new Trial(systemOf(given), given, seed, options);
-  if (isKafka(given)) checkCommands(given, projectOf(given));
+  if (isKafka(given)) checkCommands(given);
 }

@@ -18,8 +18,8 @@ it.each([
   ['not-built.js', "require('./build/a.node')"],
   ['hidden.js', "try { require('./a.node') } catch {} throw new Error('Install it again')"],
   ['hidden.mjs', "try { require('./a.node') } catch {} throw new Error('Install it again')"],
-])('a native addon loaded by %s points to cluster()', async (name, source) => {
-  expect(await errorOf(name, source)).toContain("against cluster() from 'ordeal/cluster'");
+])('a native addon loaded by %s points to a real process', async (name, source) => {
+  expect(await errorOf(name, source)).toContain('run the service as a real process');
 });
 
 it('another error of a package keeps its message', async () => {

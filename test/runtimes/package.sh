@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the package into empty projects and uses it as a user does on Node, Deno and Bun.
-# Run `bash test/runtimes/package.sh` with these, pnpm and Yarn on the path. It tests the last
+# Run `bash test/runtimes/package.sh` with these, pnpm, Yarn and Python on the path. It tests the last
 # commit, which npm builds from its git URL. It then runs the other scripts of this folder on the package.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -156,4 +156,5 @@ bash "$root/test/runtimes/repository.sh" "$project/$package"
 bash "$root/test/runtimes/installers.sh" "$project/$package"
 bash "$root/test/runtimes/peers.sh" "$project/$package"
 bash "$root/test/runtimes/runners.sh" "$project/$package"
+bash "$root/test/runtimes/python.sh" "$project"
 echo 'the package runs on Node, Deno and Bun, with equal digests'

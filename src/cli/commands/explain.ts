@@ -16,7 +16,11 @@ import { momentInWords } from '../../report/story/words.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import { headlineOf, violationInWords } from '../../report/text/words.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
-import { explainFailure, hitsNodes } from '../../sweep/explain/explain-failure.ts';
+import {
+  explainFailure,
+  hitsNodes,
+  needsExactReplays,
+} from '../../sweep/explain/explain-failure.ts';
 import { ExplainProgress } from '../../sweep/explain/progress.ts';
 import { type Reduced, shrinkWithin } from '../../sweep/explain/shrink-within.ts';
 import { TimedWorkers } from '../../sweep/explain/timed-workers.ts';
@@ -82,6 +86,7 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
   try {
     progress.step('loading the scenario');
     const described = await timed.inTime(describe(workers, about.scenario));
+    if (described.realTime) throw new UsageError(needsExactReplays);
     const bug = flags.bug ?? null;
     const folder =
       about.folder ?? runFolder(flags.outputDir ?? 'reports', described.name, about.seed, bug);

@@ -15,6 +15,7 @@ import { signs } from '../../sweep/discover/signs.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { commandWords, runtime } from '../../sweep/self.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import { commandDraft, realNetworkWarning } from '../init/command-draft.ts';
 import { obstaclesOf, summaryOf } from '../init/findings.ts';
 import { templateFiles, writeFiles } from '../init/project-files.ts';
 import { runnerTest } from '../init/runner-test.ts';
@@ -23,6 +24,7 @@ import { scenarioText } from '../init/scenario-text.ts';
 export interface InitFlags {
   readonly example?: boolean;
   readonly entry?: string;
+  readonly command?: string;
   readonly sql?: string;
   /** `NAME=value`. */
   readonly env?: readonly string[];
@@ -41,6 +43,7 @@ export function init(project: string): string {
     '# fix service/billing.ts: send the payment first, then commit the offset; run it again',
     ...testSteps(manifest, 'orders'),
     `${ordeal} docs simulate-your-service`,
+    `# for a service in another language: ${ordeal} init --command 'python3 main.py'`,
   ];
   return `${writeFiles(project, files)}${nextSteps(steps)}`;
 }
@@ -51,13 +54,19 @@ export async function initCommand(
   flags: InitFlags,
   say: (text: string) => void,
 ): Promise<void> {
-  const project = flags.example ? null : projectOf(folder, flags);
-  if (project === null) return say(init(folder));
-  const draft = await completed(draftOf(project));
+  const manifest = existsSync(join(folder, 'package.json')) ? manifestOf(folder) : '';
+  const first = await firstDraft(folder, flags, manifest);
+  if (first === null) return say(init(folder));
+  if (flags.command)
+    say(
+      `${realNetworkWarning}\nRunning the command to find its topics. This takes about a minute.\n\n`,
+    );
+  const draft = await completed(first);
+  const { project } = draft;
   const name = usableName(project.name);
   const files = new Map([[`scenarios/${name}.ts`, signed(scenarioText(name, draft))]]);
   const packages = project.services
-    .filter((one) => !one.isSetup)
+    .filter((one) => !one.isSetup && !one.command)
     .flatMap(({ entry }) => packageAround(entry)?.directory ?? []);
   const folders = [...new Set(packages.map((one) => relative(project.root, one)))].filter(Boolean);
   for (const [file, text] of templateFiles(folder, folders)) {
@@ -70,14 +79,25 @@ export async function initCommand(
   removeUnedited(join(folder, `scenarios/${name}.ts`));
   const steps = [
     `# read scenarios/${name}.ts, and complete the lines that it marks`,
+    ...(flags.command ? ['# add the steps that build the service to the workflow'] : []),
     `${ordeal} run`,
-    `${ordeal} docs simulate-your-service`,
+    `${ordeal} docs ${flags.command ? 'real-processes' : 'simulate-your-service'}`,
   ];
-  const manifest = existsSync(join(folder, 'package.json')) ? manifestOf(folder) : '';
   const written = writeFiles(folder, withOwnTest(files, manifest, name));
   say(`${summaryOf(draft)}\n${written}${obstaclesOf(draft)}${nextSteps(steps)}`);
   if (draft.reads.length + draft.writes.length + draft.loads.length === 0)
     throw new UsageError('init: the services used no topic, so the scenario cannot run yet');
+}
+
+async function firstDraft(
+  folder: string,
+  flags: InitFlags,
+  manifest: string,
+): Promise<Draft | null> {
+  if (flags.command !== undefined)
+    return commandDraft(folder, nameOf(manifest), flags.command, variablesOf(flags.env ?? []));
+  const project = flags.example ? null : projectOf(folder, flags);
+  return project && draftOf(project);
 }
 
 /** Null for a project without a service that uses Kafka. */

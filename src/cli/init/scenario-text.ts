@@ -12,6 +12,7 @@ import {
   databaseOptions,
 } from '../../sweep/discover/draft.ts';
 import { keyOf, quoted, Slot, written } from '../../sweep/discover/template.ts';
+import { realNetworkWarning } from './command-draft.ts';
 
 type FileOf = (path: string) => Slot;
 
@@ -97,6 +98,7 @@ function serverLines(server: DraftServer, file: FileOf): string[] {
 
 function serviceLines(draft: Draft, service: DraftService, file: FileOf): string[] {
   const { name, entry, cwd, args, env, guessed = [], replicas, startUpMs, problem } = service;
+  const { command } = service;
   // A server may keep state in memory, so only a lone consumer gets a second instance.
   const isLoneConsumer =
     draft.services.length === 1 &&
@@ -107,9 +109,10 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
       `${keyOf(key)}: ${quoted(value)},${guessed.includes(key) ? ' // Guessed from its name.' : ''}`,
   );
   const settings = [
+    ...commented(command ? [realNetworkWarning] : []),
     ...fields({
-      entry: file(entry),
-      cwd: packageAround(entry)?.directory === cwd ? undefined : file(cwd),
+      ...(command ? { command } : { entry: file(entry) }),
+      cwd: !command && packageAround(entry)?.directory === cwd ? undefined : file(cwd),
       args,
       setUp: service.isSetup || undefined,
       count: replicas ? Math.min(replicas, 3) : isLoneConsumer ? 2 : undefined,

@@ -17,10 +17,10 @@ export class RefusedError extends Error {
 }
 
 export const addonAdvice =
-  'use a package that is JavaScript or WebAssembly only, or run the service as a real process ' +
-  "against cluster() from 'ordeal/cluster'";
+  'use a package that is JavaScript or WebAssembly only, or run the service as a real process';
 
-const messageOf = (call: string, advice: string): string =>
-  `${call} is not part of the simulated machine: ${advice}`;
+export const refusalWords = 'is not part of the simulated machine';
+
+const messageOf = (call: string, advice: string): string => `${call} ${refusalWords}: ${advice}`;
 
 export const addonMessage = (addon: string): string => messageOf(addon, addonAdvice);

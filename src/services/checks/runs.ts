@@ -5,6 +5,7 @@
 
 import { atRisk } from '../../base/mark.ts';
 import { secondsToMicros } from '../../base/time.ts';
+import { realProcessHint } from '../commands/advice.ts';
 import { isUnconnected, unconnectedHint } from '../commands/start-up.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
@@ -145,6 +146,9 @@ export class RunsCheck {
   #hint(last: ServiceProcess | undefined): string {
     if (last === undefined) return '';
     if (isUnconnected(last) && /broker|connect/i.test(last.error)) return ` (${unconnectedHint})`;
+    const { machines, sourceRoot } = this.#context;
+    const refused = realProcessHint(last.error, machines[last.service]!, sourceRoot);
+    if (refused !== '') return refused;
     const hint = this.#context.messaging.hint(last.service);
     if (hint !== undefined) return ` (${hint})`;
     const addresses = unreachedBy(this.#context, last.service).slice(0, 3).join(', ');

@@ -5,6 +5,7 @@
  */
 
 import type { Refusal } from '../../node-runtime/probe/probe.ts';
+import { realProcessHint } from '../commands/advice.ts';
 import type { ServiceContext } from '../context.ts';
 import type { FailingOperation } from '../dependency.ts';
 import { kindsOf } from '../dependency.ts';
@@ -32,12 +33,13 @@ export function checkWork(context: ServiceContext): void {
 
 /** A service that catches a refusal takes a path that it does not take in production. */
 export function noteRefusal(
-  { findings, sourceRoot }: ServiceContext,
+  { findings, sourceRoot, machines }: ServiceContext,
   { service }: ServiceProcess,
   { call, message, site }: Refusal,
 ): void {
   const where = site ? ` at ${site.file.replace(`${sourceRoot}/`, '')}:${site.line}` : '';
-  findings.warnings.add('refused-call', service, `${service}${where}: ${message}`, 1, call);
+  const hint = realProcessHint(message, machines[service]!, sourceRoot);
+  findings.warnings.add('refused-call', service, `${service}${where}: ${message}${hint}`, 1, call);
 }
 
 /** Addresses at which nothing has ever listened. A server that a fault took down is not one. */

@@ -18,6 +18,7 @@ import type { CommandRunner } from './runner.ts';
 
 type Request = EventOrigin & { readonly server?: string };
 
+const mostFailures = 4;
 const readsWithinUs = secondsToMicros(30);
 
 export class ReadEnd implements EndSource {
@@ -26,6 +27,7 @@ export class ReadEnd implements EndSource {
   readonly #end: DeclaredEnd;
   readonly #machines: CommandRunner['machines'];
   #entries: readonly Entry[] = [];
+  #failures = 0;
   #state: 'idle' | 'reading' | 'final' | 'located' = 'idle';
 
   constructor(context: ServiceContext, end: DeclaredEnd, machines: CommandRunner['machines']) {
@@ -38,11 +40,12 @@ export class ReadEnd implements EndSource {
   entries(itemOf: (entry: Entry) => Item): readonly Entry[] {
     if (this.#state === 'idle') {
       this.#state = 'reading';
-      // The final read reports an error that lasts.
       void this.#read()
-        .catch(() => this.#entries)
-        .then((entries) => {
-          if (this.#state === 'reading') [this.#entries, this.#state] = [entries, 'idle'];
+        .catch(String)
+        .then((result) => {
+          if (this.#state !== 'reading') return;
+          this.#state = 'idle';
+          this.#take(result);
         });
     }
     if (this.#state === 'final') [this.#entries, this.#state] = [this.#located(itemOf), 'located'];
@@ -57,9 +60,13 @@ export class ReadEnd implements EndSource {
       .catch(String)
       .then((result) => results.push(result));
     await pollWhile(trial, () => results.length === 0, readsWithinUs);
-    const [result = 'it did not return within 30 s'] = results;
-    if (typeof result === 'string') this.problem = result;
-    else this.#entries = result;
+    this.#take(results[0] ?? 'it did not return within 30 s', true);
+  }
+
+  /** A problem ends the wait for outputs, so it stands even if a later read succeeds. */
+  #take(result: Entry[] | string, isFinal = false): void {
+    if (typeof result !== 'string') [this.#entries, this.#failures] = [result, 0];
+    else if (isFinal || ++this.#failures >= mostFailures) this.problem ??= result;
   }
 
   tell(story: Story, { origin }: Item, record: string): StoryStep {

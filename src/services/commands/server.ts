@@ -23,10 +23,10 @@ export async function startServer(
     onOutput: (line) => processes.said(name, line),
   });
   const output = (): string =>
-    `Its last output: ${processes.output.get(name)?.slice(-5).join(' | ') ?? 'none'}`;
+    `Its last output: ${processes.output.get(name)?.slice(-10).join(' | ') ?? 'none'}`;
   let failures = 0;
   trial.arena.supervisor.run(machine, program, (_, reason) => {
-    if (reason.endsWith('after SIGTERM') || ++failures < mostFailures) return;
+    if (reason === 'SIGTERM' || ++failures < mostFailures) return;
     services.context.findings.inconclusive.push(
       `the server ${name} keeps exiting (${reason}). It must stay in the foreground. ${output()}`,
     );

@@ -18,13 +18,19 @@ export const unconnectedHint =
 export const isUnconnected = ({ log, peers, ports }: ServiceProcess): boolean =>
   log !== null && peers.size + ports.size === 0;
 
+const startingIn = ({ processes, machines }: ServiceContext): ServiceProcess[] =>
+  processes.all.filter(
+    (one) => one.end === null && isUnconnected(one) && !machines[one.service]!.mayIdle,
+  );
+
+/** A process that the last fault restarted must not be stopped before it has done anything. */
+export const awaitRestarts = (trial: ServiceTrial, context: ServiceContext): Promise<void> =>
+  pollWhile(trial, () => startingIn(context).length > 0, startsWithinUs);
+
 /** Throws Inconclusive. */
 export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
-  const { processes, machines, now } = context;
-  const starting = (): ServiceProcess[] =>
-    processes.all.filter(
-      (one) => one.end === null && isUnconnected(one) && !machines[one.service]!.mayIdle,
-    );
+  const { now } = context;
+  const starting = (): ServiceProcess[] => startingIn(context);
   const misled = (): ServiceProcess | undefined =>
     starting().find(({ log }) =>
       log!.some(({ atUs, text }) => now() - atUs > connectsWithinUs && usualBroker.test(text)),

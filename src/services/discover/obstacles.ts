@@ -1,6 +1,7 @@
 /** Reports what is not installed, and names what cannot be simulated. */
 import { dirname, join } from 'node:path';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
+import { commandAdvice } from '../commands/advice.ts';
 import type { Container } from './formats/container.ts';
 import { installedAt } from './programs/code.ts';
 import { scriptsOf } from './programs/commands.ts';
@@ -67,6 +68,7 @@ export function checkProgram(repository: Repository, program: Program): void {
     : [];
   const text = [code.text, ...schemas.map((file) => repository.text(file))].join('\n');
   const selected = [...text.matchAll(selection)].map((match) => match[1] ?? match[2]!);
+  const asCommand = commandAdvice(program.entry, repository.root);
   const imported = [...code.imported];
   for (const [system, packages, selector] of systems) {
     const hasDriver = hasPrisma || [...code.listed].some((one) => packages.test(one));
@@ -76,14 +78,14 @@ export function checkProgram(repository: Repository, program: Program): void {
     )
       repository.report(
         `${name} uses ${system}, which cannot be simulated.`,
-        "Replace its client in the machine's `modules`, leave the service out, or run it as a real process against cluster() from 'ordeal/cluster'.",
+        `Run the service and its server as real processes (ordeal docs real-processes): ${asCommand}. Or replace its client in the machine's \`modules\`.`,
         name,
       );
   }
   if (hasPrisma && !imported.some((one) => one.startsWith('@prisma/adapter-')))
     repository.report(
       `${name} uses Prisma's native query engine, which cannot be simulated.`,
-      'Give PrismaClient a driver adapter such as @prisma/adapter-pg, and set engineType = "client" in the generator of schema.prisma.',
+      `Give PrismaClient a driver adapter such as @prisma/adapter-pg, and set engineType = "client" in the generator of schema.prisma. Or run it as a real process: ${asCommand}.`,
       name,
     );
 }
@@ -141,7 +143,7 @@ export function checkOthers(repository: Repository, containers: readonly Contain
       if ((isBuilt || isBeside) && !isPart && !isPackage(folder))
         repository.report(
           `${repository.relative(folder)} is written in ${language}, which cannot be simulated.`,
-          remedy,
+          "The scenario runs without it. Add it as a machine with a `command`, or run init --command '…'.",
         );
     }
   }

@@ -22,6 +22,8 @@ export interface ProjectService {
   readonly name: string;
   /** A source file, also where the project starts the built one. */
   readonly entry: string;
+  /** Set for a real process. `entry` is then empty. */
+  readonly command?: string[];
   readonly cwd: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;

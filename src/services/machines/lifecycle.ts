@@ -5,6 +5,7 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
+import { realProcessHint } from '../commands/advice.ts';
 import type { ServiceContext } from '../context.ts';
 import type { Services } from '../services.ts';
 import { Instance } from './instance.ts';
@@ -30,7 +31,9 @@ export function checkEntries({ machines }: HasMachines): void {
       try {
         if (machine[field] !== undefined) checkImports(machine[field], options);
       } catch (error) {
-        throw new InvalidInputError(`machines.${name}.${field}: ${(error as Error).message}`);
+        const { message } = error as Error;
+        const hint = realProcessHint(message, machine, null);
+        throw new InvalidInputError(`machines.${name}.${field}: ${message}${hint}`);
       }
     }
   }

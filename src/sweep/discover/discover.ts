@@ -19,7 +19,10 @@ const mostSessions = 8;
 
 /** What goes wrong in the project becomes an obstacle. */
 export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
-  const samples = readSamples({ ...draft.project, services: draft.services });
+  const samples = readSamples({
+    ...draft.project,
+    services: draft.services.filter(({ command }) => !command),
+  });
   checkFiles(draft);
   let redact: Redact = (value) => value;
   for (let left = mostSessions; left > 0; left--) {
@@ -31,21 +34,22 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
     const knownTopics = draft.topics.length;
     let [isDone, wasDelayed] = [false, false];
     try {
-      await guarded(async () => {
+      const run = async (): Promise<void> => {
         await session.start();
         await awaitStartUp(session);
         // After a restart for a missing topic, a group waits for its former member.
         wasDelayed =
           left > 1 &&
           draft.topics.length > knownTopics &&
-          runnable.some(({ startUpMs }) => startUpMs !== undefined);
+          runnable.some(({ startUpMs, command }) => (startUpMs ?? command) !== undefined);
         if (layoutOf(session) === before && !wasDelayed) await proposeInputs(session, samples);
-      });
+      };
+      await (session.experiment.commands ? run() : guarded(run));
       isDone = true;
     } catch (error) {
       isDone = !explainFailure(session, error);
     } finally {
-      session.dispose();
+      await session.dispose();
       redact = redactFor(session.experiment.scenario);
     }
     if (layoutOf(session) !== before || wasDelayed) {
@@ -67,7 +71,8 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
 function checkFiles(draft: Draft): void {
   for (const service of draft.services) {
     try {
-      checkImports(service.entry, { provided: ['ordeal/process', 'ordeal/streams'] });
+      if (!service.command)
+        checkImports(service.entry, { provided: ['ordeal/process', 'ordeal/streams'] });
     } catch (error) {
       service.problem = `It cannot be loaded: ${(error as Error).message}`;
     }
@@ -128,6 +133,11 @@ function conclude(session: Session): void {
   draft.writes = [...new Set(writes.map(({ topic }) => topic))].sort();
   draft.reads = session.topicsRead;
   addDeadLetters(draft);
+  if (
+    experiment.commands?.usedFixed.size === 0 &&
+    !JSON.stringify(draft.services).includes(':9092')
+  )
+    delete draft.addresses.cluster;
   for (const service of draft.services) {
     const { name } = service;
     addOtherBrokers(draft, service);

@@ -13,6 +13,8 @@ import type { KafkaRunning } from '../../kafka-suite/run/running.ts';
 import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
 import type { KafkaServices } from '../../kafka-suite/services/services.ts';
 import { kafka } from '../../kafka-suite/system.ts';
+import { hasCommands } from '../../services/machines/schema.ts';
+import { withRealProcesses } from '../real-time.ts';
 import type { Watch } from '../workers/timed-trial.ts';
 import { type Draft, type DraftServer, type DraftService, databaseOptions } from './draft.ts';
 
@@ -22,8 +24,16 @@ export function serverMachine(server: DraftServer): Machine {
   return signsOf(server)!.declare(databaseOptions(server, pathToFileURL));
 }
 
-const serviceMachine = ({ entry, cwd, args, env, envFiles, isSetup }: DraftService): Machine => ({
+const serviceMachine = ({
   entry,
+  command,
+  cwd,
+  args,
+  env,
+  envFiles,
+  isSetup,
+}: DraftService): Machine => ({
+  ...(command ? { command } : { entry }),
   cwd,
   env,
   args: [...args],
@@ -61,7 +71,8 @@ export class Session {
       mayBreak: ['service-runs'],
     });
     this.draft = draft;
-    const options = { watch, sourceRoot: draft.project.root };
+    const plain = { watch, sourceRoot: draft.project.root };
+    const options = hasCommands(given) ? withRealProcesses(plain) : plain;
     this.#running = new Trial(kafka, given, '1', options).running as KafkaRunning;
     this.experiment = this.#running.experiment;
     this.services = this.experiment.services!;
@@ -138,7 +149,8 @@ export class Session {
     arena.supervisor.hold(world.machine(service.name));
   }
 
-  dispose(): void {
+  async dispose(): Promise<void> {
+    await this.experiment.commands?.close();
     for (const dependency of this.services.context.dependencies.values()) dependency.dispose?.();
   }
 }

@@ -5,6 +5,7 @@ import { KafkaClient } from '../../kafka/client/client.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
 import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
 import { codeOf, userFiles } from '../../node-runtime/runtimes/user-files.ts';
+import { isUnconnected, unconnectedHint } from '../../services/commands/start-up.ts';
 import type { DraftService } from './draft.ts';
 import type { Session } from './session.ts';
 
@@ -16,8 +17,8 @@ const usualStartMs = 5_000;
 const mostFailures = 3;
 const mostStarts = 30;
 
-export const sourceOf = ({ entry }: DraftService): string =>
-  userFiles(entry).map(codeOf).join('\n');
+export const sourceOf = ({ entry, command }: DraftService): string =>
+  command ? '' : userFiles(entry).map(codeOf).join('\n');
 
 export const consumes = (service: DraftService): boolean =>
   /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(sourceOf(service));
@@ -40,6 +41,8 @@ export async function awaitStartUp(session: Session): Promise<void> {
     const topics = observer.unknownTopics.get(service.name)?.size ?? 0;
     // It may have caught the error and given up.
     if (topics > before && all.length < mostStarts) {
+      // A new session is quicker than a session timeout in real time.
+      if (service.command) return false;
       restarts.set(service, { topics, atUs: session.now });
       session.restart(service);
       return true;
@@ -58,8 +61,11 @@ export async function awaitStartUp(session: Session): Promise<void> {
     const isUp = isServing && isWorking;
     if (isUp) service.startUpMs ??= microsToMs(ageUs);
     else delete service.startUpMs;
-    if (isUp) return microsToMs(ageUs) < service.startUpMs! + 2_000;
-    return ageUs < (isActive(last) && !last.isJoining ? completesWithinUs : startsWithinUs);
+    if (isUp) return microsToMs(ageUs) < service.startUpMs! + (service.command ? 5_000 : 2_000);
+    return (
+      ageUs <
+      ((isActive(last) || service.command) && !last.isJoining ? completesWithinUs : startsWithinUs)
+    );
   };
   do {
     await session.wait(1);
@@ -68,14 +74,15 @@ export async function awaitStartUp(session: Session): Promise<void> {
   for (const service of session.running) {
     const all = session.processesOf(service);
     const { startUpMs = 0 } = service;
-    if (startUpMs > usualStartMs) service.startUpMs = Math.ceil(startUpMs / 1000) * 1000;
+    if (startUpMs > usualStartMs && !service.command)
+      service.startUpMs = Math.ceil(startUpMs / 1000) * 1000;
     else delete service.startUpMs;
     if (all.some(isActive)) continue;
     const { loggedError, output } = all.at(-1)!;
     const words = (loggedError ?? output.at(-1))?.text;
     session.giveUp(
       service,
-      `It neither listens nor uses a topic.${words ? ` It logged: ${words}` : ''}`,
+      `It neither listens nor uses a topic${isUnconnected(all.at(-1)!) ? ` (${unconnectedHint})` : ''}.${words ? ` It logged: ${words}` : ''}`,
     );
   }
 }

@@ -111,3 +111,7 @@ class Queue {
 /** Whether a fault affected a broker or controller. A user's machine cannot have such a name. */
 export const hitsNodes = ({ faults }: TrialResult): boolean =>
   faults.some(({ struck }) => struck.some(({ machine }) => /^[bk]\d+$/.test(machine)));
+
+/** In real time, a failure can stay away by chance, and that would look like a cause. */
+export const needsExactReplays =
+  'explain compares exact replays, which a scenario with a command does not have: use replay --logs';

@@ -4,7 +4,7 @@ import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';
-import { checkTrial, isKafka, ownSeedOf } from '../systems.ts';
+import { checkTrial, isKafka, isRealTime, ownSeedOf } from '../systems.ts';
 import { checked } from './job.ts';
 
 export interface DescribedScenario {
@@ -19,6 +19,8 @@ export interface DescribedScenario {
   readonly isKafka: boolean;
   /** Set if the scenario has `cluster: false`. */
   readonly cluster?: false;
+  /** Set if it has a `command`. */
+  readonly realTime?: true;
   /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
@@ -45,6 +47,7 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
     ...about,
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
+    ...(isRealTime(scenario) && { realTime: true }),
     bringsCode: bringsCode(scenario),
     code: scenarioDigest(file, scenario),
   };

@@ -51,7 +51,9 @@ describe('a service that catches its errors', () => {
   it('is warned of a refused call', async () => {
     const { warnings } = await runApp(steps(['exec true']));
     expect(warnings).toMatchObject([{ rule: 'refused-call' }]);
-    expect(warnings[0].message).toMatch(/steps\.mjs:\d+: .*execSync/);
+    expect(warnings[0].message).toMatch(
+      /steps\.mjs:\d+: .*execSync.*command: \['node', '.*steps\.mjs'\]/,
+    );
   });
 
   it.each([

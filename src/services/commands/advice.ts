@@ -1,0 +1,31 @@
+/** What to write for a Node service that cannot be simulated. */
+
+import { absolutePath } from '../../node-runtime/loader/package-files.ts';
+import { refusalWords } from '../../node-runtime/loader/refused.ts';
+import { packageAround } from '../../node-runtime/loader/resolve.ts';
+import type { OwnMachine } from '../machines/schema.ts';
+
+/** `path` is absolute, and `cwd` is where the command would run. */
+export function commandAdvice(
+  path: string,
+  cwd: string,
+  runtime: OwnMachine['runtime'] = 'node',
+): string {
+  const node = /\.[cm]?tsx?$/.test(path) ? ['node', '--import', 'tsx'] : ['node'];
+  const program = { node, deno: ['deno', 'run', '-A'], bun: ['bun'] }[runtime];
+  const words = [...program, path.startsWith(`${cwd}/`) ? path.slice(cwd.length + 1) : path];
+  const quoted = words.map((word) => `'${word.replace(/['\\]/g, '\\$&')}'`);
+  return `replace entry with command: [${quoted.join(', ')}]`;
+}
+
+/** A remark for a message about something that the simulated machine lacks; otherwise empty. */
+export function realProcessHint(
+  message: string,
+  { entry, cwd, runtime }: OwnMachine,
+  project: string | null,
+): string {
+  if (entry === undefined || !message.includes(refusalWords)) return '';
+  const path = absolutePath(entry);
+  const folder = absolutePath(cwd ?? project ?? packageAround(path)?.directory ?? '/');
+  return ` (for a real process, ${commandAdvice(path, folder, runtime)})`;
+}

@@ -1,0 +1,24 @@
+/** Copies orders to payments. FIXED is a port of localhost that stands for one in the source. */
+import { Kafka } from 'kafkajs';
+
+const { BUG, FIXED, SPRING_KAFKA_BOOTSTRAP_SERVERS: given } = process.env;
+const kafka = new Kafka({
+  brokers: FIXED ? [`localhost:${FIXED}`] : given.split(','),
+  logLevel: 0,
+});
+const producer = kafka.producer();
+const consumer = kafka.consumer({
+  groupId: 'billing',
+  sessionTimeout: 6_000,
+  heartbeatInterval: 500,
+  maxWaitTimeInMs: 200,
+});
+await producer.connect();
+await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+await consumer.run({
+  async eachMessage({ topic, partition, message: { key, value, offset, timestamp } }) {
+    console.log(`received ${value} at ${timestamp}`);
+    if (BUG) await consumer.commitOffsets([{ topic, partition, offset: `${+offset + 1}` }]);
+    await producer.send({ topic: 'payments', messages: [{ key, value }] });
+  },
+});

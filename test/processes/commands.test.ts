@@ -1,0 +1,102 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { ScenarioFolder } from '../cli/scenario-folder.ts';
+import { node, phases } from './kit.ts';
+
+let folder: ScenarioFolder;
+beforeEach(() => {
+  folder = new ScenarioFolder();
+  folder.write('notes', '');
+});
+afterEach(() => folder.remove());
+
+function family({ script = [], file = 'family.ts', ...machine } = {}) {
+  const api = { command: node('family.mjs'), env: { NOTES: folder.file('notes') }, ...machine };
+  const scenario = {
+    name: 'family',
+    description: 'A server responds.',
+    cluster: false,
+    phases,
+    machines: { api },
+    load: [{ http: 'http://api:3000', perSecond: 2 }],
+    faults: { script: script.map((one) => ({ target: 'api', atMs: 0, ...one })) },
+  };
+  if (script.length > 0) scenario.phases = { ...phases, chaosMs: script[0].durationMs + 500 };
+  return [folder.write(file, `export default ${JSON.stringify(scenario)};`), '--seed', '1'];
+}
+
+const notes = () => folder.read('notes').split('\n').filter(Boolean).map(JSON.parse);
+
+/** The state and the parent of a process that has not ended. */
+const statusOf = (pid) =>
+  new RegExp(`^ *${pid} +([^Z ])\\S* +(\\d+)`, 'm')
+    .exec(execFileSync('ps', ['-Ao', 'pid,stat,ppid']))
+    ?.slice(1);
+
+const leftOver = () =>
+  notes().flatMap(({ pids, env }) => [
+    ...pids.filter(statusOf),
+    ...[env.ORDEAL_TRIAL].filter(existsSync),
+  ]);
+
+it("runs in the scenario's project, without a shell or the shell's settings", async () => {
+  vi.stubEnv('DATABASE_URL', 'production');
+  mkdirSync(folder.file('project'));
+  folder.write('project/package.json', '{}');
+  const args = ['$HOME; *', '{{port2}}'];
+  const script = [{ kind: 'crash', durationMs: 100 }];
+  const { code } = await folder.ordeal(
+    'run',
+    ...family({ file: 'project/family.ts', args, script }),
+  );
+  const [first, second] = notes();
+  expect([code, first.env.DATABASE_URL, second.env.PORT]).toEqual([0, undefined, first.env.PORT]);
+  expect(first.argv.slice(2)).toEqual(['$HOME; *', expect.stringMatching(/^\d+$/)]);
+  expect(first.cwd).toBe(realpathSync(folder.file('project')));
+  expect(JSON.parse(folder.read('reports/latest/results.json')).runs[0].realTime).toBe(true);
+  expect(leftOver()).toEqual([]);
+});
+
+it.each(['Ctrl-C', 'a killed worker'])('leaves no paused process after %s', async (how) => {
+  const run = folder.start('run', ...family({ script: [{ kind: 'pause', durationMs: 300_000 }] }));
+  const states = () => notes()[0]?.pids.map((pid) => statusOf(pid)[0]);
+  await expect.poll(states, { interval: 500 }).toEqual(['T', 'T', 'S']);
+  if (how === 'Ctrl-C') run.process.kill('SIGINT');
+  else process.kill(Number(statusOf(notes()[0].pids[0])[1]), 'SIGKILL');
+  expect((await run.ended).code).not.toBe(0);
+  await expect.poll(leftOver).toEqual([]);
+});
+
+it('reports a failure, and says whether it recurs', async () => {
+  const failing = family({ command: ['node', '-e', 'console.log("no <token>"); process.exit(3)'] });
+  expect((await folder.ordeal('run', ...failing)).stdout).toMatch(/service-runs.*\| no <token>/s);
+  expect(folder.read('reports/family/1/replay/report.html')).toContain('no &lt;token&gt;');
+  const plan = ['--plan', 'reports/family/1/plan.json'];
+  expect((await folder.ordeal('replay', ...failing, ...plan)).stdout).toContain('json recurred');
+  expect((await folder.ordeal('replay', ...family(), ...plan)).stdout).toContain('did not recur');
+
+  const machines = { api: { command: ['touch', folder.file('ran')] } };
+  folder.write('plan.json', JSON.stringify({ ...JSON.parse(folder.read(plan[1])), machines }));
+  const { code, stderr } = await folder.ordeal('replay', ...family(), '--plan', 'plan.json');
+  expect([code, existsSync(folder.file('ran'))]).toEqual([64, false]);
+  expect(stderr).toContain('machines');
+});
+
+it.each([
+  ['"no-such-program" is not on the PATH', ['run'], { command: ['no-such-program'] }],
+  ['does not replay exactly', ['run', '--verify'], {}],
+  ['explain compares exact replays', ['explain'], {}],
+])('starts nothing: %s', async (message, words, machine) => {
+  const { code, stderr } = await folder.ordeal(...words, ...family(machine));
+  expect([code, stderr, notes()]).toEqual([64, expect.stringContaining(message), []]);
+});
+
+it('writes the scenario of a command', async () => {
+  expect((await folder.ordeal('init', '--command', 'make && ./app')).stderr).toContain('no shell');
+  const { stdout } = await folder.ordeal('init', '--command', `node "${node('billing.mjs')[1]}"`);
+  expect(stdout).toContain('production settings');
+  const text = folder.read('scenarios/service.ts');
+  expect(text).toMatch(/command: \['node', .*topic: 'orders'.*\n +to: 'payments'/s);
+  expect(text).not.toContain('9092');
+});

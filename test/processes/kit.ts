@@ -1,0 +1,14 @@
+import { join } from 'node:path';
+import { base, paid } from '../kafka-suite/services/kit.ts';
+
+export const node = (file, ...args) => ['node', join(import.meta.dirname, file), ...args];
+
+export const phases = { warmUpMs: 0, chaosMs: 1_000, calmMs: 0 };
+
+export const billing = (machine = {}, more = {}) => ({
+  ...base,
+  phases,
+  machines: { billing: { command: node('billing.mjs'), catchUpWithinMs: 20_000, ...machine } },
+  expect: paid(),
+  ...more,
+});

@@ -1,0 +1,86 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { flow, scenario, trial } from '../../src/index.ts';
+import { inRealTime } from '../../src/kafka-suite/run/real-time.ts';
+import { postgres } from '../../src/postgres.ts';
+import { Pacer } from '../../src/processes/pacer.ts';
+import { Wiring } from '../../src/services/commands/wiring.ts';
+import { Kernel } from '../../src/sim/kernel.ts';
+import { id, script } from '../kafka-suite/services/kit.ts';
+import { billing } from './kit.ts';
+
+const read = () => [];
+
+it.each([
+  [/billing.command: expected the program and its arguments/, { command: 'java -jar a.jar' }],
+  [/list each argument separately/, { command: ['node main.js'] }],
+  [/missing.js does not exist/, { command: ['node', 'missing.js'] }],
+  [/billing.cwd: .* is not a directory/, { cwd: 'missing' }],
+  [/give either entry or program, or a command/, { entry: 'main.js' }],
+  [/billing.runtime: it applies to an entry/, { runtime: 'bun' }],
+  [/billing.env: {{prot}} is unknown/, { env: { A: '{{prot}}' } }],
+  [/billing.count: a server does not use it/, { count: 2, server: { port: 1 } }],
+  [/billing is a real process/, {}, script({ kind: 'full-disk', target: 'billing' })],
+  [/billing is a real process/, {}, script({ kind: 'clock-jump', target: 'billing' })],
+  [/only as an output/, {}, { expect: [flow({ from: { read }, to: 'payments', id })] }],
+])('rejects a scenario: %s', (message, machine, more = {}) =>
+  expect(trial(billing(machine, more))).rejects.toThrow(message),
+);
+
+describe('addresses', () => {
+  const wiringOf = (env) => {
+    const given = billing({ env });
+    const fixed = { host: 'localhost', port: 9092 };
+    return new Wiring({
+      machines: scenario({ ...given, machines: { ...given.machines, db: postgres() } }).machines,
+      brokers: [{ host: 'b1', port: 9092 }],
+      routes: [{ address: fixed, target: { host: 'cluster', port: 9092 } }],
+      endpoints: [{ host: 'bank', port: 443 }],
+      loaded: [],
+    });
+  };
+  const replaced = (env) =>
+    wiringOf(env).replace({ words: [], env }, ({ port }) => ({ host: 'lo', port: port + 1 })).env;
+
+  it.each([
+    ['b1:9092,127.0.0.1:9092', 'lo:9093,lo:9093'],
+    ['postgres://db:5432@db/db', 'postgres://db:5432@lo:5433/db'],
+    ['--url=jdbc:postgresql://db:5432/x', '--url=jdbc:postgresql://lo:5433/x'],
+    ['https://bank/pay http://billing:3000', 'http://lo:444/pay http://lo:3001'],
+    ['{{port:db}}', '5433'],
+    ...['db', 'me@db', 'billing:1', 'my-db:5432', 'https://bank.example'].map((one) => [one, one]),
+  ])('%s becomes %s', (A, expected) => expect(replaced({ A }).A).toBe(expected));
+
+  it('are found in pairs of variables', () =>
+    expect(replaced({ DB_HOST: 'db' })).toEqual({ DB_HOST: 'lo', DB_PORT: '5433' }));
+
+  it('need their real port only if no setting has them', () =>
+    expect([{}, { A: 'localhost:9092' }].map((env) => wiringOf(env).fixed.length)).toEqual([1, 0]));
+});
+
+describe('a slow host', () => {
+  afterEach(() => vi.restoreAllMocks());
+
+  const violation = (property, cause) => ({
+    verdict: 'fail',
+    violations: [{ property, about: { cause } }],
+  });
+  const results = [
+    { verdict: 'pass', violations: [] },
+    violation('service-stops', 'stays-alive'),
+    violation('flow-at-least-once', 'unread'),
+    violation('flow-at-least-once', 'commit-before-output'),
+  ];
+
+  it.each([
+    [1_000, 'pass fail fail fail'],
+    [3_000, 'pass inconclusive inconclusive fail'],
+    [9_000, 'inconclusive inconclusive inconclusive inconclusive'],
+  ])('with a stall of %i ms uses no virtual time, and gives: %s', (stallMs, verdicts) => {
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const [pacer, after] = [new Pacer(new Kernel(null)), vi.fn()];
+    clock.mockReturnValue(stallMs);
+    pacer.queue(after)(() => {});
+    expect(after.mock.calls[0][0]).toBe(0);
+    expect(results.map((one) => inRealTime(one, pacer.strain(0)).verdict).join(' ')).toBe(verdicts);
+  });
+});
