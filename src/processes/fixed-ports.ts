@@ -6,7 +6,7 @@ import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { Ports } from './ports.ts';
 
 /** A trial with fixed ports holds this one, which the system frees however the trial ends. */
-const lockPort = 26_417;
+const lockPort = 14_417;
 const [retryMs, mostWaitMs] = [200, 3_600_000];
 
 export const canAttribute = process.platform === 'linux';

@@ -4,8 +4,8 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 
 export const loopback = '127.0.0.1';
 
-/** Below the range from which systems choose the ports of outgoing connections. */
-const [firstPort, pairs] = [20_000, 3_000];
+/** Below the ports of `cluster()`, and those that systems choose for outgoing connections. */
+const [firstPort, pairs] = [11_000, 1_500];
 
 export class Ports {
   readonly #servers = new Set<Server>();

@@ -17,7 +17,6 @@ export const formerPages: ReadonlyMap<string, string> = new Map([
   ['differences', 'reference/kafka-differences'],
   ['foreign-code', 'node-runtime'],
   ['museum', 'reference/bugs'],
-  ['performance', 'results'],
   ['scale', 'guides/ci'],
   ['scenarios', 'reference/scenario'],
   ['searching', 'guides/search'],
