@@ -111,7 +111,7 @@ async function replayIn(
   const again = flags.plan ?? (isKept ? join(folder, planName) : null);
   const outputDir = flags.outputDir ?? null;
   const reproduce = reproduceCommand(described.asked, seed, again, outputDir, bug);
-  if (flags.logs === true) printLogs(record, trace);
+  if (flags.logs === true) printLogs(described, trace);
   process.stdout.write(`${told(record, reproduce)}results in ${folder}, trace in ${trace}\n`);
   if (recorded !== null && record.digest !== '') {
     const comparison = compareRuns(recorded, record, bug);
@@ -154,8 +154,7 @@ async function isTheSame(workers: Workers, repetition: Repetition): Promise<bool
   return difference === null;
 }
 
-function printLogs({ processes = [] }: RunRecord, trace: string): void {
-  const machines = processes.map(({ machine }) => machine);
+function printLogs({ machines }: DescribedScenario, trace: string): void {
   if (machines.length === 0) process.stderr.write('ordeal: --logs: no service ran in this trial\n');
   else for (const line of serviceLogs(traceLines(trace), machines)) process.stdout.write(line);
 }

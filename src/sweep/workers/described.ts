@@ -1,6 +1,7 @@
 /** What the parent process learns about a scenario without loading it. */
 import { createHash } from 'node:crypto';
 import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
+import { instancesOf } from '../../services/machines/schema.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';
@@ -19,6 +20,8 @@ export interface DescribedScenario {
   readonly isKafka: boolean;
   /** Set if the scenario has `cluster: false`. */
   readonly cluster?: false;
+  /** The instances of its services and dependencies. */
+  readonly machines: readonly string[];
   /** Set if it has a `command`. */
   readonly realTime?: true;
   /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
@@ -48,6 +51,7 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     ...(isRealTime(scenario) && { realTime: true }),
+    machines: isKafka(scenario) ? [...instancesOf(scenario).values()].flat() : [],
     bringsCode: bringsCode(scenario),
     code: scenarioDigest(file, scenario),
   };

@@ -18,7 +18,9 @@ async function ordeal(command: string, ...flags: string[]) {
 
 it('runs, replays and shrinks a failure, and shows nothing of Kafka', async () => {
   const [digest] = /digest \w+/.exec(await ordeal('run', '--coverage', '--no-shrink'));
-  expect(await ordeal('replay', '--plan', 'reports/shop/1/plan.json')).toContain(digest);
+  const replayed = await ordeal('replay', '--plan', 'reports/shop/1/plan.json', '--logs');
+  expect(replayed).toContain(digest);
+  expect(replayed).toMatch(/ db +.*ready to accept connections/);
   const page = textOf('shop/1/replay/report.html');
   expect(page).toContain('api responds 202');
   expect(page.replaceAll(import.meta.dirname, '')).not.toMatch(ofKafka);
