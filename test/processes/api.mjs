@@ -6,6 +6,12 @@ import pg from 'pg';
 
 const { PORT, HOST, TARGETS, REDIS_URL, PGHOST, TWICE } = process.env;
 const [pool, redis] = [PGHOST && new pg.Pool(), REDIS_URL && new Redis(REDIS_URL)];
+// As libpq and JDBC do by default, it asks for TLS first.
+if (pool)
+  await new pg.Client({ ssl: true }).connect().then(
+    () => {},
+    ({ message }) => console.log(message),
+  );
 createServer(async (request, response) => {
   const body = await text(request);
   const { id } = JSON.parse(body);

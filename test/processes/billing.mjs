@@ -6,6 +6,8 @@ const kafka = new Kafka({
   brokers: FIXED ? [`localhost:${FIXED}`] : given.split(','),
   logLevel: 0,
 });
+// Exits at once if no broker responds.
+await kafka.admin({ retry: { retries: 0 } }).connect();
 const producer = kafka.producer();
 const consumer = kafka.consumer({
   groupId: 'billing',

@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { trial } from '../../src/index.ts';
+import { Ports } from '../../src/processes/ports.ts';
 import { ScenarioFolder } from '../cli/scenario-folder.ts';
-import { node, phases } from './kit.ts';
+import { billing, node, phases } from './kit.ts';
 
 let folder: ScenarioFolder;
 beforeEach(() => {
@@ -99,4 +101,16 @@ it('writes the scenario of a command', async () => {
   const text = folder.read('scenarios/service.ts');
   expect(text).toMatch(/command: \['node', .*topic: 'orders'.*\n +to: 'payments'/s);
   expect(text).not.toContain('9092');
+});
+
+// In this file, because `init` uses the same port.
+it('tries localhost:9092 for a service that reaches no broker', async ({ skip }) => {
+  const ports = new Ports();
+  onTestFinished(() => ports.close());
+  skip((await ports.listen(9092)) === null, 'another program has port 9092');
+  const given = billing({ env: { FIXED: '9092' } });
+  expect((await trial(given)).result.reason).toContain('port 9092 is taken');
+  await ports.close();
+  const { result } = await trial(given);
+  expect(result).toMatchObject({ verdict: 'pass', standIns: [{ name: 'localhost:9092' }] });
 });

@@ -77,6 +77,7 @@ it('connects real and simulated services, servers, stubs and the load', async ()
   const given = shop(machines, [{ read }, rows, { http: 'https://bank/charges' }]);
   const { result } = await trial({ ...given, phases: { ...phases, warmUpMs: 15_000 } });
   expect([result.verdict, result.reason, checks]).toEqual(['pass', null, 3]);
+  expect(result.processes[0].output).toEqual(['The server does not support SSL connections']);
 });
 
 it('tells a duplicate in a real server by the requests with its id', async () => {
@@ -92,6 +93,13 @@ it('blames no service for a copy that no request explains', async () => {
 });
 
 it.each([
+  [
+    /billing connects to b1 with TLS/,
+    billing({
+      command: ['node', '-e', 'tls.connect(+process.env.B_PORT, "127.0.0.1")'],
+      env: { B_HOST: 'b1' },
+    }),
+  ],
   [/the server store keeps exiting.*ENOENT/, shop({ store: store({ prepare: ['true'] }) })],
   [
     /read\(\) failed: Error: no table/,
@@ -99,7 +107,10 @@ it.each([
   ],
   [
     /billing runs, but it used none .* addresses: { cluster/,
-    billing({ command: ['node', '-e', 'setInterval(console.log, 500, "localhost:9092 is down")'] }),
+    billing(
+      { command: ['node', '-e', 'setInterval(console.log, 500, "localhost:9092 is down")'] },
+      { addresses: { billing: ['localhost:9092'] } },
+    ),
   ],
 ])('is inconclusive: %s', async (reason, given) => {
   const { result } = await trial(given);

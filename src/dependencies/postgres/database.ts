@@ -4,6 +4,7 @@ import { msToMicros } from '../../base/time.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { DiskError } from '../../host/disk.ts';
 import type { Host, Program } from '../../host/host.ts';
+import { isReal } from '../../services/commands/tls.ts';
 import type { DependencyTrial, RunningDependency } from '../../services/dependency.ts';
 import { DatabaseChecks } from './checks/database-checks.ts';
 import { changesCatalog } from './checks/tables.ts';
@@ -156,6 +157,7 @@ export class Database implements RunningDependency {
       nextTransaction: () => ++this.#transactions,
       keepsRows: () => context.effects.traffic.bytesLeft >= 0,
       commitDelayUs: (client) => msToMicros(commitDelayMs?.(client, random) ?? 0),
+      isReal: (client) => isReal(context, client),
       logIn: (user, database) => inspectors.logIn(user, database),
       blockersOf: (pid) => inspectors.blockersOf(pid),
       record: (session) => this.#record(session),

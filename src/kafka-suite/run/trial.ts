@@ -15,6 +15,7 @@ import { outOfMemory, whyOutOfMemory } from './memory.ts';
 import { inRealTime, KeptTrace } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
+import { withUsualAddress } from './usual-address.ts';
 
 /** The result of a trial, with its plan and history. */
 export interface TrialOutcome extends BaseOutcome {
@@ -36,18 +37,33 @@ export async function runTrial(
   seed: string,
   options: KafkaOptions = {},
 ): Promise<TrialOutcome> {
-  const trial = new Trial(kafka, scenario, seed, options);
+  if (options.commands === undefined) return outcomeOf(new Trial(kafka, scenario, seed, options));
+  const { outcome, result, trace } = await withUsualAddress(scenario, async (given) => {
+    const trace = options.trace || options.replayWith ? new KeptTrace() : null;
+    const trial = new Trial(kafka, given, seed, { ...options, trace });
+    const { experiment } = trial.running as KafkaRunning;
+    const outcome = await outcomeOf(trial);
+    const result = inRealTime(outcome.result, experiment.commands!.strain(outcome.chaosUs));
+    return { experiment, outcome, result, trace };
+  });
+  const sink =
+    options.trace ?? (result.violations.length > 0 && options.replayWith?.(result)?.trace);
+  if (!sink) return { ...outcome, result };
+  for (const entry of trace!.entries) sink.write(entry);
+  return { ...outcome, result, replayDigest: result.digest };
+}
+
+async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
   const { experiment } = trial.running as KafkaRunning;
   const { history, services, findsCallSites, findsPoints, commands } = experiment;
   const outcome = await execute(trial).finally(() => {
     if (findsCallSites) stopTrackingSites();
     return commands?.close();
   });
-  const plain = outcome.result as TrialResult;
-  const result = commands ? inRealTime(plain, commands.strain(outcome.chaosUs)) : plain;
+  const { result } = outcome;
   const reason =
     result.reason === outOfMemory
-      ? await whyOutOfMemory(experiment, options.memory!)
+      ? await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!)
       : result.reason;
   for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
   return {
@@ -67,7 +83,8 @@ export async function runLocated(
   seed: string,
   options: KafkaOptions,
 ): Promise<TrialOutcome> {
-  if (options.commands !== undefined) return runOnce(scenario, seed, options);
+  // A trial in real time cannot be run again, so its only run records the source lines.
+  if (options.commands) return runTrial(scenario, seed, { ...options, callSites: true });
   const outcome = await runTrial(scenario, seed, options);
   const { result } = outcome;
   const hasCode = Object.values(scenario.machines).some(({ entry }) => entry !== undefined);
@@ -99,19 +116,4 @@ export async function runLocated(
     result: { ...result, violations, verdict, reason },
     ...(more && { replayDigest: digest }),
   };
-}
-
-/** A trial in real time cannot be run again, so its only run records source lines and a trace. */
-async function runOnce(
-  scenario: Scenario,
-  seed: string,
-  options: KafkaOptions,
-): Promise<TrialOutcome> {
-  const kept = new KeptTrace();
-  const { replayWith, trace = replayWith ? kept : null } = options;
-  const outcome = await runTrial(scenario, seed, { ...options, trace, callSites: true });
-  const sink = outcome.result.violations.length > 0 && replayWith?.(outcome.result)?.trace;
-  if (!sink) return outcome;
-  for (const entry of kept.entries) sink.write(entry);
-  return { ...outcome, replayDigest: outcome.result.digest };
 }

@@ -13,7 +13,7 @@ const connectsWithinUs = secondsToMicros(10);
 const usualBroker = /(localhost|127\.0\.0\.1|\[::1\]):9092\b/;
 
 export const unconnectedHint =
-  "it used none of the trial's addresses: pass '{{brokers}}' or '{{port}}' in env or command, or list a broker address of its source, as in addresses: { cluster: ['localhost:9092'] }";
+  "it used none of the trial's addresses: pass '{{brokers}}' or '{{port}}' in env or command, or list the loopback address in its source, as in addresses: { cluster: ['localhost:29092'] }";
 
 export const isUnconnected = ({ log, peers, ports }: ServiceProcess): boolean =>
   log !== null && peers.size + ports.size === 0;

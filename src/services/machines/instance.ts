@@ -9,6 +9,7 @@ import type { Program } from '../../host/host.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/assertions.ts';
 import { noteRefusal } from '../checks/works.ts';
+import { refusingTls } from '../commands/tls.ts';
 import { probeOf } from '../effects/code-log.ts';
 import type { ProcessEvent } from '../effects/effects.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
@@ -107,6 +108,7 @@ export class Instance {
         subscribers.unshift(tapping(host, points, protocolOf, !injects));
       }
       subscribers.unshift(recordingTraffic(watched, context));
+      if (watched.log !== null) subscribers.unshift(refusingTls(services, machine.name));
       const running = program(context.router.routed(intercepted(host, subscribers)));
       const stop = (): void => {
         if (watched.sigtermUs === null) this.#terminates(watched);

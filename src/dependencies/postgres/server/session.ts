@@ -25,6 +25,7 @@ export interface SessionRole extends LogContext {
   /** Throws SqlError. */
   logIn(user: string, database: string): Login;
   commitDelayUs(client: string): Micros;
+  isReal(client: string): boolean;
 }
 
 const [cancelRequest, sslRequest, gssRequest] = [80_877_102, 80_877_103, 80_877_104];
@@ -147,9 +148,10 @@ export class Session implements Client {
     if (this.#unread.length < length) return false;
     const packet = this.#unread.subarray(0, length);
     this.#unread = this.#unread.subarray(length);
-    // Simulated TLS is a plain connection, so the server can accept it.
+    // Simulated TLS is a plain connection, so the server can accept it from a simulated client.
+    const acceptsTls = code === sslRequest && !this.#role.isReal(this.machine);
     if (code === sslRequest || code === gssRequest)
-      this.connection.write(new TextEncoder().encode(code === sslRequest ? 'S' : 'N'));
+      this.connection.write(new TextEncoder().encode(acceptsTls ? 'S' : 'N'));
     else if (code === cancelRequest) {
       this.database = '';
       this.input.push(packet);
