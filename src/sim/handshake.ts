@@ -90,6 +90,9 @@ export class Handshake {
   #lost(): void {
     const { kernel, connectTimeoutUs } = this.#network;
     const from = this.connection;
+    // The client may give up before the timeout, and the fault has then had an effect too.
+    const obstructed = [from.out, from.back].find(({ gate }) => gate !== 0);
+    if (obstructed !== undefined) obstructed.effects.segmentsHeld++;
     const deadline = this.#start + connectTimeoutUs;
     const retry = kernel.now + this.#retryUs;
     this.#retryUs *= 2;

@@ -110,7 +110,7 @@ describe('a blocked link', () => {
     const first = dial(a.host, 'b', 1);
     await elapse(world, 11_000_000);
     expect(first.log).toEqual(['close timed-out']);
-    expect(link.effects.connectsFailed).toBe(1);
+    expect(link.effects).toMatchObject({ connectsFailed: 1, segmentsHeld: 4 });
     const second = dial(a.host, 'b', 1);
     await elapse(world, 2_000_000);
     link.unblock();
