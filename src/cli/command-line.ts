@@ -268,7 +268,8 @@ function addTrace(ordeal: Command, done: Done): void {
     .action(async (directory: string, { merge: blobs, ...flags }: ReportFlags & MergeFlags) => {
       const { report } = await import('./commands/report.ts');
       const { merge } = await import('./commands/merge.ts');
-      done(blobs === undefined ? await report(directory, flags) : await merge(blobs, flags));
+      const from = directory === 'reports' ? (flags.outputDir ?? directory) : directory;
+      done(blobs === undefined ? await report(from, flags) : await merge(blobs, flags));
     });
 
   ordeal

@@ -73,7 +73,11 @@ it.each(['Ctrl-C', 'a killed worker'])('leaves no paused process after %s', asyn
 it('reports a failure, and says whether it recurs', async () => {
   const failing = family({ command: ['node', '-e', 'console.log("no <token>"); process.exit(3)'] });
   expect((await folder.ordeal('run', ...failing)).stdout).toMatch(/service-runs.*\| no <token>/s);
-  expect(folder.read('reports/family/1/replay/report.html')).toContain('no &lt;token&gt;');
+  const page = folder.read('reports/family/1/replay/report.html');
+  expect(page).toContain('<code>no &lt;token&gt;</code>');
+  expect((await folder.ordeal('report', '--output-dir', 'other')).stderr).toContain('other: no');
+  await folder.ordeal('report');
+  expect(folder.read('reports/family/1/replay/report.html')).toBe(page);
   const plan = ['--plan', 'reports/family/1/plan.json'];
   expect((await folder.ordeal('replay', ...failing, ...plan)).stdout).toContain('json recurred');
   expect((await folder.ordeal('replay', ...family(), ...plan)).stdout).toContain('did not recur');

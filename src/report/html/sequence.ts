@@ -20,6 +20,10 @@ function arrowOf(step: ServiceStep): Arrow {
       return [machine, topic, `commit ${step.offset}`];
     case 'call':
       return [machine, step.server, `${step.text} → ${step.reply ?? 'no response'}`];
+    case 'mention':
+      return [machine, step.server, step.record];
+    case 'print':
+      return [machine, machine, 'output'];
     case 'accept':
       return [machine, step.client, String(step.status)];
     case 'respond':

@@ -2,7 +2,7 @@
  * Pages for the failures of a sweep. Its trials ran untraced; each that gets a page runs again with
  * a trace, which determinism makes the same trial.
  */
-import { copyFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { traceVersion } from '../../../harness/trace/record.ts';
 import type { RunRecord } from '../../../kafka-suite/run/result.ts';
@@ -20,6 +20,7 @@ import {
   resultName,
   runFolder,
 } from '../output.ts';
+import { runIn } from '../recorded-run.ts';
 import { keptTrial } from '../result-folder.ts';
 import { openTraceFile } from '../trace-file.ts';
 import { pageName, type Replayed, writeFailurePage } from './failure-file.ts';
@@ -85,6 +86,8 @@ export async function pageFor(
     makeFolder(folder);
     const { summary } = await describe(workers, kept.scenario);
     if (record.realTime) {
+      if (existsSync(join(folder, pageName)) && runIn(folder)?.digest === record.digest)
+        return null;
       // A replay would be another run, so the page shows this one without a trace.
       openTraceFile(trace, { is: 'trace', version: traceVersion, scenario: name, seed }).close();
       return await pageFromTrace({ record, folder, trace, reproduce: reproduce(record), summary });
