@@ -4,6 +4,7 @@ import { inRealTime } from '../../src/kafka-suite/run/real-time.ts';
 import { postgres } from '../../src/postgres.ts';
 import { Pacer } from '../../src/processes/pacer.ts';
 import { Wiring } from '../../src/services/commands/wiring.ts';
+import { EffectFaults } from '../../src/services/faults/effect-faults.ts';
 import { Kernel } from '../../src/sim/kernel.ts';
 import { id, script } from '../kafka-suite/services/kit.ts';
 import { billing } from './kit.ts';
@@ -56,6 +57,19 @@ describe('addresses', () => {
   it('need their real port only if no setting has them', () =>
     expect([{}, { A: 'localhost:9092' }].map((env) => wiringOf(env).fixed.length)).toEqual([1, 0]));
 });
+
+it.each([true, false])(
+  'aims no fault at a retry during a real start-up: %s',
+  (isStartingInRealTime) => {
+    const [faults, actor] = [
+      new EffectFaults(10),
+      { service: 'a', machine: 'a', isStartingInRealTime },
+    ];
+    for (const atUs of [0, 1])
+      faults.visit(actor, { effect: 'transaction', operation: 'InitProducerId' }, atUs);
+    expect(faults.coverage).toHaveLength(isStartingInRealTime ? 0 : 1);
+  },
+);
 
 describe('a slow host', () => {
   afterEach(() => vi.restoreAllMocks());

@@ -156,7 +156,7 @@ function storyLine({ moments, turn }: Story, at: number): Markup {
   const isStep = moment.is === 'evidence' && moment.evidence.is === 'service';
   const why = isStep ? 'Look here first.' : 'From here on the violation is inevitable.';
   const after = html`<strong class="turn">${why}</strong>`;
-  const [text, ...lines] = momentInWords(moment).split('\n');
+  const [text = '', ...lines] = momentInWords(moment).split('\n');
   const output = lines.map((line) => html`<br><code>${line}</code>`);
   return html`<li${isTurn ? new Markup(' class="is-turn"') : null}>
   ${link(moment.atUs, moment.place)} <span>${text}${output} ${isTurn ? after : null}</span></li>`;

@@ -38,6 +38,8 @@ export interface EffectCoverage {
 interface Actor {
   readonly service: string;
   readonly machine: string;
+  /** Its retries then depend on the host, and must not change a seed's choices. */
+  readonly isStartingInRealTime?: boolean;
 }
 
 interface Seen extends Effect {
@@ -112,6 +114,7 @@ export class EffectFaults {
     const key = `${service} ${effect.effect} ${effect.operation}`;
     const seen = this.#seen.get(key) ?? { ...effect, service, by: new Set(), isRepeated: false };
     if (this.#seen.size < this.#mostEffects) this.#seen.set(key, seen);
+    if (actor.isStartingInRealTime) return seen;
     seen.isRepeated ||= seen.by.has(actor);
     seen.by.add(actor);
     return seen;

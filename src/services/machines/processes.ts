@@ -75,6 +75,10 @@ export abstract class ServiceProcess {
     return this.end?.code === null;
   }
 
+  get isStartingInRealTime(): boolean {
+    return this.log !== null && this.deliveredUs < 0 && this.workedUs < 0;
+  }
+
   /** It exited with an error although nobody had asked it to stop. */
   get hasFailed(): boolean {
     return this.sigtermUs === null && (this.end?.code ?? 0) !== 0;
