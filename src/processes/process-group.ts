@@ -6,6 +6,7 @@ import type { Readable } from 'node:stream';
 import type { Launch } from '../services/commands/wiring.ts';
 import type { Workspace } from './workspace.ts';
 
+const mostWaitingLines = 10_000;
 const mostColumns = 2_000;
 /** Only a child that has left the group keeps the pipes open for longer. */
 const closesWithinMs = 1_000;
@@ -64,4 +65,16 @@ async function readLines(output: Readable, onLine: (line: string) => void): Prom
   });
   await new Promise((resolve) => output.on('error', resolve).on('close', resolve));
   if (rest !== '') onLine(rest);
+}
+
+/** Passes lines on in one event per batch. If they come faster than that, it drops the oldest. */
+export function batched(
+  post: (callback: () => void) => void,
+  onLine: (line: string) => void,
+): (line: string) => void {
+  const lines: string[] = [];
+  return (line) => {
+    if (lines.push(line) === 1) post(() => lines.splice(0).forEach(onLine));
+    if (lines.length > mostWaitingLines) lines.splice(0, mostWaitingLines / 2, '[lines dropped]');
+  };
 }

@@ -19,7 +19,7 @@ import { Incarnation, type IncarnationParts } from './incarnation.ts';
 import { checkCommands, cwdOf, findProgram, inheritedEnv } from './launch.ts';
 import { Pacer } from './pacer.ts';
 import { loopback, Ports } from './ports.ts';
-import { ProcessGroup } from './process-group.ts';
+import { batched, ProcessGroup } from './process-group.ts';
 import { Workspace } from './workspace.ts';
 
 /** The set-up of the cluster runs faster than real time, and no clock may step back after it. */
@@ -86,11 +86,10 @@ export class RealProcesses implements CommandRunner {
       whyNotReady: () => (current() ? current()!.whyNotReady : 'it has not started'),
       program: (host) => {
         const { incarnation } = machine;
-        const onLine = (line: string): void =>
-          post(() => {
-            host.log('info', line);
-            onOutput(line, incarnation);
-          });
+        const onLine = batched(post, (line) => {
+          host.log('info', line);
+          onOutput(line, incarnation);
+        });
         const started = new Incarnation(host, parts, current(), onLine);
         this.#running.set(machine.name, started);
         return started;

@@ -3,6 +3,7 @@ import { flow, scenario, trial } from '../../src/index.ts';
 import { inRealTime } from '../../src/kafka-suite/run/real-time.ts';
 import { postgres } from '../../src/postgres.ts';
 import { Pacer } from '../../src/processes/pacer.ts';
+import { batched } from '../../src/processes/process-group.ts';
 import { Wiring } from '../../src/services/commands/wiring.ts';
 import { EffectFaults } from '../../src/services/faults/effect-faults.ts';
 import { Kernel } from '../../src/sim/kernel.ts';
@@ -70,6 +71,17 @@ it.each([true, false])(
     expect(faults.coverage).toHaveLength(isStartingInRealTime ? 0 : 1);
   },
 );
+
+it('bounds the output that waits for an event', () => {
+  const [events, seen] = [[], []];
+  const onLine = batched(
+    (event) => events.push(event),
+    (line) => seen.push(line),
+  );
+  for (let n = 1; n <= 50_000; n++) onLine(n);
+  events[0]();
+  expect([events.length, seen[0], seen.at(-1)]).toEqual([1, '[lines dropped]', 50_000]);
+});
 
 describe('a slow host', () => {
   afterEach(() => vi.restoreAllMocks());

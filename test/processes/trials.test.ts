@@ -109,7 +109,10 @@ it.each([
     /billing runs, but it used none .* addresses: { cluster/,
     billing(
       { command: ['node', '-e', 'setInterval(console.log, 500, "localhost:9092 is down")'] },
-      { addresses: { billing: ['localhost:9092'] } },
+      {
+        addresses: { billing: ['localhost:9092'] },
+        ...script({ kind: 'late-start', target: 'billing', atMs: 0 }),
+      },
     ),
   ],
 ])('is inconclusive: %s', async (reason, given) => {

@@ -5,7 +5,7 @@
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { startEndpoint } from '../../dependencies/registry.ts';
-import { awaitRestarts } from '../../services/commands/start-up.ts';
+import { awaitCommands } from '../../services/commands/start-up.ts';
 import {
   awaitDependencies,
   finishDependencies,
@@ -64,7 +64,7 @@ export async function watchServices(experiment: Experiment): Promise<void> {
     abort(experiment, services.takeOrphans());
     return services.isLagging;
   };
-  await awaitRestarts(experiment, services.context);
+  await awaitCommands(experiment, services.context);
   await pollWhile(experiment, isLagging, watchLagUs);
   await pollWhile(experiment, () => services.keepsExiting, watchExitsUs);
 }

@@ -30,10 +30,9 @@ export async function startLoad(
   const machines = Object.values(context.machines);
   const startUpMs = Math.max(0, ...machines.map((one) => one.startUpMs ?? 0));
   await pollWhile(experiment, () => true, msToMicros(startUpMs));
-  const isRealTime = experiment.commands !== null;
-  if (isRealTime) await awaitCommands(experiment, context);
+  await awaitCommands(experiment, context);
   // In real time, nobody should wait for services that all start late.
-  const awaited = isRealTime ? context.processes.all : machines;
+  const awaited = experiment.commands ? context.processes.all : machines;
   await pollWhile(experiment, () => awaited.length > 0 && !services.areListening, listenWithinUs);
   const isPaused = (): boolean => orders.producersIdle;
   const seconds = (scenario.phases.warmUpMs + scenario.phases.chaosMs) / 1000;

@@ -5,11 +5,13 @@
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { ServiceContext } from '../../services/context.ts';
+import { allEndsOf } from '../../services/flow/ends.ts';
 import type { ServiceProcess } from '../../services/machines/processes.ts';
 import { addressName } from '../../services/machines/router.ts';
 import { routesOf } from '../config/addresses.ts';
 import { hasCluster } from '../config/no-cluster.ts';
 import type { Scenario } from '../config/scenario.ts';
+import { isFlow } from '../services/results/declare.ts';
 import type { Experiment } from './experiment.ts';
 import type { TrialResult } from './result.ts';
 
@@ -52,7 +54,8 @@ export async function withUsualAddress<A extends Attempt>(
     return needed.get(key) ? second : first;
   } catch (error) {
     if (!(error instanceof InvalidInputError)) throw error;
-    const reason = `${suspect.service} never reached a broker, and may have ${usual} in its source. But ${error.message.replace('addresses: ', '')}. Its last output: ${suspect.output.at(-1)?.text ?? 'none'}`;
+    const before = first.result.reason === null ? '' : `${first.result.reason}. `;
+    const reason = `${before}${suspect.service} never reached a broker, and may have ${usual} in its source. But ${error.message.replace('addresses: ', '')}. Its last output: ${suspect.output.at(-1)?.text ?? 'none'}`;
     return {
       ...first,
       result: { ...first.result, verdict: 'inconclusive', reason, violations: [] },
@@ -65,13 +68,20 @@ const clientsOf = ({ processes, messaging }: ServiceContext): string[] =>
     [...peers].some(messaging.isServer) ? service : [],
   );
 
+const usesTopics = ({ expect }: Scenario): boolean =>
+  expect.some((one) => !isFlow(one) || allEndsOf(one).some(({ kind }) => kind === 'topic'));
+
 /** In a trial whose services did not work: a process of a real service that reached no broker. */
 function cutOff({ experiment, result }: Attempt): ServiceProcess | undefined {
   const { context } = experiment.services!;
   const { processes, machines } = context;
   const hasExited = result.violations.some(({ property }) => property === 'service-runs');
-  if (result.verdict !== 'inconclusive' && !hasExited) return undefined;
   const clients = clientsOf(context);
+  const isUnread =
+    (clients.length === 0 && usesTopics(experiment.scenario)) ||
+    result.violations.some(({ about }) => about.cause === 'unread');
+  if (result.verdict === 'pass' || (result.verdict === 'fail' && !hasExited && !isUnread))
+    return undefined;
   return processes.all.find(
     ({ log, service, hasFailed }) =>
       log !== null &&

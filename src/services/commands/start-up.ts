@@ -18,26 +18,24 @@ export const unconnectedHint =
 export const isUnconnected = ({ log, peers, ports }: ServiceProcess): boolean =>
   log !== null && peers.size + ports.size === 0;
 
-const startingIn = ({ processes, machines }: ServiceContext): ServiceProcess[] =>
-  processes.all.filter(
-    (one) => one.end === null && isUnconnected(one) && !machines[one.service]!.mayIdle,
-  );
-
-/** A process that the last fault restarted must not be stopped before it has done anything. */
-export const awaitRestarts = (trial: ServiceTrial, context: ServiceContext): Promise<void> =>
-  pollWhile(trial, () => startingIn(context).length > 0, startsWithinUs);
-
-/** Throws Inconclusive. */
+/** Call it before the load, and after the last fault. Throws Inconclusive. */
 export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
-  const { now } = context;
-  const starting = (): ServiceProcess[] => startingIn(context);
+  if (trial.commands === null) return;
+  const { processes, machines, now } = context;
+  const starting = (): ServiceProcess[] =>
+    processes.all.filter(
+      (one) => one.end === null && isUnconnected(one) && !machines[one.service]!.mayIdle,
+    );
+  // A process that hangs only after a restart is left to the checks.
+  const neverConnected = (): ServiceProcess[] =>
+    starting().filter(({ machine }) => processes.on(machine).every(isUnconnected));
   const misled = (): ServiceProcess | undefined =>
-    starting().find(({ log }) =>
+    neverConnected().find(({ log }) =>
       log!.some(({ atUs, text }) => now() - atUs > connectsWithinUs && usualBroker.test(text)),
     );
   await trial.runUntil(now() + 1);
   await pollWhile(trial, () => starting().length > 0 && !misled(), startsWithinUs);
-  const stuck = misled() ?? starting()[0];
+  const stuck = misled() ?? neverConnected()[0];
   if (stuck === undefined) return;
   const output = stuck.output.at(-1)?.text ?? 'none';
   throw new Inconclusive(
