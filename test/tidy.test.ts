@@ -7,7 +7,8 @@ const root = resolve(import.meta.dirname, '..');
 
 /** The one import rule: a layer imports only the layers below it. docs/architecture.md draws it. */
 const directlyBelow: Record<string, readonly string[]> = {
-  cli: ['audit', 'live'],
+  cli: ['audit', 'init', 'live'],
+  init: ['sweep'],
   audit: ['sweep'],
   sweep: ['report', 'processes'],
   processes: ['services'],
@@ -172,8 +173,6 @@ describe('tidiness', () => {
   it('deterministic wings use nothing ambient', () => {
     const found = sources
       .filter((file) => deterministicWings.includes(wingOf(file)) && !free.includes(file))
-      // It reads a project before any trial.
-      .filter((file) => !file.startsWith('src/services/discover/'))
       .flatMap((file) =>
         linesOfCode(file).flatMap(([line, number]) =>
           ambient

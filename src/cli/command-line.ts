@@ -5,6 +5,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { NewerFormatError } from '../base/format-version.ts';
 import { traceSorts } from '../harness/trace/record.ts';
+import type { InitFlags } from '../init/init.ts';
 import { packageVersion } from '../sweep/about.ts';
 import { exitCode, UsageError } from '../sweep/exit.ts';
 import { reporterNames } from '../sweep/results/reporter-names.ts';
@@ -16,7 +17,6 @@ import { docs } from './commands/docs.ts';
 import type { ExplainFlags } from './commands/explain.ts';
 import type { ExploreFlags } from './commands/explore.ts';
 import type { HuntFlags } from './commands/hunt.ts';
-import type { InitFlags } from './commands/init.ts';
 import type { MergeFlags } from './commands/merge.ts';
 import type { PlayFlags } from './commands/play.ts';
 import type { ReplayFlags } from './commands/replay.ts';
@@ -490,7 +490,7 @@ function addFirstSteps(ordeal: Command, done: Done): void {
     )
     .addOption(single('--sql <path>', 'a .sql file or folder that creates their tables'))
     .action(async (folder: string, flags: InitFlags) => {
-      const { initCommand } = await import('./commands/init.ts');
+      const { initCommand } = await import('../init/init.ts');
       await initCommand(folder, flags, say);
     });
 

@@ -3,6 +3,7 @@
  * the other needs.
  */
 
+import type { Draft } from '../init/draft.ts';
 import { stopSpares } from '../sweep/workers/spare-workers.ts';
 import { workerFlag } from '../sweep/workers/worker-process.ts';
 import { watchOutput } from './standard-output.ts';
@@ -11,7 +12,9 @@ const output = watchOutput();
 const [first, second] = process.argv.slice(2);
 if (first === workerFlag) {
   const { serveParent } = await import('../sweep/workers/serve-parent.ts');
-  serveParent(Number(second));
+  serveParent(Number(second), async (draft, watch) =>
+    (await import('../init/run/discover.ts')).discover(draft as Draft, watch),
+  );
 } else {
   const { commandLine } = await import('./command-line.ts');
   output.end(await commandLine(process.argv.slice(2)).finally(stopSpares));

@@ -1,9 +1,9 @@
 /** The built-in dependencies. Higher layers import only this file and `events.ts`. */
 
-import type { DependencySigns } from '../services/discover/project.ts';
 import type { DeclaredEnd } from '../services/flow/ends.ts';
 import type { HasMachines } from '../services/machines/schema.ts';
 import { dependenciesOf } from '../services/machines/schema.ts';
+import type { DependencySigns } from '../services/signs.ts';
 import { httpEnd } from './http/end.ts';
 import { Rows } from './postgres/flow/rows.ts';
 import { postgresSigns } from './postgres/signs.ts';

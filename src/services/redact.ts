@@ -2,8 +2,7 @@
  * Removes credentials from what a trial stores or prints. A credential is recognised by its name,
  * its place in a URL or its look. Once recognised, its value is removed from any other text too.
  */
-import { isCredential } from './discover/samples/values.ts';
-import { knownLook } from './discover/secrets.ts';
+import { isCredential, knownLook } from './secret-names.ts';
 
 export const redacted = '[redacted]';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { docs, formerPages } from '../../src/cli/commands/docs.ts';
-import { init } from '../../src/cli/commands/init.ts';
+import { init } from '../../src/init/init.ts';
 
 let project: string;
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { init } from '../../src/cli/commands/init.ts';
+import { init } from '../../src/init/init.ts';
 import { root } from './pages.ts';
 
 export interface Project {

@@ -2,7 +2,7 @@
 
 import { joinBytes } from '../../base/bytes.ts';
 import type { Host } from '../../host/host.ts';
-import type { DependencySigns } from '../../services/discover/project.ts';
+import type { DependencySigns } from '../../services/signs.ts';
 import { postgres } from './postgres.ts';
 import * as wire from './wire.ts';
 

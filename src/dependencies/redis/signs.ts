@@ -1,6 +1,6 @@
 /** How `init` recognizes it in a project. */
 
-import type { DependencySigns } from '../../services/discover/project.ts';
+import type { DependencySigns } from '../../services/signs.ts';
 import { redis } from './redis.ts';
 
 export const redisSigns: DependencySigns = {

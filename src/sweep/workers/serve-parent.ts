@@ -12,7 +12,7 @@ import { play } from './play-session.ts';
 import type { Answer, Beat, Request, Tasks } from './tasks.ts';
 import { repeat } from './verify.ts';
 
-const tasks: Tasks = {
+const own: Omit<Tasks, 'discover'> = {
   describe: describeScenario,
   run: runJob,
   replay: replayJob,
@@ -22,23 +22,22 @@ const tasks: Tasks = {
   probe,
   audit: auditJob,
   play,
-  discover: async (draft, watch) =>
-    (await import('../discover/discover.ts')).discover(draft, watch),
   repeat,
   debug: debugTrial,
 };
 
-export function serveParent(parent: number): void {
+export function serveParent(parent: number, discover: Tasks['discover']): void {
+  const tasks = { ...own, discover };
   endWithParent(parent);
   process.on('message', (request: Request) => {
-    serve(request).then((answer) => process.send!(answer satisfies Answer));
+    serve(tasks, request).then((answer) => process.send!(answer satisfies Answer));
   });
   process.on('disconnect', () => process.exit(0));
   // The parent decides what an interrupt means; it reaches the whole foreground group.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
 }
 
-async function serve({ task, input }: Request): Promise<Answer> {
+async function serve(tasks: Tasks, { task, input }: Request): Promise<Answer> {
   let virtualUs = (): number => -1;
   const beats = setInterval(() => process.send!({ virtualUs: virtualUs() } satisfies Beat), 1000);
   try {

@@ -2,7 +2,6 @@
 
 import type { Outcome } from '../../harness/search/explain/needs.ts';
 import type { Difference } from '../../report/reporter.ts';
-import type { Draft } from '../discover/draft.ts';
 import type { Probe } from '../explain/probe.ts';
 import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
 import type { AuditJob, AuditTrial } from './audit-job.ts';
@@ -29,8 +28,8 @@ export interface Tasks {
   audit(job: AuditJob, watch: Watch): Promise<AuditTrial>;
   /** Goes on with the trial that somebody plays. */
   play(move: PlayMove): Promise<PlayNews>;
-  /** Runs the services of a project for `init`. */
-  discover(draft: Draft, watch: Watch): Promise<Draft>;
+  /** Runs the services of a project for `init`, which knows the shape of a draft. */
+  discover(draft: object, watch: Watch): Promise<object>;
   /** The second run of `--verify`. */
   repeat(repetition: Repetition, watch: Watch): Promise<Difference | null>;
   /** The run of `replay --debug`. */

@@ -1,0 +1,218 @@
+/**
+ * `ordeal init [folder]`: writes a scenario, a test, a workflow and a section for agents into a
+ * project. The scenario is for the project's own services, or for an example if it has none.
+ */
+
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { hashOfText } from '../base/digest.ts';
+import { signsOf } from '../dependencies/registry.ts';
+import { packageAround } from '../node-runtime/loader/resolve.ts';
+import { UsageError } from '../sweep/exit.ts';
+import { commandWords, runtime } from '../sweep/self.ts';
+import { Workers } from '../sweep/workers/workers.ts';
+import { commandDraft, realNetworkWarning } from './command-draft.ts';
+import { addObstacle, type Draft, draftOf, usableName } from './draft.ts';
+import type { Project } from './read/project.ts';
+import { readProject } from './read/read-project.ts';
+import { signs } from './signs.ts';
+import { obstaclesOf, summaryOf } from './write/findings.ts';
+import { templateFiles, writeFiles } from './write/project-files.ts';
+import { runnerTest } from './write/runner-test.ts';
+import { scenarioText } from './write/scenario-text.ts';
+
+export interface InitFlags {
+  readonly example?: boolean;
+  readonly entry?: string;
+  readonly command?: string;
+  readonly sql?: string;
+  /** `NAME=value`. */
+  readonly env?: readonly string[];
+}
+
+const ordeal = commandWords[runtime].join(' ');
+
+export function init(project: string): string {
+  const manifest = manifestOf(project);
+  const files = withOwnTest(templateFiles(project), manifest, 'orders');
+  const steps = [
+    ...(manifest.includes('"kafkajs"')
+      ? []
+      : ['npm install kafkajs   # the example service uses it']),
+    `${ordeal} run scenarios/orders.ts --runs 5   # it fails, and shows the line with the bug`,
+    '# fix service/billing.ts: send the payment first, then commit the offset; run it again',
+    ...testSteps(manifest, 'orders'),
+    `${ordeal} docs simulate-your-service`,
+    `# for a service in another language: ${ordeal} init --command 'python3 main.py'`,
+  ];
+  return `${writeFiles(project, files)}${nextSteps(steps)}`;
+}
+
+/** Prints with `say`. If no service runs, it writes the scenario and then throws a UsageError. */
+export async function initCommand(
+  folder: string,
+  flags: InitFlags,
+  say: (text: string) => void,
+): Promise<void> {
+  const manifest = existsSync(join(folder, 'package.json')) ? manifestOf(folder) : '';
+  const first = await firstDraft(folder, flags, manifest);
+  if (first === null) return say(init(folder));
+  if (flags.command)
+    say(
+      `${realNetworkWarning}\nRunning the command to find its topics. This takes about a minute.\n\n`,
+    );
+  const draft = await completed(first);
+  const { project } = draft;
+  const name = usableName(project.name);
+  const files = new Map([[`scenarios/${name}.ts`, signed(scenarioText(name, draft))]]);
+  const packages = project.services
+    .filter((one) => !one.isSetup && !one.command)
+    .flatMap(({ entry }) => packageAround(entry)?.directory ?? []);
+  const folders = [...new Set(packages.map((one) => relative(project.root, one)))].filter(Boolean);
+  for (const [file, text] of templateFiles(folder, folders)) {
+    if (file.startsWith('service/') || file.startsWith('scenarios/')) continue;
+    const renamed = text
+      .replaceAll('orders.ts', `${name}.ts`)
+      .replace(/\borders\b(?= from|,)/g, 'service');
+    files.set(file.replace('orders', name), renamed);
+  }
+  removeUnedited(join(folder, `scenarios/${name}.ts`));
+  const steps = [
+    `# read scenarios/${name}.ts, and complete the lines that it marks`,
+    ...(flags.command ? ['# add the steps that build the service to the workflow'] : []),
+    `${ordeal} run`,
+    `${ordeal} docs ${flags.command ? 'real-processes' : 'simulate-your-service'}`,
+  ];
+  const written = writeFiles(folder, withOwnTest(files, manifest, name));
+  say(`${summaryOf(draft)}\n${written}${obstaclesOf(draft)}${nextSteps(steps)}`);
+  if (draft.reads.length + draft.writes.length + draft.loads.length === 0)
+    throw new UsageError('init: the services used no topic, so the scenario cannot run yet');
+}
+
+async function firstDraft(
+  folder: string,
+  flags: InitFlags,
+  manifest: string,
+): Promise<Draft | null> {
+  if (flags.command !== undefined)
+    return commandDraft(folder, nameOf(manifest), flags.command, variablesOf(flags.env ?? []));
+  const project = flags.example ? null : projectOf(folder, flags);
+  return project && draftOf(project);
+}
+
+/** Null for a project without a service that uses Kafka. */
+function projectOf(folder: string, flags: InitFlags): Project | null {
+  const located = (flag: 'entry' | 'sql'): string | undefined => {
+    const path = flags[flag];
+    if (path === undefined) return undefined;
+    const found = [resolve(path), resolve(folder, path)].find(existsSync);
+    if (found === undefined) throw new UsageError(`--${flag}: ${resolve(path)} is not a file`);
+    return found;
+  };
+  const env = variablesOf(flags.env ?? []);
+  const entry = located('entry');
+  const project = readProject(folder, signs, entry);
+  if (!project.services.some(({ uses }) => entry !== undefined || uses?.includes('kafka'))) {
+    if (entry !== undefined) throw new UsageError(`--entry: ${entry} is not a file`);
+    if (project.obstacles.length > 0 && project.servers.some(({ kind }) => kind === 'kafka'))
+      return project;
+    if ((flags.env ?? flags.sql) === undefined) return null;
+    throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
+  }
+  const database = project.servers.find((one) => signsOf(one)?.sqlLogin);
+  if (flags.sql !== undefined && database === undefined)
+    throw new UsageError('--sql: the service imports no PostgreSQL client: remove the option');
+  const path = located('sql');
+  const name = entry === undefined ? project.name : nameOf(manifestOf(folder));
+  return {
+    ...project,
+    name,
+    services: project.services.map((one) => ({
+      ...one,
+      name: entry === undefined || one.isSetup ? one.name : name,
+      env: { ...one.env, ...env },
+      guessed: one.guessed?.filter((variable) => !(variable in env)) ?? [],
+    })),
+    servers: project.servers.map((one) => ({
+      ...one,
+      name: one.name === name ? `${name}-server` : one.name,
+      migrations: one === database && path ? [{ path, database: null }] : one.migrations,
+    })),
+  };
+}
+
+async function completed(draft: Draft): Promise<Draft> {
+  const workers = new Workers(1);
+  try {
+    return (await workers.ask(0, 'discover', draft)) as Draft;
+  } catch (error) {
+    const problem = `The services could not be run: ${(error as Error).message}`;
+    addObstacle(draft, null, problem, 'Complete the scenario by hand, or try one with --entry.');
+    return draft;
+  } finally {
+    await workers.end();
+  }
+}
+
+const signed = (text: string): string =>
+  `// \`ordeal init\` replaces this file only while it is unedited (${(hashOfText(text) >>> 0).toString(16)}).\n${text}`;
+
+/** So that `init` can be run again when an obstacle is gone. */
+function removeUnedited(path: string): void {
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  if (text === signed(text.slice(text.indexOf('\n') + 1))) rmSync(path);
+}
+
+function manifestOf(project: string): string {
+  const path = ['package.json', 'deno.json', 'deno.jsonc']
+    .map((name) => join(project, name))
+    .find(existsSync);
+  if (path !== undefined) return readFileSync(path, 'utf8');
+  throw new UsageError(`init: there is no package.json in ${project}: run npm init there first`);
+}
+
+/** The package's name, as far as a scenario and a machine can have it. */
+function nameOf(manifest: string): string {
+  const given = /"name"\s*:\s*"(?:@[^/"]*\/)?([^"]*)"/.exec(manifest)?.[1] ?? '';
+  const name = given
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .replace(/^[^a-z]+/, '')
+    .slice(0, 30);
+  return name === '' || usableName(name) !== name ? 'service' : name;
+}
+
+function variablesOf(pairs: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    pairs.map((pair, index) => {
+      const at = pair.indexOf('=');
+      if (at < 1) throw new UsageError(`--env: value ${index + 1} is not of the form NAME=value`);
+      return [pair.slice(0, at), pair.slice(at + 1)];
+    }),
+  );
+}
+
+/** Replaces the Vitest template if the project has another test runner. */
+function withOwnTest(
+  files: Map<string, string>,
+  manifest: string,
+  name: string,
+): Map<string, string> {
+  const test = runnerTest(manifest, name);
+  if (test === null) return files;
+  files.delete(`test/${name}.test.ts`);
+  return files.set(test.path, test.text);
+}
+
+function testSteps(manifest: string, name: string): string[] {
+  const own = runnerTest(manifest, name)?.command;
+  return [
+    ...(own || manifest.includes('"vitest"')
+      ? []
+      : ['npm install --save-dev vitest   # for the test']),
+    `${own ?? `npx vitest run test/${name}.test.ts`}   # the same scenario as a test`,
+  ];
+}
+
+const nextSteps = (steps: readonly string[]): string =>
+  `\nNext:\n${steps.map((line) => `  ${line}\n`).join('')}`;

@@ -1,0 +1,67 @@
+/**
+ * What the files of a repository say about how it runs. All of it is plain data, and every path is
+ * absolute. It holds no secret: each is replaced when it is read.
+ */
+
+export type { Signs } from '../../services/signs.ts';
+
+export interface Project {
+  readonly root: string;
+  readonly name: string;
+  /** In the order in which they start. */
+  readonly services: readonly ProjectService[];
+  /** Brokers, databases and caches that Ordeal can simulate. */
+  readonly servers: readonly ProjectServer[];
+  readonly obstacles: readonly Obstacle[];
+}
+
+export interface ProjectService {
+  /** Lower case letters, digits and hyphens. Unique among services and servers. */
+  readonly name: string;
+  /** A source file, also where the project starts the built one. */
+  readonly entry: string;
+  /** Set for a real process. `entry` is then empty. */
+  readonly command?: string[];
+  readonly cwd: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Files of variables that the service is started with. `env` overrides them. */
+  readonly envFiles: readonly string[];
+  /** The `host:port` pairs under which other services may reach it. */
+  readonly addresses: readonly string[];
+  /** A migration program, which runs to its end before the other services start. */
+  readonly isSetup: boolean;
+  /** From `deploy.replicas`; null if the project does not say. */
+  readonly replicas: number | null;
+  /** The kinds of server for which it has a client. */
+  readonly uses?: readonly string[];
+  /** The variables of `env` that no file gives a value, and whose value was chosen by name. */
+  readonly guessed?: readonly string[];
+}
+
+export interface ProjectServer {
+  /** The `kind` of the signs that matched. */
+  readonly kind: string;
+  readonly name: string;
+  /** The `host:port` pairs that the project's files give it. */
+  readonly addresses: readonly string[];
+  /** The variables of its container. */
+  readonly env: Readonly<Record<string, string>>;
+  /** In the order in which they run. */
+  readonly migrations: readonly Migrations[];
+}
+
+export interface Migrations {
+  /** A file or a folder of SQL. */
+  readonly path: string;
+  /** Null if the project's files do not name the database. */
+  readonly database: string | null;
+}
+
+/** Something that keeps the project, or a part of it, from running. */
+export interface Obstacle {
+  /** The service that it concerns; null for the whole project. */
+  readonly service: string | null;
+  readonly problem: string;
+  readonly remedy: string;
+}

@@ -1,0 +1,174 @@
+/** Bounded access to the files of a project. A file that cannot be parsed becomes an obstacle. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { type ParseError, parse } from 'jsonc-parser';
+import { parseDocument, visit } from 'yaml';
+import { anyOf } from '../../base/patterns.ts';
+import { isFile } from '../../node-runtime/loader/package-files.ts';
+import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
+import type { Obstacle } from './project.ts';
+import { Secrets } from './secrets.ts';
+
+export type Fields = Record<string, unknown>;
+
+const maxEntries = 50_000;
+const maxFileBytes = 2 * 1_048_576;
+const skipped = /^(\.(?!docker$).*|node_modules|dist|build|out|coverage|vendor|venv|target)$/;
+const sideFolder = anyOf(
+  /\/(_*(tests?|mocks?|fixtures?)_*|([^/]*-)?e2e|load-?tests?)\//,
+  /\/(examples?|docs?|bench(marks?)?|tools|templates?)\//,
+  /\.(test|spec|d)\.\w+$/,
+);
+
+export class Repository {
+  readonly root: string;
+  /** The shallowest first. Links are not followed. */
+  readonly files: string[] = [];
+  readonly obstacles: Obstacle[] = [];
+  readonly secrets = new Secrets();
+  readonly #parsed = new Map<string, Fields>();
+
+  constructor(root: string) {
+    this.root = root;
+    const folders = [root];
+    for (const folder of folders) {
+      if (folders.length + this.files.length > maxEntries) {
+        this.report(
+          `Only the first ${maxEntries} files were read.`,
+          'Run init in the folder that holds the services.',
+        );
+        break;
+      }
+      const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+      for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+        if (entry.isFile()) this.files.push(join(folder, entry.name));
+        else if (entry.isDirectory() && !skipped.test(entry.name))
+          folders.push(join(folder, entry.name));
+      }
+    }
+  }
+
+  /** The files whose path, as `/src/a.ts` from `folder`, matches. Tests and examples are left out. */
+  find(pattern: RegExp, folder: string = this.root): string[] {
+    return this.files.filter((file) => {
+      const path = file.slice(folder.length);
+      return isInside(file, folder) && pattern.test(path) && !sideFolder.test(path);
+    });
+  }
+
+  /** With `\n` for line ends and no byte order mark. Empty if the file is missing. */
+  text(path: string): string {
+    if (!isFile(path)) return '';
+    const bytes = attempt(() =>
+      statSync(path).size > maxFileBytes ? undefined : readFileSync(path),
+    );
+    if (bytes === undefined) {
+      this.report(
+        `${this.relative(path)} was not read.`,
+        'Make it readable and smaller than 2 MiB.',
+      );
+      return '';
+    }
+    const text = decodeText(bytes).replace(/\r\n?/g, '\n');
+    if (
+      /\benv\b|dockerfile|\.ya?ml$/i.test(basename(path)) &&
+      isMisencoded(text.replace(/#.*/g, ''))
+    )
+      this.report(`${this.relative(path)} is not valid UTF-8.`, 'Save it in that encoding.');
+    return text.replace(/\p{Cs}/gu, '\ufffd');
+  }
+
+  /** A JSON or YAML file. Empty if it is missing or invalid. */
+  data(path: string): Fields {
+    if (!this.#parsed.has(path)) this.#parsed.set(path, fields(this.#parse(path)));
+    return this.#parsed.get(path)!;
+  }
+
+  manifest(folder: string): Fields {
+    return this.data(join(folder, 'package.json'));
+  }
+
+  /** `folder` and the folders above it, up to the root. */
+  upFrom(folder: string): string[] {
+    const isTop = folder === this.root || !isInside(folder, this.root);
+    return isTop ? [folder] : [folder, ...this.upFrom(dirname(folder))];
+  }
+
+  /** The folder of the package that a file belongs to. */
+  packageOf(file: string): string {
+    const folders = this.upFrom(dirname(file));
+    return folders.find(isPackage) ?? folders.at(-1)!;
+  }
+
+  relative(path: string): string {
+    return relative(this.root, path) || '.';
+  }
+
+  report(problem: string, remedy: string, service: string | null = null): void {
+    if (!this.obstacles.some((one) => one.problem === problem))
+      this.obstacles.push({ service, problem, remedy });
+  }
+
+  /** The parsers' messages are not passed on, because they quote text that may be a secret. */
+  #parse(path: string): unknown {
+    const text = this.text(path);
+    const isYaml = /\.ya?ml$/.test(path);
+    const { value, errorAt } = attempt(() => (isYaml ? parseYaml(text) : parseJson(text))) ?? {
+      errorAt: 0,
+    };
+    if (errorAt === undefined) return value;
+    const line = errorAt > 0 ? `:${text.slice(0, errorAt).split('\n').length}` : '';
+    this.report(
+      `${this.relative(path)}${line} cannot be read as ${isYaml ? 'YAML' : 'JSON'}.`,
+      'Fix the file and run init again.',
+    );
+    return undefined;
+  }
+}
+
+interface Parsed {
+  readonly value?: unknown;
+  readonly errorAt: number | undefined;
+}
+
+export function parseJson(text: string): Parsed {
+  const errors: ParseError[] = [];
+  const value: unknown = parse(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
+  return { value, errorAt: errors[0]?.offset };
+}
+
+function parseYaml(text: string): Parsed {
+  const document = parseDocument(text, { merge: true, uniqueKeys: false, logLevel: 'silent' });
+  visit(document, {
+    Scalar(_, node) {
+      // A long id or `007` would lose digits as a number.
+      if (typeof node.value === 'number' && /^(0\d+|-?\d{16,})$/.test(node.source ?? ''))
+        node.value = node.source;
+    },
+  });
+  // Converting to JSON throws for an alias that contains itself.
+  const value: unknown = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 })));
+  return { value, errorAt: document.errors[0]?.pos[0] };
+}
+
+export function attempt<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
+
+export const isPackage = (folder: string): boolean =>
+  ['package.json', 'deno.json', 'deno.jsonc'].some((name) => isFile(join(folder, name)));
+export const isInside = (path: string, folder: string): boolean =>
+  path === folder || path.startsWith(`${folder}/`);
+export const unique = <T>(values: readonly T[]): T[] => [...new Set(values)];
+
+// A project's files may hold anything. These read a value of the wrong type as an empty one.
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+export const fields = (value: unknown): Fields => (isFields(value) ? value : {});
+export const list = (value: unknown): unknown[] => [value ?? []].flat();
+export const string = (value: unknown): string =>
+  ['string', 'number', 'boolean'].includes(typeof value) ? String(value) : '';

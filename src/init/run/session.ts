@@ -1,0 +1,156 @@
+/** A trial without faults that `init` drives step by step. It ends without a verdict. */
+
+import { pathToFileURL } from 'node:url';
+import { secondsToMicros } from '../../base/time.ts';
+import { signsOf } from '../../dependencies/registry.ts';
+import { Trial } from '../../harness/run/trial.ts';
+import type { Host } from '../../host/host.ts';
+import type { ScenarioInput } from '../../kafka-suite/config/scenario.ts';
+import { scenario } from '../../kafka-suite/config/validate.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { Experiment } from '../../kafka-suite/run/experiment.ts';
+import type { KafkaRunning } from '../../kafka-suite/run/running.ts';
+import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
+import type { KafkaServices } from '../../kafka-suite/services/services.ts';
+import { kafka } from '../../kafka-suite/system.ts';
+import { hasCommands } from '../../services/machines/schema.ts';
+import { withRealProcesses } from '../../sweep/real-time.ts';
+import type { Watch } from '../../sweep/workers/timed-trial.ts';
+import { type Draft, type DraftServer, type DraftService, databaseOptions } from '../draft.ts';
+
+type Machine = NonNullable<ScenarioInput['machines']>[string];
+
+export function serverMachine(server: DraftServer): Machine {
+  return signsOf(server)!.declare(databaseOptions(server, pathToFileURL));
+}
+
+const serviceMachine = ({
+  entry,
+  command,
+  cwd,
+  args,
+  env,
+  envFiles,
+  isSetup,
+}: DraftService): Machine => ({
+  ...(command ? { command } : { entry }),
+  cwd,
+  env,
+  args: [...args],
+  envFiles: [...envFiles],
+  ...(isSetup ? { setUp: true } : { restart: 'on-failure' }),
+});
+
+export class Session {
+  readonly draft: Draft;
+  readonly experiment: Experiment;
+  readonly services: KafkaServices;
+  /** By `machine:port`. */
+  readonly httpServers = new Map<string, object>();
+  readonly #running: KafkaRunning;
+  #host!: Host;
+
+  /** Throws InvalidInputError. */
+  constructor(draft: Draft, watch: Watch) {
+    const runnable = draft.services.filter(({ problem }) => problem === undefined);
+    const given = scenario({
+      name: 'init',
+      description: 'Finds what the services of a project do.',
+      cluster: { settings: { autoCreateTopicsEnable: true, offsetsTopicNumPartitions: 1 } },
+      // A scenario needs a topic before any is known.
+      topics: [{ name: 'ordeal.init', partitions: 1 }, ...draft.topics].map((topic) => ({
+        name: topic.name,
+        partitions: topic.partitions ?? 1,
+      })),
+      workload: { producers: 0, consumers: 0 },
+      machines: Object.fromEntries([
+        ...draft.servers.map((one) => [one.name, serverMachine(one)]),
+        ...runnable.map((one) => [one.name, serviceMachine(one)]),
+      ]),
+      addresses: draft.addresses,
+      mayBreak: ['service-runs'],
+    });
+    this.draft = draft;
+    const plain = { watch, sourceRoot: draft.project.root };
+    const options = hasCommands(given) ? withRealProcesses(plain) : plain;
+    this.#running = new Trial(kafka, given, '1', options).running as KafkaRunning;
+    this.experiment = this.#running.experiment;
+    this.services = this.experiment.services!;
+    this.services.onListen = (machine, port, server) =>
+      this.httpServers.set(`${machine}:${port}`, server);
+  }
+
+  get now(): number {
+    return this.experiment.world.now;
+  }
+
+  /** The services that are meant to keep running. */
+  get running(): DraftService[] {
+    return this.draft.services.filter(({ isSetup, problem }) => !isSetup && problem === undefined);
+  }
+
+  processesOf({ name }: DraftService): KafkaProcess[] {
+    return this.experiment.observer.processes.on(name);
+  }
+
+  topicsReadBy({ name }: Pick<DraftService, 'name'>): string[] {
+    const partitions = this.experiment.observer.processes
+      .on(name)
+      .flatMap(({ positions }) => [...positions.keys()]);
+    return [...new Set(partitions.map(topicOf))].sort();
+  }
+
+  get topicsRead(): string[] {
+    return [...new Set(this.draft.services.flatMap((one) => this.topicsReadBy(one)))];
+  }
+
+  /** Throws Inconclusive if a set-up program fails, and InvalidInputError if a migration does. */
+  async start(): Promise<void> {
+    this.#running.listen();
+    // No machine of a scenario can have an underscore in its name.
+    this.experiment.world.addMachine('init_client').start((host) => {
+      this.#host = host;
+      return { stop() {} };
+    });
+    await this.#running.setUp();
+    await this.#running.startLoad();
+  }
+
+  wait(seconds: number): Promise<void> {
+    return this.experiment.runUntil(this.now + secondsToMicros(seconds));
+  }
+
+  /** Runs a client in the simulation. Undefined if it fails, or takes more than a minute. */
+  async run<T>(client: (host: Host) => Promise<T>): Promise<T | undefined> {
+    const results: (T | undefined)[] = [];
+    this.#host.timers.after(0, () => {
+      client(this.#host).then(
+        (result) => results.push(result),
+        () => results.push(undefined),
+      );
+    });
+    await this.experiment.runWhile(() => results.length === 0, this.now + secondsToMicros(60));
+    return results[0];
+  }
+
+  restart(service: DraftService): void {
+    const { world, arena } = this.experiment;
+    const machine = world.machine(service.name);
+    // The supervisor already holds a machine that exited with 0.
+    if (!this.services.completed.delete(service.name)) arena.supervisor.hold(machine);
+    machine.crash();
+    arena.supervisor.release(machine);
+  }
+
+  /** It is not started again. */
+  giveUp(service: DraftService, problem: string): void {
+    const { world, arena } = this.experiment;
+    service.problem = problem;
+    arena.supervisor.hold(world.machine(service.name));
+  }
+
+  async dispose(): Promise<void> {
+    await this.experiment.commands?.close();
+    for (const dependency of this.services.context.dependencies.values()) dependency.dispose?.();
+  }
+}

@@ -1,0 +1,171 @@
+/** The source of the scenario that `init` has drafted. */
+
+import { relative, resolve } from 'node:path';
+import { signsOf } from '../../dependencies/registry.ts';
+import { packageAround } from '../../node-runtime/loader/resolve.ts';
+import { realNetworkWarning } from '../command-draft.ts';
+import {
+  type Draft,
+  type DraftFlow,
+  type DraftLoad,
+  type DraftServer,
+  type DraftService,
+  databaseOptions,
+} from '../draft.ts';
+import { keyOf, quoted, Slot, written } from '../template.ts';
+
+type FileOf = (path: string) => Slot;
+
+const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+const commented = (lines: readonly string[]): string[] => lines.map((line) => `// ${line}`);
+const todo = (text: string): string => `// TODO: ${text}`;
+
+/** Nothing if there are no lines. */
+const block = (open: string, lines: readonly string[], close: string): string[] =>
+  lines.length === 0 ? [] : [open, ...indented(lines), close];
+
+/** Undefined values and empty lists are left out. */
+const fields = (values: object): string[] =>
+  Object.entries(values)
+    .filter(([, value]) => value !== undefined && written(value) !== '[]')
+    .map(([name, value]) => `${keyOf(name)}: ${written(value)},`);
+
+export function scenarioText(name: string, draft: Draft): string {
+  const { servers, services, loads, flows, setUp } = draft;
+  const file: FileOf = (path) => {
+    const parts = relative(resolve(draft.project.root, 'scenarios'), path).split(/[\\/]/);
+    const url = parts.map((part) => part.replace(/[%#?]/g, encodeURIComponent)).join('/');
+    return new Slot(`new URL(${quoted(url)}, import.meta.url)`);
+  };
+  const imports = [
+    ...(flows.length > 0 ? ['flow'] : []),
+    'scenario',
+    ...(setUp.length > 0 ? ['type SetUp'] : []),
+  ];
+  const settings = { 'auto.create.topics.enable': true, 'default.replication.factor': 3 };
+  const topics = draft.topics.map((topic) => ({ ...topic, partitions: topic.partitions ?? 3 }));
+  const machines = [
+    ...servers.flatMap((server) => serverLines(server, file)),
+    ...services.flatMap((service) => serviceLines(draft, service, file)),
+  ];
+  const stubs = draft.stubs.map(
+    (url) => `${quoted(url)}: { status: 200, body: {} }, ${todo('Check this response.')}`,
+  );
+  const failed = draft.failedLoads.flatMap(loadLines);
+  const body = [
+    ...fields({
+      name,
+      description: `The services of ${name} keep working while machines and networks fail.`,
+      cluster: draft.createsTopics ? { settings } : undefined,
+    }),
+    ...block(
+      'topics: [',
+      topics.map((topic) => `${written(topic)},`),
+      '],',
+    ),
+    ...block('machines: {', machines, '},'),
+    ...block('addresses: {', fields(draft.addresses), '},'),
+    ...block('stubs: {', stubs, '},'),
+    ...block('load: [', [...loads.flatMap(loadLines), ...commented(failed)], '],'),
+    ...(loads.length === 0 ? withoutLoad : []),
+    ...(flows.length === 0
+      ? withoutFlow(draft)
+      : block('expect: [', flows.flatMap(flowLines), '],')),
+  ];
+  const lines = [
+    `import { ${imports.join(', ')} } from 'ordeal';`,
+    ...new Set(
+      servers.map(
+        ({ kind }) =>
+          `import { ${kind} } from 'ordeal/${kind.replace(/[A-Z]/g, '-$&').toLowerCase()}';`,
+      ),
+    ),
+    '',
+    ...block('const setUp: SetUp = async (send) => {', setUp, '};\n'),
+    ...block('export default scenario({', body, '});'),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function serverLines(server: DraftServer, file: FileOf): string[] {
+  const options = written(databaseOptions(server, file));
+  const advice = signsOf(server)?.todo;
+  return [
+    ...(advice ? [todo(advice)] : []),
+    `${keyOf(server.name)}: ${server.kind}(${options === '{}' ? '' : options}),`,
+  ];
+}
+
+function serviceLines(draft: Draft, service: DraftService, file: FileOf): string[] {
+  const { name, entry, cwd, args, env, guessed = [], replicas, startUpMs, problem } = service;
+  const { command } = service;
+  // A server may keep state in memory, so only a lone consumer gets a second instance.
+  const isLoneConsumer =
+    draft.services.length === 1 &&
+    draft.loads.length > 0 &&
+    draft.loads.every(({ kind }) => kind === 'topic');
+  const variables = Object.entries(env).map(
+    ([key, value]) =>
+      `${keyOf(key)}: ${quoted(value)},${guessed.includes(key) ? ' // Guessed from its name.' : ''}`,
+  );
+  const settings = [
+    ...commented(command ? [realNetworkWarning] : []),
+    ...fields({
+      ...(command ? { command } : { entry: file(entry) }),
+      cwd: !command && packageAround(entry)?.directory === cwd ? undefined : file(cwd),
+      args,
+      setUp: service.isSetup || undefined,
+      count: replicas ? Math.min(replicas, 3) : isLoneConsumer ? 2 : undefined,
+      startUpMs,
+      envFiles: service.envFiles.map(file),
+    }),
+    ...block('env: {', variables, '},'),
+    ...(service.mayIdle
+      ? [`mayIdle: true, ${todo('No load makes this service use a topic.')}`]
+      : []),
+  ];
+  const lines = block(`${keyOf(name)}: {`, settings, '},');
+  if (problem === undefined) return lines;
+  // The error is the service's own text, which may hold a secret.
+  return [todo('This did not run. `ordeal init` prints why.'), ...lines];
+}
+
+const withoutLoad = [
+  todo('No input was found. Add a `load`, unless a service creates the input itself.'),
+  'workload: { producers: 0, consumers: 0 },',
+  'faults: { service: {} },',
+];
+
+function loadLines(load: DraftLoad): string[] {
+  const { kind, target, method, perSecond, source } = load;
+  const parameters = /\bstate\./.test(source) ? 'n, { state }' : 'n';
+  const lines = [
+    ...fields({ [kind]: target, method: method === 'POST' ? undefined : method, perSecond }),
+    ...(load.needsSetUp ? ['setUp,'] : []),
+    ...(load.todo === null ? [] : [todo(load.todo)]),
+    `${kind === 'http' ? 'request' : 'record'}: (${parameters}) => (${source}),`,
+  ];
+  return block('{', lines, '},');
+}
+
+function flowLines(flow: Omit<DraftFlow, 'name' | 'consumer'>): string[] {
+  const { from, to, id, isOrdered, isShared, deadLetter } = flow;
+  // A dead letter may wrap its input in any way, so each of its words may be the id.
+  const words = new Slot('(record) => record.value.match(/[\\w@.-]+/g)');
+  const options = {
+    order: isOrdered ? 'per-key' : undefined,
+    deadLetter: deadLetter && { topic: deadLetter, id: words },
+    sharedOutput: isShared || deadLetter !== undefined || undefined,
+  };
+  return block('flow({', [`from: ${from},`, `to: ${to},`, `id: ${id},`, ...fields(options)], '}),');
+}
+
+function withoutFlow({ loads: [load], writes: [to = 'your-output-topic'] }: Draft): string[] {
+  const from = load?.kind === 'http' ? { http: load.target } : (load?.target ?? 'your-input-topic');
+  const id = '(record) => JSON.parse(record.value).id';
+  const flow = { from: written(from), to: quoted(to), id, isOrdered: false, isShared: false };
+  return [
+    todo('No output had the id of its input. Import `flow`, and say what matches the two:'),
+    ...commented(block('expect: [', flowLines(flow), '],')),
+  ];
+}
