@@ -9,6 +9,7 @@ import type {
 } from '../kafka-suite/run/result.ts';
 import { anomalyLine, lossNote } from './anomalies.ts';
 import { checkedOf } from './checked.ts';
+import { checkedNote, lacksExpect } from './checked-note.ts';
 import { coverageTables } from './coverage.ts';
 import { effectLines } from './effects.ts';
 import { fixFor, linkTo } from './fix-guide.ts';
@@ -278,12 +279,9 @@ function verdictOf(runs: readonly RunRecord[]): string {
 function passNote(runs: readonly RunRecord[]): string | null {
   const { expected } = runs[0]!;
   if (expected !== null) return `expected violation: ${propertyLabel(expected)}`;
-  const notes = [lossNote(runs), runs.some(lacksExpect) ? 'loss was not checked' : null];
+  const notes = [lossNote(runs), checkedNote(runs)];
   return notes.filter((note) => note !== null).join('; ') || null;
 }
-
-const lacksExpect = ({ warnings = [] }: RunRecord): boolean =>
-  warnings.some(({ rule }) => rule === 'loss-not-checked');
 
 /** Two runs of a seed that were not the same. */
 export const differenceLine = ({ scenario, seed, message }: Difference): string =>
@@ -295,7 +293,8 @@ function problemLine({ kind, message }: SweepProblem): string {
 }
 
 function closing(end: SweepEnd, planned: number | null): string {
-  const passed = end.records.filter((record) => record.verdict === 'pass').length;
+  const passes = end.records.filter((record) => record.verdict === 'pass');
+  const passed = passes.length;
   const differing = (end.differences ?? []).map(differenceLine);
   const verified =
     end.differences === null
@@ -307,8 +306,7 @@ function closing(end: SweepEnd, planned: number | null): string {
   const replayed = end.replayed.filter(({ id }) => !end.failures.some((one) => one.id === id));
   const problems = problemsOf({ ...end, replayed }).map(problemLine);
   const muted = end.records.filter(mutedIn(end)).length;
-  const unchecked = end.records.filter((one) => one.verdict === 'pass' && lacksExpect(one)).length;
-  const note = unchecked > 0 && unchecked === passed ? ' (loss was not checked)' : '';
+  const note = passed > 0 && passes.every(lacksExpect) ? ` (${checkedNote(passes)})` : '';
   const counts = `${passed} passed${note}, ${end.records.length - passed} did not${muted === 0 ? '' : ` (${muted} muted)`}`;
   return (
     `${differing.join('')}${problems.join('')}${verified}${cut}${counts}, in ${duration(end.wallMs)}; ` +

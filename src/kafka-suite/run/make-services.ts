@@ -20,6 +20,7 @@ import {
 import type { Proof } from '../checks/contract.ts';
 import { whyCommittedMayBeLost } from '../checks/given-up.ts';
 import { property } from '../checks/property.ts';
+import { serviceReceivesRecords } from '../checks/services/properties.ts';
 import { clusterKey, routesOf } from '../config/addresses.ts';
 import { hasServices } from '../config/service-fields.ts';
 import { nodeSettings } from '../config/settings.ts';
@@ -89,7 +90,13 @@ export function servicesOf(
       model.groups.find(group)?.offsets.get(partition)?.observation.offset ?? -1,
   };
   const messaging = kafkaMessaging(context, experiment.cluster.roster.brokers);
-  return new KafkaServices(context, flows);
+  return new KafkaServices(context, flows, expectedToBreak(scenario));
+}
+
+/** What a scenario lets break, if a skipped record may be how it breaks. */
+function expectedToBreak({ breaks, mayBreak, judge }: Setting['scenario']): string | undefined {
+  if (breaks !== undefined) return breaks === serviceReceivesRecords.name ? undefined : breaks;
+  return mayBreak.find((name) => judge.properties.some((own) => own.name === name));
 }
 
 function routerOf({ scenario, world, cluster }: Setting): Router {

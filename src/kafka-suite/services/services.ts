@@ -27,9 +27,11 @@ import {
   serviceEndsTransactions,
   serviceKeepsUp,
   serviceMakesProgress,
+  serviceReceivesRecords,
   serviceWritesSurvive,
 } from '../checks/services/properties.ts';
 import { nameOfReader, type Reader, readersOf } from '../checks/services/readers.ts';
+import { checkSkips } from '../checks/services/skips.ts';
 import { checkUnended } from '../checks/services/transactions.ts';
 import { checkWrites } from '../checks/services/writes.ts';
 import type { KafkaContext } from './context.ts';
@@ -55,6 +57,7 @@ export const serviceChecks = {
   transactions: { name: 'services/transactions', properties: [serviceEndsTransactions] },
   commits: { name: 'services/commits', properties: [serviceCommitsDelivered] },
   writes: { name: 'services/writes', properties: [serviceWritesSurvive] },
+  skips: { name: 'services/skips', properties: [serviceReceivesRecords] },
 };
 
 export class KafkaServices extends Services<KafkaContext> {
@@ -62,11 +65,14 @@ export class KafkaServices extends Services<KafkaContext> {
   flows: readonly (FlowCheck | ResultCheck)[] = [];
   readonly #expected: readonly Expectation[];
   readonly #judged = new Set<ObservedTransaction>();
+  readonly #expectedToBreak: string | undefined;
   #hasLeftTransactionOpen = false;
+  #isDeliveryChecked = false;
 
-  constructor(context: KafkaContext, expected: readonly Expectation[]) {
+  constructor(context: KafkaContext, expected: readonly Expectation[], expectedToBreak?: string) {
     super(context);
     this.#expected = expected;
+    this.#expectedToBreak = expectedToBreak;
   }
 
   /** Call it when the dependencies exist, before they run. */
@@ -199,6 +205,7 @@ export class KafkaServices extends Services<KafkaContext> {
     isolated(serviceChecks.writes, () =>
       checkWrites(context, logs, (machine) => services.get(machine)),
     );
+    isolated(serviceChecks.skips, () => this.#checkSkips());
     for (const [index, unsent] of this.load.unsent) {
       const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
       if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);
@@ -216,11 +223,24 @@ export class KafkaServices extends Services<KafkaContext> {
       }
     }
     if (this.#expected.length === 0 && instancesOf(this.context).size > 0) {
-      const message =
-        'the scenario has no expect, so no flow checked whether a service loses records';
+      const message = this.#isDeliveryChecked
+        ? 'the scenario has no expect, so no flow checked whether a service loses the records that it is delivered'
+        : 'the scenario has no expect, so no flow checked whether a service loses records';
       findings.warnings.add('loss-not-checked', 'expect', message);
     }
     return findings.warnings.all;
+  }
+
+  #checkSkips(): void {
+    const lossy = this.#expected.filter(isFlow).filter((one) => one.delivery === 'at-most-once');
+    const inputs = lossy
+      .flatMap((flow) => endsOf(flow).from)
+      .filter(({ kind }) => kind === 'topic');
+    this.#isDeliveryChecked = checkSkips(this.context, {
+      mayLose: new Set(inputs.map(({ name }) => name)),
+      expected: this.#expectedToBreak,
+      hasFailed: (service) => this.runs.hasFailed(service),
+    });
   }
 
   /** A client that fetches ahead has "read" records that its handler may never have finished. */

@@ -98,6 +98,37 @@ export const serviceCommitsDelivered = property({
     `only records below offset ${c.end}`,
 });
 
+type Skipped = Blamed & {
+  group: string;
+  machine: string;
+  partition: string;
+  /** The first and the last record that this reset skipped. */
+  offset: number;
+  last: number;
+  resumed: number;
+  isNewProcess: boolean;
+  count: number;
+};
+
+const resetBecause: Readonly<Record<string, string>> = {
+  'no-commit': 'found no committed offset',
+  'added-partition': 'found no committed offset for this added partition',
+  'out-of-range': 'was told that its offset is out of range',
+};
+
+export const serviceReceivesRecords = property({
+  name: 'service-receives-records',
+  headline: 'A group skipped records',
+  sentence: 'a group that had begun to read a topic skipped acknowledged records',
+  risk: 'a group of a service is delivered a record',
+  follows: ['flow-at-least-once', 'aggregate-result', 'join-result'],
+  say: (c: Skipped) =>
+    `group ${c.group} was never delivered ` +
+    (c.last === c.offset ? `offset ${c.offset}` : `offsets ${c.offset} to ${c.last}`) +
+    ` of ${c.partition}${others(c.count)}: ${c.isNewProcess ? 'a new process of ' : ''}` +
+    `${c.machine} ${resetBecause[c.cause]}, and reset to the end of the log, offset ${c.resumed}`,
+});
+
 export type WrongResult = Blamed & {
   to: string;
   key: string;
@@ -140,6 +171,7 @@ export const machineProperties = [
   serviceEndsTransactions,
   serviceWritesSurvive,
   serviceCommitsDelivered,
+  serviceReceivesRecords,
   serviceAssertions,
 ] as const;
 

@@ -2,14 +2,20 @@
 
 import type { Offset } from '../../../base/ids.ts';
 import type { FetchRequest, FetchResponse } from '../../../kafka/protocol/apis/01-fetch.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { baseOffset, isControl, lastOffset, recordCount } from '../../../kafka/records/batch.ts';
 import { forEachBatch } from '../../../kafka/records/reader.ts';
 import { topicOf } from '../../model/incarnations.ts';
 import type { Position } from './process-state.ts';
+import type { ReadSpans } from './read-spans.ts';
 import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
 
 /** Positions are tracked only if `hasServices`: most fetches of a trial are replication. */
-export function observeFetches(recorder: Recorder, hasServices: boolean): RequestHandlers {
+export function observeFetches(
+  recorder: Recorder,
+  spans: ReadSpans,
+  hasServices: boolean,
+): RequestHandlers {
   function onRequest({ body, origin, peer, service }: ClientRequest<FetchRequest>): void {
     if (service === undefined) return;
     for (const { topic: name, topicId, partitions } of body.topics) {
@@ -18,6 +24,7 @@ export function observeFetches(recorder: Recorder, hasServices: boolean): Reques
         if (!service.assignedNumbers.has(index)) service.fetchedUnassigned.add(topicOf(partition));
         const byConnection = service.positions.get(partition) ?? new Map<string, Position>();
         service.positions.set(partition, byConnection.set(peer, { offset, atUs: origin.atUs }));
+        spans.fetched(service, partition, offset);
       }
     }
   }
@@ -26,13 +33,19 @@ export function observeFetches(recorder: Recorder, hasServices: boolean): Reques
     const { origin, service, peer, isClosed } = request;
     if (isClosed) return;
     for (const { topic: name, topicId, partitions } of response.responses) {
-      for (const { partitionIndex, records } of partitions) {
-        if (records === null || records.length === 0) continue;
+      for (const { partitionIndex, records, errorCode: code } of partitions) {
+        const isOutOfRange = code === errorCode.offsetOutOfRange;
+        if (!isOutOfRange && !records?.length) continue;
         const reference = { name, topicId };
         const partition = recorder.partitionOf(reference, partitionIndex);
         const asked = service?.positions.get(partition)?.get(peer)?.offset ?? 0;
-        const { from, to, count } = rangeOf(records, asked);
+        if (isOutOfRange) {
+          if (service !== undefined) spans.rejected(service, partition, asked);
+          continue;
+        }
+        const { from, to, count } = rangeOf(records!, asked);
         if (to <= from) continue;
+        if (service !== undefined) spans.delivered(service, partition, asked, { from, to });
         const { machine, incarnation, atUs } = origin;
         const topic = recorder.topicOf(reference);
         recorder.add({

@@ -22,6 +22,7 @@ import { observeFetches } from './fetches.ts';
 import { observeGroups } from './groups.ts';
 import type { KafkaProcess } from './process-state.ts';
 import { observeProduces } from './produces.ts';
+import { ReadSpans } from './read-spans.ts';
 import { type ClientRequest, Recorder, type RequestHandlers } from './recorder.ts';
 import { TopicLogs } from './topic-logs.ts';
 import { TransactionObserver } from './transactions.ts';
@@ -51,6 +52,7 @@ export class Observer {
   readonly recorder: Recorder;
   readonly topics: TopicLogs;
   readonly transactions: TransactionObserver;
+  readonly spans: ReadSpans;
   readonly startOffsets: StartOffset[] = [];
   /** By service, the topics that it asked for and that did not exist. */
   readonly unknownTopics = new Map<string, Set<string>>();
@@ -70,6 +72,7 @@ export class Observer {
     this.#options = options;
     this.effects = new Effects(world, this.processes, history.observed.events);
     this.recorder = new Recorder(world, history, this.processes, (name) => own.includes(name));
+    this.spans = new ReadSpans(this.recorder);
     this.topics = new TopicLogs(logs, view);
     history.isWrittenByOthers = (partition, { offset, value }) =>
       own.includes(this.topics.writerOf(partition, offset, value) ?? '');
@@ -81,11 +84,13 @@ export class Observer {
     const { keepsRecords } = this.#options;
     const all: RequestHandlers[] = [
       observeProduces(this.recorder, keepsRecords ? this.topics : null, () => this.codec),
-      observeFetches(this.recorder, keepsRecords),
+      observeFetches(this.recorder, this.spans, keepsRecords),
       observeGroups(this.recorder),
       observeCommits(this.recorder, this.startOffsets),
       this.transactions,
-      ...(keepsRecords ? [this.#otherRequests(), observeAdmin(this.recorder, this.#options)] : []),
+      ...(keepsRecords
+        ? [this.spans, this.#otherRequests(), observeAdmin(this.recorder, this.#options)]
+        : []),
     ];
     for (const { onRequest = {}, onResponse = {} } of all) {
       for (const [when, handlers] of [
@@ -116,6 +121,8 @@ export class Observer {
     const { keepsRecords, view } = this.#options;
     if (observation.kind === 'batch-appended') {
       if (keepsRecords) this.topics.appended(observation);
+    } else if (observation.kind === 'partition-committed') {
+      if (keepsRecords) this.topics.committed(observation, this.recorder.now);
     } else if (observation.kind === 'topic-committed') {
       this.recorder.nameTopic(observation.topicId, observation.topic);
     } else if (observation.kind === 'transaction') {

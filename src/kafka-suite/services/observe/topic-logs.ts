@@ -4,7 +4,7 @@
  * that retention or compaction removed are still known.
  */
 import { appendTo, getOrCreate } from '../../../base/collections.ts';
-import type { Offset } from '../../../base/ids.ts';
+import type { Micros, Offset, Uuid } from '../../../base/ids.ts';
 import type { LogObservation } from '../../../kafka/observation.ts';
 import type { ProduceEvent, RecordContent } from '../../history/observed.ts';
 import type { WriteFate } from '../../history/steps.ts';
@@ -52,6 +52,7 @@ export class TopicLogs {
   /** By partition and offset. Leaders of different epochs can each have a record there. */
   readonly #byOffset = new Map<string, LoggedRecord[]>();
   readonly #wereAppended = new Set<ProduceEvent>();
+  readonly #createdUs = new Map<string, Micros>();
 
   constructor(logs: ClusterLogs, view: ClusterView) {
     this.#logs = logs;
@@ -93,6 +94,21 @@ export class TopicLogs {
       const place = `${partition} ${record.offset}`;
       this.#byOffset.set(place, [...(this.#byOffset.get(place) ?? []), record]);
     }
+  }
+
+  /** A node has applied a state of the partition. The first one creates it. */
+  committed(state: { partition: string; topicId: Uuid }, atUs: Micros): void {
+    const partition = this.#logs.incarnations.nameOfPartition(state.partition, state.topicId);
+    if (!this.#createdUs.has(partition)) this.#createdUs.set(partition, atUs);
+  }
+
+  createdUs(partition: string): Micros {
+    return this.#createdUs.get(partition) ?? 0;
+  }
+
+  /** Records below this offset had been deleted by then. */
+  startAt(partition: string, atUs: Micros): Offset {
+    return this.#logs.find(partition)?.deletedBelowAt(atUs) ?? 0;
   }
 
   /** The machine that wrote this value at this offset. */

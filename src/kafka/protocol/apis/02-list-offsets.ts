@@ -11,7 +11,7 @@
  * - 10: a timeout for remote look-ups
  * - 11: −6
  */
-import type { ResponseOf } from '../schema.ts';
+import type { RequestOf, ResponseOf } from '../schema.ts';
 import { arrayOfStructs, defineApi, int8, int16, int32, int64, string } from '../schema.ts';
 
 export const listOffsetsApi = defineApi({
@@ -47,4 +47,5 @@ export const listOffsetsApi = defineApi({
   },
 });
 
+export type ListOffsetsRequest = RequestOf<typeof listOffsetsApi>;
 export type ListOffsetsResponse = ResponseOf<typeof listOffsetsApi>;
