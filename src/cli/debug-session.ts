@@ -5,11 +5,11 @@
 import { fork } from 'node:child_process';
 import { createServer } from 'node:net';
 import { UsageError } from '../sweep/exit.ts';
-import { entryFile, type Runtime, runtime } from '../sweep/self.ts';
+import { entryFile, type Runtime, runtime, workerFlag } from '../sweep/self.ts';
 import type { DebugJob } from '../sweep/workers/debug-trial.ts';
 import { sendSignal } from '../sweep/workers/send-signal.ts';
 import type { Answer, Beat, Request } from '../sweep/workers/tasks.ts';
-import { TaskFailed, workerFlag } from '../sweep/workers/worker-process.ts';
+import { TaskFailed } from '../sweep/workers/worker-process.ts';
 
 const host = '127.0.0.1';
 /** Where debuggers look by default. */

@@ -4,8 +4,8 @@
  */
 
 import type { Draft } from '../init/draft.ts';
+import { workerFlag } from '../sweep/self.ts';
 import { stopSpares } from '../sweep/workers/spare-workers.ts';
-import { workerFlag } from '../sweep/workers/worker-process.ts';
 import { watchOutput } from './standard-output.ts';
 
 const output = watchOutput();

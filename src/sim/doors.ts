@@ -10,6 +10,8 @@ export interface Door {
   readonly name: string;
   /** Files are also read by modules while they are loaded. */
   readonly isFiles: boolean;
+  /** It opens a socket, resolves a name, or starts a process or a thread. */
+  readonly isSealed: boolean;
 }
 
 type Target = Record<string, unknown>;
@@ -49,17 +51,67 @@ const ofCrypto = /^(random|generate|getRandomValues|pbkdf2$|scrypt$|hkdf$|checkP
 /** Of Deno and Bun what computes only. */
 const harmless = new Set(['inspect', 'hash', 'deepEquals', 'escapeHTML', 'stringWidth', 'version']);
 
+const sealedNames = new RegExp(
+  `^(${[
+    'fetch|WebSocket|EventSource|XMLHttpRequest|Worker|node:worker_threads.Worker|process.dlopen',
+    'node:(net|tls|https?|http2).(connect|createConnection|request|get)',
+    'node:child_process.(exec|spawn|fork).*',
+    'node:dns(/promises)?.(lookup|resolve|reverse).*',
+    'Deno.(connect.*|listen.*|serve|resolveDns|Command|run|spawn.*|dlopen)',
+    'Bun.(connect|listen|serve|udpSocket|fetch|spawn.*|\\$|sql|SQL|RedisClient|S3Client)',
+  ].join('|')})$`,
+);
+/** The methods in which those functions end. A reference taken before a trial cannot avoid them. */
+const sealedMethods = [
+  ['net', 'Socket', /^connect$/],
+  ['net', 'Server', /^listen$/],
+  ['dgram', 'Socket', /^(bind|connect|send)$/],
+  ['dns', 'Resolver', /^(resolve|reverse)/],
+  ['dns/promises', 'Resolver', /^(resolve|reverse)/],
+  ['child_process', 'ChildProcess', /^spawn$/],
+] as const;
+
 /** All doors there are on this runtime. */
 export function findDoors(): Door[] {
   const world = globalThis as unknown as Target;
   const doors: Door[] = [];
   const add = (target: unknown, keys: readonly string[], prefix: string, isFiles = false): void => {
     for (const key of keys) {
-      if (functionAt(target, key)) {
-        doors.push({ target: target as Target, key, name: prefix + key, isFiles });
+      const name = prefix + key;
+      // Deno loads some of its functions in a getter.
+      const isLazy = prefix === 'Deno.' && sealedNames.test(name);
+      if (isLazy || functionAt(target, key)) {
+        doors.push({
+          target: target as Target,
+          key,
+          name,
+          isFiles,
+          isSealed: sealedNames.test(name),
+        });
       }
     }
   };
+  const seal = (target: unknown, keys: RegExp, prefix: string): void => {
+    for (const key of functionsOf(target).filter((one) => keys.test(one)))
+      doors.push({
+        target: target as Target,
+        key,
+        name: prefix + key,
+        isFiles: false,
+        isSealed: true,
+      });
+  };
+  for (const [name, kind, keys] of sealedMethods) {
+    for (const [, module] of runtimeModules([name]))
+      seal((module[kind] as Target).prototype, keys, `node:${name}.${kind}.`);
+  }
+  seal((world.Bun as Target | undefined)?.dns, /^(lookup|resolve|reverse|prefetch)/, 'Bun.dns.');
+  const { Command } = (world.Deno ?? {}) as Record<string, Target | undefined>;
+  seal(Command?.prototype, /^(spawn|output)/, 'Deno.Command.');
+  const names = nodeBinding('cares_wrap');
+  seal(names, /^get(addr|name)info$/, 'node:dns.');
+  seal((names?.ChannelWrap as Target | undefined)?.prototype, /^(query|getHost)/, 'node:dns.');
+  seal(nodeBinding('spawn_sync'), /^spawn$/, 'node:child_process.');
   add(world, globalFunctions, '');
   add(Math, ['random'], 'Math.');
   add(Atomics, ['wait', 'waitAsync'], 'Atomics.');
@@ -96,6 +148,17 @@ export function findDoors(): Door[] {
 export function syncNamedImports(): void {
   for (const [, module] of runtimeModules(['module'])) {
     (module.syncBuiltinESMExports as (() => void) | undefined)?.();
+  }
+}
+
+/** Node's native side of the functions that end in no method. */
+function nodeBinding(name: string): Target | undefined {
+  if ('Bun' in globalThis) return undefined;
+  try {
+    return (process as unknown as { binding(name: string): Target }).binding(name);
+  } catch {
+    // The permission model forbids it.
+    return undefined;
   }
 }
 

@@ -5,12 +5,15 @@
  * one a library (or a test runner) has a life of its own, and only the project's code and a
  * scenario's are held; the wings that face the outside (`cli`, `real`, `report`) are always free.
  *
+ * Sockets, names and processes are sealed: the call is refused whoever makes it, and the run fails
+ * even if the error is caught. That holds in each event, and at any time after `sealProcess`.
+ *
  * What a runtime does not let be replaced stays open: see "What the guard cannot see" in
  * docs/limits.md. `--verify` finds what came through.
  */
 import { unbundled } from './bundled-site.ts';
 import { type Door, findDoors, syncNamedImports } from './doors.ts';
-import { inSimulation } from './pump.ts';
+import { inSimulation, latestPumped } from './pump.ts';
 
 export class EscapeError extends Error {
   override readonly name = 'EscapeError';
@@ -30,12 +33,17 @@ export type GuardedPhase = 'trial' | 'loading';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 type Target = Record<string, unknown>;
+type Kind = Pick<Door, 'isFiles' | 'isSealed'>;
+
+const clock: Kind = { isFiles: false, isSealed: false };
 
 /** Without the extension, which differs between a source and what is built from it. */
 const here = pathOf(import.meta.url).replace(/[jt]s$/, '');
 const runtime = /^(node|bun|ext|deno|internal|native):|^\[native/;
 /** The TypeScript compiler runs inside an event when a program loads its sources. */
 const compiler = '/@ts-morph/common/dist/typescript.js:';
+/** The step before a sealed call. It cannot be sealed: the runtime's own output is a socket. */
+const beforeSeal = /node:.*(Socket|Server|Resolver|ClientRequest|ChildProcess)/;
 const library = /\/node_modules\//;
 /**
  * Wings whose task it is to touch the outside, and the files of others that do: the pump, and what
@@ -45,6 +53,7 @@ const readsPackages = '../node-runtime/loader/package-files.';
 const facingOutside = [
   '../cli/',
   '../audit/',
+  '../init/',
   '../sweep/',
   '../real/',
   '../processes/',
@@ -59,6 +68,29 @@ let doors: Door[] | null = null;
 let undo: (() => void)[] = [];
 const phases: GuardedPhase[] = [];
 
+let isProcessSealed = false;
+let hasSealedDoors = false;
+let unreported: EscapeError | null = null;
+
+/**
+ * For a process that does nothing but run trials: seals it between events and between trials too,
+ * where code that has left the simulation would run. `false` lifts that for real processes.
+ */
+export function sealProcess(isSealed: boolean): void {
+  isProcessSealed = isSealed;
+  if (!isSealed || hasSealedDoors) return;
+  hasSealedDoors = true;
+  for (const door of allDoors()) if (door.isSealed) close(door);
+  syncNamedImports();
+}
+
+/** Throws the first call that a sealed process has refused since the last time. */
+export function throwIfEscaped(): void {
+  const error = unreported;
+  unreported = null;
+  if (error !== null) throw error;
+}
+
 /** Installs the determinism guard and returns a function that removes it. Guards nest. */
 export function installGuard(phase: GuardedPhase = 'trial'): () => void {
   phases.push(phase);
@@ -72,14 +104,20 @@ export function installGuard(phase: GuardedPhase = 'trial'): () => void {
   };
 }
 
-function closeDoors(): void {
+function allDoors(): Door[] {
   // Recognizing this file's frames may read its chunk, which a check cannot do without recursion.
   if (doors === null) nearestCaller(unmapped);
   doors ??= findDoors();
-  for (const { target, key, name, isFiles } of doors) {
-    const original = target[key] as AnyFunction;
-    undo.push(replace(target, key, guarded(original, target, name, isFiles)));
-  }
+  return doors;
+}
+
+function close(door: Door): () => void {
+  const { target, key, name } = door;
+  return replace(target, key, guarded(target[key] as AnyFunction, target, name, door));
+}
+
+function closeDoors(): void {
+  undo = allDoors().map(close);
   undo.push(replace(globalThis as unknown as Target, 'Date', guardedDate(Date)));
   syncNamedImports();
 }
@@ -92,14 +130,14 @@ function openDoors(): void {
 
 /** `new Date()`, `Date()` and `Date.now()` are forbidden; all else of Date is as it was. */
 function guardedDate(original: DateConstructor): DateConstructor {
-  const now = guarded(original.now as AnyFunction, original, 'Date.now', false);
+  const now = guarded(original.now as AnyFunction, original, 'Date.now', clock);
   return new Proxy(original, {
     construct(target, args, newTarget) {
-      if (args.length === 0) check('new Date()', false);
+      if (args.length === 0) check('new Date()', clock);
       return Reflect.construct(target, args, newTarget) as object;
     },
     apply(target) {
-      check('Date()', false);
+      check('Date()', clock);
       return target();
     },
     get: (target, key, receiver) => (key === 'now' ? now : Reflect.get(target, key, receiver)),
@@ -107,19 +145,14 @@ function guardedDate(original: DateConstructor): DateConstructor {
 }
 
 /** The function or class with a check before it; its own functions, such as `hrtime.bigint`, too. */
-function guarded(
-  original: AnyFunction,
-  self: unknown,
-  name: string,
-  isFiles: boolean,
-): AnyFunction {
+function guarded(original: AnyFunction, self: unknown, name: string, kind: Kind): AnyFunction {
   const proxy: AnyFunction = new Proxy(original, {
     apply(target, thisArgument, args) {
-      check(name, isFiles);
+      check(name, kind);
       return Reflect.apply(target, thisArgument ?? self, args) as unknown;
     },
     construct(target, args, newTarget) {
-      check(`new ${name}()`, isFiles);
+      check(`new ${name}()`, kind);
       return Reflect.construct(target, args, newTarget === proxy ? target : newTarget) as object;
     },
     get(target, key) {
@@ -127,45 +160,65 @@ function guarded(
       const descriptor = Reflect.getOwnPropertyDescriptor(target, key);
       if (typeof value !== 'function' || descriptor?.configurable !== true) return value;
       if (key === 'prototype' || key === 'constructor') return value;
-      return guarded(value as AnyFunction, target, `${name}.${String(key)}`, isFiles);
+      return guarded(value as AnyFunction, target, `${name}.${String(key)}`, kind);
     },
   });
   return proxy;
 }
 
 /** A function that somebody kept from a guarded time checks nothing once the guard is gone. */
-function check(call: string, isFiles: boolean): void {
+function check(call: string, { isFiles, isSealed }: Kind): void {
   const phase = phases.at(-1);
+  if (isSealed) checkSeal(call, phase);
   if (phase === undefined) return;
   if (isFiles && phase === 'loading' && !inSimulation()) return;
   if (isFree(nearestCaller(unmapped))) return;
   // A test runner that transforms a chunk moves its lines, so the mapped site has the last word.
   const site = nearestCaller(Error.prepareStackTrace);
-  if (!isFree(site)) throw new EscapeError(call, site!);
+  if (isFree(site)) return;
+  const error = new EscapeError(call, site!);
+  if (inSimulation() && beforeSeal.test(call)) latestPumped()?.fail(error);
+  throw error;
+}
+
+function checkSeal(call: string, phase: GuardedPhase | undefined): void {
+  const pumped = latestPumped();
+  const isInEvent = phase !== undefined && inSimulation() && pumped?.isRealTime === false;
+  if (!isInEvent && (!isProcessSealed || phase === 'loading')) return;
+  const site = nearestCaller(Error.prepareStackTrace, runtime) ?? 'an unknown place';
+  // Ordeal asks git for its version, and a scenario's TypeScript compiler is a process.
+  if (!isInEvent && (facesOutside(site) || site.includes('/node_modules/esbuild/'))) return;
+  const error = new EscapeError(call, site);
+  if (isProcessSealed) unreported ??= error;
+  pumped?.fail(error);
+  throw error;
 }
 
 function isFree(site: string | null): boolean {
   if (site === null || runtime.test(site) || site.includes(compiler)) return true;
   if (!inSimulation() && library.test(site)) return true;
-  return facingOutside.some((wing) => unbundled(site).startsWith(wing));
+  return facesOutside(site);
 }
+
+const facesOutside = (site: string): boolean =>
+  facingOutside.some((wing) => unbundled(site).startsWith(wing));
 
 type StackFormat = typeof Error.prepareStackTrace;
 
 /** Reading one file takes several checks, and applying source maps would be most of their cost. */
 const unmapped: StackFormat = (_, frames) => frames.map((frame) => `at ${frame}`).join('\n');
 
-/** Where the nearest caller outside this file is. */
-function nearestCaller(format: StackFormat): string | null {
+/** Where the nearest caller outside this file and outside `skipped` is. */
+function nearestCaller(format: StackFormat, skipped?: RegExp): string | null {
   const { stackTraceLimit, prepareStackTrace } = Error;
-  Object.assign(Error, { stackTraceLimit: 12, prepareStackTrace: format });
+  Object.assign(Error, { stackTraceLimit: skipped ? 40 : 12, prepareStackTrace: format });
   const stack = new Error('where').stack ?? '';
   Object.assign(Error, { stackTraceLimit, prepareStackTrace });
   for (const line of stack.split('\n')) {
     const found = /(?:\(|at )(?:async )?([^()]*:\d+:\d+)\)?$/.exec(line.trim())?.[1];
     if (found === undefined) continue;
     const site = pathOf(found);
-    if (!unbundled(site).includes(here)) return site;
+    if (!unbundled(site).includes(here) && !skipped?.test(site)) return site;
   }
   return null;
 }

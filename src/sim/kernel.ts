@@ -122,6 +122,10 @@ export class Kernel implements Pumped {
     return this.#near.size + this.#far.size - this.#cancelled;
   }
 
+  get isRealTime(): boolean {
+    return this.epochMs !== null;
+  }
+
   /** No event is due before this. */
   get nextUs(): Micros {
     return Math.min(this.#near.minTime, this.#far.minTime);

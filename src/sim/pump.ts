@@ -5,6 +5,7 @@
  * in the unhandled rejections that simulated code causes while it pumps, and the exceptions of
  * listeners that the runtime calls on its own, such as those of an EventTarget.
  */
+import { realConstructors, useConstructors } from '../base/function-constructors.ts';
 import { useStandardFinally } from './standard-finally.ts';
 
 export interface Pumped {
@@ -15,6 +16,10 @@ export interface Pumped {
   /** A rejection or, if it was thrown, an exception nobody handled, of one of the latest steps. */
   onRejection(reason: unknown, wasThrown?: boolean, promise?: unknown): void;
   onRejectionHandled?(promise: unknown): void;
+  /** Whether it runs beside real processes, which need real sockets. */
+  readonly isRealTime: boolean;
+  /** Stops the run with this error. */
+  fail(reason: Error): void;
 }
 
 const later: (callback: () => void) => unknown = setImmediate;
@@ -34,6 +39,10 @@ export function inSimulation(): boolean {
 
 let active = 0;
 let latest: Pumped | null = null;
+
+/** What did the latest step; null while nothing is pumped. */
+export const latestPumped = (): Pumped | null => latest;
+
 type Listener = (...args: unknown[]) => void;
 let outsiders: Listener[] = [];
 let outsidersOfThrown: Listener[] = [];
@@ -119,6 +128,7 @@ function takeRejections(): void {
 
 function giveRejectionsBack(): void {
   if (--active > 0) return;
+  useConstructors(realConstructors);
   ambient.off(rejected, onRejection);
   ambient.off(thrown, onThrown);
   ambient.off('rejectionHandled', onHandled);

@@ -5,6 +5,7 @@ import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { cwdOf } from '../processes/launch.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
 import type { HasMachines } from '../services/machines/schema.ts';
+import { sealProcess } from '../sim/guard.ts';
 
 /** Makes the `cwd` of each command absolute, from the project of the scenario's file. */
 export function placeCommands({ machines }: HasMachines, file: string): void {
@@ -13,6 +14,7 @@ export function placeCommands({ machines }: HasMachines, file: string): void {
 }
 
 export function withRealProcesses(options: KafkaOptions): KafkaOptions {
+  sealProcess(false);
   let runner: RealProcesses;
   return {
     ...options,

@@ -44,3 +44,6 @@ export const commandWords: Readonly<Record<Runtime, readonly string[]>> = {
   deno: isCheckout ? ['deno', 'task', 'ordeal'] : ['deno', 'x', 'ordeal'],
   bun: ['bun', 'run', 'ordeal'],
 };
+
+/** What the parent sets so that the command serves it instead of reading flags. */
+export const workerFlag = '--ordeal-worker';

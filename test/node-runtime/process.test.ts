@@ -209,18 +209,19 @@ describe('a foreign process', () => {
 
   it('lets the run fail when the code reaches past what is simulated', async () => {
     const stage = new Stage();
-    stage.start('m', `new (function () {}.constructor)('return Date.now()')()`);
+    stage.start('m', `require('real').Date.now()`, { provide: { real: () => globalThis } });
     await expect(stage.run(1)).rejects.toThrow(/escaped to the ambient world: Date.now/);
   });
 
   it('lets the run fail also when a package escapes that it has, after an await', async () => {
     const stage = new Stage();
     stage.start('m', `require('sly')()`, {
+      provide: { real: () => globalThis },
       files: {
         'node_modules/sly/index.js': `
           module.exports = async () => {
             await new Promise((resolve) => setTimeout(resolve, 10));
-            return Function('return Math.random()')();
+            return require('real').Math.random();
           };
         `,
       },

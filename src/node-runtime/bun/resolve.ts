@@ -1,7 +1,7 @@
 /** Bun's specifiers. */
-import { addonAdvice } from '../loader/refused.ts';
+import { addonAdvice, refusedImport } from '../loader/refused.ts';
 import { type Resolved, resolve, type Way } from '../loader/resolve.ts';
-import { codeOnly, refusedImport } from '../runtimes/unsupported.ts';
+import { codeOnly } from '../runtimes/unsupported.ts';
 
 export function resolveForBun(specifier: string, from: string, way: Way): Resolved {
   if (specifier === 'bun') return { is: 'builtin', name: 'bun' };

@@ -58,7 +58,7 @@ const scriptParameters = ['exports', 'require', 'module', '__filename', '__dirna
 const moduleParameters = ['__export', '__imports', '__import', '__meta', '__plain', '__begin'];
 /** Called indirectly, so that the source sees no scope but the global one. */
 // biome-ignore lint/security/noGlobalEval: making functions of sources is what this file is for.
-const evaluate = eval;
+export const realEval = eval;
 const cache = new Map<string, Compiled>();
 
 /** `isProbed`: a user file is instrumented for a probe. Packages never are. */
@@ -71,6 +71,23 @@ export function compile(path: string, isProbed = false, isCounted = false): Comp
 /** CommonJS text that a program supplies for a file, such as the output of a require hook. */
 export const compileText = (path: string, text: string): CompiledScript =>
   compileScript(new Source(path, text, false, null), 'supplied');
+
+const dynamic = new Map<string, CompiledScript>();
+const maxDynamicScripts = 5000;
+
+/**
+ * A function body that a program made at run time. Its only parameter is `__import`. `text` is the
+ * code in it as the program wrote it.
+ */
+export function compileDynamic(body: string, text: string): CompiledScript {
+  if (dynamic.size >= maxDynamicScripts) dynamic.clear();
+  return getOrCreate(dynamic, body, () => {
+    const edits = rewrittenScript(body, false) ?? new MagicString(body);
+    const parameters = wrap(edits, 'function (__import)');
+    const make = realEval(`${edits}\n//# sourceURL=<anonymous>`) as CompiledScript['make'];
+    return { format: 'commonjs', make, parameters, free: freeNamesOf(text, true) };
+  });
+}
 
 type Variant = `${'probed' | ''}${'counted' | ''}` | 'supplied';
 
@@ -108,7 +125,7 @@ export function located(error: SyntaxError, source: Source, format: Format): Err
 export function formatByTrial(source: string): Format {
   if (!/^\s*(import|export)\b|\bimport\.meta\b|^\s*await\b/m.test(source)) return 'commonjs';
   try {
-    evaluate(`(function () { ${withoutHashbang(source)}\n})`);
+    realEval(`(function () { ${withoutHashbang(source)}\n})`);
     return 'commonjs';
   } catch {
     return 'module';
@@ -158,7 +175,7 @@ function evaluated<T, Links>(
   const isCheap = format === 'commonjs' && !mayNeedRewriting(source.code, false);
   const { code, parameters, links } =
     isMapped || isCheap ? transform() : cachedTransform(format, source, transform);
-  const make = evaluate(code + registerScript(script ?? source, variant)) as Wrapped<T>['make'];
+  const make = realEval(code + registerScript(script ?? source, variant)) as Wrapped<T>['make'];
   return { make, parameters, free: freeNamesOf(source.code, format === 'commonjs'), ...links };
 }
 

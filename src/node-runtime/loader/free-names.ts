@@ -2,7 +2,9 @@
 import { type FreeNames, fastGlobals } from './global-scope.ts';
 import { implicitGlobals } from './module-syntax.ts';
 
-const helpers = ['__probe', '__counts', '__spins', '__loops', '__localized', '__localizedIfAny'];
+/** What the text of a direct `eval` may need once it is rewritten. */
+const evalHelpers = ['__eval', '__this', '__spins', '__localized', '__localizedIfAny'];
+const helpers = ['__probe', '__counts', '__loops', ...evalHelpers];
 const mention = new RegExp(
   `(?<![\\w$])(${[...fastGlobals, ...helpers].join('|')})(?![\\w$])(\\s*(?:\\|\\||\\?\\?)?=(?![=>]))?`,
   'g',
@@ -15,6 +17,7 @@ export function parametersOf(code: string): string[] {
     const isMember = code[index - 1] === '.' && code[index - 2] !== '.';
     if (!isMember) (assignment === undefined ? named : assigned).add(name!);
   }
+  if (named.has('__eval')) for (const name of evalHelpers) named.add(name);
   return [...named].filter((name) => !assigned.has(name));
 }
 

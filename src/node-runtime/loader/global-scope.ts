@@ -26,6 +26,8 @@ export class GlobalScope {
   readonly object: Values;
   /** The globals as the process started with them, and the helpers of rewritten code. */
   readonly initial: Values;
+  /** What the next lookup of the name `eval` gives in place of the global. See dynamic-code.ts. */
+  nextEval: unknown = null;
   readonly #values: Values = {};
   readonly #changed = new Set<string>();
   readonly #updates: Update[] = [];
@@ -50,6 +52,12 @@ export class GlobalScope {
     Object.defineProperty(this.#values, Symbol.toStringTag, { value: 'global' });
   }
 
+  /** Adds globals and helpers before any code runs. */
+  add(values: Values): void {
+    Object.assign(this.initial, values);
+    for (const name of Object.keys(values)) if (!name.startsWith('__')) this.#define(name);
+  }
+
   /** The current value of a parameter. */
   valueOf(name: string): unknown {
     return this.#changed.has(name) ? this.#values[name] : this.initial[name];
@@ -72,8 +80,13 @@ export class GlobalScope {
         name in globalThis ||
         runtimeSpecificGlobals.has(name) ||
         free.isCreated(name),
-      get(_, name) {
+      get: (_, name) => {
         if (typeof name !== 'string') return undefined;
+        if (name === 'eval' && this.nextEval !== null) {
+          const { nextEval } = this;
+          this.nextEval = null;
+          return nextEval;
+        }
         if (locals !== null && name in locals) return locals[name];
         return name in values || free.isTested(name) ? values[name] : notDefined(name);
       },

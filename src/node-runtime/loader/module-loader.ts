@@ -16,6 +16,7 @@ import { CommonJs, type Require, type ScriptModule } from './commonjs.ts';
 import {
   type Compiled,
   type CompiledModule,
+  type CompiledScript,
   compile,
   compileText,
   type Wrapped,
@@ -92,6 +93,9 @@ export class ModuleLoader {
 
   /** `import` would be a name that tools take for the keyword. */
   async importModule(specifier: string, from: string): Promise<Namespace> {
+    // A refusal names the caller's line only while the caller is on the stack.
+    if (/^(data|blob|bun):/.test(specifier) && this.#options.given(specifier, from) === undefined)
+      (this.#options.resolve ?? resolve)(specifier, from, 'import');
     // As in Node, the caller's code ends first, and a module's promises run before its ticks.
     await null;
     const added: string[] = [];
@@ -106,6 +110,12 @@ export class ModuleLoader {
     }
     if (dependency.is === 'module') await running;
     return namespace;
+  }
+
+  /** Runs code that the process made from text, and returns its result. */
+  runDynamic(script: CompiledScript, from: string): unknown {
+    const load = async (specifier: unknown) => this.importModule(`${specifier}`, from);
+    return this.#withGlobals(script, null).call(this.#options.scope.object, load);
   }
 
   #notePackage(path: string): void {

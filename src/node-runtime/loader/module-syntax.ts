@@ -67,7 +67,7 @@ export function moduleBody(source: string, countsLoops = false): ModuleBody {
   const isAsync = walk.awaitsAtTop;
   const head = [
     ...imports.map((_, index) => `const ${own.name}${index} = __imports[${index}];`),
-    `__export(${getters(exported)}${walk.evaluates ? `, ${getters(bindings)}` : ''});`,
+    `__export(${getters(exported)}${walk.evals.length > 0 ? `, ${getters(bindings)}` : ''});`,
     isAsync ? 'await __begin;' : 'yield;',
   ];
   text.prepend(`'use strict'; ${head.join(' ')} `);
@@ -92,12 +92,38 @@ function namesImportedBy(program: Program, imports: readonly string[]): [number,
 /** A script with what it asks of the engine led to the process; null where it asks nothing. */
 export function rewrittenScript(source: string, countsLoops: boolean): MagicString | null {
   if (!mayNeedRewriting(source, countsLoops)) return null;
-  const flags = { sourceType: 'script', allowReturnOutsideFunction: true } as const;
-  const program = parse(source, { ...options, ...flags, allowHashBang: true });
   const text = new MagicString(source);
-  rewriteCalls(text, new Walk(program), countsLoops);
+  const walk = new Walk(parseScript(source));
+  rewriteCalls(text, walk, countsLoops);
+  for (const { start, end } of strictFile.test(source) ? [] : walk.sloppyThis) {
+    thisAsGlobal.lastIndex = start;
+    if (thisAsGlobal.test(source))
+      text.overwrite(start, end, '__this(this)', { contentOnly: true });
+  }
   return text;
 }
+
+export const rewrittenEval = (text: string): string =>
+  rewrittenScript(text, false)?.toString() ?? text;
+
+/** It also accepts what only the text of a direct `eval` may have, such as `super.name`. */
+const parseScript = (source: string): Program =>
+  parse(source, {
+    ...options,
+    sourceType: 'commonjs',
+    allowHashBang: true,
+    allowSuperOutsideMethod: true,
+    checkPrivateFields: false,
+  });
+
+const strictFile = /^(?:\s|\/\/.*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*(['"])use strict\1/;
+/**
+ * In a plain call of a sloppy function, `this` is the real global object. Ordinary members such as
+ * `this.name` stay as they are, because the engine quotes them in its error messages.
+ */
+const realMembers = 'process|global|globalThis|self|window|valueOf|Function|eval|Deno|Bun';
+const anyThisAsGlobal = new RegExp(`\\bthis\\b(?! \\w|\\s*\\.(?!(?:${realMembers})\\b))`);
+const thisAsGlobal = new RegExp(anyThisAsGlobal, 'y');
 
 /** The start of any loop but a plain `for…of`, which is never watched. A comment may follow it. */
 const loopStart = /\b(?:for|while)\s*(?!\((?:const|let) \w+ of )[(/]/;
@@ -105,13 +131,27 @@ const loopStart = /\b(?:for|while)\s*(?!\((?:const|let) \w+ of )[(/]/;
 /** False if the text shows that a script need not be parsed. */
 export function mayNeedRewriting(source: string, countsLoops: boolean): boolean {
   const mayTurn = (countsLoops || /\bawait\b/.test(source)) && loopStart.test(source);
-  return mayTurn || /\bimport\s*\(|\.(?:localeCompare|toLocaleString)\b/.test(source);
+  if (mayTurn || /\b(?:import|eval)\s*[(/]|\(eval\s*\)/.test(source)) return true;
+  if (/\.(?:localeCompare|toLocaleString)\b/.test(source)) return true;
+  return !strictFile.test(source) && anyThisAsGlobal.test(source);
+}
+
+/** What a sloppy script declares with `var` and `function` at its top level. */
+export function globalDeclarations(source: string): { variables: string[]; functions: string[] } {
+  if (strictFile.test(source) || !/\b(?:var|function)\b/.test(source))
+    return { variables: [], functions: [] };
+  const { globalScope } = analyze(parseScript(source) as never, scopeOptions);
+  const named = (is: (definition: Variable['defs'][number]) => boolean): string[] =>
+    globalScope!.variables.filter(({ defs }) => defs.some(is)).map(({ name }) => name);
+  return {
+    variables: named((one) => one.type === 'Variable' && one.parent.kind === 'var'),
+    functions: named(({ type }) => type === 'FunctionName'),
+  };
 }
 
 /** The undeclared names that a script assigns outside strict mode. */
 export function implicitGlobals(source: string): Set<string> {
-  const flags = { sourceType: 'script', allowReturnOutsideFunction: true } as const;
-  const program = parse(source, { ...options, ...flags, allowHashBang: true });
+  const program = parseScript(source);
   const { globalScope } = analyze(program as never, { ...scopeOptions, sourceType: 'commonjs' });
   const written = globalScope?.through.filter((use) => use.isWrite() && !use.from.isStrict);
   return new Set(written?.map(({ identifier }) => (identifier as { name: string }).name));
@@ -293,6 +333,13 @@ function rewriteCalls(text: MagicString, walk: Walk, countsLoops: boolean): void
     text.appendLeft(start, `__localized(${name}, `);
     text.overwrite(dot, bracket + 1, isEmpty ? '' : ', ');
   }
+  for (const { start, end, callee } of walk.evals) {
+    const afterName = text.original.slice(callee.end, end);
+    const bracket = /^(?:[\s)]|\/\/.*|\/\*[\s\S]*?\*\/)*\(/.exec(afterName)![0].length;
+    text.appendLeft(start, '__eval.begin()(');
+    text.prependLeft(callee.end + bracket, '__eval.text(');
+    text.prependRight(end - 1, '))');
+  }
   for (const node of walk.metas) text.overwrite(node.start, node.end, '__meta');
 }
 
@@ -318,7 +365,12 @@ class Walk {
   /** Calls of localeCompare: where each begins, and its name. */
   readonly comparisons: Comparison[] = [];
   awaitsAtTop = false;
-  evaluates = false;
+  /** Direct calls of `eval`. */
+  readonly evals: CallExpression[] = [];
+  /** Each `this` outside a class, except right after `new`, where no call can stand. */
+  readonly sloppyThis: Node[] = [];
+  #classes = 0;
+  #newCallee = -1;
   /** Loops without a counter, which may wait for something that cannot happen meanwhile. */
   readonly open: Loop[] = [];
   /** Loops that wait in each turn: when nothing that they wait for takes time, they never end. */
@@ -331,7 +383,8 @@ class Walk {
   }
 
   #call(node: CallExpression): void {
-    if (node.callee.type === 'Identifier' && node.callee.name === 'eval') this.evaluates = true;
+    const isEval = node.callee.type === 'Identifier' && node.callee.name === 'eval';
+    if (isEval && !node.optional && node.arguments.length > 0) this.evals.push(node);
     if (!isComparison(node)) return;
     const { property, optional } = node.callee as MemberExpression;
     this.comparisons.push({ start: node.start, property, optional, mayStop: mayStop(node) });
@@ -341,6 +394,10 @@ class Walk {
     if (node.type === 'ImportExpression') this.dynamicImports.push(node);
     if (node.type === 'MetaProperty' && node.meta.name === 'import') this.metas.push(node);
     if (node.type === 'CallExpression') this.#call(node);
+    if (node.type === 'NewExpression') this.#newCallee = node.callee.start;
+    if (node.type === 'ThisExpression' && this.#classes === 0 && node.start !== this.#newCallee)
+      this.sloppyThis.push(node);
+    if (node.type === 'ClassBody') this.#classes++;
     const awaits =
       node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await);
     if (awaits && functions === 0) this.awaitsAtTop = true;
@@ -358,6 +415,7 @@ class Walk {
       }
     }
     this.#loops = outer;
+    if (node.type === 'ClassBody') this.#classes--;
   }
 }
 

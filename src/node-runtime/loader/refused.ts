@@ -24,3 +24,9 @@ export const refusalWords = 'is not part of the simulated machine';
 const messageOf = (call: string, advice: string): string => `${call} ${refusalWords}: ${advice}`;
 
 export const addonMessage = (addon: string): string => messageOf(addon, addonAdvice);
+
+/** The import check shows `problem` after the line of the import. */
+export function refusedImport(what: string, advice: string): Error {
+  const error = new RefusedError(what, advice);
+  return Object.assign(error, { problem: `${error.message}.` });
+}

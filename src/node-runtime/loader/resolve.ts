@@ -12,6 +12,7 @@ import { isCompiled } from '../typescript/compiled-files.ts';
 import { aliasesOf } from '../typescript/tsconfig.ts';
 import { builtinNames } from './builtin-names.ts';
 import { isDirectory, isFile, readText, realPath } from './package-files.ts';
+import { refusedImport } from './refused.ts';
 import { generatorAdvice, sourceCandidates } from './unbuilt.ts';
 
 export type Way = 'require' | 'import';
@@ -275,6 +276,8 @@ function notFound(specifier: string, from: string, way: Way): Error {
   }
   const scheme = way === 'import' ? /^(?!file:)[a-z][a-z\d+.-]*:/i.exec(specifier)?.[0] : undefined;
   const message = `Cannot find module '${specifier}' imported from ${from}`;
+  if (scheme === 'data:' || scheme === 'blob:')
+    return refusedImport(`importing a ${scheme} URL`, 'put the code in a file');
   if (scheme !== undefined) {
     return coded('ERR_UNSUPPORTED_ESM_URL_SCHEME', `${message}: ${scheme} URLs are not supported`);
   }

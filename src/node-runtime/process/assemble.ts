@@ -7,6 +7,7 @@
 import type { Host } from '../../host/host.ts';
 import { AddonLoader, type Addons } from '../addons.ts';
 import { isBuiltin } from '../loader/builtin-names.ts';
+import { addDynamicCode } from '../loader/dynamic-code.ts';
 import { GlobalScope } from '../loader/global-scope.ts';
 import { type LoaderOptions, ModuleLoader } from '../loader/module-loader.ts';
 import { realPath } from '../loader/package-files.ts';
@@ -91,10 +92,13 @@ export function assemble(assembly: Assembly): Assembled {
     },
   });
   const scope = new GlobalScope(globals);
+  realm.setConstructors(
+    addDynamicCode(scope, (script, from) => loader.runDynamic(script, from ?? entry)),
+  );
   const standIns = standInsOf(assembly, added, () => context);
   const shared = { scope, cwd: () => process.cwd(), builtin, ...standIns };
   const plain = resolvers[assembly.runtime.name];
-  const loader = new ModuleLoader({
+  const loader: ModuleLoader = new ModuleLoader({
     ...shared,
     resolve: withReplacements(plain, assembly.modules, entry, realm.standIn.bind(realm)),
     meta: added.meta,

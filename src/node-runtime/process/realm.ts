@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { realConstructors, useConstructors } from '../../base/function-constructors.ts';
 import type { Host } from '../../host/host.ts';
 import { RefusedError } from '../loader/refused.ts';
 import { bindSite } from '../probe/current-site.ts';
@@ -57,6 +58,7 @@ export class Realm {
   readonly #onOutput: (stream: Output, text: string) => void;
   readonly #observers: CodeObservers;
   readonly #additions = new PromiseAdditions();
+  #constructors: readonly FunctionConstructor[] = realConstructors;
   #ticks: Task[] = [];
   #isInside = false;
   #ticksAreDue = false;
@@ -105,6 +107,12 @@ export class Realm {
     return this.#hasEnded;
   }
 
+  /** Sets what `fn.constructor` is while the process runs. */
+  setConstructors(constructors: readonly FunctionConstructor[]): void {
+    this.#constructors = constructors;
+    useConstructors(constructors);
+  }
+
   /** Runs foreign code, in an event of its own. */
   enter(task: Task): void {
     this.#turns = 0;
@@ -127,6 +135,7 @@ export class Realm {
   #resume(task: Task): void {
     if (this.#hasEnded) return;
     this.#additions.install();
+    useConstructors(this.#constructors);
     RefusedError.observer = this.#onRefused;
     this.resetContext();
     this.#isInside = true;

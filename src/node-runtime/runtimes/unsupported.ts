@@ -1,6 +1,6 @@
 /** Members of `Deno` and `Bun` that the simulated machine does not have. */
 import { extname } from 'node:path';
-import { RefusedError } from '../loader/refused.ts';
+import { RefusedError, refusedImport } from '../loader/refused.ts';
 import type { Resolved } from '../loader/resolve.ts';
 
 /** Names, separated by spaces, and a note or advice for them. */
@@ -36,12 +36,6 @@ export function refusedMembers(owner: string, groups: MemberGroups): Record<stri
       names.split(' ').map((name) => [name, refusing(`${owner}.${name}`, advice)]),
     ),
   );
-}
-
-/** The import check shows `problem` after the line of the import. */
-export function refusedImport(what: string, advice: string): Error {
-  const error = new RefusedError(what, advice);
-  return Object.assign(error, { problem: `${error.message}.` });
 }
 
 /** Deno and Bun can import text and other assets, which the loader would run as JavaScript. */

@@ -107,6 +107,19 @@ export function siteOfCaller(): SourceSite | null {
 
 /** The program's synchronous frames on the current stack, innermost first, packages included. */
 export function callerFrames(): { file: string; line: number }[] {
+  return scriptFrames().map(
+    ({ url, line, column }) =>
+      scripts.get(url)?.original(line, column) ?? { file: percentDecoded(url), line },
+  );
+}
+
+/** The file of the program's innermost frame, without applying its source map. */
+export function callerFile(): string | null {
+  const [frame] = scriptFrames();
+  return frame === undefined ? null : percentDecoded(frame.url.replace(/\?\w+$/, ''));
+}
+
+function scriptFrames(): { url: string; line: number; column: number }[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
   Error.stackTraceLimit = 1000;
   Error.prepareStackTrace = (_, frames) => frames.join('\n');
@@ -115,7 +128,6 @@ export function callerFrames(): { file: string; line: number }[] {
   return stack.split('\n').flatMap((frame) => {
     const [, url = '', line, column] = location.exec(frame) ?? [];
     if (!scripts.has(url) || frame.startsWith('async ')) return [];
-    const original = scripts.get(url)?.original(Number(line), Number(column));
-    return [original ?? { file: percentDecoded(url), line: Number(line) }];
+    return [{ url, line: Number(line), column: Number(column) }];
   });
 }

@@ -6,10 +6,11 @@ import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { strikesOf } from '../../kafka-suite/run/result.ts';
 import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
-import { installGuard } from '../../sim/guard.ts';
+import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
 import { type Redact, redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import type { loadScenario } from '../scenarios.ts';
+import { workerFlag } from '../self.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { isKafka, isRealTime, runAnyTrial } from '../systems.ts';
 import { freeLargeTrials } from './engine-flags.ts';
@@ -51,12 +52,15 @@ function withoutCredentials(outcome: AnyOutcome, redact: Redact): AnyOutcome {
   return { ...outcome, result: redact(result), ...(survey && { survey: redact(survey) }) };
 }
 
+/** Throws an EscapeError if simulated code tried to reach the real machine. */
 export async function guarded<T>(run: () => Promise<T>): Promise<T> {
+  if (process.argv.includes(workerFlag)) sealProcess(true);
   const lift = installGuard();
   try {
     return await run();
   } finally {
     lift();
+    throwIfEscaped();
   }
 }
 

@@ -5,14 +5,11 @@
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { UsageError } from '../exit.ts';
-import { entryFile } from '../self.ts';
+import { entryFile, workerFlag } from '../self.ts';
 import { engineFlags } from './engine-flags.ts';
 import { Idleness } from './idleness.ts';
 import { sendSignal } from './send-signal.ts';
 import type { Answer, Beat, Input, Output, TaskName } from './tasks.ts';
-
-/** What the parent sets so that the command serves it instead of reading flags. */
-export const workerFlag = '--ordeal-worker';
 
 /** So many seconds of wall time a task may go without any progress of virtual time. */
 export const patienceSeconds = 30;
