@@ -142,7 +142,8 @@ export class DigestRecording {
 
   static fromBytes(bytes: Uint8Array): DigestRecording {
     const recording = new DigestRecording();
-    recording.#lanes = new Int32Array(bytes.slice().buffer);
+    // Not `slice`: that of a Buffer makes no copy, and a small Buffer is part of a shared pool.
+    recording.#lanes = new Int32Array(new Uint8Array(bytes).buffer);
     recording.#events = bytes.length / 8;
     return recording;
   }

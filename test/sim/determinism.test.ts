@@ -1,7 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { Digest } from '../../src/base/digest.ts';
 import type { Program } from '../../src/host/host.ts';
 import type { Connection } from '../../src/host/network.ts';
+import { DigestRecording } from '../../src/sim/trace.ts';
 import { World, type WorldOptions } from '../../src/sim/world.ts';
 
 const names = ['a', 'b', 'c'];
@@ -200,4 +202,11 @@ describe('under random faults', () => {
       { numRuns: 60 },
     );
   });
+});
+
+it('reads recorded digests from a Buffer that is part of a larger one', () => {
+  const recording = new DigestRecording();
+  recording.add(new Digest());
+  const pooled = Buffer.concat([Buffer.alloc(8, 1), recording.toBytes()]).subarray(8);
+  expect(DigestRecording.fromBytes(pooled).firstDifference(recording)).toBeNull();
 });
