@@ -41,7 +41,7 @@ afterEach(() => {
   if (project !== home) rmSync(project, { recursive: true, force: true });
 });
 
-describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e'])('the results of %s', (commit) => {
+describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca'])('the results of %s', (commit) => {
   it('give a report with every recorded failure, and stay unchanged', async () => {
     enterProject(commit);
     const before = text('reports/latest/results.json');
@@ -53,7 +53,7 @@ describe.each(['2ca8315d', '2ca0dccc', 'c3e5548e'])('the results of %s', (commit
       for (const line of runs[0].violations[0].evidence) expect(stdout).toContain(line);
       expect(stdout).toContain(runs[2].violations[0].message);
       expect(stdout).toContain(runs[2].faults[0].effect);
-    } else if (commit === 'c3e5548e') {
+    } else if (commit !== '2ca0dccc') {
       for (const { scenario, violations } of runs.filter((one) => one.violations.length > 0))
         expect(text(`reports/${scenario}/1/replay/report.html`)).toContain(violations[0].property);
     } else {

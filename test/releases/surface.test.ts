@@ -53,7 +53,7 @@ function renamed(commit: string, name: string): string {
 }
 
 it('covers every release so far', () => {
-  expect(commits).toEqual(expect.arrayContaining(['2ca8315d', '2ca0dccc', 'c3e5548e']));
+  expect(commits).toEqual(expect.arrayContaining(['2ca8315d', '2ca0dccc', 'c3e5548e', '7b1d7bca']));
 });
 
 describe.each(commits)('release %s', (commit) => {
