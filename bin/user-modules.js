@@ -1,8 +1,9 @@
 // Imported on Node before a module that is not ours: tsx loads TypeScript from then on, and hooks find
 // `ordeal` from any folder. Both make each import dear, so that our own modules come before.
 import { readFileSync } from 'node:fs';
-import { register } from 'node:module';
+import module from 'node:module';
 import { register as registerTsx } from 'tsx/esm/api';
+import { initialize, resolveInThread } from './scenario-hooks.js';
 
 const root = new URL('..', import.meta.url).href;
 const manifest = JSON.parse(readFileSync(new URL('package.json', root), 'utf8'));
@@ -12,4 +13,8 @@ const entries = Object.entries(manifest.exports).map(([path, { default: built }]
 ]);
 
 registerTsx();
-register('./scenario-hooks.js', import.meta.url, { data: { root, entries } });
+// Node 26 deprecates `register`. Its successor is missing or incomplete in many earlier releases.
+if (Number.parseInt(process.versions.node, 10) >= 26) {
+  initialize({ root, entries });
+  module.registerHooks({ resolve: resolveInThread });
+} else module.register('./scenario-hooks.js', import.meta.url, { data: { root, entries } });
