@@ -38,7 +38,12 @@ export {
 } from './kafka-suite/services/results/declare.ts';
 export type { Warning } from './services/checks/warnings.ts';
 export type { RealMachine } from './services/commands/fields.ts';
-export type { Dependency, DependencyTrial, RunningDependency } from './services/dependency.ts';
+export type {
+  Dependency,
+  DependencyTrial,
+  DependencyWrite,
+  RunningDependency,
+} from './services/dependency.ts';
 export type { Protocol } from './services/effects/protocol.ts';
 export type { HttpCall, HttpResponse, StubResponse } from './services/flow/calls.ts';
 export type { EndSource, Entry } from './services/flow/end.ts';

@@ -55,9 +55,9 @@ export interface DiskFile {
   read(position: number, length: number, isSentOnce?: boolean): Uint8Array;
   /**
    * Writes all of `bytes` at `position`; a gap before it reads as zeros. The caller may reuse
-   * `bytes`.
+   * `bytes`. `isCopy` tells an observer that the program already saw them as the file's content.
    */
-  write(position: number, bytes: Uint8Array): void;
+  write(position: number, bytes: Uint8Array, isCopy?: boolean): void;
   /** Cuts or extends (with zeros) to `size` bytes. */
   truncate(size: number): void;
   /** Resolves once all written before the call is durable; rejects with a DiskError, see below. */

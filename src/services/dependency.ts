@@ -41,6 +41,11 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
     connections: readonly (readonly Exchange[])[],
     context: ServiceContext,
   ): Call[];
+  /**
+   * It calls `trial.wrote`, so a flow can end in it. Without this and without `protocol`, its
+   * writes are the HTTP requests that it accepts.
+   */
+  readonly reportsWrites?: boolean;
   /** The operations of a service that never succeeded. Called once per kind. */
   failingOperations?(context: ServiceContext, service: string): FailingOperation[];
   /** The variables that services get. `host` is the machine's name. */
@@ -59,6 +64,15 @@ export interface FailingOperation {
   readonly isDecisive: boolean;
 }
 
+/** Something that a dependency has stored for a client. */
+export interface DependencyWrite {
+  /** The `name` of a flow end selects by it. */
+  readonly key: string;
+  readonly value: string;
+  /** The `type` of a flow end selects by it. */
+  readonly type?: string | undefined;
+}
+
 /** What a dependency can do in its trial. */
 export interface DependencyTrial<Context extends ServiceContext = ServiceContext> {
   /** Its machine. */
@@ -68,6 +82,8 @@ export interface DependencyTrial<Context extends ServiceContext = ServiceContext
   readonly queries: readonly WatchedQuery[];
   /** The process and source line that last wrote to an accepted connection. */
   originOf(peer: string): EventOrigin;
+  /** Records a write when it has taken effect. `peer` is that of the accepted connection. */
+  wrote(peer: string, write: DependencyWrite): void;
   /** Whether a fault drops the response to this commit of `client`. */
   losesCommitResponse(client: string): boolean;
   /** How long a fault delays this commit of `client`. */

@@ -12,6 +12,7 @@ import type { ReportedFact, ServiceContext } from './context.ts';
 import type { EndSource, Entry } from './flow/end.ts';
 import { keyOfFields, oncePer } from './flow/end.ts';
 import type { DeclaredEnd } from './flow/ends.ts';
+import { writtenEnd } from './flow/written.ts';
 import { LoadState } from './load/pace.ts';
 import type { ServiceProcess } from './machines/processes.ts';
 
@@ -40,9 +41,9 @@ export class Services<Context extends ServiceContext = ServiceContext> {
     this.runs = new RunsCheck(context);
   }
 
-  /** The source of a `report`, `read` or `dependency` end. Throws InvalidInputError. */
+  /** The source of a `report`, `read`, `file` or `dependency` end. Throws InvalidInputError. */
   sourceOf(end: DeclaredEnd, commands: CommandRunner | null): EndSource {
-    const { reports, dependencies } = this.context;
+    const { reports, dependencies, declared } = this.context;
     if (end.read !== undefined) {
       this.readEnds.push(new ReadEnd(this.context, end, commands!.machines));
       return this.readEnds.at(-1)!;
@@ -54,10 +55,13 @@ export class Services<Context extends ServiceContext = ServiceContext> {
       });
       return { entries: () => reports.filter(({ kind }) => kind === end.name).map(entryOf) };
     }
+    if (end.kind === 'file') return writtenEnd(this.context, end);
     const source = dependencies.get(end.at!)!.end?.(end);
     if (source !== undefined) return source;
+    const { reportsWrites, protocol } = declared.get(end.at!)!;
+    if (reportsWrites || protocol === undefined) return writtenEnd(this.context, end);
     throw new InvalidInputError(
-      `expect: no flow can end in ${end.at}, which has no method end(): use { report }`,
+      `expect: no flow can end in ${end.at}, which has no method end() and no reportsWrites: use { report }`,
     );
   }
 

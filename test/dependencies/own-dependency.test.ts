@@ -5,7 +5,6 @@ import { scenario, trial } from '../../src/index.ts';
 import { drawPlan } from '../../src/kafka-suite/generate/draw.ts';
 import { causeOf } from '../../src/kafka-suite/history/steps.ts';
 import { runTrial } from '../../src/kafka-suite/run/trial.ts';
-import { redis } from '../../src/redis.ts';
 import { SimRandom } from '../../src/sim/random.ts';
 
 const crash = { kind: 'crash', target: 'api', when: { seen: 'http-response' }, durationMs: 100 };
@@ -37,7 +36,10 @@ const withMail = (mail) => ({ ...welcome, machines: { api: welcome.machines.api,
 
 it('refuses an end in a machine that has none', async () => {
   expect(() => scenario(withMail({}))).toThrow('expect.0: "mail" is not a dependency');
-  await expect(trial(withMail({ mail: redis() }))).rejects.toThrow('no flow can end in mail');
+  const { dependency } = welcome.machines.mail;
+  const create = async (given) => ({ ...(await dependency.create(given)), end: undefined });
+  const mail = { dependency: { ...dependency, create } };
+  await expect(trial(withMail({ mail }))).rejects.toThrow('no flow can end in mail');
 });
 
 it('isolates a check that throws, and runs the others', async () => {

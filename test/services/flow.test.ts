@@ -331,7 +331,7 @@ describe('a flow that cannot be checked', () => {
     [{ delivery: 'once' }, 'expect.0.delivery'],
     [{ id: 'id' }, 'expect.0.id: expected a function'],
     [{ to: { http: 'bank' } }, 'expect.0.to'],
-    [{ to: { http: 'http://billing:8080' } }, 'cannot run on "billing"'],
+    [{ to: { http: 'http://billing:8080', respond: () => ({}) } }, 'cannot run on "billing"'],
   ])('is rejected for %o', (wrong, message) => {
     const machines = { billing: { program: billing() } };
     const expected = [flow({ from: 'orders', to: 'payments', id, ...wrong })];

@@ -1,12 +1,13 @@
-/** A URL as the end of a flow: the requests of a load, or the calls that an endpoint accepted. */
+/** A URL as the end of a flow: the requests of a load, or the calls that a server accepted. */
 
 import type { ServiceContext } from '../../services/context.ts';
 import type { EndSource, Entry } from '../../services/flow/end.ts';
 import { oncePer } from '../../services/flow/end.ts';
 import type { DeclaredEnd } from '../../services/flow/ends.ts';
+import { writtenEnd } from '../../services/flow/written.ts';
 import { refused } from './client.ts';
 import { isCallOf } from './endpoint.ts';
-import type { HttpEvent, HttpFacts, RequestEvent } from './events.ts';
+import type { HttpFacts, RequestEvent } from './events.ts';
 import { isAccepted } from './message.ts';
 
 export function httpEnd(context: ServiceContext, end: DeclaredEnd): EndSource {
@@ -17,16 +18,15 @@ export function httpEnd(context: ServiceContext, end: DeclaredEnd): EndSource {
     const isOptional = load === null || !isAccepted(response);
     return { origin, record, sentUs, isOptional, isKeyed: true };
   });
-  const ofCall = oncePer((origin: HttpEvent): Entry => {
-    const { url: topic, body: value, headers } = origin;
-    return { origin, record: { topic, value, headers } };
-  });
+  const calls = writtenEnd(context, end);
   return {
     entries() {
       const requests = end.isInput ? requestsOf(context, end) : [];
       if (requests.length > 0) return requests.map(ofRequest);
-      const calls = context.effects.of<HttpEvent>('http');
-      return calls.filter((call) => call.status < 300 && isCallOf(end, call)).map(ofCall);
+      return calls.entries();
+    },
+    get problem() {
+      return end.isInput ? null : (calls.problem ?? null);
     },
     tell(story, { origin, sentUs }, id) {
       if (sentUs === undefined) return undefined;

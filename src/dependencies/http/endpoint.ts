@@ -6,6 +6,7 @@ import type { Connection, ConnectionHandler } from '../../host/network.ts';
 import { headersOf } from '../../node-runtime/modules/http/parse.ts';
 import { readRequests } from '../../node-runtime/modules/http/read-requests.ts';
 import type { HttpCall, HttpResponse, Respond, StubResponse } from '../../services/flow/calls.ts';
+import { pathMatcher } from '../../services/flow/calls.ts';
 import { addressName } from '../../services/machines/router.ts';
 import { addressOfUrl, headersSchema, parseResult } from './message.ts';
 
@@ -35,11 +36,9 @@ export interface Endpoint {
 
 /** A request matches if it has the end's origin and method, and its path starts with the end's. */
 export function isCallOf(end: Endpoint, call: { method: string; url: string }): boolean {
-  const path = new URL(end.name).pathname.replace(/\/$/, '');
-  const { pathname } = new URL(call.url);
   return (
     addressName(addressOfUrl(call.url)) === addressName(addressOfUrl(end.name)) &&
-    (pathname === path || pathname.startsWith(`${path}/`)) &&
+    pathMatcher(end.name)(new URL(call.url).pathname) &&
     (end.method === undefined || end.method.toUpperCase() === call.method)
   );
 }

@@ -2,9 +2,10 @@
 
 import * as z from 'zod';
 import { explain } from '../../harness/scenario/input-error.ts';
-import type { Address } from '../../host/network.ts';
 import { token } from '../../node-runtime/modules/http/headers.ts';
 import type { HttpCall, HttpResponse } from '../../services/flow/calls.ts';
+
+export { addressOfUrl } from '../../services/flow/calls.ts';
 
 /** A request of the load. */
 export interface HttpRequest {
@@ -40,11 +41,6 @@ const requestSchema = z.strictObject({
 
 export const isAccepted = (response: HttpResponse | null): response is HttpResponse =>
   response !== null && response.status >= 200 && response.status < 300;
-
-export function addressOfUrl(url: string): Address {
-  const { hostname, port, protocol } = new URL(url);
-  return { host: hostname, port: Number(port || (protocol === 'https:' ? 443 : 80)) };
-}
 
 /** Checks what a callback of the scenario returned. The Error names the expected `shape`. */
 export function parseResult<T>(schema: z.ZodType<T>, given: unknown, shape: string): T {

@@ -25,6 +25,11 @@ export function startEndpoint(
     onCall(call, status, peer) {
       const origin = context.effects.originOfPeer(peer);
       context.effects.add<HttpEvent>({ is: 'http', ...origin, ...call, status });
+      if (status >= 300) return;
+      const { method: type, url: topic, body: value, headers } = call;
+      const { origin: base, pathname } = new URL(topic);
+      const record = { topic, value, headers };
+      context.effects.writes.of('stub', base).add({ origin, name: pathname, type, record });
     },
   });
   world.addMachine(name).start(program);

@@ -6,7 +6,16 @@ import type { Call } from '../../services/story/calls/call.ts';
 import { brief } from '../../services/story/calls/call.ts';
 import { housekeeping, lengthOf } from './protocol.ts';
 
-const reads = /^([HM]?GET(ALL)?|HMGET|H?EXISTS|S(IS)?MEMBERS?|P?TTL|WATCH|ZSCORE|.RANGE.*|XREAD)$/;
+const reads = new RegExp(
+  `^(${[
+    '[HM]?GET|HMGET|HGETALL|GET(RANGE|BIT)|SUBSTR|BIT(COUNT|POS)|PFCOUNT|.*_RO',
+    'H?EXISTS|H?P?TTL|P?EXPIRETIME|TYPE|TOUCH|DBSIZE|RANDOMKEY|H?KEYS|HVALS|[HSZ]?SCAN',
+    '(H?STR|[HLX])LEN|[SZ]CARD|LINDEX|LPOS|SMEMBERS|SM?ISMEMBER|[HSZ]RAND(FIELD|MEMBER)',
+    '[SZ](DIFF|UNION|INTER(CARD)?)|[LXZ](REV)?RANGE(BYSCORE|BYLEX)?|Z(REV)?RANK|ZM?SCORE',
+    'Z(LEX)?COUNT|GEO(POS|DIST|HASH|SEARCH)|XREAD|XPENDING|XINFO',
+    'WATCH|TIME|PUBSUB|[PS]?(UN)?SUBSCRIBE',
+  ].join('|')})$`,
+);
 const inserts = /^([LR]PUSH|[SXZ]ADD|HSET)$/;
 
 export function redisCalls(server: string, exchanges: readonly Exchange[]): Call[] {

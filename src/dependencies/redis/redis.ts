@@ -1,6 +1,7 @@
 /** Redis as a machine: the server of the package js-redis-server, in a simulated Node process. */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { machineOf } from '../../node-runtime/modules/addresses.ts';
 import type {
   Dependency,
   DependencyMachine,
@@ -11,6 +12,7 @@ import { intercepted } from '../../services/effects/intercept.ts';
 import { redisCalls } from './calls.ts';
 import { correctNumbers } from './numbers.ts';
 import { redisProtocol } from './protocol.ts';
+import { reportWrites } from './writes.ts';
 
 const server = 'js-redis-server';
 const port = 6379;
@@ -26,6 +28,7 @@ const dependency: Dependency = {
   commandEnv: (host) => ({ SPRING_DATA_REDIS_URL: `redis://${host}:${port}` }),
   protocol: redisProtocol,
   calls: (name, connections) => connections.flatMap((one) => redisCalls(name, one)),
+  reportsWrites: true,
   create,
 };
 
@@ -37,7 +40,12 @@ export function redis(...options: readonly never[]): DependencyMachine {
 async function create(trial: DependencyTrial): Promise<RunningDependency> {
   const { nodeProgram } = await import('../../node-runtime/node-program.ts');
   const entry = new URL('./server.mjs', import.meta.url);
-  const provide = { 'ordeal-redis-numbers': () => correctNumbers((why) => trial.giveUp(why)) };
+  const peerOf = (client: string): string =>
+    client.replace(/^.*(?=:)/, (address) => machineOf(address, trial.name));
+  const provide = {
+    'ordeal-redis-numbers': () => correctNumbers((why) => trial.giveUp(why)),
+    'ordeal-redis-writes': () => reportWrites((client, one) => trial.wrote(peerOf(client), one)),
+  };
   const run = nodeProgram({ entry, args: [String(port)], runtime: 'node', provide });
   let isListening = false;
   return {

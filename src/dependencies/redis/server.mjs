@@ -20,8 +20,9 @@ replaceArguments('hello', (args) => {
 });
 
 const executor = core.createRedisCommandExecutor();
-// redis() provides this module.
+// redis() provides these modules.
 require('ordeal-redis-numbers')(core, executor);
+require('ordeal-redis-writes')(executor);
 
 const server = new core.Resp2Server({
   server: new core.RedisServerState({ databaseCount: 16 }),

@@ -3,7 +3,7 @@
 import type { Endpoint } from '../../dependencies/registry.ts';
 import { addressOfUrl, respondOf } from '../../dependencies/registry.ts';
 import type { Address } from '../../host/network.ts';
-import { allEndsOf, endsOf } from '../../services/flow/ends.ts';
+import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
 import { addressName, parseAddress } from '../../services/machines/router.ts';
 import { dependenciesOf, instancesOf, ownMachinesOf } from '../../services/machines/schema.ts';
 import { isFlow } from '../services/results/declare.ts';
@@ -44,12 +44,18 @@ export function serversOf(scenario: Scenario, url: string): readonly string[] {
 const isLoaded = ({ load }: Scenario, url: string): boolean =>
   load.some(({ http }) => http !== undefined && new URL(http).origin === new URL(url).origin);
 
+/** Whether the outputs are calls to a service of the scenario. */
+const isServed = (scenario: Scenario, { name, isInput, respond }: DeclaredEnd): boolean =>
+  !isInput && respond === undefined && serversOf(scenario, name).length > 0;
+
 /** The outside HTTP services of `stubs` and of flows, by host name. Each host is a machine. */
 export function endpointsOf(scenario: Scenario): Map<string, Endpoint[]> {
   const ends = scenario.expect
     .filter(isFlow)
     .flatMap(allEndsOf)
-    .filter(({ kind, name }) => kind === 'http' && !isLoaded(scenario, name));
+    .filter(
+      (end) => end.kind === 'http' && !isLoaded(scenario, end.name) && !isServed(scenario, end),
+    );
   // The first match responds, so the longest URL comes first.
   const stubs = Object.entries(scenario.stubs ?? {})
     .sort(([a], [b]) => b.length - a.length)
@@ -96,9 +102,11 @@ function* urlProblems(scenario: Scenario): Iterable<string> {
   for (const [index, flow] of scenario.expect.entries()) {
     if (!isFlow(flow)) continue;
     const { to, deadLetter } = endsOf(flow);
-    for (const { kind, name } of [...to.flat(), ...deadLetter])
-      if (kind === 'http' && isLoaded(scenario, name))
+    for (const { kind, name, respond } of [...to.flat(), ...deadLetter]) {
+      if (kind !== 'http' || !isLoaded(scenario, name)) continue;
+      if (respond !== undefined || scenario.load.some(({ http }) => http === name))
         yield `expect.${index}: ${name} receives the load: it can only be in from`;
+    }
   }
   const machines = [...instancesOf(scenario)].flat(2);
   const taken = /^([abckmp]\d+|admin|load|final|inspector|operator|auditor|.*:.*)$/;

@@ -62,7 +62,7 @@ export const whyNothingWasDone = (history: History): string | null =>
 /** A flow that checked nothing, or a load with no accepted request, reports that itself. */
 function whyIdle({ scenario, history }: Experiment): string | null {
   const ends = scenario.expect.filter(isFlow).flatMap(allEndsOf);
-  if (ends.some(({ kind }) => kind === 'dependency')) return null;
+  if (ends.some(({ kind }) => kind === 'dependency' || kind === 'file')) return null;
   if (hasCluster(scenario)) return whyNothingWasDone(history);
   return ends.length + history.observed.of('request').length > 0 || gotAnythingDone(history)
     ? null

@@ -4,6 +4,7 @@ import type { Micros } from '../../base/ids.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import type { World } from '../../sim/world.ts';
 import type { ServiceProcesses } from '../machines/processes.ts';
+import { WriteLog } from './writes.ts';
 
 export interface EventOrigin {
   readonly machine: string;
@@ -50,6 +51,7 @@ export const isSameProcess = (one: EventOrigin, other: EventOrigin): boolean =>
 export class Effects {
   readonly all: ObservedEffect[];
   readonly traffic: Traffic = { connections: [], bytesLeft: 32 << 20 };
+  readonly writes = new WriteLog();
   readonly #world: World;
   readonly #processes: ServiceProcesses;
 

@@ -45,7 +45,7 @@ function tappedDisk(disk: Disk, points: ProcessPoints): Disk {
     path: file.path,
     size: () => file.size(),
     read: (position, length) => file.read(position, length),
-    write: (at, bytes) => points.onFile(change('write'), file.path, () => file.write(at, bytes)),
+    write: (...values) => points.onFile(change('write'), file.path, () => file.write(...values)),
     truncate: (size) => file.truncate(size),
     sync: () => synced(file.path, () => file.sync()),
     close: () => file.close(),

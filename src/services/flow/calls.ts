@@ -1,6 +1,7 @@
 /** Requests and responses, as the callbacks of a scenario see them. */
 
 import * as z from 'zod';
+import type { Address } from '../../host/network.ts';
 
 /** A request as it was sent. Header names are in lower case. */
 export interface HttpCall {
@@ -31,3 +32,18 @@ export const urlSchema = z.url({
   protocol: /^https?$/,
   error: 'expected a URL such as http://bank/charges',
 });
+
+export function addressOfUrl(url: string): Address {
+  const { hostname, port, protocol } = new URL(url);
+  return { host: hostname, port: Number(port || (protocol === 'https:' ? 443 : 80)) };
+}
+
+/** The source of a regular expression for a pattern in which `*` stands for any text. */
+export const wildcards = (pattern: string): string =>
+  pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*');
+
+/** Whether a path is that of the URL, or lies below it. */
+export function pathMatcher(url: string): (path: string) => boolean {
+  const start = new RegExp(`^${wildcards(new URL(url).pathname.replace(/\/$/, ''))}(/|$)`);
+  return (path) => start.test(path);
+}

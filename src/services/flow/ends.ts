@@ -4,13 +4,16 @@ import type { Respond } from './calls.ts';
 import type { Flow, FlowDestination, FlowEnd, IdOf, ReadRecords } from './flow.ts';
 
 export interface DeclaredEnd {
-  readonly kind: 'topic' | 'report' | 'http' | 'sql' | 'dependency';
-  /** The topic, the kind of fact, the URL, the query, or a name within a dependency. */
+  readonly kind: 'topic' | 'report' | 'http' | 'sql' | 'dependency' | 'file';
+  /** The topic, the kind of fact, the URL, the query, the path, or a name within a dependency. */
   readonly name: string;
   readonly id: IdOf;
   readonly isInput?: boolean;
   /** The dependency that serves it: `machine` or `machine/name`. */
   readonly at?: string | undefined;
+  /** The `name` and the `type` that a `{ dependency }` end gives. */
+  readonly pattern?: string | undefined;
+  readonly type?: string | undefined;
   readonly method?: string | undefined;
   readonly respond?: Respond | undefined;
   /** Set for a `dependency` end that the scenario reads itself. */
@@ -45,8 +48,11 @@ export function endsOf(flow: Flow): Ends {
     if ('sql' in given) return { kind: 'sql', name: given.sql, id, at: given.database };
     if ('read' in given)
       return { kind: 'dependency', name: given.name ?? 'read()', id, at: '', read: given.read };
-    if ('dependency' in given)
-      return { kind: 'dependency', name: given.name ?? given.dependency, id, at: given.dependency };
+    if ('file' in given) return { kind: 'file', name: given.file, id };
+    if ('dependency' in given) {
+      const { dependency: at, name: pattern, type } = given;
+      return { kind: 'dependency', name: pattern ?? at, id, at, pattern, type };
+    }
     return { kind: 'http', name: given.http, id, method: given.method, respond: given.respond };
   };
   const alternatives = (given: FlowDestination): readonly FlowEnd[] =>

@@ -13,6 +13,7 @@ export interface FlowRecord {
   readonly partition: number;
   /** For a fact or an HTTP request, its number among the others. */
   readonly offset: number;
+  /** For a write to a dependency, its key. For a file, its path. */
   readonly key: string | null;
   /**
    * UTF-8 text: the record's value, the facts or the row as JSON, or the request's body. A tombstone has null
@@ -46,14 +47,16 @@ interface OwnId {
 
 /**
  * A topic, the facts of one kind from `report()`, the requests of a load or to a recording
- * endpoint, the rows of a query, what a dependency of your own has stored, or what `read` returns.
- * `database` names the machine if there are several databases.
+ * endpoint or a service, the rows of a query, the writes to Redis or another dependency, the lines
+ * of files, or what `read` returns. In the name of a key, a file or a URL's path, `*` stands for
+ * any text. `database` names the machine if there are several databases.
  */
 export type FlowEnd =
   | string
   | (OwnId & { readonly topic: string })
   | (OwnId & { readonly report: string })
-  | (OwnId & { readonly dependency: string; readonly name?: string })
+  | (OwnId & { readonly dependency: string; readonly name?: string; readonly type?: string })
+  | (OwnId & { readonly file: string })
   | (OwnId & { readonly read: ReadRecords; readonly name?: string })
   | (OwnId & { readonly sql: string; readonly database?: string })
   | (OwnId & { readonly http: string; readonly method?: string; readonly respond?: Respond });
@@ -96,17 +99,18 @@ const end = z.union(
     name,
     z.strictObject({ topic: name, id }),
     z.strictObject({ report: name, id }),
-    z.strictObject({ dependency: name, name: name.optional(), id }),
+    z.strictObject({ dependency: name, name: name.optional(), type: name.optional(), id }),
+    z.strictObject({ file: name, id }),
     z.strictObject({ read: aFunction(), name: name.optional(), id }),
     z.strictObject({ sql: z.string().min(1).max(10_000), database: name.optional(), id }),
     z.strictObject({ http: url, method: name.optional(), respond: aFunction().optional(), id }),
   ],
-  'expected a topic name, { topic }, { report }, { sql }, { http }, { read } or { dependency }',
+  'expected a topic name, { topic }, { report }, { sql }, { http }, { file }, { read } or { dependency }',
 );
 const some = <T extends z.ZodType>(one: T) =>
   z.union(
     [one, z.array(one).min(1).max(20)],
-    'expected a topic name, { topic }, { report }, { sql }, { http }, { read }, { dependency }, or a list of them',
+    'expected a topic name, { topic }, { report }, { sql }, { http }, { file }, { read }, { dependency }, or a list of them',
   );
 
 export const flowSchema = z.strictObject({

@@ -3,6 +3,8 @@
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { startServer } from '../commands/server.ts';
+import { recordingRequests } from '../effects/http-writes.ts';
+import { intercepted } from '../effects/intercept.ts';
 import type { Services } from '../services.ts';
 import { dependenciesOf } from './schema.ts';
 import type { ServiceTrial } from './trial.ts';
@@ -33,6 +35,11 @@ export async function startDependencies(
       context,
       queries: context.queries.filter(({ database = name }) => database.split('/')[0] === name),
       originOf: (peer) => context.effects.originOfPeer(peer),
+      wrote(peer, { key, value, type }) {
+        const origin = context.effects.originOfPeer(peer);
+        const write = { origin, name: key, type, record: { key, value } };
+        context.effects.writes.of('dependency', name).add(write);
+      },
       losesCommitResponse: (client) =>
         [...arena.commitLosses].some(
           (loss) => loss.left > 0 && [name, client].includes(loss.machine) && loss.left-- > 0,
@@ -50,7 +57,13 @@ export async function startDependencies(
       },
     });
     dependencies.set(name, running);
-    arena.supervisor.run(world.addMachine(name), running.program);
+    const { program } = running;
+    const isHttp = !dependency.reportsWrites && dependency.protocol === undefined;
+    const requests = recordingRequests(context, name);
+    arena.supervisor.run(
+      world.addMachine(name),
+      isHttp ? (host) => program(intercepted(host, [requests])) : program,
+    );
   }
 }
 

@@ -12,6 +12,8 @@ import { noteRefusal } from '../checks/works.ts';
 import { refusingTls } from '../commands/tls.ts';
 import { probeOf } from '../effects/code-log.ts';
 import type { ProcessEvent } from '../effects/effects.ts';
+import { recordingFiles } from '../effects/file-writes.ts';
+import { recordingRequests } from '../effects/http-writes.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
 import { intercepted } from '../effects/intercept.ts';
 import type { Protocol } from '../effects/protocol.ts';
@@ -100,6 +102,8 @@ export class Instance {
       const subscribers: HostSubscriber[] = [
         watching(watched, context, () => surroundings.onResponse(machine.name)),
         surroundings.proxy(host),
+        recordingRequests(context, watched),
+        recordingFiles(watched, context),
         { onExit: (code, reason) => watched.end ?? this.#ends(code, reason) },
       ];
       const injects = trial.plan.faults.some(waitsForEffect);

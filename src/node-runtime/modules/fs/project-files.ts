@@ -84,7 +84,7 @@ export class ProjectFiles {
     } else if (!this.#disk.exists(this.onDisk(absolute))) {
       this.prepareDirectory(posix.dirname(absolute));
       const file = this.#disk.open(this.onDisk(absolute), true);
-      file.write(0, readBytes(absolute));
+      file.write(0, readBytes(absolute), true);
       file.close();
     }
   }

@@ -1,0 +1,153 @@
+/**
+ * Reports what each command stores, inside the server. It therefore sees the commands of scripts
+ * and transactions when they run, and none that failed, was discarded or was refused.
+ */
+import type * as Core from 'js-redis-server/core';
+import type { DependencyWrite } from '../../services/dependency.ts';
+
+/** Each character of a word or of a reply is one byte. */
+type Words = readonly string[];
+type Stored = readonly [key: string, value: string];
+/** Runs a read, and returns its reply. Null is nil. */
+type Ask = (read: string, ...words: Words) => string | null;
+/** It is called with a command's arguments before it runs, and its result with the reply. */
+type Rule = (words: Words, ask: Ask) => (reply: string | null) => readonly Stored[];
+
+const pairsOf = (words: Words): Stored[] =>
+  words.flatMap((word, at) => (at % 2 === 1 ? [[words[at - 1]!, word] as const] : []));
+const fieldsOf = (words: Words): string => JSON.stringify(Object.fromEntries(pairsOf(words)));
+
+/** For a command whose reply never means that it was refused. */
+const always =
+  (stored: (words: Words, reply: string) => readonly Stored[]): Rule =>
+  (words) =>
+  (reply) =>
+    stored(words, reply ?? '');
+/** For a command that replies nil, 0 or -1 if it stored nothing. */
+const unlessRefused =
+  (stored: (words: Words) => readonly Stored[]): Rule =>
+  (words) =>
+  (reply) =>
+    reply === null || reply === '0' || reply === '-1' ? [] : stored(words);
+
+const last = (words: Words): Stored[] => [[words[0]!, words.at(-1)!]];
+const each = ([key, ...values]: Words): Stored[] => values.map((one) => [key!, one]);
+const hash = ([key, ...fields]: Words): Stored[] => [[key!, fieldsOf(fields)]];
+const counter = always(([key], reply) => [[key!, reply]]);
+const field = always(([key, name], reply) => hash([key!, name!, reply]));
+
+/** With the option GET, the reply does not tell whether NX or XX refused it. */
+const set: Rule = ([key, value, ...options], ask) => {
+  const condition = options.find((one) => /^[nx]x$/i.test(one))?.toLowerCase();
+  const isRefused = condition && (ask('exists', key!) === '1') === (condition === 'nx');
+  return () => (isRefused ? [] : [[key!, value!]]);
+};
+
+/** The members for which the read `probe` has another reply afterwards. */
+const members =
+  (probe: string, candidates: (rest: Words) => Words): Rule =>
+  ([key, ...rest], ask) => {
+    const before = new Map(candidates(rest).map((one) => [one, ask(probe, key!, one)]));
+    const isChanged = (one: string): boolean => ask(probe, key!, one) !== before.get(one);
+    return () => each([key!, ...[...before.keys()].filter(isChanged)]);
+  };
+/** Options come first, so the members are counted from the end. */
+const everyNthFromEnd = (n: number) => (rest: Words) =>
+  rest.filter((_, at) => at > 0 && (rest.length - 1 - at) % n === 0);
+
+const move: Rule = (words) => (element) => (element === null ? [] : [[words[1]!, element]]);
+
+function xadd([key, ...rest]: Words): Stored[] {
+  const options = /^(nomkstream |(maxlen|minid) ([=~] )?\S+ |limit \S+ )*/i.exec(
+    rest.join(' '),
+  )![0];
+  // The id of the entry follows the options.
+  return hash([key!, ...rest.slice(options.split(' ').length)]);
+}
+
+function hsetex([key, ...rest]: Words): Stored[] {
+  return hash([key!, ...rest.slice(rest.findIndex((one) => /^fields$/i.test(one)) + 2)]);
+}
+
+/** By the `type` of a flow end, and then by the names of commands. */
+const rules: Record<string, Record<string, Rule>> = {
+  string: {
+    set,
+    'setex psetex getset append setrange': always(last),
+    setnx: unlessRefused(last),
+    mset: always(pairsOf),
+    msetnx: unlessRefused(pairsOf),
+    'incr incrby incrbyfloat decr decrby': counter,
+  },
+  hash: {
+    'hset hmset': always(hash),
+    hsetnx: unlessRefused(hash),
+    hsetex: unlessRefused(hsetex),
+    'hincrby hincrbyfloat': field,
+  },
+  list: {
+    'lpush rpush lpushx rpushx': unlessRefused(each),
+    'linsert lset': unlessRefused(last),
+    'lmove blmove rpoplpush': move,
+  },
+  set: {
+    sadd: members('sismember', (rest) => rest),
+    smove: unlessRefused((words) => last(words.slice(1))),
+  },
+  zset: {
+    'zadd zincrby': members('zscore', everyNthFromEnd(2)),
+    geoadd: members('zscore', everyNthFromEnd(3)),
+  },
+  stream: { xadd: unlessRefused(xadd) },
+  message: { 'publish spublish': always(last) },
+};
+
+const byCommand = new Map(
+  Object.entries(rules).flatMap(([type, own]) =>
+    Object.entries(own).flatMap(([names, rule]) =>
+      names.split(' ').map((name) => [name, { type, rule }] as const),
+    ),
+  ),
+);
+
+const latin1 = (bytes: Buffer): string => bytes.toString('latin1');
+const bytesOf = (word: string): Buffer => Buffer.from(word, 'latin1');
+
+/** Only for a reply that is a scalar. */
+function textOf(result: Core.CommandExecutionResult): string | null {
+  const { value = null } = (result as Core.RedisResult).value as { value?: unknown };
+  if (value === null) return null;
+  return typeof value === 'object' ? latin1(value as Buffer) : String(value);
+}
+
+/** Returns the function that the server calls before it listens. `client` is `address:port`. */
+export function reportWrites(onWrite: (client: string, write: DependencyWrite) => void): unknown {
+  return (executor: Core.CommandExecutor): void => {
+    const plan = executor.plan.bind(executor);
+    executor.plan = (name, given) => {
+      const planned = plan(name, given);
+      const { definition } = planned;
+      const { type, rule } = byCommand.get(definition.name) ?? {};
+      if (rule === undefined) return planned;
+      const execute: typeof definition.execute = (args, context) => {
+        const storedBy = rule(given.map(latin1), (read, ...words) => {
+          const asked = plan(read, words.map(bytesOf));
+          return textOf(asked.definition.execute(asked.args, context));
+        });
+        const report = (result: Core.RedisResult): void => {
+          if (result.value.kind === 'error') return;
+          for (const stored of storedBy(textOf(result))) {
+            const [key, value] = stored.map((word) => bytesOf(word).toString()) as [string, string];
+            onWrite(context.session.clientAddress!, { key, value, type });
+          }
+        };
+        const result = definition.execute(args, context);
+        // The server itself handles the rejection of a blocking command.
+        if ('then' in result) result.then(report, () => {});
+        else report(result as Core.RedisResult);
+        return result;
+      };
+      return { ...planned, definition: { ...definition, execute } };
+    };
+  };
+}

@@ -1,0 +1,107 @@
+/**
+ * Notices what a process writes to its files. Each line is one write, and so is a JSON object or
+ * array that is written at once. A line without an end counts when its file is closed.
+ */
+
+import { appendTo, getOrCreate } from '../../base/collections.ts';
+import type { Disk, DiskFile } from '../../host/disk.ts';
+import type { ServiceContext } from '../context.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+import type { HostSubscriber } from './intercept.ts';
+import type { Write } from './writes.ts';
+
+export function recordingFiles(writer: ServiceProcess, context: ServiceContext): HostSubscriber {
+  const { machine, incarnation, code } = writer;
+  const store = context.effects.writes.of('files');
+  const held = getOrCreate(
+    context.effects.writes.inFiles,
+    machine,
+    () => new Map<string, Write[]>(),
+  );
+  const isRecording = (): boolean => writer.end === null && !store.isFull;
+  const pathsAt = (path: string): string[] =>
+    [...held.keys()].filter((one) => one === path || one.startsWith(`${path}/`));
+
+  function add(path: string, value: string, renamedFrom?: Write): void {
+    const site = code.lastCall?.site;
+    const origin = { machine, incarnation, atUs: context.now(), ...(site && { site }) };
+    const name = `/${path}`;
+    const write = {
+      origin,
+      name,
+      record: { key: name, value },
+      ...(renamedFrom && { renamedFrom }),
+    };
+    store.add(write);
+    appendTo(held, path, write);
+  }
+
+  function recorded(file: DiskFile): DiskFile {
+    const { path } = file;
+    let decoder: InstanceType<typeof TextDecoder> | undefined;
+    let rest = '';
+    const addAll = (values: readonly string[]): void => {
+      for (const value of values) if (value.trim() !== '') add(path, value);
+    };
+    return {
+      path,
+      size: () => file.size(),
+      read: (...values) => file.read(...values),
+      sync: () => file.sync(),
+      write(position, bytes, isCopy) {
+        file.write(position, bytes);
+        if (isCopy || !isRecording()) return;
+        decoder ??= new TextDecoder();
+        const text = decoder.decode(bytes, { stream: true });
+        const lines = isJson(text) && rest === '' ? [text.trim(), ''] : text.split(/\r?\n/);
+        lines[0] = rest + lines[0];
+        rest = lines.pop()!;
+        addAll(lines);
+      },
+      truncate(size) {
+        file.truncate(size);
+        if (size === 0 && isRecording()) held.delete(path);
+      },
+      close() {
+        if (isRecording()) addAll([rest]);
+        rest = '';
+        file.close();
+      },
+    };
+  }
+
+  return {
+    disk: (disk): Disk => ({
+      open: (path, create) => recorded(disk.open(path, create)),
+      exists: (path) => disk.exists(path),
+      makeDirectory: (path) => disk.makeDirectory(path),
+      list: (path) => disk.list(path),
+      syncDirectory: (path) => disk.syncDirectory(path),
+      inode: (path) => disk.inode?.(path),
+      remove(path) {
+        disk.remove(path);
+        if (isRecording()) for (const one of pathsAt(path)) held.delete(one);
+      },
+      rename(from, to) {
+        disk.rename(from, to);
+        if (from === to || !isRecording()) return;
+        held.delete(to);
+        for (const path of pathsAt(from)) {
+          for (const one of held.get(path)!)
+            add(to + path.slice(from.length), one.record.value, one);
+          held.delete(path);
+        }
+      },
+    }),
+  };
+}
+
+function isJson(text: string): boolean {
+  if (!/^\s*[[{]/.test(text)) return false;
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}

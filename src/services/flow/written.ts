@@ -1,0 +1,65 @@
+/** The recorded writes to a dependency, a URL or files, as the end of a flow. */
+
+import type { ServiceContext } from '../context.ts';
+import type { Store, Write } from '../effects/writes.ts';
+import { addressName } from '../machines/router.ts';
+import { addressOfUrl, pathMatcher, wildcards } from './calls.ts';
+import type { EndSource } from './end.ts';
+import type { DeclaredEnd } from './ends.ts';
+
+interface WrittenEnd extends EndSource {
+  entries(): Write[];
+}
+
+export const isRead = ({ record, type }: Write): boolean =>
+  record.topic !== undefined && ['GET', 'HEAD', 'OPTIONS'].includes(type!);
+
+export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEnd {
+  const isNamed = matcherOf(end);
+  const type = end.method?.toUpperCase() ?? end.type;
+  // A file that is renamed within the end was not written again.
+  const wasNamed = ({ renamedFrom: before }: Write): boolean =>
+    before !== undefined && (isNamed(before.name) || wasNamed(before));
+  const entries = (): Write[] =>
+    storesOf(context, end).flatMap(({ kind, writes }) =>
+      writes.filter((write) => {
+        // Any call is an output at an endpoint that exists only for the flow.
+        const isOfType =
+          type === undefined ? kind === 'stub' || !isRead(write) : write.type === type;
+        return isOfType && isNamed(write.name) && !wasNamed(write);
+      }),
+    );
+  return {
+    entries,
+    get problem() {
+      const hasCommand = Object.values(context.machines).some((one) => one.command !== undefined);
+      if (end.kind === 'file' && hasCommand && entries().length === 0)
+        return 'no simulated service wrote it, and the files of real processes are not seen: use { read }';
+      return storesOf(context, end).find(({ problem }) => problem !== null)?.problem ?? null;
+    },
+  };
+}
+
+function matcherOf({ kind, name, pattern = '*' }: DeclaredEnd): (name: string) => boolean {
+  if (kind === 'http') return pathMatcher(name);
+  const whole = new RegExp(
+    `^${wildcards(kind === 'file' ? name.replace(/^(\.*\/)*/, '/') : pattern)}$`,
+    's',
+  );
+  return (one) => whole.test(one);
+}
+
+function storesOf({ effects, router, processes }: ServiceContext, end: DeclaredEnd): Store[] {
+  const { writes } = effects;
+  if (end.kind === 'file') return [writes.of('files')];
+  if (end.kind === 'dependency') return [writes.of('dependency', end.at!)];
+  const address = addressOfUrl(end.name);
+  const [target = address] = router.targetsOf(address, 'localhost');
+  const service = processes.on(target.host)[0]?.service;
+  const wanted = addressName(service === undefined ? address : { ...target, host: service });
+  return [...writes.stores.values()].filter(
+    ({ kind, name }) =>
+      kind === (service === undefined ? 'stub' : 'service') &&
+      addressName(addressOfUrl(name)) === wanted,
+  );
+}
