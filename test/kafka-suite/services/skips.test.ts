@@ -138,7 +138,7 @@ describe(name, () => {
       phases,
     };
     expect(await run(billing(), { ...given, ...crash })).toMatchObject(
-      passesWith('record-removed'),
+      passesWith('removed-before-delivery'),
     );
     expect(await skipping(given)).toMatchObject(failsBy('no-commit'));
   });
@@ -161,7 +161,7 @@ describe(name, () => {
 
     it('excuses the deleted ones', async () => {
       const outcome = await run(deleting('earliest'), { phases, load });
-      expect(outcome).toMatchObject(passesWith('record-removed'));
+      expect(outcome).toMatchObject(passesWith('removed-before-delivery'));
     });
 
     it('fails a reset past those that are left', async () => {

@@ -38,6 +38,13 @@ export const offsetSetByTool: Excuse = {
   scope: 'Commits of that service for partitions that none of its processes fetched.',
 };
 
+export const removedBeforeDelivery: Excuse = {
+  name: 'removed-before-delivery',
+  reason: 'Retention, DeleteRecords or compaction removed the record before a group read it.',
+  scope:
+    'Records below the start of the log when the group moved past them, or that a broker left out of its response to a fetch at their offset.',
+};
+
 export const possiblyLate: Excuse = {
   name: 'possibly-late',
   reason: 'Another record may have closed the window before this one was processed.',

@@ -19,7 +19,7 @@ import type { KafkaContext } from '../../services/context.ts';
 import type { ReadSpan } from '../../services/observe/read-spans.ts';
 import type { LoggedRecord } from '../../services/observe/topic-logs.ts';
 import { isStored, RecordTrail, tellProduce } from '../../services/story/record-trail.ts';
-import { recordRemoved } from '../delivery/excuses.ts';
+import { removedBeforeDelivery } from './excuses.ts';
 import { serviceReceivesRecords } from './properties.ts';
 
 export interface SkipOptions {
@@ -71,7 +71,7 @@ export function checkSkips(context: KafkaContext, options: SkipOptions): boolean
       const skip = span && write.atUs <= span.atUs ? { ...reading, record, span } : undefined;
       const isAcknowledged = acknowledged.has(`${partition} ${write.offset}`);
       const allowance: Allowance | null = holes.has(offset)
-        ? [recordRemoved, 'compaction had removed it']
+        ? [removedBeforeDelivery, 'compaction had removed it']
         : (skip && allowanceOf(context, options, skip, isAcknowledged)) || null;
       if (allowance !== null) {
         const message = `group ${group} was not delivered offset ${offset} of ${partition}: ${allowance[1]}`;
@@ -151,7 +151,7 @@ function allowanceOf(
   const { partition, record, span, spans, isAdded } = skip;
   const { machine } = span.client;
   if (record.offset < context.observer.topics.startAt(partition, span.atUs))
-    return [recordRemoved, 'it had been deleted'];
+    return [removedBeforeDelivery, 'it had been deleted'];
   if (span === spans[0] && !isAdded)
     return ['before-first-start', `the group began to read the partition at offset ${span.from}`];
   if (span.reset === null || isSeekToEnd(context, skip))
