@@ -4,8 +4,6 @@
  * as seeds: a change of the code shifts what a seed draws. New ones go into `plans/` and get a line
  * here; a scenario keeps its name, which seeds the world together with the number.
  */
-import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import chaos from '../../scenarios/chaos.ts';
 import groupChaos from '../../scenarios/group-chaos.ts';
@@ -14,11 +12,11 @@ import partitionLeader from '../../scenarios/partition-leader.ts';
 import swarm from '../../scenarios/swarm.ts';
 import transactionalChaos from '../../scenarios/transactional-chaos.ts';
 import type { Observation } from '../../src/kafka/observation.ts';
-import { parsePlan } from '../../src/kafka-suite/config/plan.ts';
 import type { Scenario } from '../../src/kafka-suite/config/scenario.ts';
 import { ReplicaLog } from '../../src/kafka-suite/model/replica-log.ts';
 import { runTrial } from '../../src/kafka-suite/run/trial.ts';
 import { Coverage } from '../../src/kafka-suite/search/coverage/coverage.ts';
+import { mostSeeds, recursUnderSomeSeed, savedPlan } from './plans.ts';
 import { alone, farNetwork, fullDisk, heavy, unevenNetwork } from './scenarios.ts';
 
 interface Regression {
@@ -440,32 +438,24 @@ class Recurrence extends Coverage {
   }
 }
 
-/** A change of the code shifts what happens when: it recurs under one of so many seeds. */
-const mostSeeds = 30;
-
 describe('what once broke holds now:', () => {
   for (const { plan: name, scenario, cause, recurs } of regressions) {
     it(cause, async () => {
-      const file = resolve(import.meta.dirname, 'plans', `${name}.json`);
-      const saved = parsePlan(readFileSync(file, 'utf8'), file);
-      let came = false;
-      for (let more = 0; more < mostSeeds && !came; more++) {
-        const plan = { ...saved, seed: String(Number(saved.seed) + more) };
+      const came = await recursUnderSomeSeed(name, async (plan) => {
         const coverage = new Recurrence(recurs);
         const { result } = await runTrial(scenario, plan.seed, { plan, coverage });
         expect(result.faults.length).toBeGreaterThan(0);
         expect(result.violations).toEqual([]);
         expect(result.verdict).toBe('pass');
-        came = coverage.came;
-      }
+        return coverage.came;
+      });
       expect(came, `${name} no longer bites: the old situation did not recur`).toBe(true);
     });
   }
 });
 
 it('a plan in which nothing recurs is told', async () => {
-  const file = resolve(import.meta.dirname, 'plans', 'late-news-of-an-election.json');
-  const plan = { ...parsePlan(readFileSync(file, 'utf8'), file), faults: [] };
+  const plan = { ...savedPlan('late-news-of-an-election'), faults: [] };
   const coverage = new Recurrence(lateLeader);
   await runTrial(heavy, plan.seed, { plan, coverage });
   expect(coverage.came).toBe(false);
@@ -478,8 +468,7 @@ it('damaged-replica-that-comes-back fails if a removed replica loses its damage'
     removed.call(this, stay);
   });
   onTestFinished(() => forgets.mockRestore());
-  const file = resolve(import.meta.dirname, 'plans', 'damaged-replica-that-comes-back.json');
-  const plan = parsePlan(readFileSync(file, 'utf8'), file);
+  const plan = savedPlan('damaged-replica-that-comes-back');
   let found = [];
   for (let more = 0; more < mostSeeds && found.length === 0; more++) {
     const seed = String(Number(plan.seed) + more);
