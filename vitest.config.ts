@@ -1,6 +1,7 @@
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { buildSources } from './bin/build-sources.js';
 
 /** What is nothing but simulation leaves nothing behind for the file after it. */
@@ -25,22 +26,42 @@ const long = testFiles(
   'cli/{bare-run,credentials,memory,read-files,serve-settings,transactions,usage}',
   'cli/{museum/dissent,museum/shrunk,queue/*,sweep/false-pass,sweep/replays}',
   'processes/{trials,commands}',
+  'init/trials/**/*',
+  'services/{flow,flow-ends/*,hops,no-cluster/scenario,reach,runs,stories}',
+  'releases/surface',
   'browser/{custom-system,play,trace-viewer}',
-  'kafka-suite/{faults/kinds,run/wrong-rules,coverage/reach}',
   'live/{cluster,security,serve-stored,service,streams}',
   'node-runtime/{debugger,clients/clients,clients/judged}',
   '{docs/samples,nest-billing,releases/stored-results,tools/corpus,tools/fuzz,vitest/vitest}',
 );
 
-/** `npm run test:slowest`: two fifths of all the time. CI runs them too. */
+/** Also `npm run test:long`: files of the `simulated` folders that run many trials. */
+const trials = testFiles(
+  'kafka-suite/services/{content,http-load,kafkajs,less-work,mix,progress,security,skips,works,writes}',
+  'kafka-suite/{activities,faults}/kinds',
+  'kafka-suite/{checks/transactions,services/results}/trials',
+  'kafka-suite/{checks/quorum-changes,coverage/reach,run/wrong-rules,scenario/any-scenario}',
+  'dependencies/{postgres/postgres,schema-registry/trial}',
+  '{kafka/streams/driver/trials,services/explore/points}',
+);
+
+/** `npm run test:slowest`: files that take minutes. CI runs them too. */
 const slowest = testFiles(
   'node-runtime/spinning',
   'services/no-cluster/commands',
   '{third-party,kafkats-group-by,stream-bugs}',
-  'cli/{init-entry,init-inputs,explore,kills,replay,search,shrink,signals,sweep/left-running}',
+  'cli/{explore,kills,replay,search,shrink,signals,sweep/left-running}',
   '{deno-and-bun,stand-in-examples}',
   '{docs/commands,golden/digests,node-runtime/clients/bugs,order-service,regressions/regressions}',
 );
+
+/** Starts the slowest files first, so that no run ends with one of them on one core. */
+class SlowestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ project }: TestSpecification): number => (project.name === 'slowest' ? 0 : 1);
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+  }
+}
 
 /**
  * On Node and Deno, tests load the sources natively from `dist/`, which is a fifth less work than
@@ -76,6 +97,7 @@ export default defineConfig({
     server: { deps: { external: [/\/dist\/(src|scenarios)\//] } },
     // One more than CI has cores: clusters on real sockets wait for their time-outs a third of the time.
     maxWorkers: 3,
+    sequence: { sequencer: SlowestFirst },
     // Ends what hangs; no test is decided by its time.
     testTimeout: 600_000,
     hookTimeout: 300_000,
@@ -86,7 +108,7 @@ export default defineConfig({
         test: {
           name: 'simulated',
           include: [filesOf(`{${simulated.join()}}`)],
-          exclude: long,
+          exclude: trials,
           // One process for many files: they share what was loaded and compiled, four tenths of
           // the work.
           isolate: false,
@@ -101,6 +123,7 @@ export default defineConfig({
         },
       },
       { extends: true, test: { name: 'long', include: long } },
+      { extends: true, test: { name: 'trials', include: trials, isolate: false } },
       { extends: true, test: { name: 'slowest', include: slowest } },
     ],
   },

@@ -2,6 +2,7 @@
 # Installs the package into empty projects and uses it as a user does on Node, Deno and Bun.
 # Run `bash test/runtimes/package.sh` with these, pnpm, Yarn and Python on the path. It tests the last
 # commit, which npm builds from its git URL. It then runs the other scripts of this folder on the package.
+# Each argument is a folder with another `node`, which also runs scenario files and the README's example.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
 project=$(mktemp -d)
@@ -43,8 +44,10 @@ END
 "$root/node_modules/.bin/tsc" --ignoreConfig --noEmit --strict --module nodenext typed.ts
 
 scenarios='typed.ts plain.js common.cjs compiled.cjs steady'
+commands=('npx ordeal' 'deno x ordeal' 'bun run --bun ordeal')
+for folder in "$@"; do commands+=("$folder/node node_modules/ordeal/bin/ordeal.js"); done
 digests=
-for command in 'npx ordeal' 'deno x ordeal' 'bun run --bun ordeal'; do
+for command in "${commands[@]}"; do
   echo "$command run $scenarios"
   $command run $scenarios --seed 1 -j 1 --output-dir results >output.txt 2>&1 ||
     fail "$(cat output.txt)"
@@ -61,7 +64,7 @@ import { scenario } from 'ordeal';
 const load = [{ topic: 'a', perSecond: 5, record: () => ({ value: String(Math.random()) }) }];
 export default scenario({ name: 'escapes', topics: [{ name: 'a' }], load, $fields });
 END
-for command in 'npx ordeal' 'deno x ordeal' 'bun run --bun ordeal'; do
+for command in "${commands[@]}"; do
   $command replay plain.js --seed 1 --trace trace.jsonl >output.txt 2>&1 || fail "$(cat output.txt)"
   $command run escapes.js --seed 1 --no-shrink >output.txt 2>&1 || true
   grep -q 'Math.random at .*escapes.js:2:' output.txt || fail "$(cat output.txt)"
@@ -81,7 +84,10 @@ with_bun() (
 with_bun "$url"
 # In a copy, because the build replaces dist/, which other tests may be running.
 git clone --quiet "$root" "$project.clone"
-cp -al "$root/node_modules" "$project.clone" 2>/dev/null || cp -a "$root/node_modules" "$project.clone"
+# The pattern leaves out the caches, which those tests write.
+mkdir "$project.clone/node_modules"
+cp -al "$root"/node_modules/* "$project.clone/node_modules" 2>/dev/null ||
+  cp -a "$root"/node_modules/* "$project.clone/node_modules"
 packed=$(cd "$project.clone" && npm pack --dry-run --json --silent)
 grep -q dist/cluster-process.js <<<"$packed" || fail "npm pack does not build the package"
 
@@ -127,31 +133,7 @@ for command in 'node --test --test-reporter=spec' 'deno test -A --no-check' 'bun
   grep -ho 'a cluster was ready.*' output.txt
 done
 
-# The README's first screen: init, the failing seed as it is shown there, the report, the fix, a pass.
-version_of() { node -p "require('$root/package.json').devDependencies['$1']"; }
-npm install --prefer-offline --no-audit --no-fund --loglevel=error \
-  "kafkajs@$(version_of kafkajs)" "vitest@$(version_of vitest)"
-npx ordeal init --example
-sed -n '/^```text$/,/^```$/{/^```/!p}' "$root/README.md" >shown.txt
-seed=$(sed -n '1s/.* seed \([0-9]*\) .*/\1/p' shown.txt)
-! npx ordeal run scenarios/orders.ts --runs 5 -j 1 >output.txt 2>&1 ||
-  fail 'the example service passes with its bug'
-! grep -vxFf output.txt shown.txt || fail "the README shows those lines, but the output is: $(cat output.txt)"
-failing=$(sed -n 's/^✗ .* orders  seed \([0-9]*\) .*/\1/p; s/^✗ orders  seed \([0-9]*\) .*/and \1/p' output.txt | xargs)
-grep -q "found by seeds\? $failing:" "$root/README.md" || fail "the README does not name seeds $failing"
-grep -q '1 fault: crash billing' output.txt || fail "not shrunk to one crash: $(cat output.txt)"
-[ -s "$(sed -n 's/^report: //p' output.txt)" ] || fail "no report: $(cat output.txt)"
-line=$(sed -n 's/^ *> \([0-9]*\) |.*/\1/p' shown.txt)
-sed -i "$line{h;d};$((line + 1))G" service/billing.ts
-npx vitest run test/orders.test.ts -t "orders (> )?seed $seed\$" >output.txt 2>&1 || fail "$(cat output.txt)"
-grep -q '1 passed' output.txt || fail "$(cat output.txt)"
-
-# The workflow runs saved regressions, and uses no action that needs GitHub's removed Node 20.
-workflow=.github/workflows/ordeal.yml
-grep -q 'ordeal run --runs' $workflow || fail 'the workflow skips the regressions'
-! grep -E 'actions/((checkout|setup-node|cache)@v[1-4]|upload-artifact@v[1-5])$' $workflow ||
-  fail 'the workflow uses deprecated actions'
-
+bash "$root/test/runtimes/readme.sh" "$project/$package" "$@"
 bash "$root/test/runtimes/repository.sh" "$project/$package"
 bash "$root/test/runtimes/installers.sh" "$project/$package"
 bash "$root/test/runtimes/peers.sh" "$project/$package"
