@@ -14,7 +14,26 @@ const inUrl = /(?<=:\/\/[^\s:/@]{0,200}:)[^\s/]{1,500}(?=@)|(?<=https?:\/\/)[^\s
 /** A name and its value: quoted, right after `=`, or after `: ` if it has a digit. */
 const named =
   /(?<![\w.-])([\w.-]{1,60})(?:(\\?["']?\s?[:=]\s?|(?<=password) )(\\?["'`])(.{1,2000}?)\3|(=|: (?=[^\s,;]*\d))([^\s&;,"'`\\]+))/gi;
-const isSwitch = /^(true|false|null|undefined|none|\d{1,5}|\$\{.*|\[redacted\].*)$/i;
+/** A login without a scheme: `user:password@tcp(db)/shop`, `…@/shop` or `…@db:5432`. */
+const inLogin =
+  /(?<=\w:)(?!\/\/)(?:[^\s"'`]{1,200}(?=@(?:tcp[46]?|unix)\()|[^\s"'`:/@]{1,200}(?=@(?:\/\w|[\w.-]+:\d{2,5}\b)))/g;
+/** A field as Go prints it: `{User:app Password:two words}` or `map[Authorization:[Token x]]`. */
+const inStruct = new RegExp(
+  String.raw`(?<=[{[ ,])([\w.-]{0,40}(?:${hint.source})[\w.-]{0,40}):` +
+    String.raw`(?<=(?:\{|map\[)[^"'\n]{1,1000})(?!&?\{|map\[|\[?\]|\[redacted\])(\[?)` +
+    String.raw`([^\s"'}].{0,500}?)(?=[ ,]+[\w.-]+:|[}\]]+(?:[\s,.:;"'\\)]|$))`,
+  'gi',
+);
+/** The scheme of an authorization header, then a token or a list of parameters. */
+const inHeader = new RegExp(
+  String.raw`(authorization(?:: ?|=)([a-z][\w-]{1,30}) )` +
+    String.raw`((?:\w+=(?:\\?"[^"]*"|[^\s,"=]+)(?:, ?(?=\w+=))?)+|[\w.~+/=:-]+)`,
+  'gi',
+);
+const knownScheme =
+  /token|key|hmac|^(basic|bearer|bot|digest|dpop|hawk|jwt|negotiate|ntlm|oauth)$/i;
+const isProse = /^(is|was|has|not|expired|invalid|missing|required)\b[.:]?$/i;
+const isSwitch = /^(true|false|null|<nil>|undefined|none|\d{1,5}|\$\{.*|\[redacted\].*)$/i;
 
 /** A value of which a text has this much, up to where the text was truncated, is removed. */
 const leastPrefix = 8;
@@ -67,8 +86,10 @@ export class Redactor {
       this.learn(secret);
       return redacted;
     };
-    const byLook = text.replace(knownLook, hide).replace(inUrl, hide);
-    return this.#withoutKnown(hint.test(byLook) ? withoutNamed(byLook, hide) : byLook);
+    let rest = text.replace(knownLook, hide).replace(inUrl, hide);
+    if (rest.includes('@')) rest = rest.replace(inLogin, hide);
+    if (hint.test(rest)) rest = withoutNamed(withoutUnquoted(rest, hide), hide);
+    return this.#withoutKnown(rest);
   }
 
   #field(name: string, value: string): string {
@@ -93,6 +114,22 @@ export class Redactor {
     }
     return result + text.slice(done);
   }
+}
+
+/** Headers and struct fields, whose values have no quotes and may have spaces. */
+function withoutUnquoted(text: string, hide: (secret: string) => string): string {
+  return text
+    .replace(inHeader, (all, before: string, scheme: string, value: string) => {
+      const isSecret = knownScheme.test(scheme)
+        ? !isProse.test(value)
+        : /^(?=.*\d).{12}/.test(value);
+      return isSecret ? before + hide(value) : all;
+    })
+    .replace(inStruct, (all, name: string, bracket: string, value: string) =>
+      isSecretField(name) && !value.includes(redacted.slice(0, -1))
+        ? `${name}:${bracket}${hide(value)}`
+        : all,
+    );
 }
 
 /** A value under a harmless name may hold further pairs, as a URL or JSON text does. */

@@ -10,6 +10,24 @@ it.each([
   ['required username="a" password="b";', 'required username="a" password="[redacted]";'],
   ["create user app password 'abc'", "create user app password '[redacted]'"],
   ['x-api-key: k3y', 'x-api-key: [redacted]'],
+  ['open user:x@tcp(db:3306)/shop', 'open user:[redacted]@tcp(db:3306)/shop'],
+  ['{"dsn":"app:p@s:s/w@unix(/run/db)/"}', '{"dsn":"app:[redacted]@unix(/run/db)/"}'],
+  ['app:x@/shop, app:y@db:5432/shop', 'app:[redacted]@/shop, app:[redacted]@db:5432/shop'],
+  ['{Password:x}', '{Password:[redacted]}'],
+  ['&{Host:auth:80 Password:two words Port:1}', '&{Host:auth:80 Password:[redacted] Port:1}'],
+  [
+    '{Auth:{User:a Pass:b}c} M:map[token:d]}',
+    '{Auth:{User:a Pass:[redacted]} M:map[token:[redacted]]}',
+  ],
+  ['{"msg":"config {DB:{Secret:x}}"}', '{"msg":"config {DB:{Secret:[redacted]}}"}'],
+  ['map[Authorization:[Token x] Accept:[a]]', 'map[Authorization:[[redacted]] Accept:[a]]'],
+  ['Authorization: Token x', 'Authorization: Token [redacted]'],
+  ['proxy-authorization: Basic YTpi sent', 'proxy-authorization: Basic [redacted] sent'],
+  ['Authorization: Acme 0123456789abcdef', 'Authorization: Acme [redacted]'],
+  [
+    'Authorization: Digest username="a", response="b" sent',
+    'Authorization: Digest [redacted] sent',
+  ],
 ])('redacts %s', (text, expected) => {
   expect(new Redactor('').text(text)).toBe(expected);
 });
@@ -19,6 +37,13 @@ it.each([
   'const token = readFileSync(path);',
   'TOKEN is missing',
   'sessionTimeout: 30000, TOKEN_TTL=600s',
+  'mailto:ann@example.com, npm:pg@8.1.0, redis:7@sha256:12ab, dial root@tcp(db:3306)/shop',
+  'postgres://app@db:5432/shop',
+  '{"msg":"no route to auth:http in {a}"} GET token:abc',
+  '{Key:order-1 Password: Token:<nil> TokenTTL:1h0m0s Secrets:[] Auth:true}',
+  '{ password: config.password }',
+  'Authorization: Token expired',
+  'authorization: header is missing, Token abc',
 ])('keeps %s', (text) => {
   expect(new Redactor('').text(text)).toBe(text);
 });
@@ -37,6 +62,13 @@ it('removes a value that it has seen from other text, also encoded or truncated'
     'is [redacted]…',
     'is s3ss/ion.',
   ]);
+});
+
+it('leaves text as it is after it was redacted once', () => {
+  const once = new Redactor('').text(
+    'a:b@tcp(c) {Password:x} {Authorization:Token x} db://a:b@c:54',
+  );
+  expect(new Redactor('').text(once)).toBe(once);
 });
 
 it('does not remove a password from other text if it is a plain word or a public name', () => {
