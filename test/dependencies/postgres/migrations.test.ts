@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { readInits } from '../../../src/dependencies/postgres/init-scripts.ts';
 import {
@@ -18,6 +19,10 @@ it.each([
   ['a Flyway baseline', 'beforeMigrate.sql B2__a.sql V3__a.sql afterMigrate.sql', 'V2__a.sql'],
   ['golang-migrate', '2_a.up.sql 10_a.up.sql', '2_a.down.sql'],
   ['db-migrate', '1-a-up.sql 2-scale-down.sql', '1-a-down.sql'],
+  ['Postgrator', '1.do.sql 2.do.down.sql 10.do.a.sql', '1.undo.sql 10.undo.a.sql'],
+  ['Umzug', '1.a.sql downloads/2.sql', 'down/1.a.sql'],
+  ['yoyo', '1_a.sql 2_allow_rollback.sql', '1_a.rollback.sql'],
+  ['the official image', '1.sql.gz 2.sql scale.sql scale_down.sql', '1.down.sql.gz a.gz'],
 ])('orders the files of %s', (_, applied, others) => {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-migrations-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -32,9 +37,39 @@ it.each([
   ['-- migrate:up transaction:false', '-- migrate:down'],
   ['-- +goose Up', '-- +goose Down'],
   ['-- Up Migration', '-- Down Migration'],
+  ['-- !Ups', '-- !Downs'],
 ])('keeps only the section %s', (up, down) => {
   for (const sql of [`${up}\r\nup;\r\n${down}\r\ndown;`, `${down}\ndown;\n${up}\nup;`])
     expect(splitScript(withoutDownSections(sql))).toMatchObject([{ sql: 'up' }]);
+});
+
+it.each(['---- create above / drop below ----', '-- //@UNDO'])('stops at %s', (marker) => {
+  expect(splitScript(withoutDownSections(`up;\n${marker}\ndown;`))).toMatchObject([{ sql: 'up' }]);
+});
+
+it('follows the plan of Sqitch', () => {
+  const plan =
+    '%project=a\n\nusers 2026 A <a@b> # Add\n@v1 2026\nflips [users]\nusers [users@v1]\n';
+  const folder = writePackage({
+    'sqitch.plan': plan,
+    'deploy/users@v1.sql': '',
+    'verify/a.sql': '',
+  });
+  expect(migrationFiles(folder)).toEqual(
+    ['users@v1', 'flips', 'users'].map((name) => join(folder, `deploy/${name}.sql`)),
+  );
+});
+
+it('reads a .sql.gz file, or says what is wrong with it', () => {
+  const read = (content: Uint8Array) => {
+    const folder = pathToFileURL(writePackage({ 'a.sql.gz': content }));
+    return readInits(new Map([['', [folder]]])).scripts[0].statements.map(({ sql }) => sql);
+  };
+  const members = [gzipSync('select 1;'), gzipSync('select 2;')];
+  expect(read(Buffer.concat(members))).toEqual(['select 1', 'select 2']);
+  for (const broken of [members[0].subarray(0, -9), Buffer.from('select 1;'), Buffer.alloc(0)])
+    expect(() => read(broken)).toThrow('a.sql.gz is not a complete gzip file');
+  expect(() => read(gzipSync(Buffer.alloc(33 << 20), { level: 1 }))).toThrow('more than 32 MiB');
 });
 
 it('reads SQL as editors save it, or names the encoding', () => {
