@@ -5,13 +5,20 @@
  */
 import type { AddonContext } from '../node-runtime/addons.ts';
 import { NativeAdmin } from './admin/admin.ts';
-import { Bridge, type Report } from './bridge.ts';
+import { Bridge, type ClientPackage, type Report } from './bridge.ts';
 import { NativeConsumer } from './consumer/consumer.ts';
 import { textOfCode } from './errors.ts';
 import { logicalOffsets } from './partitions.ts';
 import { NativeProducer } from './producer/producer.ts';
 
 export const librdkafkaVersion = '2.16.0';
+
+const confluent: ClientPackage = {
+  label: 'Confluent',
+  name: '@confluentinc/kafka-javascript',
+  tested: '1.11',
+  takesTokens: true,
+};
 
 const notUnderTest = (client: string): string =>
   `It is not under test. ${client}'s JavaScript ran on Ordeal's own client, with ` +
@@ -21,10 +28,10 @@ const notUnderTest = (client: string): string =>
 export function confluentBinding(
   context: AddonContext,
   report: Report,
-  client = 'Confluent',
+  client: ClientPackage = confluent,
 ): object {
-  const bridge = new Bridge(context, report);
-  report('librdkafka', notUnderTest(client));
+  const bridge = new Bridge(context, report, client);
+  report('librdkafka', notUnderTest(client.label));
   const constants = Object.entries({ PARTITION_UA: -1, ...logicalOffsets });
   return {
     Producer: class Producer extends NativeProducer {

@@ -17,6 +17,17 @@ export type Site = SourceSite | null;
 /** Puts a difference from librdkafka into the trial's result. */
 export type Report = (name: string, message: string) => void;
 
+/** A package whose addon the binding replaces. */
+export interface ClientPackage {
+  /** What reports call it. */
+  readonly label: string;
+  readonly name: string;
+  /** The major and minor version that the binding is tested with. */
+  readonly tested: string;
+  /** Whether a service can supply OAUTHBEARER tokens. */
+  readonly takesTokens: boolean;
+}
+
 /** From a thread of the addon to the event loop. It also lets time pass in a loop of calls. */
 const handOverUs: Micros = 20;
 
@@ -25,15 +36,20 @@ export class Bridge {
   readonly realm: AddonContext['realm'];
   readonly bufferOf: AddonContext['bufferOf'];
   readonly report: Report;
+  readonly client: ClientPackage;
+  /** The name and version of the package that the project has, which may be a fork. */
+  readonly installed: string;
   /** Clients made in this process. The number is part of a client's name. */
   clients = 0;
   #posted: (() => void)[] = [];
 
-  constructor({ realm, bufferOf }: AddonContext, report: Report) {
+  constructor({ realm, owner, bufferOf }: AddonContext, report: Report, client: ClientPackage) {
     this.host = realm.host;
     this.realm = realm;
     this.bufferOf = bufferOf;
     this.report = report;
+    this.client = client;
+    this.installed = `${owner?.name ?? client.name} ${owner?.version ?? ''}`.trim();
   }
 
   /** The user's line that led to the running call. Null unless the trial runs with call sites. */

@@ -1,12 +1,19 @@
 /** The native addon of node-rdkafka. Confluent's addon derives from it, so one binding serves both. */
 import type { AddonContext } from '../node-runtime/addons.ts';
 import { confluentBinding } from './binding.ts';
-import type { Report } from './bridge.ts';
+import type { ClientPackage, Report } from './bridge.ts';
 import type { NativeConsumer } from './consumer/consumer.ts';
+
+const client: ClientPackage = {
+  label: 'node-rdkafka',
+  name: 'node-rdkafka',
+  tested: '3.6',
+  takesTokens: false,
+};
 
 /** The exports of the addon `node-librdkafka` for one process. */
 export function nodeRdkafkaBinding(context: AddonContext, report: Report): object {
-  const binding = confluentBinding(context, report, 'node-rdkafka') as {
+  const binding = confluentBinding(context, report, client) as {
     KafkaConsumer: typeof NativeConsumer;
   };
   class KafkaConsumer extends binding.KafkaConsumer {

@@ -8,15 +8,18 @@ import { basename, dirname, join } from 'node:path';
 import { isInsideTry } from './loader/optional-load.ts';
 import { readText } from './loader/package-files.ts';
 import { addonAdvice, addonMessage } from './loader/refused.ts';
-import { packageAround } from './loader/resolve.ts';
+import { type PackageDescription, packageAround } from './loader/resolve.ts';
 import { codedError } from './modules/coded-error.ts';
 import type { Realm } from './process/realm.ts';
 import { refusing } from './runtimes/unsupported.ts';
 import { isUserFile } from './source/sites.ts';
 import { bcryptAddon } from './stand-ins/bcrypt.ts';
+import { refusalOfOldPackage } from './stand-ins/versions.ts';
 
 export interface AddonContext {
   readonly realm: Realm;
+  /** The installed package that loads the addon. */
+  readonly owner?: Pick<PackageDescription, 'name' | 'version'> | null;
   /** A Buffer with a copy of the bytes. */
   readonly bufferOf: (bytes: Uint8Array) => Uint8Array;
 }
@@ -57,12 +60,15 @@ export class AddonLoader {
 
   /** The exports of the addon at `path`, which need not exist. */
   load(path: string): unknown {
-    const names = [basename(path, '.node'), packageAround(path)?.name ?? ''];
+    const owner = packageAround(path);
+    const names = [basename(path, '.node'), owner?.name ?? ''];
     const name = names.find((one) => Object.hasOwn(this.#supplied, one));
     if (name === undefined) return this.#placeholder(path) ?? this.#fail(path);
+    const refusal = refusalOfOldPackage(path);
+    if (refusal !== null) throw refusal;
     const bufferOf = (bytes: Uint8Array): Uint8Array => Buffer.from(new Uint8Array(bytes).buffer);
     if (!this.#loaded.has(name)) {
-      this.#loaded.set(name, this.#supplied[name]!({ realm: this.#realm, bufferOf }));
+      this.#loaded.set(name, this.#supplied[name]!({ realm: this.#realm, owner, bufferOf }));
     }
     return this.#loaded.get(name);
   }

@@ -58,7 +58,7 @@ export class Login {
     if (!global.values['security.protocol'].startsWith('sasl')) return null;
     const mechanism = global.values['sasl.mechanisms'];
     if (mechanism === 'GSSAPI') {
-      const advice = 'set sasl.mechanism to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER';
+      const advice = 'set sasl.mechanism to PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512';
       throw new Failure(codes.state, parts.bridge.refusal('Kerberos', advice).message);
     }
     if (mechanism === 'OAUTHBEARER') return new Login(parts);

@@ -140,11 +140,11 @@ Object.setPrototypeOf(
         if (typeof name === 'symbol' || name in target || probedNames.test(name))
           return Reflect.get(target, name, receiver);
         return function (this: NativeClient): never {
-          const what = `the method ${name} of Confluent's addon`;
-          throw this[inner].bridge.refusal(
-            what,
-            'use version 1.11 of its package, or version 3 of node-rdkafka',
-          );
+          const { bridge } = this[inner];
+          const tested = `${bridge.client.name} ${bridge.client.tested}`;
+          const install = bridge.installed.startsWith(`${tested}.`) ? '' : `, install ${tested}`;
+          const what = `the method ${name} of the addon of ${bridge.installed}`;
+          throw bridge.refusal(what, `avoid the call${install}`);
         };
       },
     },

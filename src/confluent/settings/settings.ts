@@ -48,6 +48,12 @@ export class Scope<T extends Record<string, Setting>> {
     const setting = group.settings[name]!;
     if (setting.parse(given, name) === setting.initial) return true;
     const what = `the librdkafka setting ${name}`;
+    if (
+      group.treatment === 'rejected' &&
+      name.includes('oauthbearer') &&
+      !bridge.client.takesTokens
+    )
+      throw bridge.refusal(what, 'use PLAIN or SCRAM');
     if (group.treatment === 'rejected') throw bridge.refusal(what, group.note);
     if (group.treatment === 'reported') bridge.report(name, `${what} is ignored: ${group.note}`);
     return true;

@@ -10,6 +10,7 @@ import type { RuntimeName } from '../runtimes/markers.ts';
 import { isUserFile } from '../source/sites.ts';
 import { readSource } from '../source/source.ts';
 import { siteOfSyntaxError } from '../source/syntax-error.ts';
+import { refusalOfOldPackage } from '../stand-ins/versions.ts';
 import { isCompiled } from '../typescript/compiled-files.ts';
 import { addonOutput } from './addon-failure.ts';
 import { builtinNames } from './builtin-names.ts';
@@ -94,6 +95,8 @@ class ImportCheck {
     }
     const { path } = resolved;
     if (formatOf(path) === 'native') return;
+    const refusal = refusalOfOldPackage(path);
+    if (refusal !== null) fail(`${refusal.message}.`);
     if (link.specifier === '@prisma/client' && readText(path).includes('.prisma/client')) {
       const generated = this.#resolve({ specifier: '.prisma/client', way: 'require' }, path);
       if (typeof generated === 'string') fail(generated);

@@ -26,6 +26,7 @@ type ResolvedFile = { readonly is: 'file'; readonly path: string; readonly suffi
 export interface PackageDescription {
   readonly directory: string;
   readonly name?: string;
+  readonly version?: string;
   readonly main?: string;
   readonly type?: string;
   readonly exports?: unknown;

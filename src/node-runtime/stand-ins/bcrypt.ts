@@ -42,7 +42,9 @@ export function bcryptAddon({ realm }: { realm: Realm }): object {
   };
 }
 
-function saltOf(minor: string, rounds: number, seed: Buffer): string {
+function saltOf(...values: [string, number, Buffer] | [number, Buffer]): string {
+  // bcrypt 1 passes no minor version.
+  const [minor, rounds, seed] = values.length === 2 ? (['a', ...values] as const) : values;
   const cost = String(Math.min(31, Math.max(4, rounds | 0))).padStart(2, '0');
   return `$2${minor}$${cost}$${library().encodeBase64(seed, 16)}`;
 }
