@@ -43,7 +43,8 @@ async function build() {
   const require = createRequire(import.meta.url);
   remove('dist');
   const typescript = dirname(require.resolve('typescript/package.json'));
-  run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json');
+  // It only writes declarations: `npm run types` checks. Each thread would infer the same types again.
+  run(join(typescript, 'bin/tsc'), '-p', 'tsconfig.build.json', '--noCheck', '--singleThreaded');
   await (await import('./bundle.js')).bundle(root);
   for (const folder of ['scenarios/corpus', 'scenarios/clients', 'scenarios/streams'])
     cpSync(join(root, folder), join(root, 'dist', folder), { recursive: true });
