@@ -9,6 +9,15 @@ import { collectGarbage } from './engine-flags.ts';
 const { getHeapStatistics } = v8;
 const memoryUsage = process.memoryUsage.bind(process);
 const mostBytes = Math.min(8 * 1024 ** 3, 0.6 * totalmem());
+const oldSpaceBytes = givenOldSpace();
+
+/** V8's own limit adds the young generation, 192 MiB on Node 24, which a leak cannot use. */
+function givenOldSpace(): number {
+  const variable = runtime === 'deno' ? 'DENO_V8_FLAGS' : 'NODE_OPTIONS';
+  const flags = [process.env[variable], ...process.execArgv].join();
+  const last = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1);
+  return last === undefined ? Number.POSITIVE_INFINITY : Number(last[1]) * 1024 ** 2;
+}
 
 function usedBytes(): number {
   const { heapUsed, external } = memoryUsage();
@@ -19,7 +28,7 @@ function usedBytes(): number {
 function heapShare(): number {
   if (runtime === 'bun') return 0;
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  return used / limit;
+  return used / Math.min(limit, oldSpaceBytes);
 }
 
 let calls = 0;
