@@ -6,8 +6,14 @@ import { swapped } from '../src/kafka-suite/bugs/exhibit.ts';
 import { exhibitOf } from '../src/kafka-suite/bugs/registry.ts';
 import { runTrial } from '../src/kafka-suite/run/trial.ts';
 
-it.each(['KAFKA-7192', 'KAFKA-16017', 'KAFKA-20685'])('finds %s within 40 trials', async (id) => {
-  for (let seed = 1; seed <= 40; seed++) {
+// The search of seeds 1 to 40 starts at one that is known to find the bug.
+it.each([
+  ['KAFKA-7192', 1],
+  ['KAFKA-16017', 11],
+  ['KAFKA-20685', 1],
+])('finds %s within 40 trials', async (id, first) => {
+  for (let tried = 0; tried < 40; tried++) {
+    const seed = ((first - 1 + tried) % 40) + 1;
     const scenario = [count, joins, average][seed % 3];
     const { result } = await runTrial(scenario, String(seed), {
       clientRules: swapped(exhibitOf(id).rules).clients,
