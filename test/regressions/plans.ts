@@ -1,7 +1,7 @@
 /**
  * Each file in `plans/` pins a seed under which its situation recurs, so a regression costs one
- * trial. A change of the code shifts the timing of trials. The test then tries the next seeds, which
- * is slower but still passes. `npm run test:pin` writes the seeds that it finds into the files.
+ * trial. A change of the code shifts the timing of trials. The test then tries the next seeds,
+ * which is slower but passes. `npm run test:pin` writes the seeds that it finds into the files.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
