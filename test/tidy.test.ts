@@ -19,11 +19,12 @@ const directlyBelow: Record<string, readonly string[]> = {
   dependencies: ['services'],
   services: ['harness', 'node-runtime'],
   harness: ['sim'],
-  kafka: ['host'],
+  kafka: ['host', 'formats'],
   'node-runtime': ['host'],
   sim: ['host'],
   real: ['host'],
   host: ['base'],
+  formats: [],
   base: [],
 };
 

@@ -1,12 +1,12 @@
 /** `init --command`: the draft for one service that runs as a real process. */
 
 import { resolve } from 'node:path';
+import { commandsIn } from '../formats/shell.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { Ports } from '../processes/ports.ts';
 import { machineSchema } from '../services/machines/schema.ts';
 import { UsageError } from '../sweep/exit.ts';
 import { addAddress, addObstacle, type Draft, draftOf } from './draft.ts';
-import { commandsIn } from './read/formats/shell.ts';
 
 export const realNetworkWarning =
   'A real process can reach the real network. Never give it production settings.';

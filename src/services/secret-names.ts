@@ -2,14 +2,17 @@
 import { anyOf } from '../base/patterns.ts';
 
 const secretName = anyOf(
-  /(SECRET|PASSWORD|PASSWD|PASSPHRASE|TOKEN|APIKEY|JAAS)S?(_|\d|$|KEY)/,
-  /(^|_)(PASS|PWD|PW|KEYS?|SALT|PEPPER)(_(ID|BASE64|HEX|\d+))?$/,
+  /(SECRETS?|PASSWORDS?|PASSWD|PASSPHRASE|TOKEN|APIKEYS?|JAAS)(_|\d|$|KEY)/,
+  /(^|_)(PASS|PWD|PW|KEYS?|SALT|PEPPER|TOKENS)(_(ID|BASE64|HEX|\d+))?$/,
+  /(^|_)((API|ACCESS|PRIVATE|SIGNING|ENCRYPTION|LICENSE|MASTER)_KEYS?|PASS|PWD)_/,
   /(^|_)(CREDENTIALS?|AUTH|AUTHORIZATION|USER_INFO)$/,
 );
 const settingName = anyOf(
-  /EXPIR|TOPIC|^ALLOW_/,
+  /EXPIR|TOPIC|^ALLOW_|(^|_)(MAX|MIN|NUM)_/,
+  /(^|_)(PARTITION(ING)?|MESSAGE|RECORD|IDEMPOTENCY|ROUTING|CACHE|SORT|SHARD|LOCK)_KEYS?$/,
   /_(TTL|TIME|TIMEOUT|LIFE|LIFETIME|DURATION|AGE|MS|SECONDS|MINUTES|HOURS|DAYS)$/,
   /_(LENGTH|ROUNDS|FILE|PATH|URL|URI|HOST|PORT|NAME|HEADER|PREFIX|TYPE|ALGORITHM|ISSUER|AUDIENCE)$/,
+  /_(LIMIT|COUNT|SIZE|INTERVAL|RATE|ENABLED|MODE|FIELD|ENDPOINT)$/,
 );
 export const knownLook = anyOf(
   /-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*/g,
@@ -30,5 +33,4 @@ export const isSecretName = (name: string): boolean =>
 
 /** A bare `key` is the key of a record, not a credential. */
 export const isCredential = (name: string): boolean =>
-  isSecretName(name) &&
-  !/^((PARTITION|MESSAGE|IDEMPOTENCY|ROUTING)_)?KEYS?$/.test(upperSnake(name));
+  isSecretName(name) && !/^KEYS?$/.test(upperSnake(name));

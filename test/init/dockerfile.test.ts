@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readDockerfile } from '../../src/init/read/formats/dockerfile.ts';
+import { readDockerfile } from '../../src/formats/dockerfile.ts';
 
 it.each([
   ['ENV A=db?a=1&b=2 B=x;y C=(z)#1', { A: 'db?a=1&b=2', B: 'x;y', C: '(z)#1' }],

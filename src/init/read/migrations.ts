@@ -1,8 +1,8 @@
 /** Finds what creates a project's tables: SQL files, or a program that runs before the services. */
 import { basename, dirname } from 'node:path';
 import { anyOf } from '../../base/patterns.ts';
-import type { Container } from './formats/container.ts';
-import { quoted } from './formats/shell.ts';
+import { quoted } from '../../formats/shell.ts';
+import type { Container } from './containers/container.ts';
 import { readCode } from './programs/code.ts';
 import { launchesOf, scriptsOf } from './programs/commands.ts';
 import { usualMigrationCommand } from './programs/migration-tools.ts';

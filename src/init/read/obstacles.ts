@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { commandAdvice } from '../../services/commands/advice.ts';
-import type { Container } from './formats/container.ts';
+import type { Container } from './containers/container.ts';
 import { installedAt } from './programs/code.ts';
 import { scriptsOf } from './programs/commands.ts';
 import { packagesIn } from './programs/entries.ts';

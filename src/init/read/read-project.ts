@@ -2,8 +2,7 @@
 import { basename, resolve } from 'node:path';
 import { isFile, realPath } from '../../node-runtime/loader/package-files.ts';
 import { isSecretName } from '../../services/secret-names.ts';
-import { environmentOf } from './environment.ts';
-import { readContainers } from './formats/compose.ts';
+import { readContainers } from './containers/compose.ts';
 import { addMigrations, setupFor } from './migrations.ts';
 import { checkEntries, checkOthers, checkProgram } from './obstacles.ts';
 import { variablesOf } from './programs/code.ts';
@@ -12,6 +11,7 @@ import type { Project, ProjectService, Signs } from './project.ts';
 import { attempt, isInside, Repository, string } from './repository.ts';
 import { serversIn } from './servers.ts';
 import { serviceOf } from './service.ts';
+import { environmentOf } from './variables/environment.ts';
 import { type Reading, sqlLink, type Wired, wire } from './wiring.ts';
 
 /**
@@ -22,7 +22,7 @@ export function readProject(root: string, signs: readonly Signs[], entry?: strin
   const real = (path: string): string => attempt(() => realPath(path)) ?? path;
   const repository = new Repository(real(resolve(root)));
   const containers = readContainers(repository);
-  const reading = { repository, table: signs, servers: serversIn(repository, signs, containers) };
+  const reading = { repository, table: signs, servers: serversIn(signs, containers) };
   const others = containers.filter(({ image }) => !signs.some(({ images }) => images.test(image)));
   const found = findPrograms(repository, signs, others);
   const programs =

@@ -1,4 +1,5 @@
 /** Bounded access to the files of a project. A file that cannot be parsed becomes an obstacle. */
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
@@ -7,7 +8,7 @@ import { anyOf } from '../../base/patterns.ts';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { decodeText, isMisencoded } from '../../node-runtime/loader/text-encoding.ts';
 import type { Obstacle } from './project.ts';
-import { Secrets } from './secrets.ts';
+import { Secrets } from './variables/secrets.ts';
 
 export type Fields = Record<string, unknown>;
 
@@ -100,6 +101,10 @@ export class Repository {
     return folders.find(isPackage) ?? folders.at(-1)!;
   }
 
+  isIgnored(path: string): boolean {
+    return isIgnored(path) && !isIgnored(this.root);
+  }
+
   relative(path: string): string {
     return relative(this.root, path) || '.';
   }
@@ -150,6 +155,12 @@ function parseYaml(text: string): Parsed {
   const value: unknown = JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 1000 })));
   return { value, errorAt: document.errors[0]?.pos[0] };
 }
+
+/** False without git. The option keeps the repository's configuration from starting a program. */
+export const isIgnored = (path: string): boolean =>
+  spawnSync('git', ['-c', 'core.fsmonitor=false', 'check-ignore', '-q', path], {
+    cwd: dirname(path),
+  }).status === 0;
 
 export function attempt<T>(action: () => T): T | undefined {
   try {

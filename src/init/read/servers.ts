@@ -1,9 +1,10 @@
 /** The servers of a project, and which of them a program uses. */
-import { addressesOf, type Container } from './formats/container.ts';
-import type { Env } from './formats/env-file.ts';
+
+import type { Env } from '../../formats/shell.ts';
+import { addressesOf, type Container } from './containers/container.ts';
 import { containerEnv, keywordsOf, type Program } from './programs/programs.ts';
 import type { Migrations, Signs } from './project.ts';
-import { isInside, type Repository, unique } from './repository.ts';
+import { isInside, unique } from './repository.ts';
 
 export interface Server {
   readonly signs: Signs;
@@ -32,16 +33,12 @@ const isJob = ({ name, command, ports }: Container): boolean =>
     /-topics\b|\bpsql\b|-cli\b|topic create/.test(command));
 
 /** Containers that share an address are one server. */
-export function serversIn(
-  repository: Repository,
-  table: readonly Signs[],
-  containers: readonly Container[],
-): Server[] {
+export function serversIn(table: readonly Signs[], containers: readonly Container[]): Server[] {
   const servers: Server[] = [];
   for (const container of containers) {
     const signs = table.find(({ images }) => images.test(container.image));
     if (signs === undefined || isJob(container)) continue;
-    const env = containerEnv(repository, container);
+    const env = containerEnv(container);
     const advertised = Object.keys(env)
       .filter((name) => signs.advertised?.test(name))
       .flatMap((name) => addressesIn(env[name]!));

@@ -1,11 +1,11 @@
+import type { Env } from '../../formats/shell.ts';
 import { isSecretName } from '../../services/secret-names.ts';
-import { addressesOf } from './formats/container.ts';
-import type { Env } from './formats/env-file.ts';
+import { addressesOf } from './containers/container.ts';
 import { keywordsOf } from './programs/programs.ts';
 import type { ProjectService } from './project.ts';
 import { unique } from './repository.ts';
 import { claim } from './servers.ts';
-import { type Guessing, guess, isOwnPort } from './variables.ts';
+import { type Guessing, guess, isOwnPort } from './variables/guess.ts';
 
 import type { Reading, Wired } from './wiring.ts';
 

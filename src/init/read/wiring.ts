@@ -1,11 +1,12 @@
 /** Connects a program to its servers. */
-import { type Environment, environmentOf } from './environment.ts';
+
 import { dependenciesOf, importsClient, installedAt, variablesOf } from './programs/code.ts';
 import type { Program } from './programs/programs.ts';
 import type { Signs } from './project.ts';
 import type { Repository } from './repository.ts';
 import { type Link, linkTo, type Server } from './servers.ts';
-import { configuredIn, isOwnPort } from './variables.ts';
+import { type Environment, environmentOf } from './variables/environment.ts';
+import { configuredIn, isOwnPort } from './variables/guess.ts';
 
 export interface Reading {
   readonly repository: Repository;

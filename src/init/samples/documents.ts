@@ -1,7 +1,7 @@
 /** Requests and shapes in files that are not code. */
 import { basename } from 'node:path';
+import { commandsIn } from '../../formats/shell.ts';
 import { isSecretName } from '../../services/secret-names.ts';
-import { commandsIn } from '../read/formats/shell.ts';
 import {
   type Fields,
   fields,

@@ -5,7 +5,7 @@ import { isCredential } from '../../services/secret-names.ts';
 import { readCode } from '../read/programs/code.ts';
 import type { Project, ProjectService } from '../read/project.ts';
 import { attempt, fields, isFields, isInside, Repository, unique } from '../read/repository.ts';
-import type { Secrets } from '../read/secrets.ts';
+import type { Secrets } from '../read/variables/secrets.ts';
 import { readDocument } from './documents.ts';
 import { readHandlers } from './handlers.ts';
 import type { Findings, Samples } from './sample.ts';

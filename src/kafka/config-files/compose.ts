@@ -1,5 +1,5 @@
 /** The `environment` of the services of a Compose file, in YAML or JSON. */
-import { isMap, isNode, LineCounter, parseDocument } from 'yaml';
+import { parseCompose, variablesIn } from '../../formats/compose.ts';
 import { settingName } from './environment.ts';
 import type { FileSetting, Reject } from './properties.ts';
 
@@ -17,27 +17,11 @@ interface Service {
 
 /** A reference to a variable is kept, as `${NAME}`, because its value is not in the file. */
 export function composeSettings(lines: readonly string[], reject: Reject): FileSetting[] {
-  const lineCounter = new LineCounter();
-  // With this schema every value stays the text that was written.
-  const options = {
-    schema: 'failsafe',
-    merge: true,
-    uniqueKeys: false,
-    logLevel: 'error',
-  } as const;
-  const document = parseDocument(lines.join('\n'), { ...options, lineCounter });
-  const lineAt = (offset = 0): number => lineCounter.linePos(offset).line;
-  const [error] = document.errors;
-  if (error) reject(lineAt(error.pos[0]), `invalid YAML (${error.code}): correct the line`);
-  let services: Record<string, Service | null>;
-  try {
-    services = document.toJS({ maxAliasCount: 1000 })?.services ?? {};
-  } catch {
-    return reject(1, 'a YAML alias cannot be resolved: give the output of docker compose config');
-  }
+  const { data, error, linesOf } = parseCompose(lines.join('\n'));
+  if (error) reject(error.line, error.problem);
+  const services = (data.services ?? {}) as Record<string, Service | null>;
   return Object.entries(services).flatMap(([service, definition]) => {
-    const node = isMap(document.contents) && document.getIn(['services', service], true);
-    const [from = 1, , to = lines.length] = (isNode(node) && node.range?.map(lineAt)) || [];
+    const [from = 1, to = lines.length] = linesOf(service);
     const settings = variablesOf(definition?.environment ?? {}).map(([variable, value]) => {
       const mentions = (line: string): boolean =>
         !/^\s*#/.test(line) && line.split(/\W/).includes(variable);
@@ -54,12 +38,9 @@ export function composeSettings(lines: readonly string[], reject: Reject): FileS
 }
 
 function variablesOf(environment: object): [variable: string, value: string][] {
-  const pairs = Array.isArray(environment)
-    ? environment.map((entry) => String(entry).split(/=(.*)/s))
-    : Object.entries(environment);
-  return pairs.map(([variable = '', value]) => [
-    variable.trim(),
-    String(value ?? `$${variable}`)
+  return variablesIn(environment).map(([variable, value]) => [
+    variable,
+    (value ?? `$${variable}`)
       .replace(/\$(\$|[A-Za-z_]\w*)/g, (_, name: string) => (name === '$' ? name : `\${${name}}`))
       .trim(),
   ]);

@@ -1,4 +1,5 @@
 /** `KAFKA_*` variables, as in env files, shell scripts and parts of Dockerfiles and Compose files. */
+import { unquote, wordsOf } from '../../formats/shell.ts';
 import { logicalLine, type Parsed } from './properties.ts';
 
 const assignment =
@@ -26,25 +27,6 @@ export function parseVariable(lines: readonly string[], at: number): Parsed | nu
   }
   const value = unquote(quote + parts.join('\n').split(closing)[0]! + quote).trim();
   return { name, variable, value, length: length + parts.length - 1 };
-}
-
-const word = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|\S)+/gs;
-
-/** Splits at white space outside quotes. The words keep their quotes. */
-export const wordsOf = (text: string): string[] => text.match(word) ?? [];
-
-/** Removes quotes and escapes as a shell does. `expand` gets each `$NAME` and `${...}`. */
-export function unquote(text: string, expand = (reference: string): string => reference): string {
-  const inner = (part: string): string =>
-    part.replace(
-      /\\(["\\$])|\$\w+|\$\{[^}]*\}/g,
-      (all, escaped?: string) => escaped ?? expand(all),
-    );
-  return text.replace(
-    /"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)|\$\w+|\$\{[^}]*\}/gs,
-    (all, double?: string, single?: string, escaped?: string) =>
-      double === undefined ? (single ?? escaped ?? expand(all)) : inner(double),
-  );
 }
 
 /**

@@ -1,12 +1,21 @@
 /** Follows a shell command through scripts and wrappers to the programs that it starts. */
 import { basename, join, relative, resolve } from 'node:path';
 import { anyOf } from '../../../base/patterns.ts';
+import { commandsIn, type Env, interpolate, quoted } from '../../../formats/shell.ts';
 import { isDirectory, isFile } from '../../../node-runtime/loader/package-files.ts';
-import { type Env, envFileFor, interpolate } from '../formats/env-file.ts';
-import { commandsIn, quoted, splitOptions } from '../formats/shell.ts';
 import { type Fields, fields, type Repository, string } from '../repository.ts';
-import { applicationsIn, mainOf, nestEntry, packagesIn, pathsFor, sourceOf } from './entries.ts';
+import { envFileFor } from '../variables/env-file.ts';
+import {
+  applicationsIn,
+  installedCommand,
+  mainOf,
+  nestEntry,
+  packagesIn,
+  pathsFor,
+  sourceOf,
+} from './entries.ts';
 import { migrationCommand } from './migration-tools.ts';
+import { splitOptions } from './options.ts';
 
 export interface Launch {
   readonly entry: string;
@@ -14,13 +23,17 @@ export interface Launch {
   readonly args: readonly string[];
   readonly env: Env;
   readonly envFiles: readonly string[];
+  /** Its command replaces references to variables in `envFiles`. */
+  readonly expandsEnvFiles?: boolean | undefined;
   readonly isSetup: boolean;
 }
 
-interface Shell extends Pick<Launch, 'cwd' | 'env' | 'envFiles'> {
+interface Shell extends Pick<Launch, 'cwd' | 'env' | 'envFiles' | 'expandsEnvFiles'> {
   readonly repository: Repository;
   /** The variables of the container, for `$NAME`. */
   readonly outer: Env;
+  /** The command of an installed package counts as a service, which loads the project's code. */
+  readonly runsHosts: boolean;
   /** Ends scripts that call each other. */
   readonly budget: { steps: number };
 }
@@ -66,8 +79,17 @@ export const launchesOf = (
   cwd: string,
   command: string,
   outer: Env = {},
+  runsHosts = false,
 ): Launch[] =>
-  followText(command, { repository, cwd, outer, env: {}, envFiles: [], budget: { steps: 500 } });
+  followText(command, {
+    repository,
+    cwd,
+    outer,
+    runsHosts,
+    env: {},
+    envFiles: [],
+    budget: { steps: 500 },
+  });
 
 function followText(text: string, start: Shell): Launch[] {
   let shell = start;
@@ -98,11 +120,11 @@ const withFiles = (shell: Shell, paths: readonly string[]): Shell => ({
 function launch(
   entry: string | undefined,
   args: readonly string[],
-  { cwd, env, envFiles }: Shell,
+  { cwd, env, envFiles, expandsEnvFiles }: Shell,
 ): Launch[] {
   if (entry === undefined) return [];
   const isSetup = setupFile.test(entry);
-  return [{ entry, cwd, args, env, envFiles, isSetup }];
+  return [{ entry, cwd, args, env, envFiles, expandsEnvFiles, isSetup }];
 }
 
 function follow(words: readonly string[], shell: Shell): Launch[] {
@@ -113,9 +135,10 @@ function follow(words: readonly string[], shell: Shell): Launch[] {
   const name = basename(first);
   const migration = migrationCommand(cwd, first, args);
   if (migration !== undefined) return launch(migration.entry, migration.args, shell);
+  if (/^dotenvx?$/.test(name)) return followDotenv(args, shell);
   if (wrapper.test(name)) {
-    const { values, rest } = splitOptions(args.slice(args[0] === 'run' ? 1 : 0), /^-[ef]$/);
-    return follow(rest, withFiles(shell, values(/^-[ef]$/)));
+    const { values, rest } = splitOptions(args, /^(-[ef]|--file)$/);
+    return follow(rest, withFiles(shell, values(/^(-f|--file)$/)));
   }
   if (/^(ba|a|z)?sh$/.test(name)) {
     const { values, rest } = splitOptions(args, /^-\w*c$/);
@@ -131,7 +154,10 @@ function follow(words: readonly string[], shell: Shell): Launch[] {
   if (manager.test(name)) return followManager(name, args, shell);
   if (runner.test(name)) return followRunner(name, args, shell);
   if (/^(wait|dockerize)/.test(name)) return followWrapped(args, shell);
-  if (!/[./]/.test(first)) return [];
+  if (!/[./]/.test(first)) {
+    const program = shell.runsHosts ? installedCommand(cwd, first) : undefined;
+    return launch(program, args, shell).map((one) => ({ ...one, isSetup: false }));
+  }
   const text = repository.text(pathsFor(cwd, first).find(isFile) ?? '');
   if (/\.[cm]?[jt]s$/.test(first) || /^#!.*node/.test(text))
     return launch(sourceOf(cwd, first), args, shell);
@@ -140,6 +166,25 @@ function follow(words: readonly string[], shell: Shell): Launch[] {
     shell,
   );
   return started.length > 0 ? started : followWrapped(args, shell);
+}
+
+/** dotenv-cli and dotenvx expand references, and let the first file win. */
+function followDotenv(args: readonly string[], shell: Shell): Launch[] {
+  const [file, variable] = [/^(-[ef]|--env-file)$/, /^(-v|--env)$/];
+  const words = args.slice(args[0] === 'run' ? 1 : 0);
+  const { values, rest } = splitOptions(words, anyOf(file, variable, /^-c$/));
+  const [stage] = values(/^-c$/);
+  const staged = stage && stage !== '--' ? [`.${stage}.local`, '.local', `.${stage}`] : ['.local'];
+  const files = (values(file).length > 0 ? values(file) : ['.env']).flatMap((path) => [
+    ...(stage === undefined ? [] : staged)
+      .map((ending) => path + ending)
+      .filter((one) => isFile(resolve(shell.cwd, one))),
+    path,
+  ]);
+  const overrides = values(/^(-o|--override|--overload)$/).length > 0;
+  const expandsEnvFiles = values(/^--no-expand$/).length === 0;
+  const loaded = withFiles({ ...shell, expandsEnvFiles }, overrides ? files : files.reverse());
+  return follow(rest, values(variable).reduce(assign, loaded));
 }
 
 /** The command among the arguments of a program such as `wait-for-it.sh`. */

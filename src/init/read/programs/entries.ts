@@ -1,6 +1,7 @@
 /** Finds source files: behind a built file, a NestJS project or an Nx project. */
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
-import { isFile } from '../../../node-runtime/loader/package-files.ts';
+import { isFile, realPath } from '../../../node-runtime/loader/package-files.ts';
+import { foldersAbove } from '../../../node-runtime/runtimes/markers.ts';
 import { optionsFor } from '../../../node-runtime/typescript/tsconfig.ts';
 import { attempt, fields, isInside, type Repository, string } from '../repository.ts';
 
@@ -76,3 +77,11 @@ export const packagesIn = (repository: Repository): string[] => [
     ...repository.find(/\/(package\.json|deno\.jsonc?)$/).map((file) => dirname(file)),
   ]),
 ];
+
+/** The JavaScript file behind a command in node_modules/.bin. */
+export const installedCommand = (folder: string, name: string): string | undefined =>
+  foldersAbove(join(folder, 'package.json'))
+    .map((one) => join(one, 'node_modules/.bin', name))
+    .filter(isFile)
+    .map(realPath)
+    .find((path) => !path.includes('/.bin/'));

@@ -1,8 +1,8 @@
 /** The command-line tools whose migrations are programs. */
 import { basename, join, relative } from 'node:path';
+import { quoted } from '../../../formats/shell.ts';
 import { isFile } from '../../../node-runtime/loader/package-files.ts';
 import { foldersAbove } from '../../../node-runtime/runtimes/markers.ts';
-import { quoted } from '../formats/shell.ts';
 import type { Repository } from '../repository.ts';
 import { sourceOf } from './entries.ts';
 

@@ -1,8 +1,8 @@
 /** The programs of a package, judged without a compose file. */
 import { basename, dirname, join } from 'node:path';
 import { anyOf } from '../../../base/patterns.ts';
-import { readDockerfile } from '../formats/dockerfile.ts';
-import { quoted } from '../formats/shell.ts';
+import { readDockerfile } from '../../../formats/dockerfile.ts';
+import { quoted } from '../../../formats/shell.ts';
 import type { Signs } from '../project.ts';
 import { fields, type Repository } from '../repository.ts';
 import { dependenciesOf, importsClient, listens, readCode } from './code.ts';
@@ -95,7 +95,8 @@ export function launchesIn(
     if (!imported.has(other.entry) && !found.some(({ entry }) => entry === other.entry))
       found.push(other);
   }
-  return found;
+  if (found.length > 0 || !isBackEnd) return found;
+  return launchesOf(repository, folder, 'npm run start', {}, true).slice(-1);
 }
 
 /** Whether the package depends on a web framework or on the client of a server. */

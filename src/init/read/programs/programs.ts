@@ -1,10 +1,12 @@
 /** The programs of a project: those that its containers start, and those of its other packages. */
 import { basename, dirname, join, relative } from 'node:path';
-import type { Container } from '../formats/container.ts';
-import { readDockerfile } from '../formats/dockerfile.ts';
-import { type Env, parseEnvFile } from '../formats/env-file.ts';
+import { readDockerfile } from '../../../formats/dockerfile.ts';
+import type { Env } from '../../../formats/shell.ts';
+import { isUserFile } from '../../../node-runtime/source/sites.ts';
+import type { Container } from '../containers/container.ts';
+import { readWorkloads } from '../containers/kubernetes.ts';
 import type { Signs } from '../project.ts';
-import { isInside, isPackage, type Repository, unique } from '../repository.ts';
+import { isInside, isPackage, type Repository, string, unique } from '../repository.ts';
 import { type Code, readCode } from './code.ts';
 import { type Launch, launchesOf, plainLaunch } from './commands.ts';
 import { packagesIn, pathsFor } from './entries.ts';
@@ -15,6 +17,8 @@ export interface Program extends Launch {
   readonly container: Container | null;
   /** From its Dockerfile. */
   readonly imageEnv: Env;
+  /** From its Kubernetes manifest, if no compose file starts it. */
+  readonly manifestEnv: Env;
   readonly code: Code;
 }
 
@@ -52,7 +56,8 @@ export function findPrograms(
     programs.filter((one) => !one.isSetup).map((one) => repository.packageOf(one.entry)),
   );
   for (const launch of plain) {
-    const folder = launch.isSetup ? launch.cwd : repository.packageOf(launch.entry);
+    const folder =
+      isUserFile(launch.entry) && !launch.isSetup ? repository.packageOf(launch.entry) : launch.cwd;
     if (contained.has(folder) || programs.some((one) => isSame(one, launch))) continue;
     const isAlone = !plain.some(
       (one) =>
@@ -65,7 +70,18 @@ export function findPrograms(
         : nameOf(launch.entry);
     programs.push(programOf(repository, launch, null, name));
   }
-  return programs.filter(({ container }) => container?.replicas !== 0);
+  const workloads = readWorkloads(repository);
+  const isOnly = workloads.length === 1 && programs.filter((one) => !one.isSetup).length === 1;
+  return programs
+    .filter(({ container }) => container?.replicas !== 0)
+    .map((one) => {
+      const packageName = basename(string(repository.manifest(one.cwd).name));
+      const keys = [one.name, nameOf(one.entry), packageName].map(keywordsOf).filter(Boolean);
+      const own = keys
+        .map((key) => workloads.find(({ names }) => isOnly || names.map(keywordsOf).includes(key)))
+        .find(Boolean);
+      return one.container === null && own ? { ...one, manifestEnv: own.env } : one;
+    });
 }
 
 /** A program that the project's files do not mention. */
@@ -80,7 +96,14 @@ function programOf(
 ): Program {
   const imageEnv =
     container?.imageEnv ?? readDockerfile(repository.text(join(launch.cwd, 'Dockerfile'))).env;
-  return { ...launch, name, container, imageEnv, code: readCode(repository, launch.entry) };
+  return {
+    ...launch,
+    name,
+    container,
+    imageEnv,
+    manifestEnv: {},
+    code: readCode(repository, launch.entry),
+  };
 }
 
 const isSame = (a: Launch, b: Launch): boolean =>
@@ -102,8 +125,11 @@ export const keywordsOf = (name: string): string =>
     .map((word) => word.replace(/s$/, ''))
     .join('-');
 
-export const containerEnv = (repository: Repository, { imageEnv, envFiles, env }: Container): Env =>
-  Object.assign({}, imageEnv, ...envFiles.map((file) => parseEnvFile(repository.text(file))), env);
+export const containerEnv = ({ imageEnv, fileEnv, env }: Container): Env => ({
+  ...imageEnv,
+  ...fileEnv,
+  ...env,
+});
 
 function startedBy(
   repository: Repository,
@@ -111,7 +137,7 @@ function startedBy(
   plain: readonly Launch[],
 ): Launch[] {
   const folders = foldersOf(container).filter((one) => isInside(one, repository.root));
-  const env = repository.secrets.hideAll(containerEnv(repository, container));
+  const env = repository.secrets.hideAll(containerEnv(container));
   const services = plain.filter((one) => !one.isSetup);
   for (const folder of folders) {
     const launches = launchesOf(repository, folder, container.command, env).filter(

@@ -1,5 +1,5 @@
 /** Replaces the secrets in a project's files by placeholders. */
-import { isSecretName, knownLook } from '../../services/secret-names.ts';
+import { isSecretName, knownLook } from '../../../services/secret-names.ts';
 
 const looksRandom = (word: string): boolean => (word.match(/\d[a-z]/gi) ?? []).length >= 3;
 
@@ -8,7 +8,8 @@ export class Secrets {
 
   /** `value` without secrets. Equal secrets get equal placeholders. */
   hide(name: string, value: string): string {
-    const isSwitch = /^(|true|false|yes|no|none|\d{1,2})$/i.test(value);
+    const isSwitch =
+      /^(|true|false|yes|no|none|on|off|(dis|en)abled|required|optional|\d{1,2})$/i.test(value);
     if (isSecretName(name) && !isSwitch) return this.placeholder(value);
     return value
       .replace(

@@ -1,5 +1,7 @@
 /** A compose service together with its Dockerfile. */
 import { resolve } from 'node:path';
+import { type Image, readDockerfile } from '../../../formats/dockerfile.ts';
+import { type Env, quoted } from '../../../formats/shell.ts';
 import {
   type Fields,
   fields,
@@ -9,9 +11,7 @@ import {
   string,
   unique,
 } from '../repository.ts';
-import { type Image, readDockerfile } from './dockerfile.ts';
-import { type Env, envFileFor } from './env-file.ts';
-import { quoted } from './shell.ts';
+import { parseComposeEnv } from '../variables/env-file.ts';
 
 export interface Container {
   readonly name: string;
@@ -27,6 +27,8 @@ export interface Container {
   /** `env` overrides `envFiles`, which override `imageEnv`. */
   readonly env: Env;
   readonly envFiles: readonly string[];
+  /** What Compose reads in `envFiles`. */
+  readonly fileEnv: Env;
   readonly imageEnv: Env;
   readonly hosts: readonly string[];
   readonly ports: readonly { readonly inner: number; readonly published: number }[];
@@ -47,11 +49,11 @@ export function containerOf(
   const context = service.build ? string(build.context) || folder : null;
   const dockerfile = context && resolve(context, string(build.dockerfile) || 'Dockerfile');
   const text = string(build.dockerfile_inline) || repository.text(dockerfile ?? '');
-  const image = readDockerfile(
-    text,
-    repository.secrets.hideAll(fields(build.args) as Env),
-    string(build.target),
-  );
+  const hide = (env: Env): Env => repository.secrets.hideAll(env);
+  const args = hide(fields(build.args) as Env);
+  const image = readDockerfile(text, { args, target: string(build.target) });
+  const envFiles = list(service.env_file).map(string);
+  const envText = envFiles.map((file) => repository.text(file)).join('\n');
   const shell = (value: unknown): string =>
     Array.isArray(value) ? quoted(value.map(string)) : string(value);
   const command = service.command ?? (service.entrypoint ? '' : image.command);
@@ -68,7 +70,8 @@ export function containerOf(
     command: `${shell(service.entrypoint ?? image.entrypoint)} ${shell(command)}`.trim(),
     workdir: string(service.working_dir) || image.workdir,
     env: fields(service.environment) as Env,
-    envFiles: list(service.env_file).flatMap((path) => envFileFor(string(path)) ?? []),
+    envFiles,
+    fileEnv: parseComposeEnv(envText, service.interpolation as Env | undefined, hide),
     imageEnv: image.env,
     hosts: unique([name, service.hostname, service.container_name, ...aliases].map(string)).filter(
       Boolean,

@@ -1,10 +1,10 @@
 /** What the name of a variable says about its value. */
 
-import { anyOf } from '../../base/patterns.ts';
-import { isSecretName } from '../../services/secret-names.ts';
-import type { Env } from './formats/env-file.ts';
-import type { Signs } from './project.ts';
-import { addressesIn, type Link } from './servers.ts';
+import { anyOf } from '../../../base/patterns.ts';
+import type { Env } from '../../../formats/shell.ts';
+import { isSecretName } from '../../../services/secret-names.ts';
+import type { Signs } from '../project.ts';
+import { addressesIn, type Link } from '../servers.ts';
 
 const parts = {
   port: /PORT$/,

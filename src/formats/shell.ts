@@ -1,0 +1,62 @@
+/**
+ * Shell text: its commands, words, quotes and variables. Conditions and loops are not evaluated.
+ * The package shell-quote cannot read a script, because it takes a line break for a space.
+ */
+
+export type Env = Record<string, string>;
+
+const maxValueLength = 65_536;
+const reference = /\$(?:\$|([A-Za-z_]\w*)|\{(\w+)(?:(:?)([-+?])((?:[^{}]|\{[^{}]*\})*))?\})/g;
+const token =
+  /#.*|\d?[<>]+&?[ \t]*[^\s;&|]+|&&|\|\||[;&|\n]|(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s;&|()"'])+/g;
+
+export function commandsIn(text: string): string[][] {
+  const commands: string[][] = [];
+  let words: string[] = [];
+  for (const [word] of `${text.replaceAll('\\\n', ' ')}\n`.matchAll(token)) {
+    if (/^[;&|\n]/.test(word)) {
+      if (words.length > 0) commands.push(words);
+      words = [];
+    } else if (!/^(#|\d?[<>])/.test(word)) words.push(unquote(word));
+  }
+  return commands;
+}
+
+/** Shell text that splits into `words` again. */
+export const quoted = (words: readonly string[]): string =>
+  words.map((word) => `"${word.replace(/["\\]/g, '\\$&')}"`).join(' ');
+
+/** Splits at white space outside quotes. Operators are part of a word, and quotes stay. */
+export const wordsOf = (text: string, sign = '\\'): string[] =>
+  text.match(new RegExp(`(?:${inQuotes(sign)}|\\$\\{[^}]*\\}|\\S)+`, 'gs')) ?? [];
+
+const inQuotes = (sign: string): string =>
+  `"((?:\\${sign}.|[^"\\${sign}])*)"|'([^']*)'|\\${sign}(.)`;
+
+/** Removes quotes and the escape `sign`. `expand` gets each reference outside single quotes. */
+export function unquote(text: string, expand = (all: string): string => all, sign = '\\'): string {
+  const variable = /\$\w+|\$\{(?:[^{}]|\{[^{}]*\})*\}/.source;
+  const inner = new RegExp(`\\${sign}(["$\\${sign}])|${variable}`, 'g');
+  return text.replace(
+    new RegExp(`${inQuotes(sign)}|${variable}`, 'gs'),
+    (all, double?: string, single?: string, escaped?: string) =>
+      double?.replace(inner, (part, plain?: string) => plain ?? expand(part)) ??
+      single ??
+      escaped ??
+      expand(all),
+  );
+}
+
+/** Replaces `$NAME`, `${NAME}`, `${NAME:-default}` and `${NAME:+other}` as Compose does. */
+export function interpolate(text: string, env: Env, unset = (_name: string): string => ''): string {
+  return text
+    .replace(reference, (all, bare, braced, colon, operator, other) => {
+      if (all === '$$') return '$';
+      const name: string = bare ?? braced;
+      const value = Object.hasOwn(env, name) ? env[name] : undefined;
+      const isSet = colon ? Boolean(value) : value !== undefined;
+      if (operator === '+') return isSet ? interpolate(other, env, unset) : '';
+      return operator === '-' && !isSet ? interpolate(other, env, unset) : (value ?? unset(name));
+    })
+    .slice(0, maxValueLength);
+}
