@@ -31,6 +31,7 @@ export interface PackageDescription {
   readonly type?: string;
   readonly exports?: unknown;
   readonly imports?: unknown;
+  readonly _moduleAliases?: Readonly<Record<string, unknown>>;
 }
 
 const endings = ['', '.js', '.json', '.node', '.cjs', '.mjs', '.ts', '.tsx'];
@@ -99,7 +100,18 @@ function look(specifier: string, from: string, way: Way): Resolved | null {
     return asFile(path, way, folderName.test(specifier)) ?? unbuiltAt(path);
   }
   if (specifier.startsWith('#')) return ownImport(specifier, from, way);
-  return inPackages(specifier, from, way);
+  return inPackages(specifier, from, way) ?? byModuleAlias(specifier, from);
+}
+
+/** The package module-alias adds these when the program runs, but imports are checked before. */
+function byModuleAlias(specifier: string, from: string): Resolved | null {
+  const { directory = '', _moduleAliases: aliases } = packageAround(from) ?? {};
+  const [alias] = Object.keys(aliases ?? {})
+    .filter((one) => `${specifier}/`.startsWith(`${one}/`))
+    .sort((a, b) => b.length - a.length);
+  if (alias === undefined) return null;
+  const path = join(directory, String(aliases![alias]), specifier.slice(alias.length));
+  return asFile(path, 'require') ?? unbuiltAt(path);
 }
 
 function lookFromTypeScript(specifier: string, from: string, way: Way): Resolved | null {

@@ -43,11 +43,44 @@ export const makeUrl: MakeModule = ({ module }) => {
   return { ...url, pathToFileURL: (path: unknown) => pathToFileURL(absolute(path)) };
 };
 
+const { types } = runtimeModule('util') as unknown as typeof import('node:util');
+const isObject = (value: unknown): boolean => value !== null && typeof value === 'object';
+
+/** Node 20 has them, and Node 23 has removed them. */
+const typeChecks: Record<string, (value: unknown) => boolean> = {
+  isBoolean: (value) => typeof value === 'boolean',
+  isBuffer: Buffer.isBuffer,
+  isDate: types.isDate,
+  isError: (value) => types.isNativeError(value) || value instanceof Error,
+  isFunction: (value) => typeof value === 'function',
+  isNull: (value) => value === null,
+  isNullOrUndefined: (value) => value === null || value === undefined,
+  isNumber: (value) => typeof value === 'number',
+  isObject,
+  isPrimitive: (value) => !isObject(value) && typeof value !== 'function',
+  isRegExp: types.isRegExp,
+  isString: (value) => typeof value === 'string',
+  isSymbol: (value) => typeof value === 'symbol',
+  isUndefined: (value) => value === undefined,
+};
+
+/** Node 25 has removed `SlowBuffer`, and Node 24 warns of it on the real standard error. */
+export const makeBuffer: MakeModule = () => {
+  function SlowBuffer(size: number): Buffer {
+    return Buffer.alloc(size);
+  }
+  Object.setPrototypeOf(SlowBuffer.prototype, Uint8Array.prototype);
+  return Object.assign(
+    copyOf('buffer', (key) => key === 'SlowBuffer'),
+    { SlowBuffer },
+  );
+};
+
 export const makeUtil: MakeModule = (context) => {
   const { realm, process } = context;
   const util = copyOf('util');
   const parseArgs = util.parseArgs as AnyFunction;
-  return Object.assign(util, {
+  return Object.assign(util, typeChecks, {
     callbackify: callbackify(realm),
     debuglog: (section: string) => debugLog(context, section),
     debug: (section: string) => debugLog(context, section),

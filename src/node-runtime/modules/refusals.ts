@@ -10,7 +10,7 @@ import { runtimeModule } from './runtime.ts';
 /** By module: what to do instead. */
 export const advice: Readonly<Record<string, string>> = {
   child_process: 'a machine runs one process; start another machine for the other program',
-  cluster: 'a machine runs one process; start one machine for each worker',
+  cluster: "a machine runs one process; set NODE_UNIQUE_ID: '1' in its env to run it as a worker",
   worker_threads: 'a machine has one thread; let the package work in its own, or replace it',
   dgram: 'the simulated network carries TCP only',
   http2: 'use HTTP/1.1',
@@ -60,7 +60,7 @@ export const workerThreads: Readonly<Record<string, unknown>> = {
   markAsUntransferable() {},
 };
 
-export const clusterFacts: Readonly<Record<string, unknown>> = {
+const clusterFacts: Readonly<Record<string, unknown>> = {
   isPrimary: true,
   isMaster: true,
   isWorker: false,
@@ -71,4 +71,14 @@ export const clusterFacts: Readonly<Record<string, unknown>> = {
   setupPrimary() {},
   setupMaster() {},
   on() {},
+};
+
+/** As in Node, a process with NODE_UNIQUE_ID is a worker. It has no primary to send messages to. */
+export const makeCluster: MakeModule = (context) => {
+  const { process } = context;
+  if (!process.env.NODE_UNIQUE_ID) return refuse('cluster', clusterFacts)(context);
+  const Emitter = context.module('events') as new () => object;
+  const worker = Object.assign(new Emitter(), { id: Number(process.env.NODE_UNIQUE_ID), process });
+  const role = { isPrimary: false, isMaster: false, isWorker: true, worker };
+  return refuse('cluster', { ...clusterFacts, ...role })(context);
 };

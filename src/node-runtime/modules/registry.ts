@@ -11,10 +11,10 @@ import { makeHttp, makeHttps } from './http/http.ts';
 import { makeOs, makeTty } from './machine.ts';
 import { makeNet } from './net/net.ts';
 import { makeConsole, makeModule, makeProcess } from './own-state.ts';
-import { makePath, makeUrl, makeUtil, makeV8, pass, passFunction } from './passed.ts';
+import { makeBuffer, makePath, makeUrl, makeUtil, makeV8, pass, passFunction } from './passed.ts';
 import { makePerformanceHooks } from './performance/performance.ts';
 import { makeReadline } from './readline.ts';
-import { clusterFacts, refuse, workerThreads } from './refusals.ts';
+import { makeCluster, refuse, workerThreads } from './refusals.ts';
 import { makeStream, makeStreamConsumers, makeWebStreams } from './stream.ts';
 import { makeTimers, makeTimersPromises } from './timers.ts';
 import { makeTls } from './tls.ts';
@@ -24,9 +24,9 @@ export const runtimeModules: Readonly<Record<string, MakeModule>> = {
   assert: passFunction('assert'),
   'assert/strict': passFunction('assert/strict'),
   async_hooks: makeAsyncHooks,
-  buffer: pass('buffer'),
+  buffer: makeBuffer,
   child_process: refuse('child_process'),
-  cluster: refuse('cluster', clusterFacts),
+  cluster: makeCluster,
   console: makeConsole,
   constants: pass('constants'),
   crypto: makeCrypto,
