@@ -15,6 +15,7 @@ import { outOfMemory, whyOutOfMemory } from './memory.ts';
 import { inRealTime, KeptTrace } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
+import { withoutUnprovided } from './unprovided.ts';
 import { withUsualAddress } from './usual-address.ts';
 
 /** The result of a trial, with its plan and history. */
@@ -60,7 +61,8 @@ async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
     if (findsCallSites) stopTrackingSites();
     return commands?.close();
   });
-  const { result } = outcome;
+  const given = outcome.result as TrialResult;
+  const result = services === null ? given : withoutUnprovided(given, services.context);
   const reason =
     result.reason === outOfMemory
       ? await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!)

@@ -4,6 +4,7 @@
  * error. It does not verify that every operation succeeds.
  */
 
+import { refusalWords } from '../../node-runtime/loader/refused.ts';
 import type { Refusal } from '../../node-runtime/probe/probe.ts';
 import { realProcessHint } from '../commands/advice.ts';
 import type { ServiceContext } from '../context.ts';
@@ -11,24 +12,57 @@ import type { FailingOperation } from '../dependency.ts';
 import { kindsOf } from '../dependency.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { addressName, parseAddress } from '../machines/router.ts';
+import { instancesOf } from '../machines/schema.ts';
 
 export function checkWork(context: ServiceContext): void {
   const { inconclusive, warnings } = context.findings;
-  for (const [service, { mayNotReach = [] }] of Object.entries(context.machines)) {
-    const allowed = mayNotReach.map((one) => addressName(parseAddress(one)));
+  for (const service of Object.keys(context.machines)) {
     for (const address of unreachedBy(context, service)) {
-      const message = `${service} never reached ${address}, where nothing listens`;
-      if (allowed.includes(address)) warnings.add('not-reached', service, message, 1, address);
-      else
-        inconclusive.push(
-          `${message}: add its machine and list it in addresses, or list it in stubs or in machines.${service}.mayNotReach`,
-        );
+      const message = neverReached(service, address);
+      if (mayNotReach(context, service, address))
+        warnings.add('not-reached', service, message, 1, address);
+      else inconclusive.push(`${message}: ${remedyFor(service)}`);
     }
     for (const { message, count, operation, isDecisive } of failingOperations(context, service)) {
       if (isDecisive) inconclusive.push(message);
       else warnings.add('statement-failed', service, message, count, operation);
     }
   }
+}
+
+const neverReached = (service: string, address: string): string =>
+  `${service} never reached ${address}, where nothing listens`;
+
+const remedyFor = (service: string): string =>
+  `add its machine and list it in addresses, or list it in stubs or in machines.${service}.mayNotReach`;
+
+const mayNotReach = ({ machines }: ServiceContext, service: string, address: string): boolean =>
+  machines[service]!.mayNotReach?.some((one) => addressName(parseAddress(one)) === address) ??
+  false;
+
+/**
+ * What a service needed and the trial did not provide, each with its remedy. Another service that
+ * never listened is not among them. A refused call counts if the service failed on it, or if it
+ * recurred in one process: a package that probes for a feature does so once.
+ */
+export function lacksOf(context: ServiceContext, service: string, hasExited: boolean): string[] {
+  const own = context.processes.all.filter((one) => one.service === service);
+  const machines = [...instancesOf(context)].flatMap(([name, all]) => [name, ...all]);
+  const refusals = context.findings.warnings.all.filter(
+    ({ rule, subject, count }) =>
+      rule === 'refused-call' &&
+      subject === service &&
+      (count > own.length || (hasExited && own.some(({ error }) => error.includes(refusalWords)))),
+  );
+  return [
+    ...refusals.map(({ message }) => message),
+    ...unreachedBy(context, service)
+      .filter(
+        (one) => !mayNotReach(context, service, one) && !machines.includes(parseAddress(one).host),
+      )
+      .map((address) => `${neverReached(service, address)}: ${remedyFor(service)}`),
+    ...failingOperations(context, service).flatMap((one) => (one.isDecisive ? one.message : [])),
+  ];
 }
 
 /** A service that catches a refusal takes a path that it does not take in production. */

@@ -120,7 +120,10 @@ describe('a service from its files', () => {
   });
 
   it('is told where the brokers are if it looks elsewhere', async () => {
-    const said = explain(await run({ KAFKA_BROKERS: 'localhost:9092' }));
-    expect(said).toContain('nothing listens at localhost:9092');
+    expect((await run({ KAFKA_BROKERS: 'localhost:9092' })).result).toMatchObject({
+      verdict: 'inconclusive',
+      reason: expect.stringContaining('never reached localhost:9092, where nothing listens'),
+      violations: [],
+    });
   });
 });

@@ -18,6 +18,13 @@ describe('a service that catches its errors', () => {
     expect(allowed).toMatchObject({ ...passes, warned: ['not-reached'] });
   });
 
+  it('is not blamed for exits while it lacks a server, unless it may lack it', async () => {
+    const args = ['fetch http://store:27017', 'exit 1'];
+    expect(await runApp(steps(args))).toMatchObject(inconclusive('app never reached store:27017'));
+    const allowed = await runApp(steps(args, { mayNotReach: ['store:27017'] }));
+    expect(allowed.verdict).toBe('fail');
+  });
+
   it('may call a server that does not listen yet', async () => {
     const app = steps(['fetch http://web', 'sleep 1000', 'fetch http://web']);
     const outcome = await runApp(app, { machines: { web: steps(['sleep 500', 'listen 80']) } });
