@@ -489,6 +489,10 @@ function addFirstSteps(ordeal: Command, done: Done): void {
       (pair: string, before: string[] = []) => [...before, pair],
     )
     .addOption(single('--sql <path>', 'a .sql file or folder that creates their tables'))
+    .option(
+      '--scenario-only',
+      'write no workflow, test or AGENTS.md; on a terminal, init asks for each',
+    )
     .action(async (folder: string, flags: InitFlags) => {
       const { initCommand } = await import('../init/init.ts');
       await initCommand(folder, flags, say);

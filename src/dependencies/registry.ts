@@ -19,7 +19,7 @@ export {
   addressOfUrl,
   encodeRequest,
   headersSchema,
-  isAccepted,
+  isFulfilled,
   methodSchema,
 } from './http/message.ts';
 export { checkRequests, recordAttempt, startEndpoint } from './http/observe.ts';

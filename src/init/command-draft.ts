@@ -42,7 +42,14 @@ export async function commandDraft(
     isSetup: false,
     replicas: null,
   };
-  const draft = draftOf({ root, name, services: [service], servers: [], obstacles: [] });
+  const draft = draftOf({
+    root,
+    name,
+    services: [service],
+    servers: [],
+    obstacles: [],
+    ignored: [],
+  });
   // It stays in the scenario only if the service uses it.
   const ports = new Ports();
   if (await ports.listen(9092)) addAddress(draft, 'cluster', 'localhost:9092');

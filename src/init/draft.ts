@@ -5,8 +5,11 @@ import { isReservedName } from '../services/machines/schema.ts';
 import type { Obstacle, Project, ProjectServer, ProjectService } from './read/project.ts';
 
 export interface DraftService extends ProjectService {
+  isSetup: boolean;
   /** Why it cannot run. */
   problem?: string;
+  /** The variables that it read, and that have no value. Set with `problem`. */
+  unset?: string[];
   mayIdle?: boolean;
   startUpMs?: number;
 }
@@ -62,7 +65,15 @@ export interface Draft {
   failedLoads: DraftLoad[];
   flows: DraftFlow[];
   readonly obstacles: Obstacle[];
+  /** A service needs something that the scenario lacks, so no run can pass. */
+  isBlocked?: boolean;
 }
+
+/** A program that does not start, and may be no service, does not keep the others from a run. */
+export const isLeftOut = (
+  { reads, writes }: Draft,
+  { isOptional, problem }: DraftService,
+): boolean => isOptional === true && problem !== undefined && reads.length + writes.length > 0;
 
 /** A name that a scenario and a machine can have. */
 export function usableName(wanted: string): string {

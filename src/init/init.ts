@@ -8,17 +8,18 @@ import { join, relative, resolve } from 'node:path';
 import { hashOfText } from '../base/digest.ts';
 import { signsOf } from '../dependencies/registry.ts';
 import { packageAround } from '../node-runtime/loader/resolve.ts';
+import { isUserFile } from '../node-runtime/source/sites.ts';
 import { UsageError } from '../sweep/exit.ts';
 import { commandWords, runtime } from '../sweep/self.ts';
 import { Workers } from '../sweep/workers/workers.ts';
 import { commandDraft, realNetworkWarning } from './command-draft.ts';
-import { addObstacle, type Draft, draftOf, usableName } from './draft.ts';
+import { addObstacle, type Draft, draftOf, isLeftOut, usableName } from './draft.ts';
 import type { Project } from './read/project.ts';
 import { readProject } from './read/read-project.ts';
-import { signs } from './signs.ts';
+import { exclusions, linterComments } from './write/exclusions.ts';
+import { type Extra, extrasOf, wanted } from './write/extras.ts';
 import { obstaclesOf, summaryOf } from './write/findings.ts';
-import { templateFiles, writeFiles } from './write/project-files.ts';
-import { runnerTest } from './write/runner-test.ts';
+import { type Files, tarballNote, template, writeFiles } from './write/project-files.ts';
 import { scenarioText } from './write/scenario-text.ts';
 
 export interface InitFlags {
@@ -26,27 +27,12 @@ export interface InitFlags {
   readonly entry?: string;
   readonly command?: string;
   readonly sql?: string;
+  readonly scenarioOnly?: boolean;
   /** `NAME=value`. */
   readonly env?: readonly string[];
 }
 
 const ordeal = commandWords[runtime].join(' ');
-
-export function init(project: string): string {
-  const manifest = manifestOf(project);
-  const files = withOwnTest(templateFiles(project), manifest, 'orders');
-  const steps = [
-    ...(manifest.includes('"kafkajs"')
-      ? []
-      : ['npm install kafkajs   # the example service uses it']),
-    `${ordeal} run scenarios/orders.ts --runs 5   # it fails, and shows the line with the bug`,
-    '# fix service/billing.ts: send the payment first, then commit the offset; run it again',
-    ...testSteps(manifest, 'orders'),
-    `${ordeal} docs simulate-your-service`,
-    `# for a service in another language: ${ordeal} init --command 'python3 main.py'`,
-  ];
-  return `${writeFiles(project, files)}${nextSteps(steps)}`;
-}
 
 /** Prints with `say`. If no service runs, it writes the scenario and then throws a UsageError. */
 export async function initCommand(
@@ -56,37 +42,82 @@ export async function initCommand(
 ): Promise<void> {
   const manifest = existsSync(join(folder, 'package.json')) ? manifestOf(folder) : '';
   const first = await firstDraft(folder, flags, manifest);
-  if (first === null) return say(init(folder));
+  if (first === null) {
+    const extras = await wanted(extrasOf(folder, manifestOf(folder), 'orders', []), flags);
+    return say(init(folder, extras));
+  }
   if (flags.command)
     say(
       `${realNetworkWarning}\nRunning the command to find its topics. This takes about a minute.\n\n`,
     );
   const draft = await completed(first);
-  const { project } = draft;
+  const { project, services, reads, writes, loads } = draft;
   const name = usableName(project.name);
-  const files = new Map([[`scenarios/${name}.ts`, signed(scenarioText(name, draft))]]);
-  const packages = project.services
+  const path = `scenarios/${name}.ts`;
+  const folders = services
     .filter((one) => !one.isSetup && !one.command)
-    .flatMap(({ entry }) => packageAround(entry)?.directory ?? []);
-  const folders = [...new Set(packages.map((one) => relative(project.root, one)))].filter(Boolean);
-  for (const [file, text] of templateFiles(folder, folders)) {
-    if (file.startsWith('service/') || file.startsWith('scenarios/')) continue;
-    const renamed = text
-      .replaceAll('orders.ts', `${name}.ts`)
-      .replace(/\borders\b(?= from|,)/g, 'service');
-    files.set(file.replace('orders', name), renamed);
-  }
-  removeUnedited(join(folder, `scenarios/${name}.ts`));
-  const steps = [
-    `# read scenarios/${name}.ts, and complete the lines that it marks`,
-    ...(flags.command ? ['# add the steps that build the service to the workflow'] : []),
-    `${ordeal} run`,
-    `${ordeal} docs ${flags.command ? 'real-processes' : 'simulate-your-service'}`,
-  ];
-  const written = writeFiles(folder, withOwnTest(files, manifest, name));
-  say(`${summaryOf(draft)}\n${written}${obstaclesOf(draft)}${nextSteps(steps)}`);
-  if (draft.reads.length + draft.writes.length + draft.loads.length === 0)
+    .flatMap(({ entry, cwd }) =>
+      isUserFile(entry) ? (packageAround(entry)?.directory ?? []) : cwd,
+    )
+    .map((one) => relative(project.root, one));
+  const isEmpty = reads.length + writes.length + loads.length === 0;
+  const canRun =
+    !isEmpty &&
+    !draft.isBlocked &&
+    services.every((one) => one.problem === undefined || isLeftOut(draft, one));
+  say(`${summaryOf(draft)}\n`);
+  const extras = canRun ? await wanted(extrasOf(folder, manifest, name, folders), flags) : [];
+  const steps = canRun
+    ? [
+        `# read ${path}, and complete the lines that it marks`,
+        ...(flags.command ? ['# add the steps that build the service to the workflow'] : []),
+        `${ordeal} run`,
+      ]
+    : [`# remove the obstacles and run init again, or complete ${path} by hand`];
+  steps.push(`${ordeal} docs ${flags.command ? 'real-processes' : 'simulate-your-service'}`);
+  removeUnedited(join(folder, path));
+  const text = signed(linterComments(manifest) + scenarioText(name, draft));
+  say(`${write(folder, manifest, [[path, text]], extras)}${obstaclesOf(draft)}${nextSteps(steps)}`);
+  if (isEmpty)
     throw new UsageError('init: the services used no topic, so the scenario cannot run yet');
+}
+
+/** Writes the example, and returns what to print. */
+export function init(
+  project: string,
+  extras = extrasOf(project, manifestOf(project), 'orders', []),
+): string {
+  const manifest = manifestOf(project);
+  const example = ['scenarios/orders.ts', 'service/billing.ts'].map((path): [string, string] => [
+    path,
+    template(path),
+  ]);
+  const steps = [
+    ...(manifest.includes('"kafkajs"')
+      ? []
+      : ['npm install kafkajs   # the example service uses it']),
+    `${ordeal} run scenarios/orders.ts --runs 5   # it fails, and shows the line with the bug`,
+    '# fix service/billing.ts: send the payment first, then commit the offset; run it again',
+    ...extras.flatMap(({ step }) => step ?? []),
+    `${ordeal} docs simulate-your-service`,
+    `# for a service in another language: ${ordeal} init --command 'python3 main.py'`,
+  ];
+  return `${write(project, manifest, example, extras)}${nextSteps(steps)}`;
+}
+
+function write(
+  folder: string,
+  manifest: string,
+  own: readonly [string, string][],
+  extras: readonly Extra[],
+): string {
+  const files: Files = new Map([...own, ...extras.flatMap((one) => [...one.files])]);
+  const added = [...files.keys()].filter(
+    (path) => path.startsWith('scenarios/') || !existsSync(join(folder, path)),
+  );
+  return (
+    writeFiles(folder, files, exclusions(folder, manifest, added)) + tarballNote(folder, files)
+  );
 }
 
 async function firstDraft(
@@ -100,7 +131,7 @@ async function firstDraft(
   return project && draftOf(project);
 }
 
-/** Null for a project without a service that uses Kafka. */
+/** Null for a project without any service. */
 function projectOf(folder: string, flags: InitFlags): Project | null {
   const located = (flag: 'entry' | 'sql'): string | undefined => {
     const path = flags[flag];
@@ -111,11 +142,10 @@ function projectOf(folder: string, flags: InitFlags): Project | null {
   };
   const env = variablesOf(flags.env ?? []);
   const entry = located('entry');
-  const project = readProject(folder, signs, entry);
-  if (!project.services.some(({ uses }) => entry !== undefined || uses?.includes('kafka'))) {
+  const project = readProject(folder, entry);
+  if (project.services.length === 0) {
     if (entry !== undefined) throw new UsageError(`--entry: ${entry} is not a file`);
-    if (project.obstacles.length > 0 && project.servers.some(({ kind }) => kind === 'kafka'))
-      return project;
+    if (project.obstacles.length > 0) return project;
     if ((flags.env ?? flags.sql) === undefined) return null;
     throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
   }
@@ -190,28 +220,6 @@ function variablesOf(pairs: readonly string[]): Record<string, string> {
       return [pair.slice(0, at), pair.slice(at + 1)];
     }),
   );
-}
-
-/** Replaces the Vitest template if the project has another test runner. */
-function withOwnTest(
-  files: Map<string, string>,
-  manifest: string,
-  name: string,
-): Map<string, string> {
-  const test = runnerTest(manifest, name);
-  if (test === null) return files;
-  files.delete(`test/${name}.test.ts`);
-  return files.set(test.path, test.text);
-}
-
-function testSteps(manifest: string, name: string): string[] {
-  const own = runnerTest(manifest, name)?.command;
-  return [
-    ...(own || manifest.includes('"vitest"')
-      ? []
-      : ['npm install --save-dev vitest   # for the test']),
-    `${own ?? `npx vitest run test/${name}.test.ts`}   # the same scenario as a test`,
-  ];
 }
 
 const nextSteps = (steps: readonly string[]): string =>

@@ -64,6 +64,20 @@ export function mapLeaves(
   );
 }
 
+export type Path = readonly string[];
+
+export const valueAt = (value: unknown, path: Path): unknown =>
+  path.reduce((at, name) => (at as Record<string, unknown> | undefined)?.[name], value);
+
+/** A copy with `value` at `path`. What is in its way becomes an object or an array. */
+export function withValue<T>(template: T, [name, ...rest]: Path, value: unknown): T {
+  if (name === undefined) return value as T;
+  const isWhole = typeof template === 'object' && !(template instanceof Slot);
+  const inner = withValue(isWhole ? valueAt(template, [name]) : undefined, rest, value);
+  if (!/^\d$/.test(name)) return { ...(isWhole && template), [name]: inner } as T;
+  return Object.assign(Array.isArray(template) ? [...template] : [], { [name]: inner }) as T;
+}
+
 export const filled = <T>(template: unknown, n: number): T =>
   mapLeaves(template, (leaf) => (leaf instanceof Slot ? leaf.at(n) : leaf)) as T;
 
@@ -88,7 +102,7 @@ const freeText = 'name|e?mail|title|message|msg|text|content|description|subject
 
 /** The fields to mark, from those that are usually free to those that a service may look up. */
 export const markings: readonly RegExp[] = [
-  new RegExp(`^(id|uuid|sku|slug|key|item|product)$|(${freeText})$`, 'i'),
+  new RegExp(`^(id|uuid|reference|sku|slug|key|item|product)$|(${freeText})$`, 'i'),
   /^id$|(name|e?mail|title|sku)$|(order|event|transaction|payment|request|message)_?id$/i,
   /(id|name|e?mail)$/i,
   /(amount|price|total|value|data)$/i,
@@ -106,9 +120,9 @@ export function marked(body: unknown, fields: RegExp | string, series: number): 
   return mapLeaves(body, (leaf, path) => {
     const name = path.at(-1) ?? '';
     const isMarked =
-      typeof fields === 'string' ? name === fields : path.length <= 2 && fields.test(name);
+      typeof fields === 'string' ? name === fields : path.length <= 3 && fields.test(name);
     // Each mark in the name of a topic would create one.
-    if (!isMarked || /topic/i.test(name)) return leaf;
+    if (!isMarked || /topic/i.test(name) || /^mutation\b/.test(`${leaf}`)) return leaf;
     if (typeof leaf === 'number') return new Slot(`${base} + n`, (n) => base + n);
     if (typeof leaf !== 'string') return leaf;
     if (/^[\da-f-]{36}$/i.test(leaf)) return text('00000000-0000-4000-8000-00000');

@@ -59,7 +59,7 @@ export function nodeProgram(options: NodeProgramOptions): Program {
   const runtime = runtimeOf(entry, options.runtime);
   const { root } = projectOf(entry, undefined);
   const project = projectOf(entry, options.cwd ?? defaultDirectory(runtime, realPath(entry), root));
-  const { args = [], onOutput, nodeVersion = runtime.nodeVersion } = options;
+  const { args = [], onOutput, onStart, nodeVersion = runtime.nodeVersion } = options;
   const { addons = {}, modules = {}, provide = {}, envFiles = [] } = options;
   const env = { ...options.defaultEnv, ...readEnvFiles(envFiles), ...options.env };
   // Rejects a malformed version or replacement before any process starts.
@@ -82,7 +82,7 @@ export function nodeProgram(options: NodeProgramOptions): Program {
     });
     realm.enter(() => {
       const settings = { entry, project, args, env, provide, nodeVersion, runtime };
-      const { loader, added } = assemble({ realm, addons, modules, ...settings });
+      const { loader, added } = assemble({ realm, addons, modules, onStart, ...settings });
       added.beforeEntry?.();
       const preloading = applyNodeOptions(env.NODE_OPTIONS ?? '', { realm, loader, ...project });
       realm.awaitsEntry = true;

@@ -3,6 +3,7 @@
 import { atRisk } from '../base/mark.ts';
 import { secondsToMicros } from '../base/time.ts';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
+import type { CodeObservers } from '../node-runtime/probe/probe.ts';
 import { serviceRuns, serviceStops } from './checks/properties.ts';
 import { RunsCheck } from './checks/runs.ts';
 import { reportNotStopped } from './checks/stops.ts';
@@ -20,6 +21,10 @@ const exitsAgainWithinUs = secondsToMicros(30);
 
 const stops = { name: 'services/stops', properties: [serviceStops] };
 
+export interface ProcessWatcher extends Pick<CodeObservers, 'onStart' | 'onListen'> {
+  onOutput(text: string): void;
+}
+
 export class Services<Context extends ServiceContext = ServiceContext> {
   readonly context: Context;
   readonly runs: RunsCheck;
@@ -33,8 +38,8 @@ export class Services<Context extends ServiceContext = ServiceContext> {
   readonly stuck = new Set<string>();
   /** A service keeps exiting: the trial has its verdict and can end. */
   isHopeless = false;
-  /** Only `init` sets it, to read the routes of each HTTP server. */
-  onListen?: (machine: string, port: number, server: object) => void;
+  /** Only `init` sets it, to learn what the processes of a machine serve, read and print. */
+  watcherOf?: (machine: string) => ProcessWatcher;
 
   constructor(context: Context) {
     this.context = context;

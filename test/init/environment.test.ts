@@ -1,5 +1,8 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { type Files, kafka, read } from './fixture.ts';
+import { readProject } from '../../src/init/read/read-project.ts';
+import { readEnvFiles } from '../../src/node-runtime/process/env-files.ts';
+import { type Files, kafka, projectOf, read } from './fixture.ts';
 
 const compose = `
 include: [infra/servers.yml]
@@ -57,21 +60,130 @@ describe('variables', () => {
     });
   });
 
-  it('fills in what has neither a value nor a default', () => {
+  it('fills in what an example file leaves open', () => {
     const [service] = read({
-      '.env.example': 'DB_HOST=<your-host>\nDB_NAME=shop\nDB_USER=\nKAFKA_PASSWORD=',
-      'index.js': `${kafka}require('pg');
-        const { KAFKA_BROKER, COLOUR, DB_PORT = 1 } = process.env;
-        config.get('JWT_SECRET');
-        Number(process.env.PORT) || 3000;`,
+      '.env.example': 'DB_HOST=<your-host>\nDB_NAME=shop\nDB_USER=\nKAFKA_PASSWORD=\nA_TOPIC=',
+      'index.js': `${kafka}require('pg');`,
     }).services;
     expect(service!.envFiles).toEqual(['.env.example']);
-    expect(service!.env).toEqual({
-      DB_HOST: 'db',
-      DB_USER: 'postgres',
-      KAFKA_BROKER: 'kafka:9092',
-      JWT_SECRET: expect.stringMatching(/^.{32}$/),
+    expect(service!.env).toEqual({ DB_HOST: 'db', DB_USER: 'postgres' });
+  });
+
+  /** As the service gets them. */
+  const variablesOf = (files: Files) =>
+    projectOf({ 'index.js': kafka, ...files }).services.map(({ env, envFiles }) => ({
+      ...readEnvFiles(envFiles),
+      ...env,
+    }));
+  const app = { build: '.', command: 'node index.js' };
+
+  it('reads an env file by the rules of Compose', () => {
+    const [env] = variablesOf({
+      'compose.yml': {
+        services: { app: { ...app, env_file: '.env', environment: ['G=$C', 'H=$F'] } },
+      },
+      '.env': `A=x\nB=\${A}.y # why\nC=$A#z\nD=\${NONE:-eu}\nE="{\\"a\\":5}"\nF='\${A}'`,
     });
+    expect(env).toEqual({
+      A: 'x',
+      B: 'x.y',
+      C: 'x#z',
+      D: 'eu',
+      E: '{"a":5}',
+      F: `\${A}`,
+      G: 'x#z',
+      H: `\${A}`,
+    });
+  });
+
+  it('follows !reset, !override, optional env files and the .env of an included project', () => {
+    const all = variablesOf({
+      'compose.yml': {
+        include: ['b/compose.yml'],
+        services: { app: { ...app, env_file: 'old.env', environment: { KEPT: 1, RESET: 1 } } },
+      },
+      'compose.override.yml': `services:
+  app:
+    env_file: !override [new.env, { path: .env.local, required: false }]
+    environment: { RESET: !reset null }`,
+      'compose.override.example.yml': { services: { app: { environment: { COPY: 1 } } } },
+      'old.env': 'OLD=1',
+      'new.env': 'NEW=container',
+      '.env': 'NEW=laptop',
+      'b/compose.yml': { services: { b: { ...app, environment: ['TOPIC=$PREFIX.a'] } } },
+      'b/.env': 'PREFIX=shop',
+      'b/index.js': kafka,
+    });
+    expect(all).toEqual([
+      { PREFIX: 'shop', TOPIC: 'shop.a' },
+      { KEPT: '1', NEW: 'container' },
+    ]);
+  });
+
+  it('lets the first file of dotenv-cli win, and expands references', () => {
+    const [env] = variablesOf({
+      'package.json': { scripts: { start: 'dotenv -e .env.a -e .env.b -v D=4 -- node index.js' } },
+      '.env.a': `A=1\nC=\${A}\${B}`,
+      '.env.b': 'A=no\nB=2',
+    });
+    expect(env).toEqual({ A: '1', B: '2', C: '12', D: '4' });
+  });
+
+  it('takes variables from a Kubernetes Deployment and its ConfigMap', () => {
+    const [env] = variablesOf({
+      'k8s/all.yaml': `kind: ConfigMap
+metadata: { name: bus }
+data: { NODE: events }
+---
+kind: Deployment
+spec:
+  template:
+    spec:
+      containers:
+        - envFrom: [{ configMapRef: { name: bus } }]
+          env:
+            - { name: AT, value: "$(NODE):09" }
+            - { name: SAME, valueFrom: { configMapKeyRef: { name: bus, key: NODE } } }
+            - { name: PIN, valueFrom: { secretKeyRef: { name: s, key: k } } }`,
+    });
+    expect(env).toEqual({ NODE: 'events', AT: 'events:09', SAME: 'events' });
+  });
+
+  it('refers to no env file that git ignores', () => {
+    const files = {
+      '.gitignore': '.env',
+      '.env': 'A=mine\nB=2\nAPI_KEY=hush',
+      '.env.example': 'A=1',
+    };
+    const { root } = projectOf({ 'index.js': kafka, ...files });
+    execFileSync('git', ['init', '-q', root]);
+    expect(readProject(root)).toMatchObject({
+      ignored: [`${root}/.env`],
+      services: [
+        {
+          envFiles: [`${root}/.env.example`],
+          env: { B: '2', API_KEY: expect.stringMatching(/^placeholder/) },
+        },
+      ],
+    });
+  });
+
+  it.each([
+    ...[
+      'PARTITION_KEY=customerId',
+      'ROUTING_KEY=a.b',
+      'MAX_TOKENS=4096',
+      'TOKEN_LIMIT=500',
+      'AUTH=disabled',
+    ].map((one) => [one, true]),
+    ...['API_KEY_PROD=ab1', 'DB_PASS_RO=ab1', 'STRIPE_KEY=ab1', 'AUTH=u:p', 'TOKEN=4096'].map(
+      (one) => [one, false],
+    ),
+  ])('%s is a plain setting: %s', (pair, isPlain) => {
+    const [env] = variablesOf({
+      'compose.yml': { services: { app: { ...app, environment: [pair] } } },
+    });
+    expect(Object.entries(env)[0].join('=') === pair).toBe(isPlain);
   });
 
   it('copies no secret, and keeps equal secrets equal', () => {

@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { Project } from '../../src/init/read/project.ts';
 import { readProject } from '../../src/init/read/read-project.ts';
-import { signs } from '../../src/init/signs.ts';
 
-/** An object is written as JSON, which is also YAML. */
+/** An object is written as JSON, which is also YAML. `-> path` is a link. */
 export type Files = Record<string, string | object>;
 
 export const kafka = "require('kafkajs');\n";
@@ -17,9 +16,11 @@ export function projectOf(files: Files, entry?: string): Project {
   for (const [name, content] of Object.entries(files)) {
     const path = join(folder, 'shop', name);
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
+    if (typeof content === 'string' && content.startsWith('-> '))
+      symlinkSync(content.slice(3), path);
+    else writeFileSync(path, typeof content === 'string' ? content : JSON.stringify(content));
   }
-  return readProject(join(folder, 'shop'), signs, entry);
+  return readProject(join(folder, 'shop'), entry);
 }
 
 /** The project with relative paths. */

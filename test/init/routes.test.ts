@@ -26,15 +26,26 @@ it('reads no route of another server', () => {
   expect(routesOfServer(createServer(() => {}))).toEqual([]);
 });
 
+const uuid = expect.stringMatching(/^[\da-f-]{36}$/);
+
 it.each([
   [{}, '{"error":"\\"name\\" is required"}', { name: 'for name' }],
   [{}, "body must have required property 'sku'", { sku: 'for sku' }],
   [{}, 'null value in column "total" violates not-null constraint', { total: 'for total' }],
+  [{}, 'null value in column "unit_price" of relation "a"', { unitPrice: 'for unitPrice' }],
   [{ count: 'a' }, '["count must be an integer number"]', { count: 1 }],
   [{ id: 7 }, '["id must be a string"]', { id: '7' }],
   [{ kind: 'a' }, 'kind must be one of the following values: red, blue', { kind: 'red' }],
   [{ a: 1, b: 2 }, '["property b should not exist"]', { a: 1 }],
+  [{}, '["lines should not be empty","lines must be an array"]', { lines: [{}] }],
+  [{ lines: [{}] }, '["lines.0.ref must be a UUID"]', { lines: [{ ref: uuid }] }],
+  [{ lines: [{}] }, '"lines[0].n" must be greater than or equal to 5', { lines: [{ n: 6 }] }],
+  [{ code: 'ab' }, 'code must be longer than or equal to 4 characters', { code: 'abxx' }],
+  [{}, '[{"expected":"number","path":["a","b"],"message":"Required"}]', { a: { b: 1 } }],
+  [{}, '{"fieldErrors":{"size":["Required"]}}', { size: 'for size' }],
+  [{ a: '1', b: 2 }, 'invalid input syntax for type uuid: "1"', { a: uuid, b: 2 }],
   [{ a: 1 }, 'Internal Server Error', { a: 1 }],
 ])('corrects %j after %s', (body, error, corrected) => {
-  expect(repaired(body, error, (field) => `for ${field}`)).toEqual(corrected);
+  const missed = [['body', 'unitPrice']];
+  expect(repaired({ body }, error, missed, (field) => `for ${field}`).body).toEqual(corrected);
 });

@@ -176,3 +176,11 @@ describe('obstacles', () => {
     expect(read({ ...files, 'consumer.js': kafka }).services).toHaveLength(1);
   });
 });
+
+it('runs the command of an installed package that loads the code of the project', () => {
+  const manifest = { scripts: { start: 'host a.json' }, dependencies: { kafkajs: '2' } };
+  const files = { 'node_modules/host/cli.js': '', 'node_modules/.bin/host': '-> ../host/cli.js' };
+  expect(read({ 'package.json': manifest, ...files }).services).toMatchObject([
+    { entry: 'node_modules/host/cli.js', args: ['a.json'], isSetup: false, uses: ['kafka'] },
+  ]);
+});

@@ -1,9 +1,12 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { parse as parseJson } from 'jsonc-parser';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { templateFiles, writeFiles } from '../../src/init/write/project-files.ts';
+import { init, initCommand } from '../../src/init/init.ts';
+import { workflowFiles } from '../../src/init/write/project-files.ts';
 
 function projectWith(files) {
   const project = join(mkdtempSync(join(tmpdir(), 'ordeal-workflow-')), 'project');
@@ -16,7 +19,7 @@ function projectWith(files) {
 }
 
 const installs = (project, folders = []) =>
-  parse(templateFiles(project, folders).get('.github/workflows/ordeal.yml'))
+  parse(workflowFiles(project, folders).get('.github/workflows/ordeal.yml'))
     .jobs.trials.steps.slice(2, -2)
     .map((step) => Object.values(step).join(' in '));
 
@@ -47,6 +50,85 @@ it('keeps a copy of a tarball from outside the project, and says so', () => {
     '../o.tgz': 'packed',
   });
   expect(installs(project)[0]).toBe('npm pkg set devDependencies.ordeal=file:./.github/ordeal.tgz');
-  expect(writeFiles(project, templateFiles(project))).toContain('ordeal.tgz. Commit it');
+  expect(init(project)).toContain('ordeal.tgz. Commit it');
   expect(readFileSync(join(project, '.github/ordeal.tgz'), 'utf8')).toBe('packed');
+});
+
+const read = (project, file) => readFileSync(join(project, file), 'utf8');
+
+it('puts the workflow of a subfolder at the root of the repository', () => {
+  const project = projectWith({ 'package-lock.json': '', 'a/package.json': '{}' });
+  execFileSync('git', ['init', '-q', dirname(project)]);
+  const [[path, text]] = workflowFiles(project, ['a']);
+  const { defaults, jobs } = parse(text);
+  expect([path, defaults.run]).toEqual([
+    '../.github/workflows/ordeal-project.yml',
+    { 'working-directory': 'project/' },
+  ]);
+  expect(jobs.trials.steps).toMatchObject([
+    {},
+    { with: { 'cache-dependency-path': 'project/package-lock.json' } },
+    { run: 'npm ci' },
+    { 'working-directory': 'project/a' },
+    {},
+    { with: { path: 'project/reports' } },
+  ]);
+});
+
+it('keeps its files out of the build, the linter, the formatter and git', () => {
+  const project = projectWith({
+    'package.json': '{ "devDependencies": { "eslint": "8", "prettier": "3" } }',
+    'tsconfig.json': '\ufeff{\n  // é\n  "compilerOptions": { "outDir": "dist" }\n}\n',
+    'tsconfig.build.json': '{ "extends": "./tsconfig.json", "exclude": ["test"] }',
+    'tsconfig.app.json': '{ "include": ["src"] }',
+    '.eslintrc.json': '{}',
+    '.gitignore': 'dist\r\n.env',
+  });
+  init(project);
+  const own = ['scenarios', 'service/billing.ts'];
+  expect(read(project, 'tsconfig.json')).toMatch(/^\ufeff\{\n {2}\/\/ é/);
+  expect(parseJson(read(project, 'tsconfig.json')).exclude).toEqual([
+    'node_modules',
+    'dist',
+    ...own,
+    'test/orders.test.ts',
+  ]);
+  expect(parseJson(read(project, 'tsconfig.build.json')).exclude).toEqual(['test', ...own]);
+  expect(read(project, 'tsconfig.app.json')).toBe('{ "include": ["src"] }');
+  expect(read(project, '.gitignore')).toBe('dist\r\n.env\r\n/reports/\r\n');
+  for (const file of ['.eslintignore', '.prettierignore'])
+    expect(read(project, file)).toContain('/scenarios\n');
+  expect(init(project)).not.toMatch(/^(written|added to)/m);
+});
+
+it('writes only the scenario and the example service with --scenario-only', async () => {
+  const project = projectWith({});
+  await initCommand(project, { scenarioOnly: true }, () => {});
+  const there = ['scenarios', '.github', 'test', 'AGENTS.md'].filter((one) =>
+    existsSync(join(project, one)),
+  );
+  expect(there).toEqual(['scenarios']);
+});
+
+it.each([
+  [{ 'go.mod': '' }, 'written in Go'],
+  [
+    {
+      'package.json':
+        '{ "scripts": { "start": "host a.json" }, "dependencies": { "kafkajs": "2" } }',
+    },
+    '--entry',
+  ],
+])('writes no example into a project with %j', async (files, advice) => {
+  const project = projectWith(files);
+  let said = '';
+  await expect(
+    initCommand(project, {}, (text) => {
+      said += text;
+    }),
+  ).rejects.toThrow('cannot run yet');
+  expect([said, existsSync(join(project, 'service'))]).toEqual([
+    expect.stringContaining(advice),
+    false,
+  ]);
 });

@@ -8,14 +8,14 @@ import { writtenEnd } from '../../services/flow/written.ts';
 import { refused } from './client.ts';
 import { isCallOf } from './endpoint.ts';
 import type { HttpFacts, RequestEvent } from './events.ts';
-import { isAccepted } from './message.ts';
+import { isFulfilled } from './message.ts';
 
 export function httpEnd(context: ServiceContext, end: DeclaredEnd): EndSource {
   const ofRequest = oncePer((origin: RequestEvent): Entry => {
     const { url: topic, key, body: value, headers, response, sentUs, load } = origin;
     const record = { topic, key, value, headers, ...(response && { response }) };
     // A request of `setUp` needs no output either.
-    const isOptional = load === null || !isAccepted(response);
+    const isOptional = load === null || !isFulfilled({ call: origin, response });
     return { origin, record, sentUs, isOptional, isKeyed: true };
   });
   const calls = writtenEnd(context, end);

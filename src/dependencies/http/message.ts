@@ -77,3 +77,18 @@ function contentOf(body: unknown): [type: string | null, bytes: Buffer] {
   if (typeof body !== 'string') return ['application/json', Buffer.from(JSON.stringify(body))];
   return [/^\s*[[{]/.test(body) ? 'application/json' : 'text/plain', Buffer.from(body)];
 }
+
+/** Whether a request was accepted. GraphQL rejects a mutation with status 200 and `errors`. */
+export function isFulfilled(exchanged: {
+  call: Pick<HttpCall, 'body'>;
+  response: HttpResponse | null;
+}): boolean {
+  const { call, response } = exchanged;
+  if (!isAccepted(response) || !/"query"\s*:\s*"(\s|\\n)*mutation\b/.test(call.body))
+    return isAccepted(response);
+  try {
+    return !(JSON.parse(response.body).errors?.length > 0);
+  } catch {
+    return true;
+  }
+}

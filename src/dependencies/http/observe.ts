@@ -7,7 +7,7 @@ import type { Endpoint } from './endpoint.ts';
 import { endpointProgram } from './endpoint.ts';
 import type { HttpEvent, RequestEvent } from './events.ts';
 import type { Attempt } from './load.ts';
-import { addressOfUrl, isAccepted } from './message.ts';
+import { addressOfUrl, isFulfilled } from './message.ts';
 
 export function startEndpoint(
   world: World,
@@ -56,7 +56,7 @@ export function checkRequests({ loads, effects, findings }: ServiceContext): voi
   const requests = effects.of<RequestEvent>('request');
   for (const [index, { http }] of loads.entries()) {
     const all = requests.filter(({ load }) => load === index);
-    const failed = all.filter(({ response }) => !isAccepted(response));
+    const failed = all.filter((call) => !isFulfilled({ call, response: call.response }));
     const example = failed.find(({ response }) => response !== null) ?? failed[0];
     if (http === undefined || example === undefined) continue;
     const shown = `${example.method} ${example.url}: ${describeOutcome(example)}`;

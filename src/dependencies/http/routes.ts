@@ -29,10 +29,12 @@ function routesIn(stack: readonly Layer[] | undefined, prefix: string): HttpRout
     const { route, handle } = layer;
     if (route === undefined)
       return handle?.stack ? routesIn(handle.stack, prefix + mountPathOf(layer)) : [];
-    const [path] = [route.path].flat();
-    if (typeof path !== 'string' || /[*({]/.test(path)) return [];
+    const [given] = [route.path].flat();
+    // A wildcard after a fixed start stands for any further path.
+    const path = typeof given === 'string' ? given.replace(/(?<=\w\/)\*\w*$/, 'sample') : '*';
+    if (/[*({]/.test(path)) return [];
     return Object.keys(route.methods).map((method) => ({
-      method: method.toUpperCase(),
+      method: method === '_all' ? 'POST' : method.toUpperCase(),
       path: `${prefix}${path}`.replace(/(.)\/$/, '$1'),
     }));
   });

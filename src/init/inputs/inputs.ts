@@ -1,9 +1,7 @@
 /** Chooses the requests and records that make a useful load, and the flows that they show. */
 
-import { describeOutcome, isAccepted } from '../../dependencies/registry.ts';
-import { behindOf } from '../../kafka-suite/checks/services/progress.ts';
+import { describeOutcome, isFulfilled } from '../../dependencies/registry.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
-import type { LoggedRecord } from '../../kafka-suite/services/observe/topic-logs.ts';
 import { addObstacle, type DraftFlow } from '../draft.ts';
 import { flowsOf, ownSeriesOf } from '../run/flows.ts';
 import { placesOf } from '../run/outputs.ts';
@@ -11,17 +9,10 @@ import type { Session } from '../run/session.ts';
 import { createTopics, errorAfterRecord } from '../run/start-up.ts';
 import type { Samples } from '../samples/samples.ts';
 import { filled, written } from '../template.ts';
+import { sendRecords } from './records.ts';
 import { Requests, type Tried } from './requests.ts';
 import { logsIn, signsUp } from './routes.ts';
-import {
-  type Candidate,
-  findMarking,
-  type Marked,
-  recordFor,
-  sendRecords,
-  sendRequests,
-  seriesLength,
-} from './series.ts';
+import { type Candidate, findMarking, type Marked, sendRequests, seriesLength } from './series.ts';
 
 const mostSeries = 8;
 const mostRequestLoads = 3;
@@ -33,17 +24,34 @@ const quietSeconds = 11;
 const failedGuess = 'The service did not get past this guessed record. Correct it, and enable it.';
 const isInternal = /\.reply$|dlq|dlt|dead|retry/i;
 
-export async function proposeInputs(session: Session, samples: Samples): Promise<void> {
+/**
+ * Returns false if a consumer has failed on what an attempt led to. The learned requests are then
+ * the first of `samples`, for another session. That happens once.
+ */
+export async function proposeInputs(session: Session, samples: Samples): Promise<boolean> {
   const { draft } = session;
   const requests = new Requests(session);
   await requests.explore(samples);
+  session.learnedUs = session.now;
   const usable = requests.tried.filter(({ request }) => !logsIn.test(request.path));
-  const accepted = usable.filter(({ outcome }) => isAccepted(outcome.response));
+  const accepted = usable.filter(({ outcome }) => isFulfilled(outcome));
+  const { all } = session.experiment.observer.processes;
+  if (accepted.length > 0 && !samples.areLearned && all.some((one) => errorAfterRecord(one, 0))) {
+    for (const { method, path, body } of accepted.map(({ request }) => request))
+      samples.requests.unshift({
+        service: new URL(path).hostname,
+        method,
+        path: new URL(path).pathname,
+        body: filled(body, 0),
+      });
+    samples.areLearned = true;
+    return false;
+  }
   const candidates = await sendToRoutes(session, requests, accepted);
   let busySeconds = candidates.length === 0 ? 0 : await settle(session);
   const topics = unfedTopics(session);
-  for (const [index, [topic, service]] of topics.entries())
-    candidates.push(await sendRecords(session, topic, recordFor(samples, topic, service, index)));
+  for (const [index, topic] of topics.entries())
+    candidates.push(await sendRecords(session, samples, topic, index));
   if (topics.length > 0) busySeconds = Math.max(busySeconds, await settle(session));
   if (candidates.length === 0) await awaitOwnRecords(session);
   await createTopics(session);
@@ -63,19 +71,24 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
   });
   const steps = Math.max(0, ...chosen.map((one) => one.steps));
   if (chosen.some(({ load }) => load.needsSetUp)) draft.setUp = requests.setUp(steps);
-  if (chosen.some(({ load }) => load.kind === 'http')) return;
+  if (chosen.some(({ load }) => load.kind === 'http')) return true;
   // A route may accept a request only once, as when it uses up a stock.
   const rejected = usable
     .map((one) =>
       accepted.includes(one) ? { ...one, outcome: requests.lastOutcomeOf(one.request) } : one,
     )
     .filter(
-      ({ request, outcome: { response } }) =>
-        request.method !== 'GET' && response?.status !== 404 && !isAccepted(response),
+      ({ request, outcome }) =>
+        request.method !== 'GET' && outcome.response?.status !== 404 && !isFulfilled(outcome),
     );
   for (const { request, outcome } of rejected.slice(0, 3)) {
     const problem = `${request.method} ${request.path} accepted no series of samples: ${describeOutcome(outcome)}`;
-    addObstacle(draft, null, problem, 'Put a request that it accepts into load.');
+    addObstacle(
+      draft,
+      new URL(request.path).hostname,
+      problem,
+      'Put a request that it accepts into load.',
+    );
     if (draft.loads.length > 0) continue;
     const { path: target, method, body } = request;
     const [source, todo] = [
@@ -92,11 +105,15 @@ export async function proposeInputs(session: Session, samples: Samples): Promise
       todo,
     });
   }
+  return true;
 }
 
 /** Adds the flows to the draft, and returns the inputs that reach something which no other does. */
 async function choose(session: Session, candidates: readonly Candidate[]): Promise<Candidate[]> {
-  const places = await placesOf(session);
+  // The URL of a load cannot be the end of a flow.
+  const places = (await placesOf(session)).filter(
+    ({ end }) => !candidates.some(({ load }) => 'http' in end && end.http === load.target),
+  );
   const writes = session.experiment.history.observed.of('produce');
   const reads = (service: string, topic: string): boolean =>
     session.topicsReadBy({ name: service }).includes(topic);
@@ -110,7 +127,8 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
       ({ from, to }) => !session.draft.flows.some((old) => old.from === from && old.to === to),
     );
     const isFull = chosen.filter(({ load }) => load.kind === 'http').length === mostRequestLoads;
-    const isUseful = flowsOf(one, topics, reads).length > 0 || one.reachesKafka;
+    const isUseful =
+      flowsOf(one, writes.length > 0 ? topics : places, reads).length > 0 || one.reachesKafka;
     if (one.load.kind === 'http' && (isFull || !isUseful)) continue;
     // A topic that the services fill themselves is a step, not an input.
     const isStep = writes.some(({ topic }) => topic === one.name);
@@ -151,28 +169,26 @@ async function sendToRoutes(
   return candidates;
 }
 
-/** The topics of the consumers that have had no record yet, each with such a consumer. */
-function unfedTopics(session: Session): [topic: string, service: string][] {
+/** The topics of the consumers that have had no record yet. */
+function unfedTopics(session: Session): string[] {
   // A guessed record can stop a consumer, so none is added to what the services write themselves.
   const produced = session.experiment.history.observed.of('produce').map(({ topic }) => topic);
-  const pairs = session.running
+  const topics = session.running
     .filter((one) => session.processesOf(one).every(({ deliveredUs }) => deliveredUs < 0))
-    .flatMap(({ name }) =>
-      session.topicsReadBy({ name }).map((topic): [string, string] => [topic, name]),
-    )
-    .filter(([topic]) => !produced.includes(topic));
-  return [...new Map(pairs)].filter(([topic]) => !isInternal.test(topic)).slice(0, mostSeries);
+    .flatMap((one) => session.topicsReadBy(one))
+    .filter((topic) => !produced.includes(topic) && !isInternal.test(topic));
+  return [...new Set(topics)].slice(0, mostSeries);
 }
 
 /** Whether a consumer reported an error after a record of this topic, and committed none. */
-function hasFailedOn({ experiment }: Session, topic: string): boolean {
+function hasFailedOn({ experiment, learnedUs }: Session, topic: string): boolean {
   const isCommitted = experiment.history.observed
     .of('commit')
     .some(({ partition, offset }) => topicOf(partition) === topic && offset > 0);
   const readers = experiment.observer.processes.all.filter(({ positions }) =>
     [...positions.keys()].some((partition) => topicOf(partition) === topic),
   );
-  return !isCommitted && readers.some((one) => errorAfterRecord(one) !== null);
+  return !isCommitted && readers.some((one) => errorAfterRecord(one, learnedUs) !== null);
 }
 
 /** Gives a service that writes on a timer the time for a series of records. */
@@ -187,18 +203,10 @@ async function settle(session: Session): Promise<number> {
   let [busySeconds, before] = [0, ''];
   for (let seconds = 1, quiet = 0; quiet < quietSeconds && seconds <= 80; seconds++) {
     await session.wait(1);
-    const next = pendingRecords(session).map(({ write, offset }) => `${write.partition} ${offset}`);
+    const next = session.pendingRecords.map(({ write, offset }) => `${write.partition} ${offset}`);
     quiet = next.length > 0 ? 0 : quiet + 1;
     if (String(next) !== before) busySeconds = seconds;
     before = String(next);
   }
   return busySeconds;
-}
-
-/** The next record of each partition whose consumer has not reached the end. */
-function pendingRecords({ services }: Session): LoggedRecord[] {
-  const logs = services.snapshot();
-  return services.readers
-    .flatMap((one) => behindOf(services.context, one, logs))
-    .map(({ record }) => record);
 }

@@ -1,13 +1,12 @@
 /** Finds a request that each HTTP route accepts, with the log-in and resources that it needs. */
 
-import { secondsToMicros } from '../../base/time.ts';
-import type { Outcome } from '../../dependencies/registry.ts';
-import { addressOfUrl, encodeRequest, exchange, isAccepted } from '../../dependencies/registry.ts';
+import { describeOutcome, isFulfilled } from '../../dependencies/registry.ts';
 import type { Input } from '../run/flows.ts';
 import { valuesOf } from '../run/outputs.ts';
-import type { Session } from '../run/session.ts';
+import type { Exchanged as Outcome, Session } from '../run/session.ts';
 import type { Samples } from '../samples/samples.ts';
 import { valueFor } from '../samples/values.ts';
+import { signs } from '../signs.ts';
 import {
   accessOf,
   filled,
@@ -18,7 +17,8 @@ import {
   Slot,
   written,
 } from '../template.ts';
-import { repaired } from './repair.ts';
+import { learn } from './learn.ts';
+import type { InputTemplate } from './reads.ts';
 import { logsIn, type Route, routesOf, signsUp } from './routes.ts';
 
 /** A template. `path` is a whole URL, in which a parameter is written `:name`. */
@@ -38,7 +38,6 @@ export interface Tried {
   readonly needsSetUp: boolean;
 }
 
-const timeoutUs = secondsToMicros(12);
 const parameter = /(?<=\/):(\w+)\??/g;
 
 /** The URL with the values of its parameters. */
@@ -47,7 +46,10 @@ export function urlOf({ path, parameters }: Request): string | Slot {
   const query = Object.keys(parameters).filter((name) => !parts.includes(name));
   return joinedText([
     ...parts.map((part, at) => (at % 2 === 0 ? part : parameters[part])),
-    ...query.flatMap((name, at) => [`${at === 0 ? '?' : '&'}${name}=`, parameters[name]]),
+    ...query.flatMap((name, at) => [
+      `${at === 0 && !path.includes('?') ? '?' : '&'}${name}=`,
+      parameters[name],
+    ]),
   ]);
 }
 
@@ -59,7 +61,12 @@ function sendable(request: Request): object {
 
 /** What a route creates or lists: `product` for `/api/products/create`. */
 function nounOf(path: string): string {
-  const words = new URL(path).pathname.match(/[a-z]+/gi) ?? [];
+  const words =
+    path
+      .replace(/^http:..[^/]*/, '')
+      .toLowerCase()
+      .replace(/op=(create|add|place)/, '/')
+      .match(/[a-z]+/g) ?? [];
   const last = words.findLast((word) => !/^(create|add|new|all|list)$/.test(word)) ?? 'item';
   return signsUp.test(path) ? 'user' : last.replace(/ies$/, 'y').replace(/s$/, '');
 }
@@ -80,13 +87,12 @@ export class Requests {
 
   async send(request: Request, n: number): Promise<Outcome> {
     const headers = this.#cookies.length === 0 ? {} : { cookie: this.#cookies.join('; ') };
-    const encoded = encodeRequest(request.path, { headers }, filled(sendable(request), n));
-    const target = addressOfUrl(request.path);
     const session = this.#session;
-    const outcome = (await session.run((host) => exchange(host, target, encoded, timeoutUs)))!;
+    const outcome = await session.request(request.path, filled(sendable(request), n), headers);
+    const { call } = outcome;
     const returned = valuesOf(outcome.response?.body ?? '', 'record.response!.body');
-    const values = new Map([...valuesOf(encoded.call.body), ...returned]);
-    const mark = markOrNumber.exec(encoded.call.url)?.[0];
+    const values = new Map([...valuesOf(call.body), ...returned]);
+    const mark = markOrNumber.exec(call.url)?.[0];
     if (mark !== undefined) values.set(`record.topic.match(${markOrNumber})?.[0]`, mark);
     this.sent.push({ url: request.path, values, key: null, respondedUs: session.now });
     this.#outcomes.set(request.method + request.path, outcome);
@@ -99,7 +105,7 @@ export class Requests {
 
   async explore(samples: Samples): Promise<void> {
     const failed = new Map<Route, Tried | null>(
-      routesOf(this.#session, samples).map((one) => [one, null]),
+      (await routesOf(this.#session, samples)).map((one) => [one, null]),
     );
     for (let pass = 0, before = -1; pass < 3 && this.tried.length > before; pass++) {
       before = this.tried.length;
@@ -107,7 +113,7 @@ export class Requests {
         if (earlier?.outcome.response === null) continue;
         const tried = await this.#try(route, pass > 0);
         failed.set(route, tried);
-        if (!isAccepted(tried.outcome.response)) continue;
+        if (!isFulfilled(tried.outcome)) continue;
         failed.delete(route);
         this.#learn(tried);
       }
@@ -141,38 +147,63 @@ export class Requests {
     const account = logsIn.test(path)
       ? this.tried.find((one) => signsUp.test(one.request.path))
       : undefined;
-    let best: Tried | undefined;
-    for (const given of account ? [...bodies, account.request.body] : bodies) {
-      let body = mapLeaves(
-        given,
-        (leaf, names) => this.#known(names.at(-1) ?? '', account) ?? leaf,
-      );
-      for (let repairs = 0, last = ''; repairs < 6 && written(body) !== last; repairs++) {
-        last = written(body);
-        const request = { method, path, headers, body, parameters };
-        const outcome = await this.send(request, 0);
-        const needsSetUp = isLate || this.#cookies.length > 0 || /\bstate\./.test(written(request));
-        const tried = { request, outcome, needsSetUp };
-        if (isAccepted(outcome.response)) return tried;
-        if (given === bodies[0]) best = tried;
-        const { response } = outcome as Outcome;
-        if (response === null || body === undefined) return best!;
-        body = repaired(
-          body,
-          response.body,
-          (name) => this.#known(name, account) ?? valueFor(name),
-        );
-      }
-    }
-    return best!;
+    const sampleFor = (name: string): unknown => this.#known(name, account) ?? valueFor(name);
+    const requestOf = ({ body, query, headers: more }: InputTemplate): Request => {
+      const given = (all: object = {}) =>
+        Object.entries(all).filter(([, one]) => one !== undefined);
+      const texts = given(more).map(([name, one]) => [name, joinedText([one])]);
+      return {
+        method,
+        path,
+        headers: texts.length > 0 ? { ...Object.fromEntries(texts), ...headers } : headers,
+        body,
+        parameters: { ...Object.fromEntries(given(query)), ...parameters },
+      };
+    };
+    const starts = [
+      ...(account && !path.includes('?') ? [account.request.body] : []),
+      ...bodies,
+    ].map((given) => ({
+      body: mapLeaves(given, (leaf, names) => this.#known(names.at(-1) ?? '', account) ?? leaf),
+      query: {},
+      headers: this.#loginOf(path),
+    }));
+    const { input, outcome } = await learn(this.#session, starts, sampleFor, async ({ input }) => {
+      const outcome = await this.send(requestOf(input), 0);
+      const isAccepted = isFulfilled(outcome);
+      // A consumer may read further fields.
+      if (isAccepted) await this.#session.awaitConsumers();
+      return {
+        outcome,
+        isAccepted,
+        error: isAccepted ? '' : (outcome.response?.body ?? describeOutcome(outcome)),
+      };
+    });
+    const request = requestOf(input);
+    const needsSetUp = isLate || this.#cookies.length > 0 || /\bstate\./.test(written(request));
+    return { request, outcome, needsSetUp };
   }
 
-  #parametersOf({ path, query }: Route): Request['parameters'] {
+  /** Basic authentication, with a user and a password that the scenario gives the service. */
+  #loginOf(url: string): Record<string, string> {
+    const { env } = this.#session.running.find(({ name }) => name === new URL(url).hostname)!;
+    const [login] = Object.keys(env)
+      .filter(
+        (name) => /USER(NAME)?$/.test(name) && !signs.some((one) => one.variables?.test(name)),
+      )
+      .flatMap((name) => {
+        const password = env[name.replace(/USER(NAME)?$/, 'PASSWORD')];
+        return password ? Buffer.from(`${env[name]}:${password}`).toString('base64') : [];
+      });
+    return login === undefined ? {} : { authorization: `Basic ${login}` };
+  }
+
+  #parametersOf({ path }: Route): Request['parameters'] {
     const inPath = [...path.matchAll(parameter)].map(({ 1: name, index }) => {
       const field = name === 'id' ? `${nounOf(path.slice(0, index - 1))}Id` : name!;
       return [name, this.#known(field, undefined) ?? valueFor(field)];
     });
-    return Object.fromEntries([...query.map((name) => [name, valueFor(name)]), ...inPath]);
+    return Object.fromEntries(inPath);
   }
 
   /** The value of a field that an earlier request determines. */
@@ -183,7 +214,14 @@ export class Requests {
     const name = field.replace(/_?id$/i, 'Id');
     const kept = this.#state.get(name);
     if (kept !== undefined) return new Slot(`state.${name}`, () => kept.value);
-    return (account?.request.body as Record<string, unknown> | undefined)?.[field];
+    // A repeated key would make the service ignore a request.
+    if (/idempotency|request-id/i.test(field))
+      return new Slot(`\`key-\${n}\``, () => `key-${this.sent.length}`);
+    let given: unknown;
+    mapLeaves(account?.request.body, (leaf, names) => {
+      if (names.at(-1) === field && field !== 'query') given = leaf;
+    });
+    return given;
   }
 
   #learn(tried: Tried): void {

@@ -1,19 +1,16 @@
 /** The HTTP routes of the running services, each with the bodies that it may accept. */
 
 import type { HttpRoute } from '../../dependencies/registry.ts';
-import { routesOfServer } from '../../dependencies/registry.ts';
 import { parseAddress } from '../../services/machines/router.ts';
 import type { Session } from '../run/session.ts';
-import { sourceOf } from '../run/start-up.ts';
 import type { Samples } from '../samples/samples.ts';
-import { written } from '../template.ts';
+import { introspection, mutationsIn } from './graphql.ts';
+import { traced } from './reads.ts';
 
 /** `path` is a whole URL. */
 export interface Route extends HttpRoute {
   /** The likeliest first. */
   readonly bodies: readonly unknown[];
-  /** The names of its query parameters. */
-  readonly query: readonly string[];
 }
 
 export const signsUp = /register|sign-?up|users?$/i;
@@ -24,39 +21,45 @@ const notForGet = /health|metrics|docs|swagger|start|subscribe|listen|seed/i;
 const mostRoutes = 40;
 
 const isUsable = ({ method, path }: HttpRoute): boolean =>
-  !harmful.test(path) && (method === 'GET' ? !notForGet.test(path) : /^P/.test(method));
+  !harmful.test(path) &&
+  (method === 'GET' ? !notForGet.test(path) : /^P(OST|UT|ATCH)$/.test(method));
 
 /** Routes that create accounts come first, and those that refer to other resources last. */
-export function routesOf(session: Session, samples: Samples): Route[] {
-  const all = [...session.httpServers].flatMap(([address, server]) => {
+export async function routesOf(session: Session, samples: Samples): Promise<Route[]> {
+  const all = new Map<string, Route>();
+  for (const [address, server] of session.watcher.httpServers) {
     const service = session.running.find(({ name }) => name === parseAddress(address).host);
-    if (service === undefined) return [];
-    const source = sourceOf(service);
+    if (service === undefined) continue;
     const own = samples.requests.filter((one) => (one.service ?? service.name) === service.name);
-    const listed = routesOfServer(server);
-    return (listed.length > 0 ? listed : guessedRoutes(source, own))
+    const listed = session.watcher.routesOf(server);
+    const known = listed.length > 0 ? listed : guessedRoutes(session.sourceOf(service), own);
+    const routes = known
+      .filter(({ path }) => !/graphi?ql/i.test(path))
+      .map((route): Route => ({ ...route, bodies: bodiesFor(route, own, samples) }));
+    const endpoint = known.find(({ path }) => /graphql$/.test(path))?.path ?? '/graphql';
+    const { response } = await session.request(`http://${address}${endpoint}`, {
+      body: introspection,
+    });
+    // The query gives each mutation its own URL, by which a flow names it.
+    for (const [name, body] of mutationsIn(response?.body ?? ''))
+      routes.push({ method: 'POST', path: `${endpoint}?op=${name}`, bodies: [body] });
+    for (const route of routes
       .filter(isUsable)
-      .sort((a, b) => Number(a.method === 'GET') - Number(b.method === 'GET'))
-      .slice(0, mostRoutes)
-      .map((route): Route => {
-        const isGet = route.method === 'GET';
-        return {
-          method: route.method,
-          path: `http://${address}${route.path}`,
-          bodies: isGet ? [undefined] : bodiesFor(route, own, samples),
-          query: isGet ? queryNamesIn(source) : [],
-        };
+      .sort((a, b) => rank(a) - rank(b))
+      .slice(0, mostRoutes))
+      all.set(route.method + address + route.path, {
+        ...route,
+        path: `http://${address}${route.path}`,
       });
-  });
-  const distinct = new Map(all.map((one) => [one.method + one.path, one]));
-  return [...distinct.values()].sort((a, b) => rank(a) - rank(b));
+  }
+  return [...all.values()].sort((a, b) => rank(a) - rank(b));
 }
 
-function rank({ method, path, bodies }: Route): number {
+function rank({ method, path }: Route): number {
   if (method === 'GET') return 200;
   if (signsUp.test(path)) return -2;
   if (logsIn.test(path)) return -1;
-  return /\/:/.test(path) ? 100 : (written(bodies[0]).match(/(Id|_id):/g)?.length ?? 0);
+  return /\/:/.test(path) ? 100 : Number(/order|cart|checkout|payment|booking/i.test(path));
 }
 
 /** For a server whose routes cannot be read: the paths in the samples and in the source. */
@@ -73,24 +76,11 @@ function bodiesFor(
   own: Samples['requests'],
   { requests, shapes }: Samples,
 ): unknown[] {
-  const noun = /([a-z]{3,}?)s?$/i.exec(path)?.[1]?.toLowerCase() ?? '';
-  const isNamed = ({ source }: { source: string }): boolean =>
-    source.split('/').at(-1)!.toLowerCase().includes(noun);
-  const atRoot = own.filter((one) => one.path === '/' && one.method === method);
+  if (method === 'GET') return [undefined];
+  const noun = /([a-z]{3,}?)s?$/i.exec(path)?.[1]?.toLowerCase();
   const fitting = [
     ...[...own, ...requests].filter((one) => one.method === method && path.endsWith(one.path)),
-    ...atRoot.filter(isNamed),
-    ...atRoot,
-    ...shapes.filter(({ name }) => name.toLowerCase().includes(noun)),
-    ...shapes,
+    ...shapes.filter(({ name }) => noun && name.toLowerCase().includes(noun)),
   ];
-  return [...[...new Set(fitting.map(({ body }) => body))].slice(0, 3), { id: 'sample' }];
-}
-
-/** Those that any route of the service reads. */
-function queryNamesIn(source: string): string[] {
-  const read =
-    /(?<=req(?:uest)?\.query\.|@Query\(['"])\w+|(?<=\{)[\w\s,]{1,200}(?=\} = req\w*\.query)/g;
-  const names = (source.match(read) ?? []).flatMap((list) => list.match(/\w+/g) ?? []);
-  return [...new Set(names)].slice(0, 6);
+  return [...[...new Set(fitting.map(({ body }) => body))].slice(0, 2), traced];
 }

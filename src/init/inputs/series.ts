@@ -1,15 +1,11 @@
 /** Sends a series of marked requests or records, each of which can be recognised in an output. */
 
-import { isAccepted } from '../../dependencies/registry.ts';
-import { KafkaClient } from '../../kafka/client/client.ts';
-import { encodeRecord } from '../../kafka-suite/services/load/load.ts';
+import { isFulfilled } from '../../dependencies/registry.ts';
 import type { DraftLoad } from '../draft.ts';
 import type { Input, Series } from '../run/flows.ts';
-import { valuesOf } from '../run/outputs.ts';
 import type { Session } from '../run/session.ts';
 import { createTopics } from '../run/start-up.ts';
-import type { Samples } from '../samples/samples.ts';
-import { filled, mapLeaves, marked, markings, markNumber, Slot, written } from '../template.ts';
+import { mapLeaves, marked, markings, markNumber, written } from '../template.ts';
 import { type Request, type Requests, type Tried, urlOf } from './requests.ts';
 
 export interface Candidate extends Series {
@@ -32,33 +28,43 @@ export interface Marked {
   readonly leadsTo: 'mark' | 'record' | 'nothing';
 }
 
-/** The first marking whose mark comes out in a topic, or else the first that is accepted. */
+/** The marking whose mark comes out in the most topics, or else the first that is accepted. */
 export async function findMarking(
   session: Session,
   requests: Requests,
   tried: Tried,
 ): Promise<Marked | undefined> {
   const { observed } = session.experiment.history;
-  let first: Marked | undefined;
-  for (const [series, request] of variantsOf(tried.request, requests.tried.indexOf(tried))) {
+  let [best, most]: [Marked | undefined, number] = [undefined, -1];
+  for (const [at, [series, request]] of variantsOf(
+    tried.request,
+    requests.tried.indexOf(tried),
+  ).entries()) {
+    if (best?.leadsTo === 'mark' && at > 2) break;
     const before = observed.of('produce').length;
     // Two, because a field may have to be unique. The series uses the numbers below them.
     const accepts = async (n: number): Promise<boolean> =>
-      isAccepted((await requests.send(request, n)).response);
+      isFulfilled(await requests.send(request, n));
     if (!(await accepts(seriesLength)) || !(await accepts(seriesLength + 1))) continue;
-    await session.wait(1);
-    const records = observed
-      .of('produce')
-      .slice(before)
-      .flatMap((write) => write.records);
+    await session.wait(0.8);
+    await session.awaitConsumers();
+    const writes = observed.of('produce').slice(before);
     const mark = String(markNumber(series, seriesLength));
-    if (records.some(({ value }) => value?.includes(mark)))
-      return { tried, request, leadsTo: 'mark' };
-    if (first === undefined || (first.leadsTo === 'nothing' && records.length > 0))
-      first = { tried, request, leadsTo: records.length > 0 ? 'record' : 'nothing' };
-    if (records.length === 0 && request.method === 'GET') break;
+    const withMark = writes.filter(({ records }) =>
+      records.some(({ value }) => value?.includes(mark)),
+    );
+    const [reached, all] = [withMark, writes].map(
+      (some) => new Set(some.map(({ topic }) => topic)).size,
+    ) as [number, number];
+    const score = reached + Math.sign(all);
+    if (score > most)
+      [best, most] = [
+        { tried, request, leadsTo: reached > 0 ? 'mark' : all > 0 ? 'record' : 'nothing' },
+        score,
+      ];
+    if (reached === all && (all > 0 || request.method === 'GET')) break;
   }
-  return first;
+  return best;
 }
 
 /** The usual fields marked together, also with ids as text, then each field alone, then none. */
@@ -100,7 +106,7 @@ export async function sendRequests(
   const produced = (): number => session.experiment.history.observed.of('produce').length;
   const [before, inputs] = [produced(), [] as Input[]];
   for (let n = 0; n < seriesLength; n++) {
-    if (!isAccepted((await requests.send(request, n)).response)) return undefined;
+    if (!isFulfilled(await requests.send(request, n))) return undefined;
     inputs.push(requests.sent.at(-1)!);
   }
   await createTopics(session);
@@ -115,53 +121,5 @@ export async function sendRequests(
     load: { kind: 'http', target: path, method, source, needsSetUp, todo: null },
     steps: needsSetUp ? requests.tried.indexOf(tried) : 0,
     reachesKafka: produced() - before >= seriesLength,
-  };
-}
-
-export function recordFor(
-  { shapes }: Samples,
-  topic: string,
-  service: string,
-  index: number,
-): object {
-  const shape =
-    shapes.find(({ name }) => name === topic) ?? shapes.find((one) => one.service === service);
-  const fields = marked(shape?.body ?? {}, markings[2]!, 800 + index) as Record<string, unknown>;
-  const prefix = index === 0 ? 'o' : `o${index}-`;
-  const id = new Slot(`\`${prefix}\${n}\``, (n) => `${prefix}${n}`);
-  return {
-    // Digits, because a key may be stored as a number.
-    key: new Slot('String(100 + (n % 8))', (n) => String(100 + (n % 8))),
-    value: Object.keys(fields).some((name) => name !== 'id') ? { id, ...fields } : { id },
-  };
-}
-
-export async function sendRecords(
-  session: Session,
-  topic: string,
-  template: object,
-): Promise<Candidate> {
-  const records = Array.from({ length: seriesLength }, (_, n) =>
-    filled<{ key: string; value: object }>(template, n),
-  );
-  await session.run((host) => {
-    const { bootstrap } = session.experiment.cluster;
-    const producer = new KafkaClient({ host, clientId: 'init', bootstrap }).producer({});
-    return Promise.all(records.map((one) => producer.sendAsync({ topic, ...encodeRecord(one) })));
-  });
-  const inputs = records.map(({ key, value }) => ({
-    key,
-    values: valuesOf(JSON.stringify(value)),
-    respondedUs: 0,
-  }));
-  const todo = 'This record is a guess. Make it one that your service expects.';
-  return {
-    name: topic,
-    end: { topic },
-    inputs,
-    all: inputs,
-    load: { kind: 'topic', target: topic, source: written(template), needsSetUp: false, todo },
-    steps: 0,
-    reachesKafka: true,
   };
 }

@@ -85,7 +85,7 @@ function initScripts(repository: Repository, { mounts }: Container): string[] {
       `${repository.relative(script)} creates tables, but shell scripts are not run.`,
       "Put its SQL in the `init` of the scenario's database.",
     );
-  return scripts.filter((file) => file.endsWith('.sql'));
+  return scripts.filter((file) => /\.sql(\.gz)?$/.test(file));
 }
 
 /** The folders of SQL migrations in a package or, if there is none, its schema files. */

@@ -1,4 +1,3 @@
-/** Reports what is not installed, and names what cannot be simulated. */
 import { dirname, join } from 'node:path';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { commandAdvice } from '../../services/commands/advice.ts';
@@ -8,7 +7,6 @@ import { scriptsOf } from './programs/commands.ts';
 import { packagesIn } from './programs/entries.ts';
 import { listsBackEnd } from './programs/packages.ts';
 import type { Program } from './programs/programs.ts';
-import type { Signs } from './project.ts';
 import { fields, isInside, isPackage, type Repository, unique } from './repository.ts';
 
 /** A system, the packages of its clients, and how an ORM or a framework selects it. */
@@ -77,15 +75,16 @@ export function checkProgram(repository: Repository, program: Program): void {
       (hasDriver && selected.some((one) => selector?.test(one)))
     )
       repository.report(
-        `${name} uses ${system}, which cannot be simulated.`,
+        `${system} cannot be simulated.`,
         `Run the service and its server as real processes (ordeal docs real-processes): ${asCommand}. Or replace its client in the machine's \`modules\`.`,
         name,
+        true,
       );
   }
   if (hasPrisma && !imported.some((one) => one.startsWith('@prisma/adapter-')))
     repository.report(
-      `${name} uses Prisma's native query engine, which cannot be simulated.`,
-      `Give PrismaClient a driver adapter such as @prisma/adapter-pg, and set engineType = "client" in the generator of schema.prisma. Or run it as a real process: ${asCommand}.`,
+      "Prisma's native query engine cannot be simulated.",
+      `With Prisma 6.16 or later, give PrismaClient a driver adapter such as @prisma/adapter-pg, and set engineType = "client" in the generator of schema.prisma. Or run it as a real process: ${asCommand}.`,
       name,
     );
 }
@@ -111,11 +110,7 @@ function checkInstalled(
     const install = `Run \`${installer} install\` in ${place}.`;
     if (isSetup && repository.obstacles.some(({ remedy }) => remedy === install)) continue;
     if (needed.some((one) => installedAt(folder, one) === undefined))
-      repository.report(
-        `The dependencies of ${name} are not installed in ${place}.`,
-        install,
-        name,
-      );
+      repository.report(`The dependencies are not installed in ${place}.`, install, name);
     else if (tool !== undefined && !isFile(entry))
       repository.report(
         `${name} needs ${tool}, which is not installed.`,
@@ -126,7 +121,11 @@ function checkInstalled(
 }
 
 /** `containers` are those that are neither a program nor a server. */
-export function checkOthers(repository: Repository, containers: readonly Container[]): void {
+export function checkOthers(
+  repository: Repository,
+  hasNoNode: boolean,
+  containers: readonly Container[],
+): void {
   const remedy = "The scenario runs without it. Supply what it writes with the scenario's `load`.";
   for (const { name, image } of containers.filter((one) => processors.test(one.image)))
     repository.report(`The container ${name} (${image}) cannot be simulated.`, remedy);
@@ -140,9 +139,9 @@ export function checkOthers(repository: Repository, containers: readonly Contain
         folder !== repository.root &&
         !/scripts|infra|android/.test(repository.relative(folder));
       const isPart = folders.some((other) => other !== folder && isInside(folder, other));
-      if ((isBuilt || isBeside) && !isPart && !isPackage(folder))
+      if (!isPart && (hasNoNode || ((isBuilt || isBeside) && !isPackage(folder))))
         repository.report(
-          `${repository.relative(folder)} is written in ${language}, which cannot be simulated.`,
+          `${folder === repository.root ? 'The project' : repository.relative(folder)} is written in ${language}, which cannot be simulated.`,
           "The scenario runs without it. Add it as a machine with a `command`, or run init --command '…'.",
         );
     }
@@ -151,7 +150,6 @@ export function checkOthers(repository: Repository, containers: readonly Contain
 
 export function checkEntries(
   repository: Repository,
-  signs: readonly Signs[],
   containers: readonly Container[],
   programs: readonly Program[],
 ): void {
@@ -161,8 +159,8 @@ export function checkEntries(
       containers.some(({ context }) => context === folder);
     if (
       isStarted &&
-      listsBackEnd(repository, signs, folder) &&
-      !programs.some(({ entry }) => isInside(entry, folder))
+      listsBackEnd(repository, folder) &&
+      !programs.some(({ entry, cwd }) => isInside(entry, folder) || cwd === folder)
     )
       repository.report(
         `No entry file was found for ${repository.relative(join(folder, 'package.json'))}.`,

@@ -13,6 +13,8 @@ export interface Project {
   /** Brokers, databases and caches that Ordeal can simulate. */
   readonly servers: readonly ProjectServer[];
   readonly obstacles: readonly Obstacle[];
+  /** The env files that git ignores. No service refers to them. */
+  readonly ignored: readonly string[];
 }
 
 export interface ProjectService {
@@ -31,12 +33,25 @@ export interface ProjectService {
   readonly addresses: readonly string[];
   /** A migration program, which runs to its end before the other services start. */
   readonly isSetup: boolean;
+  /** No container and no start script runs it, so it may be a tool. */
+  readonly isOptional?: boolean;
   /** From `deploy.replicas`; null if the project does not say. */
   readonly replicas: number | null;
   /** The kinds of server for which it has a client. */
   readonly uses?: readonly string[];
+  /** How it would reach each of them. */
+  readonly logins?: readonly Login[];
+  /** The port for a variable that nothing sets. */
+  readonly port?: number;
   /** The variables of `env` that no file gives a value, and whose value was chosen by name. */
   readonly guessed?: readonly string[];
+}
+
+export interface Login {
+  readonly kind: string;
+  readonly address: string;
+  readonly user?: string;
+  readonly database?: string;
 }
 
 export interface ProjectServer {
@@ -64,4 +79,6 @@ export interface Obstacle {
   readonly service: string | null;
   readonly problem: string;
   readonly remedy: string;
+  /** Only the code suggests it, so it is left out if the service works. */
+  readonly isSuspected?: boolean;
 }

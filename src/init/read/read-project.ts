@@ -1,14 +1,15 @@
 /** Reads how a repository runs from its files. It runs none of the repository's code. */
+
 import { basename, resolve } from 'node:path';
 import { isFile, realPath } from '../../node-runtime/loader/package-files.ts';
 import { isSecretName } from '../../services/secret-names.ts';
+import { signs } from '../signs.ts';
 import { readContainers } from './containers/compose.ts';
 import { addMigrations, setupFor } from './migrations.ts';
 import { checkEntries, checkOthers, checkProgram } from './obstacles.ts';
-import { variablesOf } from './programs/code.ts';
 import { findPrograms, type Program, programAt } from './programs/programs.ts';
-import type { Project, ProjectService, Signs } from './project.ts';
-import { attempt, isInside, Repository, string } from './repository.ts';
+import type { Project, ProjectService } from './project.ts';
+import { attempt, isInside, Repository, string, unique } from './repository.ts';
 import { serversIn } from './servers.ts';
 import { serviceOf } from './service.ts';
 import { environmentOf } from './variables/environment.ts';
@@ -18,13 +19,13 @@ import { type Reading, sqlLink, type Wired, wire } from './wiring.ts';
  * With `entry`, the services are that file and the programs that set up its database. A file that
  * cannot be read is an obstacle, not an exception.
  */
-export function readProject(root: string, signs: readonly Signs[], entry?: string): Project {
+export function readProject(root: string, entry?: string): Project {
   const real = (path: string): string => attempt(() => realPath(path)) ?? path;
   const repository = new Repository(real(resolve(root)));
   const containers = readContainers(repository);
-  const reading = { repository, table: signs, servers: serversIn(signs, containers) };
+  const reading = { repository, servers: serversIn(containers) };
   const others = containers.filter(({ image }) => !signs.some(({ images }) => images.test(image)));
-  const found = findPrograms(repository, signs, others);
+  const found = findPrograms(repository, others);
   const programs =
     entry === undefined ? found : only(repository, found, real(resolve(root, entry)));
   const takeName = uniqueNames();
@@ -37,9 +38,10 @@ export function readProject(root: string, signs: readonly Signs[], entry?: strin
   addMigrations(reading, all);
   for (const { program } of [...running, ...setups]) checkProgram(repository, program);
   if (entry === undefined) {
-    checkEntries(repository, signs, others, found);
+    checkEntries(repository, others, found);
     checkOthers(
       repository,
+      found.length === 0,
       others.filter((one) => !found.some(({ container }) => container === one)),
     );
   }
@@ -70,6 +72,7 @@ export function readProject(root: string, signs: readonly Signs[], entry?: strin
       migrations: server.migrations,
     })),
     obstacles: repository.obstacles,
+    ignored: unique(all.flatMap(({ environment }) => environment.ignored)),
   };
 }
 
@@ -125,8 +128,7 @@ function wireSetup(reading: Reading, program: Program, running: readonly Wired[]
   );
   const owner = beside.find((one) => one.program.container === program.container) ?? beside[0];
   if (owner === undefined) return wire(reading, program);
-  const reads = new Map([...variablesOf(program.code), ...owner.reads]);
-  return { ...owner, program, reads, environment: environmentOf(reading.repository, program) };
+  return { ...owner, program, environment: environmentOf(reading.repository, program) };
 }
 
 /** Overrides each secret of an env file that another service holds as a placeholder. */

@@ -109,9 +109,14 @@ export class Repository {
     return relative(this.root, path) || '.';
   }
 
-  report(problem: string, remedy: string, service: string | null = null): void {
-    if (!this.obstacles.some((one) => one.problem === problem))
-      this.obstacles.push({ service, problem, remedy });
+  report(
+    problem: string,
+    remedy: string,
+    service: string | null = null,
+    isSuspected = false,
+  ): void {
+    if (!this.obstacles.some((one) => one.problem === problem && one.service === service))
+      this.obstacles.push({ service, problem, remedy, isSuspected });
   }
 
   /** The parsers' messages are not passed on, because they quote text that may be a secret. */

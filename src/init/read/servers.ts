@@ -1,6 +1,7 @@
 /** The servers of a project, and which of them a program uses. */
 
 import type { Env } from '../../formats/shell.ts';
+import { signs as table } from '../signs.ts';
 import { addressesOf, type Container } from './containers/container.ts';
 import { containerEnv, keywordsOf, type Program } from './programs/programs.ts';
 import type { Migrations, Signs } from './project.ts';
@@ -33,7 +34,7 @@ const isJob = ({ name, command, ports }: Container): boolean =>
     /-topics\b|\bpsql\b|-cli\b|topic create/.test(command));
 
 /** Containers that share an address are one server. */
-export function serversIn(table: readonly Signs[], containers: readonly Container[]): Server[] {
+export function serversIn(containers: readonly Container[]): Server[] {
   const servers: Server[] = [];
   for (const container of containers) {
     const signs = table.find(({ images }) => images.test(container.image));

@@ -1,42 +1,51 @@
+/** A program as a service: its variables, addresses and logins. */
 import type { Env } from '../../formats/shell.ts';
 import { isSecretName } from '../../services/secret-names.ts';
 import { addressesOf } from './containers/container.ts';
-import { keywordsOf } from './programs/programs.ts';
-import type { ProjectService } from './project.ts';
-import { unique } from './repository.ts';
-import { claim } from './servers.ts';
-import { type Guessing, guess, isOwnPort } from './variables/guess.ts';
-
+import { mentions } from './programs/code.ts';
+import type { Login, ProjectService } from './project.ts';
+import { guess, isOwnPort, settingFor } from './variables/guess.ts';
 import type { Reading, Wired } from './wiring.ts';
 
 const firstFreePort = 4100;
 
-export function serviceOf(reading: Reading, wired: Wired, all: readonly Wired[]): ProjectService {
-  const { program, environment, reads, links } = wired;
-  const { name, entry, cwd, args, isSetup, container } = program;
-  const { secrets } = reading.repository;
-  const guessing = guessingFor(reading, wired, all);
-  // A default in the code would differ from the placeholder that another service gets.
-  const isShared = (variable: string): boolean =>
-    isSecretName(variable) && all.some((one) => variable in one.environment.stated);
-  const unset = [...reads.keys()].filter(
-    (one) => (!reads.get(one) || isShared(one)) && !(one in environment.values),
-  );
-  const stated = Object.entries(environment.stated).filter(
-    ([one, value]) => value !== '' || !reads.get(one),
-  );
+export function serviceOf(
+  { repository }: Reading,
+  wired: Wired,
+  all: readonly Wired[],
+): ProjectService {
+  const { program, environment, links } = wired;
+  const { entry, cwd, args, isSetup, container } = program;
+  const { secrets } = repository;
+  const peers = all.map((one, at) => ({
+    name: one.program.name,
+    port: one.port ?? firstFreePort + at,
+  }));
+  const service = { ...peers[all.indexOf(wired)]!, logins: loginsOf(wired) };
+  const names = new Set([...environment.open, ...Object.keys(environment.values)]);
   const guessed: Env = {};
-  for (const variable of unique([...environment.open, ...unset])) {
-    const value = guess(variable, guessing);
+  for (const variable of environment.open) {
+    // Whether the code has a default for an empty one shows when it runs.
+    const mayWait = environment.empty.includes(variable) && settingFor(variable, { service });
+    const value = mayWait ? undefined : guess(variable, { service, peers, names });
     if (value !== undefined) guessed[variable] = value;
   }
+  // A default in the code would differ from the placeholder that another service gets.
+  for (const [variable, value] of all.flatMap((one) => Object.entries(one.environment.values)))
+    if (
+      isSecretName(variable) &&
+      !(variable in environment.values) &&
+      mentions(program.code, variable)
+    )
+      guessed[variable] = secrets.hide(variable, value);
+  const stated = Object.entries(environment.stated).filter(([, value]) => value !== '');
   const ports =
-    wired.port !== undefined || Object.keys(guessed).some(isOwnPort) ? [guessing.port] : [];
+    wired.port !== undefined || Object.keys(guessed).some(isOwnPort) ? [service.port] : [];
   const addresses = container
     ? addressesOf(container, [...ports, ...container.ports.map(({ inner }) => inner)])
     : ports.map((port) => `localhost:${port}`);
   return {
-    name,
+    ...service,
     entry,
     cwd,
     args: args.map((arg, at) =>
@@ -46,44 +55,16 @@ export function serviceOf(reading: Reading, wired: Wired, all: readonly Wired[])
     envFiles: environment.files,
     addresses: isSetup ? [] : addresses,
     isSetup,
+    isOptional: container === null && program.isOptional === true,
     replicas: isSetup ? null : (container?.replicas ?? null),
     uses: links.map(({ server }) => server.signs.kind),
     guessed: Object.keys(guessed),
   };
 }
 
-const portOf = (one: Wired, all: readonly Wired[]): number =>
-  one.port ?? firstFreePort + all.indexOf(one);
-
-function guessingFor(
-  { repository, table, servers }: Reading,
-  wired: Wired,
-  all: readonly Wired[],
-): Guessing {
-  const { program, environment, reads, links, database } = wired;
-  const { secrets } = repository;
-  return {
-    table,
-    links,
-    database,
-    reads,
-    service: program.name,
-    port: portOf(wired, all),
-    names: new Set([...reads.keys(), ...environment.open, ...Object.keys(environment.values)]),
-    secret: (variable) =>
-      secrets.placeholder(
-        all.map((one) => one.environment.values[variable]).find(Boolean) ?? variable,
-      ),
-    addressOf: ({ server }) => {
-      const usual = `${server.name}:${server.signs.port}`;
-      if (server.addresses.length === 0) claim(servers, server, [usual]);
-      return server.addresses[0] ?? usual;
-    },
-    peer: (words) => {
-      const peer = all.find(
-        (one) => keywordsOf(words) !== '' && keywordsOf(one.program.name) === keywordsOf(words),
-      );
-      return peer && `${peer.program.name}:${portOf(peer, all)}`;
-    },
-  };
-}
+const loginsOf = ({ links, database }: Wired): Login[] =>
+  links.map(({ server: { signs, name, addresses }, env }) => {
+    const login = signs.sqlLogin?.(env);
+    const address = addresses[0] ?? `${name}:${signs.port}`;
+    return { kind: signs.kind, address, ...login, ...(login && database ? { database } : {}) };
+  });

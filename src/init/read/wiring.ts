@@ -1,6 +1,7 @@
 /** Connects a program to its servers. */
 
-import { dependenciesOf, importsClient, installedAt, variablesOf } from './programs/code.ts';
+import { signs as table } from '../signs.ts';
+import { dependenciesOf, importsClient, installedAt, mentions } from './programs/code.ts';
 import type { Program } from './programs/programs.ts';
 import type { Signs } from './project.ts';
 import type { Repository } from './repository.ts';
@@ -10,35 +11,31 @@ import { configuredIn, isOwnPort } from './variables/guess.ts';
 
 export interface Reading {
   readonly repository: Repository;
-  readonly table: readonly Signs[];
   readonly servers: Server[];
 }
 
 export interface Wired {
   readonly program: Program;
   readonly environment: Environment;
-  /** The variables that it reads, each with whether the code has a default. */
-  readonly reads: ReadonlyMap<string, boolean>;
   readonly links: readonly Link[];
   /** Null if nothing names it. */
   readonly database: string | null;
-  /** The port that it listens on, if a file or the code says. */
+  /** The port that it listens on, if a file says. */
   readonly port: number | undefined;
 }
 
-export function wire({ repository, table, servers }: Reading, program: Program): Wired {
+export function wire({ repository, servers }: Reading, program: Program): Wired {
   const { code, container } = program;
   const environment = environmentOf(repository, program);
-  const reads = variablesOf(code);
   // A file that several services share names the servers of them all.
   const read = Object.fromEntries(
-    Object.entries(environment.values).filter(([name]) => reads.has(name)),
+    Object.entries(environment.values).filter(([name]) => mentions(code, name)),
   );
   const configured = (signs: Signs, what: 'addresses' | 'databases'): string[] =>
     [read, environment.values]
-      .map((env) => configuredIn(env, table, signs)[what])
+      .map((env) => configuredIn(env, signs)[what])
       .find((found) => found.length > 0) ?? [];
-  const links = clientsOf(repository, table, program).map((signs) =>
+  const links = clientsOf(repository, program).map((signs) =>
     linkTo(servers, signs, program, configured(signs, 'addresses')),
   );
   const sql = sqlLink(links);
@@ -50,23 +47,15 @@ export function wire({ repository, table, servers }: Reading, program: Program):
   const given = Object.entries({ ...environment.stated, ...read }).find(([name]) =>
     isOwnPort(name),
   )?.[1];
-  const inCode =
-    /(?:\.listen\(|\b(?:APP_)?PORT\b[^\n;]{0,20}?(?:\|\||\?\?|=)|\bport =)\s*['"]?(\d{2,5})\b/.exec(
-      code.text,
-    )?.[1];
-  const port = Number(given) || container?.ports[0]?.inner || Number(inCode) || undefined;
-  return { program, environment, reads, links, database: database ?? null, port };
+  const port = Number(given) || container?.ports[0]?.inner || undefined;
+  return { program, environment, links, database: database ?? null, port };
 }
 
 export const sqlLink = (links: readonly Link[]): Link | undefined =>
   links.find(({ server }) => server.signs.sqlLogin);
 
 /** A client counts if it is imported, also by a wrapper. Failing that, package.json decides. */
-function clientsOf(
-  repository: Repository,
-  table: readonly Signs[],
-  { code, cwd }: Program,
-): Signs[] {
+function clientsOf(repository: Repository, { code, cwd }: Program): Signs[] {
   const withinPackages = (names: Iterable<string>): string[] =>
     [...names]
       .flatMap((name) => (name === 'ordeal' ? [] : (installedAt(cwd, name) ?? [])))

@@ -19,7 +19,8 @@ export function learnAddresses(session: Session): void {
   const unserved = new Set<string>();
   router.fallback = (host, address, handler) => {
     const name = addressName(address, host.machine);
-    if (unserved.has(name)) return host.network.connect(address, handler);
+    if (unserved.has(name) || /undefined|NaN/.test(name))
+      return host.network.connect(address, handler);
     return lazyConnection(host, address, handler, (bytes) => {
       const isRouted = router.next(address, host.machine) !== address;
       const kind = kindOf(Buffer.from(bytes), address.port);
@@ -61,10 +62,10 @@ function route(session: Session, name: string, kind: string): void {
 }
 
 /** Null for an outside service, and undefined for one of the project that does not listen. */
-function httpServerAt({ draft, httpServers }: Session, name: string): string | null | undefined {
+function httpServerAt({ draft, watcher }: Session, name: string): string | null | undefined {
   const { host, port } = parseAddress(name);
   const owner = draft.services.find((one) => one.name === host || one.addresses.includes(name));
-  const servers = [...httpServers.keys()];
+  const servers = [...watcher.httpServers.keys()];
   const onPort = (one: string): boolean => parseAddress(one).port === port;
   if (owner === undefined) {
     const isLocal = !host.includes('.') || host === 'host.docker.internal';

@@ -1,18 +1,20 @@
 /** Finds a consumer's dead-letter topic by its name, because no valid sample leads there. */
-import type { Draft, DraftService } from '../draft.ts';
-import { sourceOf } from './start-up.ts';
+import type { Session } from './session.ts';
 
 const literal = /(?<=[}'"`])[\w.-]{0,100}(dlq|dlt|dead[-_.]?letters?\b)[\w.-]{0,100}(?=['"`])/gi;
 /** The name of a variable or an injection token. */
 const identifier = /^[A-Z]+(_[A-Z]+)+$/;
 
 /** Without it, an input that a service has set aside during a fault would count as lost. */
-export function addDeadLetters({ flows, services, topics }: Draft): void {
+export function addDeadLetters(session: Session): void {
+  const { flows, services, topics } = session.draft;
   const known = topics.map(({ name }) => name);
   for (const flow of flows) {
     const service = services.find(({ name }) => name === flow.consumer?.service);
-    const name = service && deadLetterTopicOf(service, flow.consumer!.topic, known);
-    if (name === undefined || flow.to.includes(`'${name}'`)) continue;
+    const text =
+      service && JSON.stringify([known, Object.values(service.env)]) + session.sourceOf(service);
+    const name = text && deadLetterTopicOf(text, flow.consumer!.topic, known);
+    if (!name || flow.to.includes(`'${name}'`)) continue;
     flow.deadLetter = name;
     if (!topics.some((one) => one.name === name)) topics.push({ name, partitions: null });
   }
@@ -20,11 +22,10 @@ export function addDeadLetters({ flows, services, topics }: Draft): void {
 
 /** `topic` is what the service consumes, and `known` are the topics that it has named. */
 function deadLetterTopicOf(
-  service: DraftService,
+  text: string,
   topic: string,
   known: readonly string[],
 ): string | undefined {
-  const text = `${JSON.stringify([known, Object.values(service.env)])}\n${sourceOf(service)}`;
   const names = (text.match(literal) ?? [])
     .filter((name) => known.includes(name) || !identifier.test(name))
     .map((name) => (/^[._-]/.test(name) ? topic + name : name));

@@ -1,28 +1,32 @@
 /** Completes a draft by running the project's services in the simulation, without faults. */
 
+import fs from 'node:fs';
 import { signsOf } from '../../dependencies/registry.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
-import { failingOperations, unreachedBy } from '../../services/checks/works.ts';
+import { printableLines } from '../../report/printable.ts';
 import { type Redact, redactFor } from '../../sweep/credentials.ts';
 import { guarded, type Watch } from '../../sweep/workers/timed-trial.ts';
-import { addAddress, addObstacle, type Draft, type DraftService } from '../draft.ts';
+import { addObstacle, type Draft } from '../draft.ts';
 import { proposeInputs } from '../inputs/inputs.ts';
 import { readSamples } from '../samples/samples.ts';
+import { conclude } from './conclude.ts';
 import { learnAddresses } from './connections.ts';
-import { addDeadLetters } from './dead-letters.ts';
 import { Session, serverMachine } from './session.ts';
-import { awaitStartUp, consumes, errorAfterRecord, sourceOf } from './start-up.ts';
+import { awaitStartUp, wordsOf } from './start-up.ts';
+import { supplyMissing } from './symptoms.ts';
+import { supplyVariables } from './variables.ts';
 
-const mostSessions = 8;
+const mostSessions = 10;
+
+/** Taken before a session's guard replaces it. */
+const { writeSync } = fs;
+const say = (text: string): unknown => writeSync(2, printableLines(`${text}\n`));
 
 /** What goes wrong in the project becomes an obstacle. */
 export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
-  const samples = readSamples({
-    ...draft.project,
-    services: draft.services.filter(({ command }) => !command),
-  });
+  const samples = readSamples({ ...draft.project, services: draft.services });
   checkFiles(draft);
   let redact: Redact = (value) => value;
   for (let left = mostSessions; left > 0; left--) {
@@ -31,32 +35,41 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
     learnAddresses(session);
     const runnable = draft.services.filter(({ problem }) => problem === undefined);
     const before = layoutOf(session);
-    const knownTopics = draft.topics.length;
-    let [isDone, wasDelayed] = [false, false];
+    const [knownTopics, knownObstacles] = [draft.topics.length, draft.obstacles.length];
+    let [isDone, mustRepeat] = [false, false];
+    say(
+      `Starting ${runnable.map(({ name }) => name).join(', ')}${left < mostSessions ? ' again' : ''}…`,
+    );
     try {
       const run = async (): Promise<void> => {
         await session.start();
         await awaitStartUp(session);
         // After a restart for a missing topic, a group waits for its former member.
-        wasDelayed =
-          left > 1 &&
+        const wasDelayed =
           draft.topics.length > knownTopics &&
           runnable.some(({ startUpMs, command }) => (startUpMs ?? command) !== undefined);
-        if (layoutOf(session) === before && !wasDelayed) await proposeInputs(session, samples);
+        mustRepeat = left > 1 && (supplyMissing(session, false) || wasDelayed);
+        if (layoutOf(session) !== before || mustRepeat) return;
+        say('Learning their inputs, and following them…');
+        const isComplete = await proposeInputs(session, samples);
+        mustRepeat = left > 1 && (supplyMissing(session, true) || !isComplete);
       };
       await (session.experiment.commands ? run() : guarded(run));
       isDone = true;
     } catch (error) {
-      isDone = !explainFailure(session, error);
+      isDone = !explainFailure(session, error, left > 1);
     } finally {
       await session.dispose();
       redact = redactFor(session.experiment.scenario);
     }
-    if (layoutOf(session) !== before || wasDelayed) {
+    if (layoutOf(session) !== before || mustRepeat) {
       for (const service of runnable) {
         delete service.problem;
         delete service.startUpMs;
       }
+      draft.obstacles.push(
+        ...draft.obstacles.splice(knownObstacles).filter(({ service }) => service === null),
+      );
       Object.assign(draft, { loads: [], failedLoads: [], flows: [], setUp: [] });
     } else if (isDone) {
       conclude(session);
@@ -86,7 +99,7 @@ function checkFiles(draft: Draft): void {
   }
 }
 
-/** Changes when a service turns out to need another server or database. */
+/** Changes when a service turns out to need another server or database, or to be a set-up job. */
 function layoutOf({ draft, experiment }: Session): string {
   for (const { database, databaseName } of experiment.history.observed.of('sql')) {
     const { kind, databases } = draft.servers.find(({ name }) => name === database)!;
@@ -94,7 +107,8 @@ function layoutOf({ draft, experiment }: Session): string {
     if (databaseName && databaseName !== usual && !databases.includes(databaseName))
       databases.push(databaseName);
   }
-  return draft.servers.map(({ databases }) => Math.max(1, databases.length)).join();
+  const setUps = draft.services.filter(({ isSetup }) => isSetup).length;
+  return [setUps, ...draft.servers.map(({ databases }) => Math.max(1, databases.length))].join();
 }
 
 function dropMigrations(draft: Draft, name: string, { message }: Error): void {
@@ -103,7 +117,7 @@ function dropMigrations(draft: Draft, name: string, { message }: Error): void {
 }
 
 /** Returns whether another session can get further. */
-function explainFailure(session: Session, error: unknown): boolean {
+function explainFailure(session: Session, error: unknown, mayRepeat: boolean): boolean {
   const { draft, services, experiment } = session;
   const { dependencies, findings } = services.context;
   const server = draft.servers.find(({ name }) => !dependencies.has(name));
@@ -113,10 +127,12 @@ function explainFailure(session: Session, error: unknown): boolean {
   }
   const last = draft.services.findLast((one) => session.processesOf(one).length > 0);
   if (error instanceof Inconclusive && last?.isSetup) {
-    last.problem = error.message;
+    const words = wordsOf(session, session.processesOf(last).at(-1)!);
+    if (!mayRepeat || !supplyVariables(session, last, words)) last.problem = error.message;
     return true;
   }
   const reason = experiment.world.failure?.message ?? findings.inconclusive[0] ?? String(error);
+  draft.isBlocked = true;
   addObstacle(
     draft,
     null,
@@ -124,68 +140,4 @@ function explainFailure(session: Session, error: unknown): boolean {
     'Complete the scenario by hand.',
   );
   return false;
-}
-
-function conclude(session: Session): void {
-  const { draft, services, experiment } = session;
-  const { context } = services;
-  const writes = experiment.history.observed.of('produce');
-  draft.writes = [...new Set(writes.map(({ topic }) => topic))].sort();
-  draft.reads = session.topicsRead;
-  addDeadLetters(draft);
-  if (
-    experiment.commands?.usedFixed.size === 0 &&
-    !JSON.stringify(draft.services).includes(':9092')
-  )
-    delete draft.addresses.cluster;
-  for (const service of draft.services) {
-    const { name } = service;
-    addOtherBrokers(draft, service);
-    for (const address of unreachedBy(context, name))
-      addObstacle(
-        draft,
-        name,
-        `Nothing listens at ${address}.`,
-        'If the service works without it, list it in mayNotReach.',
-      );
-    for (const { message, isDecisive } of failingOperations(context, name))
-      if (isDecisive)
-        addObstacle(draft, name, message, 'Check the migrations in init, and the input in load.');
-  }
-  for (const { rule, message } of context.findings.warnings.all)
-    if (rule === 'refused-call')
-      addObstacle(draft, null, message, 'A package can be replaced in modules.');
-  for (const service of session.running) {
-    const { name } = service;
-    const all = session.processesOf(service);
-    const isLoaded = draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
-    const usesKafka =
-      all.some(({ deliveredUs }) => deliveredUs >= 0) ||
-      writes.some(({ machine }) => machine === name);
-    // A consumer that has failed to subscribe is idle too, and that must not pass.
-    const isCutOff = consumes(service) && session.topicsReadBy(service).length === 0;
-    if (isCutOff) {
-      const problem = `It has a consumer, but reads no topic. ${all.at(-1)?.loggedError?.text ?? ''}`;
-      addObstacle(draft, name, problem.trim(), 'If it never starts that consumer, set mayIdle.');
-    } else if (!isLoaded && !usesKafka && draft.flows.length > 0) service.mayIdle = true;
-    const error = all.map(errorAfterRecord).findLast((one) => one !== null) ?? null;
-    if (error !== null)
-      addObstacle(
-        draft,
-        name,
-        `After a sample record it reported: ${error}`,
-        'If the sample is wrong, correct it in load.',
-      );
-  }
-}
-
-/** A client tries the other brokers of its list only when the first fails. */
-function addOtherBrokers(draft: Draft, service: DraftService): void {
-  if (service.problem !== undefined) return;
-  const text = `${Object.values(service.env).join('\n')}\n${sourceOf(service)}`;
-  for (const [list] of text.matchAll(/[\w.-]{1,100}:\d+(?:['"]?,\s*['"]?[\w.-]+:\d+)+/g)) {
-    const addresses = list.split(/['",\s]+/);
-    if (!addresses.some((one) => draft.addresses.cluster?.includes(one))) continue;
-    for (const address of addresses) addAddress(draft, 'cluster', address);
-  }
 }

@@ -65,8 +65,13 @@ export function flowsOf(
     const isLater = ({ ids: [first], atUs }: Match): boolean =>
       atUs > (series.writeOf?.(first!)?.atUs ?? 0);
     const matches = others.flatMap((place) => matchOf(inputs, id, place) ?? []).filter(isLater);
-    const whole = matches.filter(({ ids }) => ids.size === inputs.length);
-    const parts = matches.filter((one) => !whole.includes(one));
+    // Beside a service's topic or table, a key is likely a cache, which may fail without harm.
+    const isCache = (one: Match): boolean =>
+      'dependency' in one.end &&
+      !/stream|list|queue|channel/.test(one.name) &&
+      matches.some(({ end, writer }) => writer === one.writer && !('dependency' in end));
+    const whole = matches.filter((one) => one.ids.size === inputs.length && !isCache(one));
+    const parts = matches.filter((one) => one.ids.size < inputs.length && !isCache(one));
     const alternatives = [...new Set(parts.map(({ writer }) => writer))]
       .map((writer) => parts.filter((one) => one.writer === writer))
       .filter((all) => new Set(all.flatMap(({ ids }) => [...ids])).size === inputs.length);
@@ -130,7 +135,7 @@ function flowOf(from: Side, to: readonly Match[]): DraftFlow {
     to: written(to.length === 1 ? endOf(to[0]!) : { anyOf: to.map(endOf) }),
     id: callbackOf(from),
     isOrdered: new Set(keys.values()).size < keys.size / 2 && to.every(keepsKey),
-    consumer: 'topic' in from.end ? { service: to[0]!.writer, topic: from.end.topic } : null,
+    consumer: 'topic' in from.end ? { service: to[0]!.writer, topic: `${from.end.topic}` } : null,
     isShared: to.flatMap(idsAt).some((id) => !keys.has(id)),
   };
 }

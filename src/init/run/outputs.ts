@@ -1,7 +1,8 @@
-/** What the services have written to topics and tables, with the values that may be ids. */
+/** What the services have written, with the values that may be ids. */
 
 import type { SqlEvent } from '../../dependencies/registry.ts';
 import { signsOf } from '../../dependencies/registry.ts';
+import { outletsOf } from '../../services/flow/outlets.ts';
 import { accessOf, leavesOf, markPattern } from '../template.ts';
 import type { Session } from './session.ts';
 
@@ -13,30 +14,42 @@ export interface Output {
   readonly key: string | null;
 }
 
-/** A topic or a table. */
+/** A topic, a table or another outlet. */
 export interface Place {
   readonly name: string;
   /** As a flow names it. */
-  readonly end: { readonly topic: string } | { readonly sql: string; readonly database: string };
+  readonly end: object;
   readonly outputs: readonly Output[];
   /** Who first wrote this value, and when. */
   writeOf(value: string): { readonly machine: string; readonly atUs: number } | undefined;
 }
 
-const idsInText = [/[\da-f]{8}-[\da-f-]{27}/, /[\w.+-]{1,64}@[\w.-]+/];
+const idsInText = [
+  /[\da-f]{8}-[\da-f-]{27}/,
+  /[\w.+-]{1,64}@[\w.-]+/,
+  /\bo(?:\d-)?\d+\b/,
+  /\b\d{7}\b/,
+];
 
 export function valuesOf(text: string, expression = 'record.value'): Map<string, string> {
   const leaves = leavesOf(text) ?? [];
   // A time can be equal by chance, and differs when an output is written again.
   const values = leaves
     .filter(([, value]) => !/^(\d{4}-\d\d-\d\dT|1\d{12}$)/.test(`${value}`))
-    .map(([path, value]): [string, string] => [
-      `JSON.parse(${expression})${accessOf(path)}`,
-      `${value}`,
-    ]);
+    .flatMap(([path, value]): [string, string][] => {
+      const access = `JSON.parse(${expression})${accessOf(path)}`;
+      // A queue or an envelope holds the JSON of its content as text.
+      return /^\{"/.test(`${value}`)
+        ? [...valuesOf(`${value}`, `${access} ?? '{}'`)]
+        : [[access, `${value}`]];
+    });
   for (const pattern of leaves.length > 0 ? [markPattern] : [markPattern, ...idsInText]) {
     const found = pattern.exec(text)?.[0];
-    if (found !== undefined) values.push([`${expression}.match(${pattern})?.[0]`, found]);
+    if (found !== undefined)
+      values.push([
+        `${expression.includes('??') ? `(${expression})` : expression}.match(${pattern})?.[0]`,
+        found,
+      ]);
   }
   return new Map(values);
 }
@@ -81,5 +94,26 @@ export async function placesOf(session: Session): Promise<Place[]> {
         ),
     });
   }
+  // A line of a log is no output that a service promises.
+  const outlets = outletsOf(session.services.context).filter(
+    ({ name }) => !/^file .*\blogs?\b/.test(name),
+  );
+  for (const { name, end, entries } of outlets) {
+    const outputs = entries.map(({ record: { key, topic, value } }) => ({
+      key: null,
+      values: new Map([
+        ...valuesOf(value ?? ''),
+        ...partsOf(key, 'record.key?'),
+        ...partsOf(topic, 'record.topic'),
+      ]),
+    }));
+    const writeOf: Place['writeOf'] = (id) =>
+      entries[outputs.findIndex(({ values }) => [...values.values()].includes(id))]?.origin;
+    places.push({ name, end, outputs, writeOf });
+  }
   return places;
 }
+
+/** The parts of a key, a path or a URL. */
+const partsOf = (text: string | null | undefined, expression: string): [string, string][] =>
+  (text?.split(/[:/?&=]/) ?? []).map((part, at) => [`${expression}.split(/[:/?&=]/)[${at}]`, part]);

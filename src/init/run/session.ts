@@ -1,22 +1,37 @@
 /** A trial without faults that `init` drives step by step. It ends without a verdict. */
 
 import { pathToFileURL } from 'node:url';
+import { getOrCreate } from '../../base/collections.ts';
 import { secondsToMicros } from '../../base/time.ts';
-import { signsOf } from '../../dependencies/registry.ts';
+import {
+  addressOfUrl,
+  encodeRequest,
+  exchange,
+  type Outcome,
+  signsOf,
+} from '../../dependencies/registry.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import type { Host } from '../../host/host.ts';
+import { behindOf } from '../../kafka-suite/checks/services/progress.ts';
 import type { ScenarioInput } from '../../kafka-suite/config/scenario.ts';
 import { scenario } from '../../kafka-suite/config/validate.ts';
 import { topicOf } from '../../kafka-suite/model/incarnations.ts';
 import type { Experiment } from '../../kafka-suite/run/experiment.ts';
 import type { KafkaRunning } from '../../kafka-suite/run/running.ts';
 import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
+import type { LoggedRecord } from '../../kafka-suite/services/observe/topic-logs.ts';
 import type { KafkaServices } from '../../kafka-suite/services/services.ts';
 import { kafka } from '../../kafka-suite/system.ts';
+import { codeOf, userFiles } from '../../node-runtime/runtimes/user-files.ts';
+import type { HttpCall } from '../../services/flow/calls.ts';
 import { hasCommands } from '../../services/machines/schema.ts';
 import { withRealProcesses } from '../../sweep/real-time.ts';
 import type { Watch } from '../../sweep/workers/timed-trial.ts';
 import { type Draft, type DraftServer, type DraftService, databaseOptions } from '../draft.ts';
+import { Repository } from '../read/repository.ts';
+import { Watcher } from './watcher.ts';
+
+export type Exchanged = Outcome & { readonly call: HttpCall };
 
 type Machine = NonNullable<ScenarioInput['machines']>[string];
 
@@ -41,13 +56,24 @@ const serviceMachine = ({
   ...(isSetup ? { setUp: true } : { restart: 'on-failure' }),
 });
 
+function codeIn(root: string): string[] {
+  const repository = new Repository(root);
+  return repository
+    .find(/^(?!\/scenarios\/).*\.[cm]?[jt]s$/)
+    .slice(0, 3_000)
+    .map((file) => repository.text(file));
+}
+
 export class Session {
   readonly draft: Draft;
   readonly experiment: Experiment;
   readonly services: KafkaServices;
-  /** By `machine:port`. */
-  readonly httpServers = new Map<string, object>();
+  readonly watcher: Watcher;
+  /** Errors before this time come from the attempts with which an input was learned. */
+  learnedUs = 0;
+  readonly #sources = new Map<string, string>();
   readonly #running: KafkaRunning;
+  readonly #words: Set<string>;
   #host!: Host;
 
   /** Throws InvalidInputError. */
@@ -76,8 +102,14 @@ export class Session {
     this.#running = new Trial(kafka, given, '1', options).running as KafkaRunning;
     this.experiment = this.#running.experiment;
     this.services = this.experiment.services!;
-    this.services.onListen = (machine, port, server) =>
-      this.httpServers.set(`${machine}:${port}`, server);
+    this.watcher = new Watcher(draft);
+    this.#words = new Set(
+      [
+        ...this.running.map((one) => this.sourceOf(one)),
+        ...codeIn(this.draft.project.root),
+      ].flatMap((text) => text.match(/\w+/g) ?? []),
+    );
+    this.services.watcherOf = (machine) => this.watcher.of(machine);
   }
 
   get now(): number {
@@ -87,6 +119,18 @@ export class Session {
   /** The services that are meant to keep running. */
   get running(): DraftService[] {
     return this.draft.services.filter(({ isSetup, problem }) => !isSetup && problem === undefined);
+  }
+
+  /** The text of the user's files that a service imports. */
+  sourceOf({ entry, command }: DraftService): string {
+    return getOrCreate(this.#sources, entry, () =>
+      command ? '' : userFiles(entry).map(codeOf).join('\n'),
+    );
+  }
+
+  /** Whether the project's code has this word, also in a file that is loaded by its name. */
+  mentions(word: string): boolean {
+    return word.split('-').every((part) => this.#words.has(part));
   }
 
   processesOf({ name }: DraftService): KafkaProcess[] {
@@ -120,6 +164,21 @@ export class Session {
     return this.experiment.runUntil(this.now + secondsToMicros(seconds));
   }
 
+  /** The next record of each partition whose consumer has not reached the end. */
+  get pendingRecords(): LoggedRecord[] {
+    const { services } = this;
+    const logs = services.snapshot();
+    return services.readers
+      .flatMap((one) => behindOf(services.context, one, logs))
+      .map(({ record }) => record);
+  }
+
+  /** Waits until the consumers have had what was written, or for as long as a fetch can take. */
+  async awaitConsumers(): Promise<void> {
+    await this.wait(0.2);
+    for (let left = 12; left > 0 && this.pendingRecords.length > 0; left--) await this.wait(0.5);
+  }
+
   /** Runs a client in the simulation. Undefined if it fails, or takes more than a minute. */
   async run<T>(client: (host: Host) => Promise<T>): Promise<T | undefined> {
     const results: (T | undefined)[] = [];
@@ -131,6 +190,14 @@ export class Session {
     });
     await this.experiment.runWhile(() => results.length === 0, this.now + secondsToMicros(60));
     return results[0];
+  }
+
+  async request(url: string, request: unknown, headers = {}): Promise<Exchanged> {
+    const encoded = encodeRequest(url, { headers }, request);
+    const outcome = await this.run((host) =>
+      exchange(host, addressOfUrl(url), encoded, secondsToMicros(12)),
+    );
+    return { ...outcome!, call: encoded.call };
   }
 
   restart(service: DraftService): void {

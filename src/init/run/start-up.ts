@@ -4,10 +4,11 @@ import { microsToMs, secondsToMicros } from '../../base/time.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
 import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
-import { codeOf, userFiles } from '../../node-runtime/runtimes/user-files.ts';
+import { userFiles } from '../../node-runtime/runtimes/user-files.ts';
 import { isUnconnected, unconnectedHint } from '../../services/commands/start-up.ts';
 import type { DraftService } from '../draft.ts';
 import type { Session } from './session.ts';
+import { supplyVariables } from './variables.ts';
 
 const startsWithinUs = secondsToMicros(130);
 /** For a service that does something, but not yet all that its code suggests. */
@@ -17,21 +18,18 @@ const usualStartMs = 5_000;
 const mostFailures = 3;
 const mostStarts = 30;
 
-export const sourceOf = ({ entry, command }: DraftService): string =>
-  command ? '' : userFiles(entry).map(codeOf).join('\n');
-
-export const consumes = (service: DraftService): boolean =>
-  /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(sourceOf(service));
-
-const listens = (service: DraftService): boolean => /\.listen\(\s*[^)\s]/.test(sourceOf(service));
+export const consumes = (session: Session, service: DraftService): boolean =>
+  /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(session.sourceOf(service));
 
 const isActive = (one: KafkaProcess): boolean =>
   one.ports.size > 0 || one.isConsumer || one.workedUs >= 0;
 
 export async function awaitStartUp(session: Session): Promise<void> {
-  const { observer, cluster } = session.experiment;
-  const consumers = session.running.filter(consumes);
-  const servers = session.running.filter(listens);
+  const { observer, cluster, history } = session.experiment;
+  const consumers = session.running.filter((one) => consumes(session, one));
+  const servers = session.running.filter((one) =>
+    /\.listen\(\s*[^)\s]/.test(session.sourceOf(one)),
+  );
   /** How many topics each service had missed when it was last restarted, and when that was. */
   const restarts = new Map<DraftService, { topics: number; atUs: number }>();
   const isStarting = (service: DraftService): boolean => {
@@ -48,6 +46,15 @@ export async function awaitStartUp(session: Session): Promise<void> {
       return true;
     }
     const failed = all.filter((one) => one.hasFailed && one.startedUs >= atUs);
+    if (
+      failed.length > 0 &&
+      all.length < mostStarts &&
+      supplyVariables(session, service, wordsOf(session, failed.at(-1)!))
+    ) {
+      restarts.set(service, { topics, atUs: session.now });
+      session.restart(service);
+      return true;
+    }
     if (failed.length >= mostFailures)
       session.giveUp(service, `It fails at start-up: ${failed.at(-1)!.error}`);
     if (last.end !== null) return last.hasFailed;
@@ -77,7 +84,30 @@ export async function awaitStartUp(session: Session): Promise<void> {
     if (startUpMs > usualStartMs && !service.command)
       service.startUpMs = Math.ceil(startUpMs / 1000) * 1000;
     else delete service.startUpMs;
-    if (all.some(isActive)) continue;
+    const last = all.at(-1)!;
+    const isDone = last.end?.code === 0 && last.loggedError === null;
+    const others = session.running.filter((one) => one !== service && !one.command);
+    const isLibrary =
+      (isDone && last.peers.size === 0) ||
+      others.some((one) => userFiles(one.entry).includes(service.entry));
+    if (isLibrary && others.length > 0 && !all.some(isActive)) {
+      session.giveUp(service, 'It is a library.');
+      session.draft.services.splice(session.draft.services.indexOf(service), 1);
+      continue;
+    }
+    const handlesRecords =
+      last.isConsumer ||
+      history.observed.of('produce').some(({ machine }) => machine === service.name);
+    // It has only created topics or tables.
+    if (
+      isDone &&
+      last.peers.size > 0 &&
+      last.ports.size === 0 &&
+      !handlesRecords &&
+      others.length > 0
+    )
+      service.isSetup = true;
+    if (service.isSetup || all.some(isActive)) continue;
     const { loggedError, output } = all.at(-1)!;
     const words = (loggedError ?? output.at(-1))?.text;
     session.giveUp(
@@ -85,6 +115,18 @@ export async function awaitStartUp(session: Session): Promise<void> {
       `It neither listens nor uses a topic${isUnconnected(all.at(-1)!) ? ` (${unconnectedHint})` : ''}.${words ? ` It logged: ${words}` : ''}`,
     );
   }
+}
+
+/** Why a process crashed, or else the last of what its machine printed. */
+export function wordsOf({ watcher }: Session, one: KafkaProcess): string {
+  if (one.crash !== null) return one.error;
+  const printed = watcher.output
+    .filter(
+      ({ machine, text }) =>
+        machine === one.machine && !/warn/i.test(text) && !whileCreating.test(text),
+    )
+    .map(({ text }) => text.replace(/^\s+at .*/gm, ''));
+  return printed.slice(-5).join('\n');
 }
 
 /** Adds the topics that services have named so far to the draft and to the cluster. */
@@ -117,10 +159,10 @@ export async function createTopics(session: Session): Promise<void> {
 const whileCreating = /does not host this topic|no leader|leadership election/i;
 
 /** What a process logged or threw after its last record; null if nothing. */
-export function errorAfterRecord(one: KafkaProcess): string | null {
+export function errorAfterRecord(one: KafkaProcess, sinceUs: number): string | null {
   const { deliveredUs, loggedError } = one;
-  if (deliveredUs < 0) return null;
+  if (deliveredUs < 0 || (one.end?.atUs ?? sinceUs) < sinceUs) return null;
   if (one.hasFailed) return one.error;
-  const isError = loggedError && loggedError.atUs >= deliveredUs;
+  const isError = loggedError && loggedError.atUs >= Math.max(deliveredUs, sinceUs);
   return isError && !whileCreating.test(loggedError.text) ? loggedError.text : null;
 }

@@ -10,14 +10,29 @@ import {
   type Repository,
   string,
 } from '../read/repository.ts';
-import type { Findings, Request } from './sample.ts';
 import { exampleOf, referenced } from './schema.ts';
 import { valueFor } from './values.ts';
+
+/** A parameter in `path` is written `:name`. */
+export interface Request {
+  readonly method: string;
+  readonly path: string;
+  readonly body: unknown;
+}
+
+/** An object that is not tied to a route, with the name of its type or file. */
+export interface Shape {
+  readonly name: string;
+  readonly body: unknown;
+}
 
 type Variables = ReadonlyMap<string, string>;
 
 /** The `path` of a request may still be a whole URL. */
-export function readDocument(repository: Repository, file: string): Partial<Findings> {
+export function readDocument(
+  repository: Repository,
+  file: string,
+): { requests?: Request[]; shapes?: Shape[] } {
   const text = repository.text(file);
   if (/\.(http|rest)$/.test(file)) return { requests: httpRequests(text) };
   if (/\.(md|sh)$/i.test(file)) return { requests: [...curlRequests(text), ...httpRequests(text)] };

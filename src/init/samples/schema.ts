@@ -1,24 +1,8 @@
-/** Makes a value from a JSON Schema or an Avro schema. Source code is translated to the former. */
+/** Makes a value from a JSON Schema or an Avro schema. */
 import { type Fields, fields, isFields, list, string } from '../read/repository.ts';
 import { formats, valueFor } from './values.ts';
 
-export type Schema = Fields;
-
-export const objectOf = (properties: readonly (readonly [string, Schema])[]): Schema =>
-  properties.length === 0 ? {} : { type: 'object', properties: Object.fromEntries(properties) };
-
-/** Joins what several places say about one value. Where they differ, the earlier one wins. */
-export function joined(schemas: readonly Schema[]): Schema {
-  const all = new Map<string, unknown>();
-  for (const [key, value] of schemas.flatMap((one) => Object.entries(one))) {
-    const earlier = all.get(key);
-    all.set(
-      key,
-      isFields(earlier) && isFields(value) ? joined([earlier, value]) : (earlier ?? value),
-    );
-  }
-  return Object.fromEntries(all);
-}
+type Schema = Fields;
 
 /** Follows a `$ref` within `document`. */
 export function referenced(value: unknown, document: unknown): Fields {
@@ -32,7 +16,7 @@ export function referenced(value: unknown, document: unknown): Fields {
   );
 }
 
-/** Leaves out a property that is marked `optional` or `readOnly`, unless all are. */
+/** Leaves out a property that is `readOnly`, unless all are. */
 export function exampleOf(root: unknown, document: unknown = root): unknown {
   let steps = 2000;
   const example = (given: unknown, name: string, above: readonly Schema[]): unknown => {
@@ -68,7 +52,7 @@ export function exampleOf(root: unknown, document: unknown = root): unknown {
       ...Object.entries(fields(schema.properties)),
       ...list(schema.fields).map((one) => [string(fields(one).name), one] as const),
     ];
-    const needed = all.filter(([, one]) => !fields(one).optional && !fields(one).readOnly);
+    const needed = all.filter(([, one]) => !fields(one).readOnly);
     const values = (needed.length > 0 ? needed : all).map(([key, one]) => [key, inner(one, key)]);
     return Object.fromEntries(values.filter(([, value]) => value !== undefined));
   };

@@ -24,7 +24,9 @@ const byName: readonly (readonly [RegExp, unknown])[] = (
     ['E?MAIL(_ADDRESS)?|RECIPIENT', formats.email],
     ['UUID|GUID', formats.uuid],
     ['IDS', [1]],
-    ['ID|QUANTITY|QTY|COUNT|VERSION|PAGE|RATING|PRIORITY', 1],
+    // Text suits most columns, and is a valid record key.
+    ['ID', '1'],
+    ['QUANTITY|QTY|COUNT|VERSION|PAGE|RATING|PRIORITY', 1],
     [
       'PRICE|AMOUNT|TOTAL|COST|VALUE|CENTS|SCORE|WEIGHT|LIMIT|DURATION|TEMPERATURE|LAT|LNG|LON|LATITUDE|LONGITUDE',
       10,
@@ -32,7 +34,7 @@ const byName: readonly (readonly [RegExp, unknown])[] = (
     ['STOCK|BALANCE|CAPACITY', 1000],
     ['AGE', 30],
     ['YEAR', 2020],
-    ['ITEMS|PRODUCTS|LINES|CART', [{ productId: 1, name: 'sample', quantity: 1, price: 10 }]],
+    ['ITEMS|PRODUCTS|LINES|CART', [{}]],
     ['TAGS|CATEGORIES|LABELS|MESSAGES', ['sample']],
     ['DATA|PAYLOAD|METADATA|PROPERTIES', { name: 'sample' }],
     ['(PHONE|MOBILE)(_NUMBER)?', formats.phone],

@@ -38,15 +38,22 @@ export function outsidePackage(project: string): OutsidePackage | null {
   return null;
 }
 
-/** Lines of YAML. `folders` are those of the services, absolute or relative to `project`. */
-export function installSteps(project: string, folders: readonly string[]): string[] {
+/**
+ * Lines of YAML. `folders` are those of the services, absolute or relative to `project`. `prefix` is
+ * the path of `project` in its repository.
+ */
+export function installSteps(
+  project: string,
+  folders: readonly string[],
+  prefix: string,
+): string[] {
   const root = resolve(project);
   const outside = outsidePackage(root);
   const places = new Set([root, ...folders.map((one) => installFolder(root, resolve(root, one)))]);
   const setups = new Set([...places].flatMap((folder) => installerOf(folder)?.setup ?? []));
   const installs = [...places].flatMap((folder) => {
     const { frozen, updating } = installerOf(folder) ?? unlocked;
-    const path = JSON.stringify(relative(root, folder).replaceAll('\\', '/'));
+    const path = JSON.stringify(join(prefix, relative(root, folder)).replaceAll('\\', '/'));
     if (folder !== root) return [`- run: ${frozen}`, `  working-directory: ${path}`];
     if (outside === null) return [`- run: ${frozen}`];
     return [

@@ -1,77 +1,78 @@
 /** Writes files into a project. It never overwrites one, but it adds a section to AGENTS.md. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { foldersAbove } from '../../node-runtime/runtimes/markers.ts';
 import { UsageError } from '../../sweep/exit.ts';
 import { packageRoot } from '../../sweep/self.ts';
+import { isIgnored } from '../read/repository.ts';
 import { installSteps, keptTarball, outsidePackage } from './install-steps.ts';
 
-const templates = join(packageRoot, 'templates');
-const forAgents = 'AGENTS.md';
+export type Files = Map<string, string | Uint8Array>;
 
-type Fate = 'written' | 'added to' | 'left as it is';
-
-/**
- * The text of each template, by its path with forward slashes. The workflow also installs the
- * packages of `folders`.
- */
-export function templateFiles(
-  project: string,
-  folders: readonly string[] = [],
-): Map<string, string> {
-  const paths = readdirSync(templates, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => relative(templates, join(entry.parentPath, entry.name)).replaceAll('\\', '/'));
-  const textOf = (path: string): string => {
-    const text = readFileSync(join(templates, path), 'utf8');
-    return path.endsWith('.yml') ? withInstalls(text, project, folders) : text;
-  };
-  return new Map(paths.map((path) => [path, textOf(path)]));
-}
-
-function withInstalls(workflow: string, project: string, folders: readonly string[]): string {
-  const steps = installSteps(project, folders).join('\n      ');
-  const text = workflow.replaceAll('- run: npm ci', () => steps);
-  return existsSync(join(project, 'package-lock.json'))
-    ? text
-    : text.replaceAll(', cache: npm', '');
-}
+export const template = (path: string): string =>
+  readFileSync(join(packageRoot, 'templates', path), 'utf8');
 
 /**
- * Returns a line for each file, and a note if the workflow needs Ordeal's tarball. Throws a
- * UsageError if the project cannot be written to.
+ * The workflow, by its path from `project`. GitHub reads it at the root of the repository. It also
+ * installs the packages of `folders`, and needs a copy of a tarball from outside the project.
  */
-export function writeFiles(project: string, files: ReadonlyMap<string, string>): string {
-  const all = new Map<string, string | Uint8Array>(files);
+export function workflowFiles(project: string, folders: readonly string[]): Files {
+  const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
+    existsSync(join(one, '.git')),
+  );
+  const root = above === undefined || isIgnored(resolve(project)) ? project : above;
+  const folder = relative(root, project).replaceAll('\\', '/');
+  const inFolder = (path: string): string => (folder ? JSON.stringify(`${folder}/${path}`) : path);
+  const lock = `, cache: npm${folder && `, cache-dependency-path: ${inFolder('package-lock.json')}`}`;
+  const text = template('.github/workflows/ordeal.yml')
+    .replace('jobs:', (jobs) =>
+      folder ? `defaults:\n  run:\n    working-directory: ${inFolder('')}\n\n${jobs}` : jobs,
+    )
+    .replace(/(?<=path: )\w+/g, inFolder)
+    .replaceAll(', cache: npm', () => (existsSync(join(project, 'package-lock.json')) ? lock : ''))
+    .replaceAll('- run: npm ci', () => installSteps(project, folders, folder).join('\n      '));
+  const name = ['ordeal', ...(folder.match(/\w+/g) ?? [])].join('-');
+  const path = relative(project, join(root, `.github/workflows/${name}.yml`)).replaceAll('\\', '/');
+  const files: Files = new Map([[path, text]]);
+  const tarball = outsidePackage(project)?.path ?? '';
+  if (statSync(tarball, { throwIfNoEntry: false })?.isFile())
+    files.set(keptTarball, readFileSync(tarball));
+  return files;
+}
+
+/** Empty unless Ordeal is installed from outside the project. */
+export function tarballNote(project: string, files: Files): string {
   const outside = outsidePackage(project)?.path;
-  let note = '';
-  if (outside !== undefined && [...files.values()].some((text) => text.includes(keptTarball))) {
-    const isTarball = statSync(outside, { throwIfNoEntry: false })?.isFile();
-    if (isTarball) all.set(keptTarball, readFileSync(outside));
-    note =
-      `\nOrdeal is installed from ${outside}, which a fresh checkout does not have.\n` +
-      `The workflow installs the tarball ${keptTarball}${isTarball ? '' : ': make it with npm pack'}. ` +
-      'Commit it (git add -f), and replace it when you upgrade.\n';
-  }
-  const lines = [...all.keys()].sort().map((file) => {
+  if (outside === undefined || ![...files.keys()].some((path) => path.endsWith('.yml'))) return '';
+  return (
+    `\nOrdeal is installed from ${outside}, which a fresh checkout does not have.\n` +
+    `The workflow installs the tarball ${keptTarball}${files.has(keptTarball) ? '' : ': make it with npm pack'}. ` +
+    'Commit it (git add -f), and replace it when you upgrade.\n'
+  );
+}
+
+/** Returns a line for each file. `changes` are edited files of the project. Throws a UsageError. */
+export function writeFiles(project: string, files: Files, changes: Files): string {
+  const lines = [...files.keys(), ...changes.keys()].sort().map((file) => {
+    const target = join(project, file);
     try {
-      return `${place(join(project, file), file, all.get(file)!).padEnd(15)}${file}\n`;
+      const isNew = !existsSync(target);
+      const text =
+        changes.get(file) ?? (isNew ? files.get(file) : withSection(target, files.get(file)!));
+      if (text === undefined) return `left as it is  ${file}\n`;
+      mkdirSync(dirname(target), { recursive: true });
+      writeFileSync(target, text, { flag: isNew ? 'wx' : 'w' });
+      return `${(isNew ? 'written' : 'added to').padEnd(15)}${file}\n`;
     } catch (error) {
       throw new UsageError(`init: ${file} cannot be written: ${(error as Error).message}`);
     }
   });
-  return lines.join('') + note;
+  return lines.join('');
 }
 
-function place(target: string, file: string, text: string | Uint8Array): Fate {
-  if (!existsSync(target)) {
-    mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, text, { flag: 'wx' });
-    return 'written';
-  }
-  if (file !== forAgents) return 'left as it is';
-  const present = readFileSync(target, 'utf8');
-  const [heading] = String(text).split('\n', 1) as [string];
-  if (present.includes(heading)) return 'left as it is';
-  writeFileSync(target, `${present.trimEnd()}\n\n${text}`);
-  return 'added to';
+function withSection(target: string, section: string | Uint8Array): Uint8Array | undefined {
+  if (!target.endsWith('AGENTS.md')) return undefined;
+  const present = readFileSync(target);
+  if (present.includes(String(section).split('\n', 1)[0]!)) return undefined;
+  return Buffer.concat([present, Buffer.from(`${present.at(-1) === 10 ? '' : '\n'}\n${section}`)]);
 }

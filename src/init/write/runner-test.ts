@@ -1,6 +1,7 @@
-/** The test that `init` writes for a project that uses Jest, Mocha or `node:test`. */
+/** The test that `init` writes for the project's runner. */
 import { posix } from 'node:path';
 import { parse } from 'jsonc-parser';
+import { template } from './project-files.ts';
 
 export interface RunnerTest {
   readonly path: string;
@@ -17,8 +18,8 @@ interface Manifest {
   readonly jest?: { readonly rootDir?: string; readonly testRegex?: unknown };
 }
 
-/** Null for a project with Vitest or without a runner, which gets the template. */
-export function runnerTest(manifestText: string, name: string): RunnerTest | null {
+/** A project without a runner gets a test for Vitest. */
+export function runnerTest(manifestText: string, name: string): RunnerTest {
   const manifest: Manifest = parse(manifestText) ?? {};
   const isModule = manifest.type === 'module';
   const importOf = (member: string, from: string): string =>
@@ -50,8 +51,17 @@ export function runnerTest(manifestText: string, name: string): RunnerTest | nul
         text: `${importOf('it', 'node:test')}${start}, ${body});\n`,
         command: `node --test ${path}`,
       };
-    default:
-      return null;
+    default: {
+      const text = template('test/orders.test.ts').replace('orders.ts', `${name}.ts`);
+      const install = manifestText.includes('"vitest"')
+        ? ''
+        : 'npm install --save-dev vitest   # for the test\n  ';
+      return {
+        path: `test/${name}.test.ts`,
+        text: name === 'orders' ? text : text.replace(/\borders\b(?= from|,)/g, 'service'),
+        command: `${install}npx vitest run test/${name}.test.ts`,
+      };
+    }
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type DraftServer,
   type DraftService,
   databaseOptions,
+  isLeftOut,
 } from '../draft.ts';
 import { keyOf, quoted, Slot, written } from '../template.ts';
 
@@ -127,7 +128,10 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
   const lines = block(`${keyOf(name)}: {`, settings, '},');
   if (problem === undefined) return lines;
   // The error is the service's own text, which may hold a secret.
-  return [todo('This did not run. `ordeal init` prints why.'), ...lines];
+  return [
+    todo('This did not run. `ordeal init` prints why.'),
+    ...(isLeftOut(draft, service) ? commented(lines) : lines),
+  ];
 }
 
 const withoutLoad = [

@@ -7,6 +7,7 @@
 import MagicString from 'magic-string';
 import { getOrCreate } from '../../base/collections.ts';
 import { instrumented } from '../probe/instrument.ts';
+import { withComparisons } from '../source/comparisons.ts';
 import { withCounters } from '../source/counters.ts';
 import { isUserFile } from '../source/sites.ts';
 import { readSource, Source } from '../source/source.ts';
@@ -62,8 +63,15 @@ export const realEval = eval;
 const cache = new Map<string, Compiled>();
 
 /** `isProbed`: a user file is instrumented for a probe. Packages never are. */
-export function compile(path: string, isProbed = false, isCounted = false): Compiled {
-  const wanted: Variant = `${isProbed ? 'probed' : ''}${isCounted ? 'counted' : ''}`;
+export function compile(
+  path: string,
+  isProbed = false,
+  isCounted = false,
+  isCompared = false,
+): Compiled {
+  const wanted: Variant = isCompared
+    ? 'compared'
+    : `${isProbed ? 'probed' : ''}${isCounted ? 'counted' : ''}`;
   const variant = isUserFile(path) ? wanted : '';
   return getOrCreate(cache, variant + path, () => compileFile(path, variant));
 }
@@ -89,7 +97,7 @@ export function compileDynamic(body: string, text: string): CompiledScript {
   });
 }
 
-type Variant = `${'probed' | ''}${'counted' | ''}` | 'supplied';
+type Variant = `${'probed' | ''}${'counted' | ''}` | 'compared' | 'supplied';
 
 function compileFile(path: string, variant: Variant): Compiled {
   const { source, format: declared } = readSource(path);
@@ -98,7 +106,7 @@ function compileFile(path: string, variant: Variant): Compiled {
   try {
     const counted = variant.endsWith('counted')
       ? withCounters(source, format)
-      : { source, keys: [] };
+      : { source: variant === 'compared' ? withComparisons(source, format) : source, keys: [] };
     const prepare = variant.startsWith('probed') ? instrumented : withoutTailCalls;
     const ready = isUserFile(path) ? prepare(counted.source, format) : source;
     const compiled = (format === 'module' ? compileModule : compileScript)(ready, variant);

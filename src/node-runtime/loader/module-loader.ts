@@ -45,6 +45,8 @@ export interface LoaderOptions {
   readonly isProbed?: boolean;
   /** If set, user files count their statements and branches in it. */
   readonly counts?: CodeCounts | undefined;
+  /** User code reports its comparisons to the global `__compared`. */
+  readonly isCompared?: boolean;
   /** For packages that implement built-in modules: they ignore replaced timers and the like. */
   readonly isInternal?: boolean;
   /** Replaces Node's resolution, for the specifiers of Deno or Bun. */
@@ -123,8 +125,8 @@ export class ModuleLoader {
   }
 
   #compile(path: string): Compiled {
-    const { isProbed, counts } = this.#options;
-    const compiled = compile(path, isProbed, counts !== undefined);
+    const { isProbed, counts, isCompared } = this.#options;
+    const compiled = compile(path, isProbed, counts !== undefined, isCompared);
     for (const key of compiled.counters ?? []) counts![key] ??= 0;
     return compiled;
   }

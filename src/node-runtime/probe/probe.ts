@@ -79,6 +79,13 @@ export interface CodeObservers {
   readonly counts?: Record<string, number> | undefined;
   /** Called just before the process exits because of an error. Needs no probe. */
   readonly onCrash?: (crash: Crash) => void;
+  /**
+   * Gets the process's `globalThis` and built-in modules before any of its code runs. It must define
+   * the global `__compared` (source/comparisons.ts). It cannot be combined with a probe or counts.
+   */
+  readonly onStart?:
+    | ((global: Record<string, unknown>, builtin: (name: string) => unknown) => void)
+    | undefined;
   /** Called when an HTTP server has begun to listen. Needs no probe. */
   readonly onListen?: (port: number, server: object) => void;
   /** Called with the salt and the result of each PBKDF2 derivation. Needs no probe. */

@@ -15,6 +15,7 @@ import { type Replacements, withReplacements } from '../loader/replacements.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { runtimeModules } from '../modules/registry.ts';
 import { globalTimers } from '../modules/timers.ts';
+import type { CodeObservers } from '../probe/probe.ts';
 import { resolvers } from '../runtimes/detect.ts';
 import type { Runtime, RuntimeParts } from '../runtimes/runtime.ts';
 import { pinoModules } from '../stand-ins/pino.ts';
@@ -30,7 +31,7 @@ import type { Output, Realm } from './realm.ts';
 import { simulatedIntl, zoneOf } from './time-zone.ts';
 import { ProcessTimers } from './timers.ts';
 
-export interface Assembly {
+export interface Assembly extends Pick<CodeObservers, 'onStart'> {
   readonly realm: Realm;
   readonly entry: string;
   readonly project: Project;
@@ -104,6 +105,7 @@ export function assemble(assembly: Assembly): Assembled {
     meta: added.meta,
     counts: realm.counts,
     isProbed: realm.probe !== null,
+    isCompared: assembly.onStart !== undefined,
   });
   // Ordeal's own packages are not among the modules that foreign code sees.
   const inner = new ModuleLoader({ ...shared, isInternal: true });
@@ -115,6 +117,7 @@ export function assemble(assembly: Assembly): Assembled {
     uptime: { nowMs, timeOrigin: host.clock.wallMs() },
   };
   completeProcess(context);
+  assembly.onStart?.(scope.object, builtin);
   return { loader, added };
 }
 

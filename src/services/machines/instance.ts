@@ -206,8 +206,10 @@ export class Instance {
     const addresses = { ...options.defaultEnv, ...dependencyEnv(trial) };
     const now = () => trial.world.now;
     const probe = probeOf(() => this.#current, now, messaging.isServer);
+    const watcher = this.#parts.services.watcherOf?.(machine.name);
     return nodeProgram({
       ...options,
+      ...watcher,
       entry: entry!,
       args,
       cwd,
@@ -219,10 +221,10 @@ export class Instance {
       modules,
       onStandIn: (name, message) => findings.standIn(name, message),
       onRefusal: (refusal) => noteRefusal(this.#parts.services.context, this.#current, refusal),
-      onListen: (port, server) => this.#parts.services.onListen?.(machine.name, port, server),
       onOutput: (_, text) => {
         trial.history.processes.said(machine.name, text);
         this.#current.printed(text, now());
+        watcher?.onOutput(text);
       },
       provide: { 'ordeal/process': () => told, ...options.provide },
       counts: trial.codeCounts,

@@ -3,7 +3,6 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { readProject } from '../../../src/init/read/read-project.ts';
-import { signs } from '../../../src/init/signs.ts';
 import { captured } from '../../cli/captured.ts';
 import { writePackage } from '../../node-runtime/stage.ts';
 
@@ -101,7 +100,7 @@ it.each<[string, object, string[]]>([
 ])('finds the needs of %j with the dependencies %j', (source, dependencies, machines) => {
   const files = { 'main.js': "import './a.js';", 'a.js': source };
   const project = writePackage({ ...files, 'package.json': JSON.stringify({ dependencies }) });
-  const { servers } = readProject(project, signs, 'main.js');
+  const { servers } = readProject(project, 'main.js');
   expect(servers.map(({ name }) => name)).toEqual(machines);
 });
 

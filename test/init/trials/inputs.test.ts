@@ -1,44 +1,18 @@
 /** The load and the flows that `init` proposes. Each written scenario also runs, without faults. */
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { captured } from '../../cli/captured.ts';
-import { writePackage } from '../../node-runtime/stage.ts';
-
-const prelude = `import express from 'express';
-import { Kafka } from 'kafkajs';
-const kafka = new Kafka({ brokers: ['localhost:9092'] });
-const producer = kafka.producer();
-await producer.connect();
-const send = (topic, value, key) => producer.send({ topic, messages: [{ key, value }] });
-const app = express().use(express.json());`;
-
-const consumer = (each: string): string => `
-const consumer = kafka.consumer({ groupId: 'pay' });
-await consumer.connect();
-await consumer.subscribe({ topics: ['carts'], fromBeginning: true });
-await consumer.run({ async eachMessage({ message }) { ${each} } });`;
+import { client, consumer, initOf, server } from './project.ts';
 
 async function init(source: string) {
-  const manifest = { name: 'shop', scripts: { start: 'node main.mjs' } };
-  const files = { 'package.json': JSON.stringify(manifest), 'main.mjs': `${prelude}\n${source}` };
-  const project = writePackage(files);
-  symlinkSync(resolve(import.meta.dirname, '../../../node_modules'), join(project, 'node_modules'));
-  const { stdout } = await captured('init', project);
-  const file = join(project, 'scenarios/shop.ts');
-  const written = readFileSync(file, 'utf8');
-  const calm = 'faults: {}, phases: { chaosMs: 10_000, calmMs: 0 } });\n';
-  writeFileSync(file, written.replace(/\}\);\n$/, calm));
-  const reports = join(project, 'reports');
-  const run = await captured('run', file, '--runs', '1', '--no-shrink', '--output-dir', reports);
-  return { stdout, written, code: run.code, output: run.stdout + run.stderr };
+  const found = await initOf(`${client}\n${server}\n${source}`);
+  return { ...found, ...(await found.run()) };
 }
 
 it('finds inputs in a path, in a query and in a nested number', async () => {
   const { stdout, code, output } = await init(`
     const accept = (topic, read) => async (req, res) => res.json(await send(topic, read(req)));
+    const queryOf = ({ query }) => query;
     app.get('/say/:message', accept('said', (req) => req.params.message));
-    app.get('/find', accept('found', (req) => JSON.stringify({ term: req.query.term })));
+    app.get('/find', accept('found', (req) => JSON.stringify({ term: queryOf(req).term })));
     app.get('/count', (req, res) => res.json(1));
     app.post('/carts', async (req, res) => {
       const { customerName, lines } = req.body;
@@ -86,4 +60,81 @@ it('shows the response of a route that accepts only its first request', async ()
     app.listen(3000);`);
   expect(stdout).toMatch(/POST .*\/carts accepted no series of samples: status 410 sold out/);
   expect(code).not.toBe(1);
+});
+
+it('learns the types, constants and headers that handlers and validators expect', async () => {
+  const { stdout, written, code, output } = await init(`import * as z from 'zod';
+    const kinds = { Paid: 'order.paid' };
+    const line = z.object({ sku: z.uuid(), units: z.number().min(5) });
+    const schema = z.strictObject({ who: z.email(), mode: z.enum(['air']), lines: z.array(line).min(1) });
+    app.post('/strict', async (req, res) => {
+      const { data, error } = schema.safeParse(req.body);
+      error ? res.status(400).json(error.issues) : res.json(await send('strict', data.who));
+    });
+    app.post('/plain', async ({ body, headers }, res) => {
+      if (!headers['x-tenant'] || typeof body.weightClass !== 'number') return res.sendStatus(400);
+      if (!['road'].includes(body.via) || !Array.isArray(body.stops)) return res.sendStatus(400);
+      res.json(await send('plain', body.sender.email.toLowerCase()));
+    });
+    app.post('/pass', async (req, res) => res.json(await send('carts', JSON.stringify({ data: req.body }))));
+    app.listen(3000);
+    ${consumer(`const { data } = JSON.parse(message.value);
+      switch (data.kind) { case kinds.Paid: await send('paid', data.invoiceId); }`)}`);
+  expect(stdout).toMatch(/flow: +POST .*\/strict -> strict/);
+  expect(stdout).toMatch(/flow: +POST .*\/plain -> plain/);
+  expect(stdout).toMatch(/flow: .*-> paid/);
+  expect(written).toContain("kind: 'order.paid'");
+  expect(code, output).toBe(0);
+});
+
+it('learns a record on which the consumer first throws', async () => {
+  const each = `const event = JSON.parse(message.value);
+    if (event.type !== 'placed') throw new Error('unknown event');
+    for (const part of event.parts) await send('parts', JSON.stringify({ of: event.orderId, n: part.cents }));`;
+  const { stdout, written, code, output } = await init(consumer(each));
+  expect(stdout).toContain('flow:   carts -> parts');
+  expect(stdout).not.toContain('Obstacles');
+  expect(written).toMatch(/type: 'placed', parts: \[\{ cents: 10 \}\]/);
+  expect(code, output).toBe(0);
+});
+
+it('sends the mutations of a GraphQL server, and needs no output for one with errors', async () => {
+  const string = { kind: 'NON_NULL', ofType: { kind: 'SCALAR', name: 'String' } };
+  const input = { kind: 'NON_NULL', ofType: { kind: 'INPUT_OBJECT', name: 'In' } };
+  const fields = [{ name: 'place', type: string, args: [{ name: 'input', type: input }] }];
+  const types = [
+    { kind: 'OBJECT', name: 'Mutation', fields },
+    { kind: 'INPUT_OBJECT', name: 'In', inputFields: [{ name: 'title', type: string }] },
+    { kind: 'SCALAR', name: 'String' },
+  ];
+  const schema = { data: { __schema: { mutationType: { name: 'Mutation' }, types } } };
+  const { stdout, written, code, output } = await init(`
+    app.use('/graphql', async ({ body: { query, variables } }, res) => {
+      if (query.includes('__schema')) return res.json(${JSON.stringify(schema)});
+      if (variables.input.title.endsWith('40')) return res.json({ errors: [{ message: 'no' }] });
+      await send('carts', variables.input.title);
+      res.json({ data: { place: 'ok' } });
+    });
+    app.listen(3000);`);
+  expect(stdout).toMatch(/flow: +POST .*\/graphql\?op=place -> carts/);
+  expect(written).toContain('mutation($input: In!) { place(input: $input) }');
+  expect([code, output]).toEqual([0, expect.stringContaining('request-not-accepted')]);
+});
+
+it('ends flows in a Redis queue, an outside call and a file, but not in a cache', async () => {
+  const each = `const { id } = JSON.parse(message.value);
+    await redis.set('seen:' + id, '1');
+    await redis.rpush('jobs', JSON.stringify({ data: JSON.stringify({ id }) }));
+    await fetch('https://texts.example/send/' + id, { method: 'POST' });
+    appendFileSync('/tmp/done.txt', 'done ' + id + '\\n');`;
+  const { stdout, code, output } = await init(`import { appendFileSync } from 'node:fs';
+    import { Redis } from 'ioredis';
+    const redis = new Redis(process.env.REDIS_URL);
+    ${consumer(each)}`);
+  expect(stdout.match(/(?<=flow: +carts -> ).*/g)?.sort()).toEqual([
+    'POST https://texts.example/send/*',
+    'cache list jobs',
+    'file /tmp/done.txt',
+  ]);
+  expect(code, output).toBe(0);
 });

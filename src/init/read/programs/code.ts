@@ -1,4 +1,4 @@
-/** The source files that an entry reaches, and the packages and variables that they use. */
+/** The source files that an entry reaches, and the packages that they use. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { mapped, packageOf, resolveForDeno } from '../../../node-runtime/deno/resolve.ts';
@@ -73,32 +73,5 @@ export function importsClient(
 
 export const listens = ({ text }: Code): boolean => /\.listen\(|\bserve\(|NestFactory/.test(text);
 
-/** Each captures the name of a variable and the text after it. */
-const reads = [
-  /\benv(?:\??\.|\[['"`])([A-Z][A-Z\d_]*)\b(?=(.{0,80}\n?.{0,40}))/g,
-  /\b(?:get|getOrThrow|\w{0,20}[eE]nv\w{0,20}|required?)(?:<\w+>)?\(\s*['"`]([A-Z][A-Z\d_]*)['"`](?=(.{0,80}\n?.{0,40}))/g,
-  /\b([A-Z][A-Z\d_]*):(?=(\s*(?:z|[jJ]oi|yup|str|port|host|url|num)\s*[.(].*(?:\n\s*\..*)*))/g,
-];
-/** An empty string is no default. */
-const fallback =
-  /^['"`\]!]*(?:\??\.\w+\([^)]*\)|, 10| as \w+|\))*\s*(?:\|\||\?\?|\?\s)(?!\s*(?:''|""))/;
-const defaults = [
-  fallback,
-  new RegExp(`${fallback.source}|^,\\s*['"\`\\d]|^\\)\\.default`),
-  /default|optional/i,
-];
-
-/** The variables that the code reads, each with whether the code has a default for it. */
-export function variablesOf({ text }: Code): Map<string, boolean> {
-  const found = new Map<string, boolean>();
-  const add = (name: string, hasDefault: boolean): unknown =>
-    found.set(name, hasDefault || found.get(name) === true);
-  for (const [at, pattern] of reads.entries()) {
-    for (const [, name, after] of text.matchAll(pattern)) add(name!, defaults[at]!.test(after!));
-  }
-  for (const [, names] of text.matchAll(/\{([^{}]*)\}\s*=\s*(?:process|Bun)\.env\b/g)) {
-    for (const [, name, after] of names!.matchAll(/\b([A-Z][A-Z\d_]*)\b([^,]*)/g))
-      add(name!, after!.includes('='));
-  }
-  return found;
-}
+/** Whether the code has this word. */
+export const mentions = ({ text }: Code, word: string): boolean => text.includes(word);

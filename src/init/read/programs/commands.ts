@@ -25,6 +25,8 @@ export interface Launch {
   readonly envFiles: readonly string[];
   /** Its command replaces references to variables in `envFiles`. */
   readonly expandsEnvFiles?: boolean | undefined;
+  /** No container and no start script runs it, so it may be a tool. */
+  readonly isOptional?: boolean;
   readonly isSetup: boolean;
 }
 

@@ -1,9 +1,10 @@
 /** The programs of a package, judged without a compose file. */
+
 import { basename, dirname, join } from 'node:path';
 import { anyOf } from '../../../base/patterns.ts';
 import { readDockerfile } from '../../../formats/dockerfile.ts';
 import { quoted } from '../../../formats/shell.ts';
-import type { Signs } from '../project.ts';
+import { signs } from '../../signs.ts';
 import { fields, type Repository } from '../repository.ts';
 import { dependenciesOf, importsClient, listens, readCode } from './code.ts';
 import { type Launch, launchesOf, plainLaunch, scriptsOf } from './commands.ts';
@@ -26,11 +27,7 @@ export function isFrontEnd(repository: Repository, folder: string): boolean {
   );
 }
 
-export function launchesIn(
-  repository: Repository,
-  signs: readonly Signs[],
-  folder: string,
-): Launch[] {
+export function launchesIn(repository: Repository, folder: string): Launch[] {
   const isService = ({ entry }: Launch): boolean => {
     const code = readCode(repository, entry);
     return (
@@ -52,7 +49,7 @@ export function launchesIn(
     isImported ||
     Boolean(types ?? exports) ||
     /(^|\/)(libs?|shared|common)(\/|$)/.test(repository.relative(folder));
-  const isBackEnd = !isLibrary && listsBackEnd(repository, signs, folder);
+  const isBackEnd = !isLibrary && listsBackEnd(repository, folder);
 
   const image = readDockerfile(repository.text(join(folder, 'Dockerfile')));
   const run = (script: string): Launch[] =>
@@ -93,18 +90,14 @@ export function launchesIn(
   const found = [...started];
   for (const other of others) {
     if (!imported.has(other.entry) && !found.some(({ entry }) => entry === other.entry))
-      found.push(other);
+      found.push({ ...other, isOptional: true });
   }
   if (found.length > 0 || !isBackEnd) return found;
   return launchesOf(repository, folder, 'npm run start', {}, true).slice(-1);
 }
 
 /** Whether the package depends on a web framework or on the client of a server. */
-export const listsBackEnd = (
-  repository: Repository,
-  signs: readonly Signs[],
-  folder: string,
-): boolean =>
+export const listsBackEnd = (repository: Repository, folder: string): boolean =>
   !isFrontEnd(repository, folder) &&
   dependenciesOf(repository, folder).some(
     (one) => framework.test(one) || signs.some((sign) => sign.packages.includes(one)),

@@ -1,11 +1,9 @@
-/** The programs of a project: those that its containers start, and those of its other packages. */
 import { basename, dirname, join, relative } from 'node:path';
 import { readDockerfile } from '../../../formats/dockerfile.ts';
 import type { Env } from '../../../formats/shell.ts';
 import { isUserFile } from '../../../node-runtime/source/sites.ts';
 import type { Container } from '../containers/container.ts';
 import { readWorkloads } from '../containers/kubernetes.ts';
-import type { Signs } from '../project.ts';
 import { isInside, isPackage, type Repository, string, unique } from '../repository.ts';
 import { type Code, readCode } from './code.ts';
 import { type Launch, launchesOf, plainLaunch } from './commands.ts';
@@ -22,15 +20,11 @@ export interface Program extends Launch {
   readonly code: Code;
 }
 
-export function findPrograms(
-  repository: Repository,
-  signs: readonly Signs[],
-  containers: readonly Container[],
-): Program[] {
+export function findPrograms(repository: Repository, containers: readonly Container[]): Program[] {
   const packages = packagesIn(repository);
   // A package's own scripts come before those of the root that call them.
   const plain = [...packages.slice(1), repository.root].flatMap((folder) =>
-    launchesIn(repository, signs, folder),
+    launchesIn(repository, folder),
   );
   const programs: Program[] = [];
   for (const container of containers) {

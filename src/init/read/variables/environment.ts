@@ -16,6 +16,7 @@ export interface Environment {
   readonly values: Env;
   /** The names that are empty or hold a placeholder. */
   readonly open: readonly string[];
+  readonly empty: readonly string[];
 }
 
 /** These describe the container's file system or its build. */
@@ -60,7 +61,7 @@ export function environmentOf(repository: Repository, program: Program): Environ
   }
   const values = only(all, (_, value) => !isBroken(value));
   const open = Object.keys(all).filter((name) => !(name in values));
-  return { files, ignored, stated, values, open };
+  return { files, ignored, stated, values, open, empty: open.filter((name) => all[name] === '') };
 }
 
 const only = (env: Env, keeps: (name: string, value: string) => boolean): Env =>

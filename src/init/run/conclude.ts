@@ -1,0 +1,95 @@
+/** What the last session shows about the topics and the services. */
+
+import { failingOperations, unreachedBy } from '../../services/checks/works.ts';
+import { addAddress, addObstacle, type DraftService } from '../draft.ts';
+import { addDeadLetters } from './dead-letters.ts';
+import type { Session } from './session.ts';
+import { consumes, errorAfterRecord } from './start-up.ts';
+import { unsetOf } from './variables.ts';
+
+export function conclude(session: Session): void {
+  const { draft, services, experiment } = session;
+  const { context } = services;
+  const writes = experiment.history.observed.of('produce');
+  draft.writes = [...new Set(writes.map(({ topic }) => topic))].sort();
+  draft.reads = session.topicsRead;
+  addDeadLetters(session);
+  if (
+    experiment.commands?.usedFixed.size === 0 &&
+    !JSON.stringify(draft.services).includes(':9092')
+  )
+    delete draft.addresses.cluster;
+  for (const service of draft.services) {
+    const { name } = service;
+    addOtherBrokers(session, service);
+    if (service.problem !== undefined) service.unset = unsetOf(session, service);
+    const unreached = unreachedBy(context, name).join(', ');
+    const failing = failingOperations(context, name).filter(({ isDecisive }) => isDecisive);
+    draft.isBlocked ||= unreached !== '' || failing.length > 0;
+    if (unreached !== '')
+      addObstacle(
+        draft,
+        name,
+        `Nothing listens at ${unreached}.`,
+        'Add that server as a machine. If the service works without it, list it in mayNotReach.',
+      );
+    for (const { message } of failing)
+      addObstacle(draft, name, message, 'Check the migrations in init, and the input in load.');
+  }
+  for (const { rule, subject, message } of context.findings.warnings.all)
+    if (rule === 'refused-call')
+      addObstacle(draft, subject, message, 'A package can be replaced in modules.');
+  for (const service of session.running) {
+    const { name } = service;
+    const all = session.processesOf(service);
+    const isLoaded = draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
+    const usesKafka =
+      all.some(({ deliveredUs }) => deliveredUs >= 0) ||
+      writes.some(({ machine }) => machine === name);
+    const error =
+      all.map((one) => errorAfterRecord(one, session.learnedUs)).findLast((one) => one !== null) ??
+      null;
+    // A service that goes on has handled it, as an outcome such as a failed payment.
+    const goesOn = experiment.history.observed
+      .of('commit')
+      .some(({ machine, atUs }) => machine === name && atUs > session.learnedUs);
+    if (error !== null && (!goesOn || draft.flows.length === 0))
+      addObstacle(
+        draft,
+        name,
+        `After a sample record it reported: ${error}`,
+        'If the sample is wrong, correct it in load.',
+      );
+    // A consumer that has failed to subscribe is idle too, and that must not pass.
+    const logged = all.at(-1)?.loggedError?.text ?? '';
+    const unset = unsetOf(session, service).slice(0, 12).join(', ');
+    if (
+      consumes(session, service) &&
+      session.topicsReadBy(service).length === 0 &&
+      /error/i.test(logged)
+    ) {
+      const problem = `It has a consumer, but reads no topic. ${logged}`;
+      addObstacle(draft, name, problem, 'If it never starts that consumer, set mayIdle.');
+    } else if (isLoaded || usesKafka) continue;
+    else if (draft.flows.length > 0) service.mayIdle = true;
+    else if (service.uses?.includes('kafka') && unset !== '')
+      addObstacle(
+        draft,
+        name,
+        `It used no topic, and read variables that are not set: ${unset}.`,
+        'Set one with --env NAME=value.',
+      );
+  }
+}
+
+/** A client tries the other brokers of its list only when the first fails. */
+function addOtherBrokers(session: Session, service: DraftService): void {
+  const { draft } = session;
+  if (service.problem !== undefined) return;
+  const text = `${Object.values(service.env).join('\n')}\n${session.sourceOf(service)}`;
+  for (const [list] of text.matchAll(/[\w.-]{1,100}:\d+(?:['"]?,\s*['"]?[\w.-]+:\d+)+/g)) {
+    const addresses = list.split(/['",\s]+/);
+    if (!addresses.some((one) => draft.addresses.cluster?.includes(one))) continue;
+    for (const address of addresses) addAddress(draft, 'cluster', address);
+  }
+}

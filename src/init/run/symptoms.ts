@@ -1,0 +1,50 @@
+/** Recognises a service that runs, but lacks a variable. */
+
+import { unreachedBy } from '../../services/checks/works.ts';
+import type { Session } from './session.ts';
+import { consumes, wordsOf } from './start-up.ts';
+import { supplyVariables } from './variables.ts';
+
+/** The simulation chooses a port from here on for a server that names none. */
+const firstChosenPort = 32_768;
+
+/** Returns whether a service that does not work has got further variables. */
+export function supplyMissing(session: Session, hasHadInputs: boolean): boolean {
+  const { draft, services, watcher } = session;
+  const supplied = draft.services.filter((service) => {
+    const last = session.processesOf(service).at(-1);
+    if (last === undefined || service.command) return false;
+    const topics = [
+      ...session.topicsReadBy(service),
+      ...(session.experiment.observer.unknownTopics.get(service.name) ?? []),
+    ];
+    const isCutOff =
+      !service.isSetup && consumes(session, service) && session.topicsReadBy(service).length === 0;
+    const symptoms = [
+      ...(service.problem !== undefined || isCutOff ? [wordsOf(session, last)] : []),
+      ...unreachedBy(services.context, service.name).filter((one) => /undefined|NaN/.test(one)),
+      ...topics.filter((one) => one.includes('undefined')).map(() => 'topic'),
+      ...[...last.ports].filter((port) => port >= firstChosenPort).map(() => 'port'),
+      ...watcher.output
+        .filter(
+          ({ machine, text }) =>
+            hasHadInputs &&
+            machine === service.name &&
+            /error/i.test(text) &&
+            /topic|secret|Invalid URL|undefined\//i.test(text) &&
+            /undefined|must have|invalid|requir/i.test(text),
+        )
+        .slice(0, 3)
+        .map(({ text }) => text),
+      ...draft.obstacles
+        .filter(
+          (one) => hasHadInputs && one.service === service.name && /status 5/.test(one.problem),
+        )
+        .map(({ problem }) => problem),
+    ];
+    return symptoms.length > 0 && supplyVariables(session, service, symptoms.join('\n'));
+  });
+  if (supplied.length > 0)
+    draft.topics.push(...draft.topics.splice(0).filter(({ name }) => !name.includes('undefined')));
+  return supplied.length > 0;
+}
