@@ -1,4 +1,4 @@
-/** Searches for an input that a service accepts and acts on, guided by how it reads each attempt. */
+/** Searches for an input that a service acts on, guided by how it reads each attempt. */
 
 import { outletsOf } from '../../services/flow/outlets.ts';
 import { isFields } from '../read/repository.ts';

@@ -10,7 +10,11 @@ const complaints = [
   // Ajv
   /(?:body|querystring|data)(?<field>[\w/]* must have required property \w+)/g,
   // class-validator, Joi and Yup
-  /(?<field>[a-zA-Z][\w./[\]]*) (?<text>(?:is (?:a )?required|is not allowed|is missing|should|must)(?:, (?!\w+ (?:is|should|must))|[^,\n}])*)/g,
+  new RegExp(
+    String.raw`(?<field>[a-zA-Z][\w./[\]]*) (?<text>(?:is (?:a )?required|is not allowed|is missing|` +
+      String.raw`should|must)(?:, (?!\w+ (?:is|should|must))|[^,\n}])*)`,
+    'g',
+  ),
   // zod's flatten()
   /(?<field>\w+): ?\[(?<text>(?:Required|Invalid|Expected|Too )[^\]]*)\]/g,
   /null value in column (?<field>\w+)/g,

@@ -65,7 +65,8 @@ function clientsOf(repository: Repository, { code, cwd }: Program): Signs[] {
     (signs) => importsClient(code, signs) || signs.packages.some((one) => wrapped.includes(one)),
   );
   if (imported.length > 0) return imported;
-  const listed = [...code.listed, ...withinPackages(code.listed)];
+  const own = code.files.length > 0 ? [...code.listed] : dependenciesOf(repository, cwd);
+  const listed = [...own, ...withinPackages(own)];
   const forTypes: string[] = code.text.match(/(?<=\bimport type [^'"]{1,500}['"])[^'"]+/g) ?? [];
   return table.filter(({ packages }) =>
     packages.some((one) => listed.includes(one) && !forTypes.includes(one)),

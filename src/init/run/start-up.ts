@@ -119,7 +119,7 @@ export async function awaitStartUp(session: Session): Promise<void> {
 
 /** Why a process crashed, or else the last of what its machine printed. */
 export function wordsOf({ watcher }: Session, one: KafkaProcess): string {
-  if (one.crash !== null) return one.error;
+  if (one.crash !== null) return whileCreating.test(one.error) ? '' : one.error;
   const printed = watcher.output
     .filter(
       ({ machine, text }) =>

@@ -24,6 +24,7 @@ export function unsetOf(session: Session, service: DraftService, error = ''): st
  * it, addresses and secrets, and the rest if the error speaks of a missing value.
  */
 export function supplyVariables(session: Session, service: DraftService, error: string): boolean {
+  if (error.trim() === '') return false;
   const unset = unsetOf(session, service, error);
   if (error.includes('NODE_UNIQUE_ID') && !service.env.NODE_UNIQUE_ID)
     return set(service, { NODE_UNIQUE_ID: '1' });

@@ -34,7 +34,7 @@ export function summaryOf({
   return printableLines(`${lines.join('\n')}\n`);
 }
 
-/** One cause has many symptoms, so a service gets only its first obstacle. Services share equal ones. */
+/** One cause has many symptoms, so a service gets only its first. Services share equal ones. */
 export function obstaclesOf(draft: Draft): string {
   const { obstacles, project } = draft;
   const failed = draft.services.flatMap((service): Obstacle[] => {
