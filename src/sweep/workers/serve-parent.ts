@@ -7,7 +7,7 @@ import { auditJob } from './audit-job.ts';
 import { debugTrial } from './debug-trial.ts';
 import { describeScenario } from './described.ts';
 import { endWithParent } from './end-with-parent.ts';
-import { replayJob, runJob, searchJob } from './job.ts';
+import { checked, replayJob, runJob, searchJob } from './job.ts';
 import { play } from './play-session.ts';
 import type { Answer, Beat, Request, Tasks } from './tasks.ts';
 import { repeat } from './verify.ts';
@@ -17,7 +17,8 @@ const own: Omit<Tasks, 'discover'> = {
   run: runJob,
   replay: replayJob,
   search: searchJob,
-  examine,
+  // A stored plan may name a machine that its scenario no longer has.
+  examine: (subject, watch) => checked(subject.scenario, () => examine(subject, watch)),
   attempt,
   probe,
   audit: auditJob,

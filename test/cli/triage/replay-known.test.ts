@@ -1,7 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { signatureOf } from '../../../src/kafka-suite/search/shrink/signature.ts';
+import { UsageError } from '../../../src/sweep/exit.ts';
 import { outcomeOf } from '../../../src/sweep/triage/replay-known.ts';
 import type { Seen } from '../../../src/sweep/triage/store.ts';
+import { Workers } from '../../../src/sweep/workers/workers.ts';
 import { failed } from '../../report/records.ts';
 
 /** A plan that was kept: one of its faults took effect, and it came through three rare branches. */
@@ -35,4 +39,16 @@ describe('a known failure whose plan runs again', () => {
     ])
       expect(outcomeOf(other, seen)).toBe('no longer reached');
   });
+});
+
+it('takes a stored plan whose machine is gone for obsolete, not for a crash', async () => {
+  const file = `${import.meta.dirname}/../../regressions/plans/late-news-of-an-election.json`;
+  const saved = JSON.parse(readFileSync(file, 'utf8'));
+  const faults = [{ kind: 'crash', atMs: 0, durationMs: 1_000, target: 'every gone' }];
+  const plan = parsePlan(JSON.stringify({ ...saved, scenario: 'steady', faults }), file);
+  const workers = new Workers(1);
+  onTestFinished(() => workers.kill());
+  const asked = workers.ask(0, 'examine', { scenario: 'steady', seed: plan.seed, plan, bug: null });
+  await expect(asked).rejects.toThrow('"every gone" matches nothing');
+  await expect(asked).rejects.toBeInstanceOf(UsageError);
 });
