@@ -129,7 +129,8 @@ async function choose(session: Session, candidates: readonly Candidate[]): Promi
     const isFull = chosen.filter(({ load }) => load.kind === 'http').length === mostRequestLoads;
     const isUseful =
       flowsOf(one, writes.length > 0 ? topics : places, reads).length > 0 || one.reachesKafka;
-    if (one.load.kind === 'http' && (isFull || !isUseful)) continue;
+    const isTaken = chosen.some(({ load }) => load.target === one.load.target);
+    if (one.load.kind === 'http' && (isFull || isTaken || !isUseful)) continue;
     // A topic that the services fill themselves is a step, not an input.
     const isStep = writes.some(({ topic }) => topic === one.name);
     if (isStep && candidates.some(({ name }) => !writes.some(({ topic }) => topic === name)))

@@ -55,9 +55,10 @@ export async function learn<Result extends Attempt>(
     const reaction = `${result.isAccepted} ${asked} ${result.error.replace(/\d/g, '')}`;
     // A guess can cause a new error without being any closer.
     const isNew = !reactions.has(reaction) && (!guesses.has(next) || asked.length > mostAsked);
-    mostAsked = Math.max(mostAsked, asked.length);
     reactions.add(reaction);
-    const isBetter = best === undefined || effects > most || (isNew && most < 0);
+    const goesFurther = most < 0 ? isNew : effects === most && asked.length > mostAsked;
+    const isBetter = best === undefined || effects > most || goesFurther;
+    mostAsked = Math.max(mostAsked, asked.length);
     if (isBetter) [best, most] = [result, effects];
     // A secret that the code compares a field with must not get into the scenario.
     const compared = reads.expected

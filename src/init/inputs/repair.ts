@@ -96,10 +96,10 @@ export function repaired(
   }
   // PostgreSQL names the value, not the field.
   const [, type, wrong] =
-    /invalid input syntax for (?:type )?(\w+)[\w ]*: ([\w -]+)/.exec(text) ?? [];
+    /invalid input syntax for (?:type )?(\w+)[\w ]*: \\*"([^"\\]*)/.exec(error) ?? [];
   const right =
     type === 'uuid' ? formats.uuid : /time|date/.test(type ?? '') ? formats.datetime : 1;
   return mapLeaves(result, (leaf) =>
-    type && String(leaf) === wrong!.trim() ? right : leaf,
+    type && String(leaf) === wrong ? right : leaf,
   ) as InputTemplate;
 }

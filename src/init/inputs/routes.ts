@@ -58,6 +58,7 @@ export async function routesOf(session: Session, samples: Samples): Promise<Rout
 function rank({ method, path }: Route): number {
   if (method === 'GET') return 200;
   if (signsUp.test(path)) return -2;
+  if (method !== 'POST') return 150;
   if (logsIn.test(path)) return -1;
   return /\/:/.test(path) ? 100 : Number(/order|cart|checkout|payment|booking/i.test(path));
 }

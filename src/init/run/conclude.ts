@@ -14,6 +14,8 @@ export function conclude(session: Session): void {
   draft.writes = [...new Set(writes.map(({ topic }) => topic))].sort();
   draft.reads = session.topicsRead;
   addDeadLetters(session);
+  const isLoaded = ({ name }: DraftService): boolean =>
+    draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
   if (
     experiment.commands?.usedFixed.size === 0 &&
     !JSON.stringify(draft.services).includes(':9092')
@@ -24,7 +26,12 @@ export function conclude(session: Session): void {
     addOtherBrokers(session, service);
     if (service.problem !== undefined) service.unset = unsetOf(session, service);
     const unreached = unreachedBy(context, name).join(', ');
-    const failing = failingOperations(context, name).filter(({ isDecisive }) => isDecisive);
+    // A service without a load has run only the statements of requests that were tried on it.
+    const wasOnlyTried =
+      draft.flows.length > 0 && !isLoaded(service) && session.topicsReadBy(service).length === 0;
+    const failing = failingOperations(context, name).filter(
+      (one) => one.isDecisive && !wasOnlyTried,
+    );
     draft.isBlocked ||= unreached !== '' || failing.length > 0;
     if (unreached !== '')
       addObstacle(
@@ -42,7 +49,6 @@ export function conclude(session: Session): void {
   for (const service of session.running) {
     const { name } = service;
     const all = session.processesOf(service);
-    const isLoaded = draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
     const usesKafka =
       all.some(({ deliveredUs }) => deliveredUs >= 0) ||
       writes.some(({ machine }) => machine === name);
@@ -70,8 +76,9 @@ export function conclude(session: Session): void {
     ) {
       const problem = `It has a consumer, but reads no topic. ${logged}`;
       addObstacle(draft, name, problem, 'If it never starts that consumer, set mayIdle.');
-    } else if (isLoaded || usesKafka) continue;
-    else if (draft.flows.length > 0) service.mayIdle = true;
+    } else if (isLoaded(service) || usesKafka) continue;
+    else if (draft.flows.length > 0 || (service.isOptional && draft.loads.length > 0))
+      service.mayIdle = true;
     else if (service.uses?.includes('kafka') && unset !== '')
       addObstacle(
         draft,

@@ -43,12 +43,15 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
     try {
       const run = async (): Promise<void> => {
         await session.start();
+        const guesses = JSON.stringify(runnable.map(({ env }) => env));
         await awaitStartUp(session);
+        // The failures that led to a guess would otherwise be reported.
+        const hasGuessed = guesses !== JSON.stringify(runnable.map(({ env }) => env));
         // After a restart for a missing topic, a group waits for its former member.
         const wasDelayed =
           draft.topics.length > knownTopics &&
           runnable.some(({ startUpMs, command }) => (startUpMs ?? command) !== undefined);
-        mustRepeat = left > 1 && (supplyMissing(session, false) || wasDelayed);
+        mustRepeat = left > 1 && (supplyMissing(session, false) || wasDelayed || hasGuessed);
         if (layoutOf(session) !== before || mustRepeat) return;
         say('Learning their inputs, and following them…');
         const isComplete = await proposeInputs(session, samples);

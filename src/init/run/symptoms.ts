@@ -3,7 +3,7 @@
 import { unreachedBy } from '../../services/checks/works.ts';
 import type { Session } from './session.ts';
 import { consumes, wordsOf } from './start-up.ts';
-import { supplyVariables } from './variables.ts';
+import { supplyVariables, unsetOf } from './variables.ts';
 
 /** The simulation chooses a port from here on for a server that names none. */
 const firstChosenPort = 32_768;
@@ -20,7 +20,15 @@ export function supplyMissing(session: Session, hasHadInputs: boolean): boolean 
     ];
     const isCutOff =
       !service.isSetup && consumes(session, service) && session.topicsReadBy(service).length === 0;
+    const writes = session.experiment.history.observed
+      .of('produce')
+      .filter(({ machine }) => machine === service.name);
+    // A timer without a delay fires each millisecond.
+    const floods = !hasHadInputs && writes.length > (session.now - last.startedUs) / 10_000;
     const symptoms = [
+      ...unsetOf(session, service)
+        .filter((name) => floods && /INTERVAL|DELAY|PERIOD/i.test(name))
+        .map((name) => `${name} is missing`),
       ...(service.problem !== undefined || isCutOff ? [wordsOf(session, last)] : []),
       ...unreachedBy(services.context, service.name).filter((one) => /undefined|NaN/.test(one)),
       ...topics.filter((one) => one.includes('undefined')).map(() => 'topic'),

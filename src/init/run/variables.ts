@@ -66,7 +66,8 @@ function anyValue(name: string): string {
   if (/SSL|TLS|ENABLE|DISABLE|DEBUG/.test(name)) return 'false';
   if (/UR[LI]$|ENDPOINT$/.test(name))
     return `http://${name.toLowerCase().replaceAll('_', '-')}.example`;
-  if (/(MS|TIMEOUT|INTERVAL|TTL|PORT)$/.test(name)) return '5000';
+  if (/INTERVAL|DELAY|PERIOD/i.test(name)) return '1000';
+  if (/(MS|TIMEOUT|TTL|PORT)$/.test(name)) return '5000';
   if (/LOG_?LEVEL$/.test(name)) return 'info';
   return /(^|_)(MAX|MIN|NUM|COUNT|SIZE|LIMIT|RETRIES|PARTITIONS|FACTOR|SECONDS)(_|$)/.test(name)
     ? '3'
