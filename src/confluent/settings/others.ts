@@ -196,7 +196,7 @@ export const otherTopicSettings: readonly SettingGroup[] = [
   },
   {
     treatment: 'no effect',
-    note: 'it applies only to the legacy consumer, or is deprecated',
+    note: 'as a topic setting, it applies only to the legacy consumer, or is deprecated',
     settings: {
       'produce.offset.report': flag(false),
       'auto.commit.enable': flag(true),
