@@ -69,12 +69,8 @@ export function conclude(session: Session): void {
     // A consumer that has failed to subscribe is idle too, and that must not pass.
     const logged = all.at(-1)?.loggedError?.text ?? '';
     const unset = unsetOf(session, service).slice(0, 12).join(', ');
-    if (
-      consumes(session, service) &&
-      session.topicsReadBy(service).length === 0 &&
-      /error/i.test(logged)
-    ) {
-      const problem = `It has a consumer, but reads no topic. ${logged}`;
+    if (consumes(session, service) && session.topicsReadBy(service).length === 0) {
+      const problem = `It has a consumer, but reads no topic. ${logged}`.trim();
       addObstacle(draft, name, problem, 'If it never starts that consumer, set mayIdle.');
     } else if (isLoaded(service) || usesKafka) continue;
     else if (draft.flows.length > 0 || (service.isOptional && draft.loads.length > 0))

@@ -83,3 +83,15 @@ it('runs without a tool that does not start, and copies no secret that a handler
   expect(written).toContain('// producer: {');
   expect(written).not.toContain('hush');
 });
+
+it('does not let a consumer idle that silently reads nothing', async () => {
+  const { stdout, written } = await initOf(relay, {
+    'mail/package.json': '{ "scripts": { "start": "node index.mjs" } }',
+    'mail/index.mjs': `import { createServer } from 'node:http';
+      ${client}
+      createServer().listen(3000);
+      try { await kafka.consumer({}).run({ eachMessage() {} }); } catch {}`,
+  });
+  expect(obstaclesIn(stdout)).toEqual([expect.stringContaining('mail: It has a consumer')]);
+  expect(written).not.toContain('mayIdle');
+});
