@@ -62,7 +62,8 @@ async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
     return commands?.close();
   });
   const given = outcome.result as TrialResult;
-  const result = services === null ? given : withoutUnprovided(given, services.context);
+  const result =
+    services === null ? given : withoutUnprovided(given, services.context, experiment.scenario);
   const reason =
     result.reason === outOfMemory
       ? await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!)

@@ -2,13 +2,19 @@
 
 import { lacksOf } from '../../services/checks/works.ts';
 import type { ServiceContext } from '../../services/context.ts';
+import type { Scenario } from '../config/scenario.ts';
 import type { TrialResult, ViolationReport } from './result.ts';
 
 /**
  * Removes the violations that involve such a service: as their subject, in their steps, or as a
- * server of one of those. If none is left, the trial is inconclusive and names the lack.
+ * server of one of those. The reason names them and the lack. Unless another violation fails the
+ * trial, it is inconclusive.
  */
-export function withoutUnprovided(result: TrialResult, context: ServiceContext): TrialResult {
+export function withoutUnprovided(
+  result: TrialResult,
+  context: ServiceContext,
+  { breaks, mayBreak }: Scenario,
+): TrialResult {
   if (result.verdict !== 'fail' || result.violations.length === 0) return result;
   const { all } = context.processes;
   const lackOf = ({ property, about, evidence }: ViolationReport): string | undefined => {
@@ -21,9 +27,13 @@ export function withoutUnprovided(result: TrialResult, context: ServiceContext):
     const services = [...new Set(involved.map(({ service }) => service))];
     return services.flatMap((one) => lacksOf(context, one, property === 'service-runs'))[0];
   };
-  const violations = result.violations.filter((one) => lackOf(one) === undefined);
-  if (violations.length > 0) return { ...result, violations };
-  const [first] = result.violations as [ViolationReport];
-  const reason = `${lackOf(first)}. Until then, a violation of ${first.property} does not count`;
-  return { ...result, verdict: 'inconclusive', reason, violations };
+  const removed = result.violations.filter((one) => lackOf(one) !== undefined);
+  if (removed.length === 0) return result;
+  const violations = result.violations.filter((one) => !removed.includes(one));
+  const names = [...new Set(removed.map(({ property }) => property))].join(', ');
+  const reason = `${lackOf(removed[0]!)}. Until then, a violation of ${names} does not count`;
+  const fails = violations.some(
+    ({ property }) => property !== breaks && !mayBreak.includes(property),
+  );
+  return { ...result, verdict: fails ? 'fail' : 'inconclusive', reason, violations };
 }
