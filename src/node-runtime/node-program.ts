@@ -6,10 +6,10 @@
 
 import type { Host, Program } from '../host/host.ts';
 import type { Addons } from './addons.ts';
-import { loadAnalyzer } from './loader/module-syntax.ts';
 import { realPath } from './loader/package-files.ts';
 import { type Replacements, withReplacements } from './loader/replacements.ts';
 import { entryPath } from './loader/resolve.ts';
+import { loadAnalyzer } from './loader/syntax-walk.ts';
 import type { CodeObservers, Crash } from './probe/probe.ts';
 import { assemble } from './process/assemble.ts';
 import { readEnvFiles } from './process/env-files.ts';

@@ -17,8 +17,9 @@ import { parseTree } from '../source/syntax-tree.ts';
 import { withoutTailCalls } from '../source/tail-calls.ts';
 import { freeNamesOf, parametersOf } from './free-names.ts';
 import type { FreeNames, Update } from './global-scope.ts';
-import { type ModuleBody, mayNeedRewriting, moduleBody, rewrittenScript } from './module-syntax.ts';
+import { type ModuleBody, moduleBody } from './module-syntax.ts';
 import type { Format } from './resolve.ts';
+import { mayNeedRewriting, rewrittenScript } from './script-syntax.ts';
 import { cachedTransform } from './transform-cache.ts';
 
 export interface Wrapped<T> {

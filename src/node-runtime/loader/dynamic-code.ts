@@ -6,7 +6,7 @@ import { realConstructors } from '../../base/function-constructors.ts';
 import { callerFile } from '../source/stacks.ts';
 import { type CompiledScript, compileDynamic, realEval } from './compile.ts';
 import type { GlobalScope } from './global-scope.ts';
-import { globalDeclarations, rewrittenEval } from './module-syntax.ts';
+import { globalDeclarations, rewrittenEval } from './script-syntax.ts';
 
 /** Runs the script, and returns its result. Its imports start from the file `from`, if known. */
 type Run = (script: CompiledScript, from: string | null) => unknown;

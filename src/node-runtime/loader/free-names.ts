@@ -1,6 +1,6 @@
 /** The names that a source takes from outside itself. It is parsed only when text cannot tell. */
 import { type FreeNames, fastGlobals } from './global-scope.ts';
-import { implicitGlobals } from './module-syntax.ts';
+import { implicitGlobals } from './script-syntax.ts';
 
 /** What the text of a direct `eval` may need once it is rewritten. */
 const evalHelpers = ['__eval', '__this', '__spins', '__localized', '__localizedIfAny'];
