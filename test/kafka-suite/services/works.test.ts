@@ -25,6 +25,12 @@ describe('a service that catches its errors', () => {
     expect(allowed.verdict).toBe('fail');
   });
 
+  it('is not blamed for exits while a call is refused repeatedly, but is after one probe', async () => {
+    const repeated = await runApp(steps(['exec true', 'exec true', 'exit 1']));
+    expect(repeated).toMatchObject(inconclusive('execSync'));
+    expect((await runApp(steps(['exec true', 'exit 1']))).verdict).toBe('fail');
+  });
+
   it('may call a server that does not listen yet', async () => {
     const app = steps(['fetch http://web', 'sleep 1000', 'fetch http://web']);
     const outcome = await runApp(app, { machines: { web: steps(['sleep 500', 'listen 80']) } });
