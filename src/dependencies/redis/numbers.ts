@@ -3,6 +3,7 @@ import type * as Core from 'js-redis-server/core';
 import { clamped, respelled } from './arguments.ts';
 import { addLongDoubles, parseLongDouble } from './long-double.ts';
 import { refuseCommand, withExactNumbers } from './lua.ts';
+import { missingCommands } from './missing-commands.ts';
 
 type Refuse = (what: string) => never;
 
@@ -29,6 +30,7 @@ function correctArguments(core: typeof Core, executor: Core.CommandExecutor, ref
   executor.plan = (command, given) => {
     const name = textOf(command).toLowerCase();
     if (name === refuseCommand) refuse(`${given[0]} in a script`);
+    if (missingCommands.has(name)) refuse(`the command ${name.toUpperCase()}`);
     const words = respelled(name, given.map(textOf));
     try {
       return plan(command, words.map(bytesOf));

@@ -62,6 +62,7 @@ const replies = {
   'rpush k a; lrange k 0 9223372036854775807': 'a',
   'zadd k 1 a; zrangebyscore k -Infinity Infinity': 'a',
   'zadd k infinity a; zscore k a': 'inf',
+  'frob k': "ERR unknown command 'frob', with args beginning with: 'k' ",
   'zadd k 0b1 a': 'ERR value is not a valid float',
   "eval return(string.format('%d',1767225600000)) 0": '1767225600000',
   "eval return(('%d'):format('1767225600000.7')) 0": '1767225600000',
@@ -81,6 +82,7 @@ it('computes as Redis does', async () => {
 });
 
 it.each([
+  ['wait 1 0', 'the command WAIT'],
   ['pexpire k 9007199254740993', '53 bits in PEXPIRE'],
   ["eval pcall(struct.pack,'>i8',1) 0", 'struct with integers of more than 4 bytes'],
 ])('refuses %s, even if the error is caught', async (row, what) => {
