@@ -6,8 +6,9 @@ import MagicString from 'magic-string';
 import { build } from 'rolldown';
 import { parseSync } from 'rolldown/utils';
 
-/** What `bin/` loads by path. */
+/** What `bin/` or a thread loads by path. */
 const programs = [
+  'src/processes/lock-step/thread',
   'src/cli/main',
   'src/sweep/workers/spare-workers',
   'src/sweep/results/pages/build',

@@ -5,10 +5,12 @@ import type { HasMachines } from '../services/machines/schema.ts';
 import { dependenciesOf } from '../services/machines/schema.ts';
 import type { DependencySigns } from '../services/signs.ts';
 import { httpEnd } from './http/end.ts';
-import { Rows } from './postgres/flow/rows.ts';
+import { mongodbSigns } from './mongodb/signs.ts';
+import { mysqlSigns } from './mysql/signs.ts';
 import { postgresSigns } from './postgres/signs.ts';
 import { redisSigns } from './redis/signs.ts';
 import { schemaRegistrySigns } from './schema-registry/signs.ts';
+import { Rows } from './sql/rows.ts';
 
 export { describeOutcome, exchange, type Outcome } from './http/client.ts';
 export { type Endpoint, respondOf, stubSchema } from './http/endpoint.ts';
@@ -25,23 +27,27 @@ export {
 export { checkRequests, recordAttempt, startEndpoint } from './http/observe.ts';
 export { httpProtocol } from './http/protocol.ts';
 export { type HttpRoute, routesOfServer } from './http/routes.ts';
-export { sqlInvariant } from './postgres/checks/invariant.ts';
-export { lostCommitResponse, slowCommit } from './postgres/commit-faults.ts';
-export type { SqlEvent } from './postgres/events.ts';
+export { lostCommitResponse, slowCommit } from './sql/commit-faults.ts';
+export type { SqlEvent } from './sql/events.ts';
+export { sqlInvariant } from './sql/invariant.ts';
 
 export const dependencySigns: readonly DependencySigns[] = [
   schemaRegistrySigns,
   redisSigns,
+  mongodbSigns,
   postgresSigns,
+  mysqlSigns,
 ];
 
 export const signsOf = ({ kind }: { readonly kind: string }): DependencySigns | undefined =>
   dependencySigns.find((one) => one.kind === kind);
 
-export const databasesOf = (given: HasMachines): string[] =>
-  [...dependenciesOf(given)].flatMap(([name, { kind }]) => (kind === 'postgres' ? [name] : []));
+/** The machines that serve this kind of flow end. */
+export const databasesOf = (given: HasMachines, end: 'sql' | 'collection' = 'sql'): string[] =>
+  [...dependenciesOf(given)].flatMap(([name, { watches }]) => (watches === end ? [name] : []));
 
 export const builtInEnds: Partial<Record<DeclaredEnd['kind'], typeof httpEnd>> = {
   http: httpEnd,
+  collection: (context, end) => new Rows(context, end),
   sql: (context, end) => new Rows(context, end),
 };

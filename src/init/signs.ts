@@ -4,7 +4,7 @@ import { dependencySigns } from '../dependencies/registry.ts';
 import type { Signs } from './read/project.ts';
 
 export const signs: readonly Signs[] = [
-  ...dependencySigns.filter(({ sqlLogin }) => !sqlLogin),
+  ...dependencySigns.filter(({ isDatabase }) => !isDatabase),
   {
     kind: 'kafka',
     machine: 'kafka',
@@ -27,7 +27,7 @@ export const signs: readonly Signs[] = [
     setting: kafkaSetting,
   },
   // Last, because a name such as KAFKA_DB_TOPIC also matches the variables of a database.
-  ...dependencySigns.filter(({ sqlLogin }) => sqlLogin),
+  ...dependencySigns.filter(({ isDatabase }) => isDatabase),
 ];
 
 /** Services that name a topic by the same variable share it. No two services share a group. */

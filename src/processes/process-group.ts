@@ -17,7 +17,12 @@ export class ProcessGroup {
   readonly ended: Promise<number>;
   #hasExited = false;
 
-  constructor(launch: Launch, cwd: string, workspace: Workspace, onLine: (line: string) => void) {
+  constructor(
+    launch: Pick<Launch, 'words' | 'env'>,
+    cwd: string,
+    workspace: Workspace,
+    onLine: (line: string) => void,
+  ) {
     const [program, ...args] = launch.words;
     const child = spawn(program!, args, {
       cwd,

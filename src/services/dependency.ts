@@ -13,8 +13,11 @@ import type { Protocol } from './effects/protocol.ts';
 import type { MixedFault } from './faults/disturbance.ts';
 import type { EndSource } from './flow/end.ts';
 import type { DeclaredEnd } from './flow/ends.ts';
+import type { FlowEnd } from './flow/flow.ts';
 import type { WatchedQuery } from './flow/watched-query.ts';
 import type { RecordCodec } from './load/record-codec.ts';
+import type { ServerProgram, ServerRunner } from './lock-step/real-server.ts';
+import type { Responses } from './lock-step/recording.ts';
 import type { Call } from './story/calls/call.ts';
 
 /** What a scenario declares. It is shared between trials, so it holds no state of a trial. */
@@ -46,6 +49,10 @@ export interface Dependency<Context extends ServiceContext = ServiceContext> {
    * writes are the HTTP requests that it accepts.
    */
   readonly reportsWrites?: boolean;
+  /** The kind of flow end that it serves through `trial.queries`. */
+  readonly watches?: 'sql' | 'collection';
+  /** The real server that it runs in lock-step. A missing one is a usage error. */
+  readonly server?: ServerProgram;
   /** The operations of a service that never succeeded. Called once per kind. */
   failingOperations?(context: ServiceContext, service: string): FailingOperation[];
   /** The variables that services get. `host` is the machine's name. */
@@ -78,7 +85,9 @@ export interface DependencyTrial<Context extends ServiceContext = ServiceContext
   /** Its machine. */
   readonly name: string;
   readonly context: Context;
-  /** The SQL queries of flows that run on it. */
+  /** For a dependency with a `server`. */
+  readonly servers?: ServerRunner | undefined;
+  /** The queries of flows that run on it. */
   readonly queries: readonly WatchedQuery[];
   /** The process and source line that last wrote to an accepted connection. */
   originOf(peer: string): EventOrigin;
@@ -102,6 +111,12 @@ export interface RunningDependency {
   whyNotReady?(): string;
   /** Serves a `{ dependency }` end of a flow. Called once for each, before `program` runs. */
   end?(declared: DeclaredEnd): EndSource;
+  /** For `init`: the flow end that suits its writes to this key, if `{ dependency }` does not. */
+  endFor?(key: string): FlowEnd | undefined;
+  /** A service has derived a key from a password, as a SCRAM client does. */
+  onKeyDerived?(salt: Uint8Array, key: Uint8Array): void;
+  /** What its real server has responded. Null if that was too much to keep. */
+  readonly responses?: Responses | null;
   /** Frees what it holds. Called when the trial has its result. */
   dispose?(): void;
   /** Runs its final checks. Called when the services have stopped and it is ready. */

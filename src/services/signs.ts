@@ -18,6 +18,12 @@ export interface Signs {
   readonly adapters?: readonly string[];
   /** Matches the names of a service's variables that concern it. The first match decides. */
   readonly variables?: RegExp;
+  /** Names such as `DB_HOST` and `DATABASE_URL` can concern it. */
+  readonly isDatabase?: boolean;
+  /** Matches the files that its image runs at the first start, if they are not SQL. */
+  readonly initScripts?: RegExp;
+  /** Matches SQL that only it accepts. */
+  readonly sqlDialect?: RegExp;
   /** Of its URLs, the usual one first. Without any, an address is `host:port`. */
   readonly schemes?: readonly string[];
   /** All containers of this kind form one server. */

@@ -23,7 +23,9 @@ import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { runTrial } from '../kafka-suite/run/trial.ts';
 import { kafka } from '../kafka-suite/system.ts';
 import { checkCommands } from '../processes/launch.ts';
+import { realServers } from '../processes/lock-step/servers.ts';
 import type { Survey } from '../services/explore/experiments.ts';
+import type { ServerRunner } from '../services/lock-step/real-server.ts';
 import { hasCommands } from '../services/machines/schema.ts';
 import { UsageError } from './exit.ts';
 import { withRealProcesses } from './real-time.ts';
@@ -78,6 +80,7 @@ export interface AnyOutcome extends BaseOutcome {
   readonly history?: History;
   readonly survey?: Survey;
   readonly replayDigest?: string;
+  readonly responses?: ServerRunner['recorded'];
 }
 
 export type AnyOptions = TrialOptions & Omit<KafkaOptions, 'coverage'>;
@@ -95,7 +98,7 @@ export function runAnyTrial(
     throw new UsageError(
       `--verify: ${given.name} has a command, so it does not replay exactly: remove the option`,
     );
-  const own = options as KafkaOptions;
+  const own = { servers: realServers, ...options } as KafkaOptions;
   const all = isRealTime(given) ? withRealProcesses(own) : own;
   if (isKafka(given)) return (locates ? runRegression : runTrial)(given, seed, all);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;

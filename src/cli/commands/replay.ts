@@ -66,7 +66,7 @@ export async function replay(name: string, flags: ReplayFlags): Promise<number> 
   const interrupt = interruption();
   interrupt.signal.addEventListener('abort', () => workers.kill());
   try {
-    const described = await describe(workers, name);
+    const described = await describe(workers, name, true);
     return await replayIn(workers, described, seed, flags, ofPlan, interrupt);
   } catch (error) {
     if (interrupt.signal.aborted) return exitCode.interrupted;

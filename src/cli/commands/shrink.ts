@@ -12,6 +12,7 @@ import { runFolder, smallestName } from '../../sweep/results/output.ts';
 import { loadPlan, planText } from '../../sweep/results/plan-file.ts';
 import { failureNotRepeated } from '../../sweep/results/recorded-run.ts';
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
+import { responsesFile } from '../../sweep/results/responses-file.ts';
 import { type KeptTrial, keptTrial } from '../../sweep/results/result-folder.ts';
 import { regressionsFolder, scenarioFile } from '../../sweep/scenarios.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
@@ -63,6 +64,7 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     const regression = regressionFile(shrunk, bringsCode ? file : null);
     const problem = writeAside(folder, {
       [smallestName]: planText(shrunk.plan, shrunk.record.digest),
+      ...responsesFile(smallestName, shrunk.responses),
       [`${regression.name}.ts`]: regression.text,
     });
     if (problem !== null) process.stderr.write(`ordeal: could not save the plan: ${problem}\n`);

@@ -2,16 +2,10 @@
 import * as z from 'zod';
 import { InvalidInputError, issueInWords } from '../../harness/scenario/input-error.ts';
 import type { FileAddress } from '../../services/machines/schema.ts';
+import type { SqlInvariant } from '../sql/invariant.ts';
 import { defaultDatabase, type InitScript, readInits } from './init-scripts.ts';
 
-export interface SqlInvariant {
-  /** Shown in reports. */
-  readonly name: string;
-  /** A query whose first column must be true in every row. A violation shows the other columns. */
-  readonly holds: string;
-  /** The default is `end`: after the services have stopped. */
-  readonly when?: 'end' | 'each-commit';
-}
+export type { SqlInvariant };
 
 export interface DatabaseOptions {
   /** SQL text, or the URL of a file or of a folder of `.sql` files. It runs before the trial. */

@@ -1,8 +1,8 @@
 /** `postgres()`: PostgreSQL as a machine of a scenario. */
 
 import type { Dependency, DependencyMachine } from '../../services/dependency.ts';
-import { failingStatements } from './checks/statements.ts';
-import { sqlCalls } from './flow/sql-calls.ts';
+import { sqlCalls } from '../sql/sql-calls.ts';
+import { failingStatements } from '../sql/statements.ts';
 import { type PostgresOptions, settingsOf } from './options.ts';
 import { postgresProtocol } from './protocol.ts';
 
@@ -18,10 +18,11 @@ export function postgres(options: PostgresOptions = {}): DependencyMachine {
       'first row until it waits, so a race inside one statement cannot be found.',
     packages: [],
     isDurable: true,
+    watches: 'sql',
     delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
     protocol: postgresProtocol,
     calls: sqlCalls,
-    failingOperations: failingStatements,
+    failingOperations: (context, service) => failingStatements(context, service, 'postgres'),
     env: (host) => ({
       DATABASE_URL: `postgres://postgres:postgres@${host}:${port}/postgres`,
       ...{ PGHOST: host, PGPORT: String(port) },

@@ -1,6 +1,7 @@
 import type { Failure, Protocol, RequestFrame } from '../../services/effects/protocol.ts';
 import type { Effect } from '../../services/explore/point.ts';
-import type { SqlEvent } from './events.ts';
+import { effectOf } from '../sql/effect.ts';
+import type { SqlEvent } from '../sql/events.ts';
 import { parametersOf, query, stringsOf } from './wire.ts';
 
 /** The length of the message at `at`; null while it is incomplete. */
@@ -56,18 +57,6 @@ export function postgresProtocol(): Protocol {
       return { length, id: type === 'Z' ? received++ : 'CE'.includes(type) ? received : null };
     },
   };
-}
-
-export function effectOf(sql: string): Effect | undefined {
-  const text = sql.replace(/\/\*.*?\*\/|--[^\n]*/gs, ' ');
-  const statements = text.split(';').map((one) => /\w+/.exec(one)?.[0].toUpperCase() ?? '');
-  const verb = statements.find(
-    (one) => !/^(BEGIN|START|SET|SHOW|ROLLBACK|SAVEPOINT|RELEASE|)$/.test(one),
-  );
-  if (verb === undefined) return undefined;
-  if (verb === 'COMMIT' || verb === 'END') return { effect: 'sql-commit', operation: 'COMMIT' };
-  const table = /\b(?:into|update|from)\s+([\w."]{1,100})/i.exec(text)?.[1] ?? '';
-  return { effect: 'sql', operation: `${verb.slice(0, 20)} ${table.replaceAll('"', '')}`.trim() };
 }
 
 const passingErrors = [

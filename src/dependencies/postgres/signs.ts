@@ -30,7 +30,8 @@ export const postgresSigns: DependencySigns = {
     '@nestjs/sequelize',
     '@fastify/postgres',
   ],
-  variables: /POSTGRES|^PG|(^|_)(PG|DB|DATABASE|TYPEORM)(_|$)/,
+  variables: /POSTGRES|^PG|(^|_)PG(_|$)/,
+  isDatabase: true,
   schemes: ['postgres', 'postgresql'],
   sqlLogin: (env) => {
     const user = env.POSTGRES_USER || env.POSTGRESQL_USERNAME || 'postgres';

@@ -2,11 +2,13 @@
 import { basename, dirname } from 'node:path';
 import { anyOf } from '../../base/patterns.ts';
 import { quoted } from '../../formats/shell.ts';
+import { signs as table } from '../signs.ts';
 import type { Container } from './containers/container.ts';
 import { readCode } from './programs/code.ts';
 import { launchesOf, scriptsOf } from './programs/commands.ts';
 import { usualMigrationCommand } from './programs/migration-tools.ts';
 import { keywordsOf, type Program } from './programs/programs.ts';
+import type { Signs } from './project.ts';
 import { isInside, type Repository, unique } from './repository.ts';
 import { type Reading, sqlLink, type Wired } from './wiring.ts';
 
@@ -23,10 +25,15 @@ const schemaFile = /schema|init|structure|tables?|setup|create|ddl|dump|^(db|dat
 
 /** Gives each database server the SQL that its container and its services would apply. */
 export function addMigrations({ repository, servers }: Reading, all: readonly Wired[]): void {
-  for (const { signs, containers, migrations } of servers.filter((one) => one.signs.sqlLogin)) {
+  for (const { signs, containers, migrations } of servers.filter((one) => one.signs.isDatabase)) {
     for (const container of containers) {
-      const { database } = signs.sqlLogin!(container.env);
-      migrations.push(...initScripts(repository, container).map((path) => ({ path, database })));
+      const database = signs.sqlLogin?.(container.env).database ?? null;
+      migrations.push(
+        ...initScripts(repository, container, signs.initScripts).map((path) => ({
+          path,
+          database,
+        })),
+      );
     }
   }
   const mounted = servers.flatMap((one) => one.migrations.map(({ path }) => path));
@@ -48,7 +55,8 @@ export function addMigrations({ repository, servers }: Reading, all: readonly Wi
         words.includes(`-${keywordsOf(program.name)}-`),
       );
       for (const { links, database } of named.length > 0 ? named : sharing) {
-        const { migrations } = sqlLink(links)!.server;
+        const { migrations, signs } = sqlLink(links)!.server;
+        if ((dialectOf(repository, path) ?? signs) !== signs) continue;
         const tables = tablesIn(repository, path);
         const existing = migrations
           .filter((one) => one.database === database)
@@ -60,16 +68,32 @@ export function addMigrations({ repository, servers }: Reading, all: readonly Wi
   }
 }
 
+/** The server that the SQL is for, if its path or its text shows that. */
+const dialectOf = (repository: Repository, path: string): Signs | undefined =>
+  table.find(
+    ({ kind, sqlDialect }) =>
+      sqlDialect &&
+      repository.files.some(
+        (file) =>
+          isInside(file, path) &&
+          (repository.relative(file).includes(kind) || sqlDialect.test(repository.text(file))),
+      ),
+  );
+
 const tablesIn = (repository: Repository, path: string): string[] =>
   repository.files
     .filter((file) => isInside(file, path) && file.endsWith('.sql'))
     .flatMap((file) => [
       ...repository.text(file).matchAll(/create\s+table\s+(?:if not exists\s+)?([^\s(]+)/gi),
     ])
-    .map(([, name]) => name!.replaceAll('"', ''));
+    .map(([, name]) => name!.replace(/["`]/g, ''));
 
-/** The SQL files that the image of a database runs at its first start. */
-function initScripts(repository: Repository, { mounts }: Container): string[] {
+/** The files that the image of a database runs at its first start. */
+function initScripts(
+  repository: Repository,
+  { mounts }: Container,
+  names = /\.sql(\.gz)?$/,
+): string[] {
   const scripts = mounts
     .filter(({ to }) => isInside(to, '/docker-entrypoint-initdb.d'))
     .sort((a, b) => (a.to < b.to ? -1 : 1))
@@ -85,7 +109,7 @@ function initScripts(repository: Repository, { mounts }: Container): string[] {
       `${repository.relative(script)} creates tables, but shell scripts are not run.`,
       "Put its SQL in the `init` of the scenario's database.",
     );
-  return scripts.filter((file) => /\.sql(\.gz)?$/.test(file));
+  return scripts.filter((file) => names.test(file));
 }
 
 /** The folders of SQL migrations in a package or, if there is none, its schema files. */
@@ -93,11 +117,14 @@ function sqlIn(repository: Repository, folder: string): string[] {
   const files = repository.find(/\.sql$/, folder).filter((file) => {
     if (
       repository.packageOf(file) !== folder ||
-      /ksql|flink|clickhouse|mysql/i.test(repository.relative(file))
+      /ksql|flink|clickhouse/i.test(repository.relative(file))
     )
       return false;
     const text = repository.text(file);
-    return /create\s+table/i.test(text) && !/AUTO_?INCREMENT|\bENGINE\s*=/i.test(text);
+    return (
+      /create\s+table/i.test(text) &&
+      !/AUTOINCREMENT|\bENGINE\s*=\s*(?!\s|InnoDB|MyISAM)/i.test(text)
+    );
   });
   const folders = files.flatMap(
     (file) => migrationFolder.exec(file.slice(folder.length))?.[0] ?? [],

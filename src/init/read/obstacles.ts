@@ -11,12 +11,6 @@ import { fields, isInside, isPackage, type Repository, unique } from './reposito
 
 /** A system, the packages of its clients, and how an ORM or a framework selects it. */
 const systems: readonly [name: string, packages: RegExp, selected?: RegExp][] = [
-  [
-    'MongoDB',
-    /^(mongodb|(@nestjs\/)?mongoose|@typegoose\/typegoose|@(fastify|mikro-orm)\/mongodb)$/,
-    /^mongodb$/,
-  ],
-  ['MySQL', /^(mysql2?|mariadb|@(fastify|mikro-orm)\/mysql)$/, /^(mysql2?|mariadb)$/],
   ['SQLite', /^((better-)?sqlite3?|(node|bun):sqlite|@libsql\/client)$/, /sqlite/],
   ['SQL Server', /^(mssql|tedious)$/, /^(mssql|sqlserver)$/],
   ['Oracle Database', /^oracledb$/, /^oracle/],

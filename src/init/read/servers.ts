@@ -114,7 +114,7 @@ export function addressesIn(value: string, port?: string | number): string[] {
     .split(',')
     .flatMap((part) => {
       const [, host, own = port] =
-        /^(?:\w+:\/\/)?([\w.-]+)(?::(\d+))?(?:[/?].*)?$/.exec(part.trim()) ?? [];
+        /^(?:[\w+]+:\/\/)?([\w.-]+)(?::(\d+))?(?:[/?].*)?$/.exec(part.trim()) ?? [];
       return host && Number(own) > 0 ? [`${host}:${own}`] : [];
     });
 }

@@ -5,6 +5,7 @@ import { signsOf } from '../../dependencies/registry.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { Inconclusive } from '../../harness/system.ts';
 import { checkImports } from '../../node-runtime/loader/check-imports.ts';
+import { findProgram, whyMissing } from '../../processes/lock-step/find-program.ts';
 import { printableLines } from '../../report/printable.ts';
 import { type Redact, redactFor } from '../../sweep/credentials.ts';
 import { guarded, type Watch } from '../../sweep/workers/timed-trial.ts';
@@ -31,6 +32,7 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
   let redact: Redact = (value) => value;
   for (let left = mostSessions; left > 0; left--) {
     if (draft.services.every(({ isSetup, problem }) => isSetup || problem !== undefined)) break;
+    if (lacksServer(draft)) break;
     const session = new Session(draft, watch);
     learnAddresses(session);
     const runnable = draft.services.filter(({ problem }) => problem === undefined);
@@ -100,6 +102,17 @@ function checkFiles(draft: Draft): void {
       dropMigrations(draft, server.name, error as Error);
     }
   }
+}
+
+/** Without its database a service shows nothing but the errors that follow from that. */
+function lacksServer(draft: Draft): boolean {
+  const missing = draft.servers.flatMap((one) => {
+    const { server } = serverMachine(one).dependency!;
+    return server && findProgram(server) === null ? [[one.name, whyMissing(server)] as const] : [];
+  });
+  for (const [name, why] of missing) addObstacle(draft, name, `${why}.`, 'Then run init again.');
+  draft.isBlocked ||= missing.length > 0;
+  return missing.length > 0;
 }
 
 /** Changes when a service turns out to need another server or database, or to be a set-up job. */

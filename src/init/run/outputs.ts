@@ -69,7 +69,7 @@ export async function placesOf(session: Session): Promise<Place[]> {
   });
   const statements = observed.of('sql').filter(({ error }) => error === null);
   const tableOf = ({ text }: SqlEvent): string | undefined =>
-    /^\s*insert\s+into\s+([\w."]+)/i.exec(text)?.[1];
+    /^\s*insert\s+(?:ignore\s+)?into\s+([\w."`]+)/i.exec(text)?.[1];
   const keyOf = (one: SqlEvent): string => `${one.database}/${one.databaseName} ${tableOf(one)}`;
   for (const [key, insert] of new Map(statements.filter(tableOf).map((one) => [keyOf(one), one]))) {
     const [table, { database: host, databaseName }] = [tableOf(insert)!, insert];
@@ -85,7 +85,7 @@ export async function placesOf(session: Session): Promise<Place[]> {
     );
     const inserts = statements.filter((one) => keyOf(one) === key);
     places.push({
-      name: `table ${table.replaceAll('"', '')}`,
+      name: `table ${table.replace(/["`]/g, '')}`,
       end: { sql: `select * from ${table}`, database: isListed ? `${host}/${databaseName}` : host },
       outputs: (rows ?? []).map((row) => ({ key: null, values: valuesOf(row) })),
       writeOf: (id) =>

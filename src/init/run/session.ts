@@ -23,6 +23,7 @@ import type { LoggedRecord } from '../../kafka-suite/services/observe/topic-logs
 import type { KafkaServices } from '../../kafka-suite/services/services.ts';
 import { kafka } from '../../kafka-suite/system.ts';
 import { codeOf, userFiles } from '../../node-runtime/runtimes/user-files.ts';
+import { realServers } from '../../processes/lock-step/servers.ts';
 import type { HttpCall } from '../../services/flow/calls.ts';
 import { hasCommands } from '../../services/machines/schema.ts';
 import { withRealProcesses } from '../../sweep/real-time.ts';
@@ -97,7 +98,7 @@ export class Session {
       mayBreak: ['service-runs'],
     });
     this.draft = draft;
-    const plain = { watch, sourceRoot: draft.project.root };
+    const plain = { watch, sourceRoot: draft.project.root, servers: realServers };
     const options = hasCommands(given) ? withRealProcesses(plain) : plain;
     this.#running = new Trial(kafka, given, '1', options).running as KafkaRunning;
     this.experiment = this.#running.experiment;

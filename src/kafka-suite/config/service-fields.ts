@@ -93,15 +93,18 @@ function databaseProblem(
     return [`${field}: "${database}" is not a dependency: add it to machines`];
   if (kind === 'dependency' && databasesOf(scenario).includes(database!))
     return [`${field}: "${database}" is a database: use { sql }`];
-  const names = databasesOf(scenario);
-  if (
-    kind !== 'sql' ||
-    (database === undefined ? names.length === 1 : names.includes(database.replace(/\/.+/, '')))
-  )
+  if (kind !== 'sql' && kind !== 'collection') return [];
+  const names = databasesOf(scenario, kind);
+  if (database === undefined ? names.length === 1 : names.includes(database.replace(/\/.+/, '')))
     return [];
-  if (names.length === 0) return [`${field}: { sql } needs a database: add postgres() to machines`];
+  if (names.length === 0)
+    return [
+      kind === 'sql'
+        ? `${field}: { sql } needs a database: add postgres() or mysql() to machines`
+        : `${field}: { collection } needs a database: add mongodb() to machines`,
+    ];
   return [
-    `${field}: set database of { sql } to one of ${names.join(', ')}, or to ${names[0]}/<name>`,
+    `${field}: set database of { ${kind} } to one of ${names.join(', ')}, or to ${names[0]}/<name>`,
   ];
 }
 

@@ -7,6 +7,7 @@ import type { ClientRules } from '../../kafka/client/rules.ts';
 import type { RpcTap } from '../../kafka/rpc/tap.ts';
 import type { CodeCounts } from '../../node-runtime/source/counters.ts';
 import type { CommandRunner } from '../../services/commands/runner.ts';
+import type { ServerRunner } from '../../services/lock-step/real-server.ts';
 import type { World } from '../../sim/world.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
 import type { Report } from '../checks/contract.ts';
@@ -49,6 +50,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly memory?: MemoryGauge;
   /** Required to run a scenario that has a `command`. */
   readonly commands?: (world: World) => CommandRunner;
+  /** Required to run a scenario that has a real server in lock-step. */
+  readonly servers?: ServerRunner;
 }
 
 /** The cluster and what is known about it. */
@@ -85,6 +88,7 @@ export interface Setting
 export interface Experiment extends Setting {
   readonly observer: Observer;
   readonly commands: CommandRunner | null;
+  readonly servers: ServerRunner | undefined;
   /** Null for a scenario without `machines`, `load` or `expect`. */
   readonly services: KafkaServices | null;
   readonly findsCallSites: boolean;

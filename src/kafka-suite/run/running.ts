@@ -225,6 +225,7 @@ function experimentOf(trial: TrialContext<Scenario, Plan>, options: KafkaOptions
     observer,
     services,
     commands: options.commands?.(trial.world) ?? null,
+    servers: options.servers,
     findsPoints,
     codeCounts: options.coverage?.countCode(options.sourceRoot),
     findsCallSites: findsPoints || options.callSites === true,

@@ -60,9 +60,11 @@ export const whyNothingWasDone = (history: History): string | null =>
   gotAnythingDone(history) ? null : whyNothingWasAcknowledged(history);
 
 /** A flow that checked nothing, or a load with no accepted request, reports that itself. */
-function whyIdle({ scenario, history }: Experiment): string | null {
+function whyIdle({ scenario, history, services }: Experiment): string | null {
+  const stores = [...(services?.context.effects.writes.stores.values() ?? [])];
+  if (stores.some(({ writes }) => writes[0]?.type === 'document')) return null;
   const ends = scenario.expect.filter(isFlow).flatMap(allEndsOf);
-  if (ends.some(({ kind }) => kind === 'dependency' || kind === 'file')) return null;
+  if (ends.some(({ kind }) => ['dependency', 'file', 'collection'].includes(kind))) return null;
   if (hasCluster(scenario)) return whyNothingWasDone(history);
   return ends.length + history.observed.of('request').length > 0 || gotAnythingDone(history)
     ? null

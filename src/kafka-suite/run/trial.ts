@@ -3,8 +3,10 @@ import type { BaseOutcome } from '../../harness/run/execute.ts';
 import { execute } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
+import type { RunningDependency } from '../../services/dependency.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
+import { differingResponse, type Responses } from '../../services/lock-step/recording.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import type { History } from '../history/history.ts';
@@ -27,6 +29,8 @@ export interface TrialOutcome extends BaseOutcome {
   readonly survey?: Survey;
   /** The digest of the replay that `replayWith` asked for. */
   readonly replayDigest?: string;
+  /** By machine, what its real server responded in lock-step. */
+  readonly responses?: Readonly<Record<string, Responses>>;
 }
 
 /**
@@ -57,8 +61,10 @@ export async function runTrial(
 async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
   const { experiment } = trial.running as KafkaRunning;
   const { history, services, findsCallSites, findsPoints, commands } = experiment;
+  const dependencies = services?.context.dependencies ?? new Map<string, RunningDependency>();
   const outcome = await execute(trial).finally(() => {
     if (findsCallSites) stopTrackingSites();
+    for (const dependency of dependencies.values()) dependency.dispose?.();
     return commands?.close();
   });
   const given = outcome.result as TrialResult;
@@ -68,11 +74,14 @@ async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
     result.reason === outOfMemory
       ? await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!)
       : result.reason;
-  for (const dependency of services?.context.dependencies.values() ?? []) dependency.dispose?.();
+  const responses = [...dependencies].flatMap(([name, one]) =>
+    one.responses ? [[name, one.responses]] : [],
+  );
   return {
     ...outcome,
     result: { ...result, reason },
     history,
+    ...(responses.length > 0 && !commands && { responses: Object.fromEntries(responses) }),
     ...(findsPoints && { survey: surveyOf(experiment, experiment.observer.processes) }),
   } as TrialOutcome;
 }
@@ -97,6 +106,7 @@ export async function runLocated(
   if (!lacksLines && !lacksChecks) return outcome;
   const more = options.replayWith?.(result);
   if (more === null) return outcome;
+  const { servers } = options;
   const again = {
     ...options,
     trace: more?.trace ?? null,
@@ -104,8 +114,20 @@ export async function runLocated(
     recordDigests: false,
     callSites: true,
     brokerChecks: true,
+    // The server runs again only if it has run, to show whether its responses repeat.
+    ...(servers &&
+      outcome.responses && {
+        servers: {
+          ...servers,
+          recorded: outcome.responses,
+          compares: servers.recorded === undefined,
+        },
+      }),
   };
-  const { violations, verdict, reason, digest } = (await runTrial(scenario, seed, again)).result;
+  const second = (await runTrial(scenario, seed, again)).result;
+  const { violations, verdict, reason, digest } = second;
+  const differed = second.warnings?.filter(({ detail }) => detail === differingResponse) ?? [];
+  const warnings = differed.length > 0 && { warnings: [...(result.warnings ?? []), ...differed] };
   // A callback that keeps state, or a service that sends its stacks, can make it another run.
   const factsOf = (all: typeof violations): string =>
     JSON.stringify(
@@ -116,7 +138,7 @@ export async function runLocated(
   if (violations.length === 0 || factsOf(violations) !== factsOf(result.violations)) return outcome;
   return {
     ...outcome,
-    result: { ...result, violations, verdict, reason },
+    result: { ...result, violations, verdict, reason, ...warnings },
     ...(more && { replayDigest: digest }),
   };
 }

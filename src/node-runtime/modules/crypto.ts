@@ -7,6 +7,7 @@ import { memoize } from '../../base/memoize.ts';
 import { codedError, type MakeModule, type ModuleContext } from './context.ts';
 import { refusedCall } from './refusals.ts';
 import { copyOf } from './runtime.ts';
+import { secretKeys } from './secret-keys.ts';
 
 type Callback = (error: Error | null, value?: unknown) => void;
 type AnyFunction = (...values: unknown[]) => unknown;
@@ -95,7 +96,7 @@ function chanceOf({ chance, realm }: ModuleContext) {
 }
 
 /**
- * The global `crypto`. Of `subtle` digests; all else of it works off the thread in its own time.
+ * The global `crypto`. `subtle` has digests, HMAC and PBKDF2. The rest of it is refused.
  */
 function makeWebCrypto({ chance, realm }: ModuleContext, members: Record<string, unknown>) {
   const createHash = members.createHash as (name: string) => {
@@ -109,17 +110,9 @@ function makeWebCrypto({ chance, realm }: ModuleContext, members: Record<string,
       .digest();
     return Uint8Array.from(made).buffer;
   };
-  const subtle: Record<string, unknown> = { digest };
-  const refused = [
-    'encrypt',
-    'decrypt',
-    'sign',
-    'verify',
-    'generateKey',
-    'deriveKey',
-    'deriveBits',
-  ];
-  for (const name of [...refused, 'importKey', 'exportKey', 'wrapKey', 'unwrapKey']) {
+  const subtle: Record<string, unknown> = { digest, ...secretKeys(realm, members) };
+  const refused = ['encrypt', 'decrypt', 'generateKey', 'deriveKey', 'exportKey'];
+  for (const name of [...refused, 'wrapKey', 'unwrapKey']) {
     subtle[name] = refusedCall('crypto', `subtle.${name}`);
   }
   return {

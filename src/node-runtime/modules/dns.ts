@@ -16,7 +16,7 @@ interface LookupOptions {
 
 const unanswered = ['resolveAny', 'resolveCaa', 'resolveNaptr', 'resolvePtr', 'resolveSoa'];
 /** Kinds of records that no simulated name has. */
-const empty = ['resolve6', 'resolveMx', 'resolveTxt', 'resolveSrv', 'resolveNs', 'resolveCname'];
+const empty = ['resolve6', 'resolveMx', 'resolveTxt', 'resolveNs', 'resolveCname'];
 
 export const makeDns: MakeModule = (context) => {
   const { realm, module } = context;
@@ -75,8 +75,15 @@ export const makeDnsPromises: MakeModule = (context) => {
     await realm.passed();
     throw systemError('query', 'ENODATA', name, { hostname: name });
   };
-  const resolve = (name: string, kind = 'A'): Promise<string[]> =>
-    kind === 'A' ? resolve4(name) : none(name);
+  // The host of `mongodb+srv://` is its own only server. A driver expects three labels or more.
+  const resolveSrv = async (name: string): Promise<object[]> => {
+    const host = /^_mongodb\._tcp\.(.+)/.exec(name)?.[1];
+    if (host === undefined) return none(name);
+    await realm.passed();
+    return [{ name: host, port: 27017, priority: 0, weight: 0 }];
+  };
+  const resolve = (name: string, kind = 'A'): Promise<unknown[]> =>
+    (({ A: resolve4, SRV: resolveSrv })[kind] ?? none)(name);
   const reverse = async (address: string): Promise<string[]> => {
     await realm.passed();
     const name = machineOf(address, host.machine);
@@ -87,6 +94,7 @@ export const makeDnsPromises: MakeModule = (context) => {
     lookup,
     resolve,
     resolve4,
+    resolveSrv,
     reverse,
     lookupService: refusedCall('dns', 'lookupService'),
     getServers: () => ['127.0.0.1'],

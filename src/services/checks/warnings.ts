@@ -42,6 +42,7 @@ const kinds = {
   'rejected-by-broker': 'warning',
   'unused-dependency': 'warning',
   'blocking-transaction-ended': 'warning',
+  'server-not-deterministic': 'warning',
   'unknown-topic': 'warning',
   'load-not-sent': 'warning',
   'key-in-several-partitions': 'warning',

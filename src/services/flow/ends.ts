@@ -4,7 +4,7 @@ import type { Respond } from './calls.ts';
 import type { Flow, FlowDestination, FlowEnd, IdOf, ReadRecords } from './flow.ts';
 
 export interface DeclaredEnd {
-  readonly kind: 'topic' | 'report' | 'http' | 'sql' | 'dependency' | 'file';
+  readonly kind: 'topic' | 'report' | 'http' | 'sql' | 'collection' | 'dependency' | 'file';
   /** The topic, the kind of fact, the URL, the query, the path, or a name within a dependency. */
   readonly name: string;
   readonly id: IdOf;
@@ -32,6 +32,7 @@ const listOf = <T>(given: T | readonly T[]): readonly T[] =>
   Array.isArray(given) ? given : [given as T];
 
 function nameOf({ kind, name }: DeclaredEnd): string {
+  if (kind === 'collection') return `collection ${name}`;
   if (kind !== 'sql') return kind === 'report' ? `report "${name}"` : name;
   const line = name.replace(/\s+/g, ' ').trim();
   return `"${line.length > 80 ? `${line.slice(0, 80)}…` : line}"`;
@@ -46,6 +47,8 @@ export function endsOf(flow: Flow): Ends {
     if ('topic' in given) return { kind: 'topic', name: given.topic, id };
     if ('report' in given) return { kind: 'report', name: given.report, id };
     if ('sql' in given) return { kind: 'sql', name: given.sql, id, at: given.database };
+    if ('collection' in given)
+      return { kind: 'collection', name: given.collection, id, at: given.database };
     if ('read' in given)
       return { kind: 'dependency', name: given.name ?? 'read()', id, at: '', read: given.read };
     if ('file' in given) return { kind: 'file', name: given.file, id };

@@ -47,8 +47,9 @@ interface OwnId {
 
 /**
  * A topic, the facts of one kind from `report()`, the requests of a load or to a recording
- * endpoint or a service, the rows of a query, the writes to Redis or another dependency, the lines
- * of files, or what `read` returns. In the name of a key, a file or a URL's path, `*` stands for
+ * endpoint or a service, the rows of a query, the documents of a collection, the writes to Redis or
+ * another dependency, the lines of files, or what `read` returns.
+ * In the name of a key, a file or a URL's path, `*` stands for
  * any text. `database` names the machine if there are several databases.
  */
 export type FlowEnd =
@@ -59,6 +60,7 @@ export type FlowEnd =
   | (OwnId & { readonly file: string })
   | (OwnId & { readonly read: ReadRecords; readonly name?: string })
   | (OwnId & { readonly sql: string; readonly database?: string })
+  | (OwnId & { readonly collection: string; readonly database?: string })
   | (OwnId & { readonly http: string; readonly method?: string; readonly respond?: Respond });
 
 /** With `anyOf`, an output in one of the listed places is enough. */
@@ -103,14 +105,15 @@ const end = z.union(
     z.strictObject({ file: name, id }),
     z.strictObject({ read: aFunction(), name: name.optional(), id }),
     z.strictObject({ sql: z.string().min(1).max(10_000), database: name.optional(), id }),
+    z.strictObject({ collection: name, database: name.optional(), id }),
     z.strictObject({ http: url, method: name.optional(), respond: aFunction().optional(), id }),
   ],
-  'expected a topic name, { topic }, { report }, { sql }, { http }, { file }, { read } or { dependency }',
+  'expected a topic name, { topic }, { report }, { sql }, { collection }, { http }, { file }, { read } or { dependency }',
 );
 const some = <T extends z.ZodType>(one: T) =>
   z.union(
     [one, z.array(one).min(1).max(20)],
-    'expected a topic name, { topic }, { report }, { sql }, { http }, { file }, { read }, { dependency }, or a list of them',
+    'expected a topic name, { topic }, { report }, { sql }, { collection }, { http }, { file }, { read }, { dependency }, or a list of them',
   );
 
 export const flowSchema = z.strictObject({

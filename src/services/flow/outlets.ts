@@ -27,7 +27,9 @@ export function outletsOf(context: ServiceContext): Outlet[] {
   });
   return [...new Map(places)].map(([name, end]) => {
     const [declared] = endsOf({ from: [], to: end, id: () => null }).to[0]!;
-    return { name, end, entries: writtenEnd(context, declared!).entries() };
+    const own = 'dependency' in end ? context.dependencies.get(end.dependency) : undefined;
+    const better = own?.endFor?.(declared!.name) as object | undefined;
+    return { name, end: better ?? end, entries: writtenEnd(context, declared!).entries() };
   });
 }
 

@@ -16,6 +16,8 @@ export interface RowChange {
 const rowsOf = (text: string): string[] => text.split('\u0001').slice(0, -1);
 
 export class WatchedQuery {
+  readonly kind: DeclaredEnd['kind'];
+  /** The query, or the name of a collection. */
   readonly sql: string;
   /** `machine` or `machine/name`. Undefined for the default database of the only machine. */
   readonly database: string | undefined;
@@ -24,9 +26,14 @@ export class WatchedQuery {
   problem: string | null = null;
   #text = '';
 
-  constructor(sql: string, database: string | undefined) {
+  constructor(sql: string, database: string | undefined, kind: DeclaredEnd['kind'] = 'sql') {
+    this.kind = kind;
     this.sql = sql;
     this.database = database;
+  }
+
+  serves({ kind, name, at }: DeclaredEnd): boolean {
+    return kind === this.kind && name === this.sql && at === this.database;
   }
 
   /** In `text`, each row ends with U+0001. */
@@ -66,7 +73,7 @@ const detached = (row: string): string => Buffer.from(row).toString();
 
 /** One for each distinct query of these ends. */
 export function queriesOf(ends: readonly DeclaredEnd[]): WatchedQuery[] {
-  const queries = ends.filter(({ kind }) => kind === 'sql');
-  const distinct = new Map(queries.map((end) => [`${end.at} ${end.name}`, end]));
-  return [...distinct.values()].map(({ name, at }) => new WatchedQuery(name, at));
+  const queries = ends.filter(({ kind }) => kind === 'sql' || kind === 'collection');
+  const distinct = new Map(queries.map((end) => [`${end.kind} ${end.at} ${end.name}`, end]));
+  return [...distinct.values()].map(({ name, at, kind }) => new WatchedQuery(name, at, kind));
 }

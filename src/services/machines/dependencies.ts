@@ -29,11 +29,16 @@ export async function startDependencies(
       );
       continue;
     }
-    findings.standIn(name, dependency.standIn);
+    // The notice of a real server also names its version.
+    if (dependency.server === undefined) findings.standIn(name, dependency.standIn);
     const running = await dependency.create({
       name,
       context,
-      queries: context.queries.filter(({ database = name }) => database.split('/')[0] === name),
+      servers: trial.servers,
+      queries: context.queries.filter(
+        ({ kind, database = name }) =>
+          kind === (dependency.watches ?? 'sql') && database.split('/')[0] === name,
+      ),
       originOf: (peer) => context.effects.originOfPeer(peer),
       wrote(peer, { key, value, type }) {
         const origin = context.effects.originOfPeer(peer);

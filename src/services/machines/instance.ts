@@ -202,7 +202,7 @@ export class Instance {
     // Loaded where it is needed: it brings a whole runtime with it.
     const { nodeProgram } = await import('../../node-runtime/node-program.ts');
     const options = await this.#parts.surroundings.programOptions();
-    const { findings, messaging } = this.#parts.services.context;
+    const { findings, messaging, dependencies } = this.#parts.services.context;
     const addresses = { ...options.defaultEnv, ...dependencyEnv(trial) };
     const now = () => trial.world.now;
     const probe = probeOf(() => this.#current, now, messaging.isServer);
@@ -219,6 +219,10 @@ export class Instance {
       envFiles,
       env,
       modules,
+      onKeyDerived(salt, key) {
+        options.onKeyDerived?.(salt, key);
+        for (const one of dependencies.values()) one.onKeyDerived?.(salt, key);
+      },
       onStandIn: (name, message) => findings.standIn(name, message),
       onRefusal: (refusal) => noteRefusal(this.#parts.services.context, this.#current, refusal),
       onOutput: (_, text) => {

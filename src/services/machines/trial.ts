@@ -11,6 +11,7 @@ import type { HostSubscriber } from '../effects/intercept.ts';
 import type { Protocol } from '../effects/protocol.ts';
 import type { FaultPoints } from '../explore/fault-points.ts';
 import type { CommitDelay } from '../faults/disturbance.ts';
+import type { ServerRunner } from '../lock-step/real-server.ts';
 import type { ProcessHistory } from './process-history.ts';
 import type { OpenOperation, ProcessTrial, Told } from './process-trial.ts';
 import type { ServiceProcess } from './processes.ts';
@@ -30,6 +31,7 @@ export interface ServiceTrial
   plannedFor(machine: string, kind: string): readonly BaseFault[];
   /** Null unless a machine has a `command`. */
   readonly commands: CommandRunner | null;
+  readonly servers: ServerRunner | undefined;
   readonly findsPoints: boolean;
   readonly findsCallSites: boolean;
   readonly codeCounts: CodeCounts | undefined;

@@ -57,7 +57,7 @@ export function orderStory(
   if (output.end !== overtaker.end) return told('different-paths');
   if (output !== earlier.output && output.sequence !== overtaker.sequence)
     return told('different-partitions');
-  if (source.end.kind === 'sql' || source.end.kind === 'dependency') {
+  if (['sql', 'collection', 'dependency'].includes(source.end.kind)) {
     story.blame(deliveryFor(output, source, serviceOf(given, output))?.tell(story), steps[at]);
     return told('reordered-from-store');
   }

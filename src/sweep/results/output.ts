@@ -18,6 +18,7 @@ import { problemOf } from '../files/problem.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { historyVersion } from './history-file.ts';
 import { planText } from './plan-file.ts';
+import { responsesFile } from './responses-file.ts';
 import { resultText } from './result-file.ts';
 
 /** A seed that decides as an exhibit of the museum does is another trial. */
@@ -49,12 +50,21 @@ export interface KeptRun {
   readonly plan: BasePlan;
   /** The trial ended at its first violation, so a replay has another digest. */
   readonly stoppedEarly?: boolean;
+  /** The text of its responses file. */
+  readonly responses?: string | undefined;
 }
 
 /** BasePlan and result, as files of a folder. */
-export const filesOf = ({ file, record, plan, stoppedEarly }: KeptRun): Record<string, string> => ({
+export const filesOf = ({
+  file,
+  record,
+  plan,
+  stoppedEarly,
+  responses,
+}: KeptRun): Record<string, string> => ({
   [planName]: planText(plan, stoppedEarly ? '' : record.digest),
   [resultName]: resultText(file, record),
+  ...responsesFile(planName, responses),
 });
 
 /** Returns why the files could not be kept; null when they are. */

@@ -18,6 +18,8 @@ import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { breaks, failureOf, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
 import { fits } from '../../kafka-suite/search/shrink/sound.ts';
 import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
+import { redactFor } from '../credentials.ts';
+import { responsesText } from '../results/responses-file.ts';
 import { loadScenario } from '../scenarios.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { isKafka, systemOf } from '../systems.ts';
@@ -73,6 +75,8 @@ export interface Examined extends Start {
   readonly atRisk: readonly string[];
   /** Rare branches of the cluster's code that it came through. */
   readonly marks: readonly string[];
+  /** The text of its responses file. */
+  readonly responses?: string | undefined;
 }
 
 /** Runs it to its end. Throws InvalidInputError for a plan that does not fit. */
@@ -98,7 +102,13 @@ export async function examine(
     (coverage?.reached ?? []).flatMap(([sort, name, times]) =>
       sort === wanted && times > 0 ? [name] : [],
     );
-  return { ...startOf(scenario, trial), atRisk: reached('risk'), marks: reached('mark') };
+  const responses = responsesText(trial.outcome.responses, redactFor(scenario));
+  return {
+    ...startOf(scenario, trial),
+    atRisk: reached('risk'),
+    marks: reached('mark'),
+    responses,
+  };
 }
 
 export function startOf(scenario: AnyScenario, { record, outcome }: TimedTrial): Start {

@@ -28,6 +28,8 @@ export interface Shrunk {
   readonly atRisk: boolean;
   /** Rare branches of the cluster's code that it came through until the property broke. */
   readonly marks: readonly string[];
+  /** The text of its responses file. */
+  readonly responses?: string | undefined;
   readonly runs: number;
   readonly wallMs: number;
   /** Runs or time were over before nothing more could be left out. */
@@ -95,7 +97,7 @@ export async function shrinkFailure(
     runs += attempts.runs;
     const cut = attempts.isOver;
     const last = { ...subject, plan };
-    const { record, atRisk, marks } = await (hasStory || first.record.realTime
+    const { record, atRisk, marks, responses } = await (hasStory || first.record.realTime
       ? workers.ask(0, 'examine', last)
       : proven(workers, last, signature));
     if (!breaks(record, signature)) continue;
@@ -106,6 +108,7 @@ export async function shrinkFailure(
       record,
       atRisk: atRisk.includes(signature.property),
       marks,
+      ...(responses !== undefined && { responses }),
       runs,
       wallMs: performance.now() - begun,
       cut,

@@ -112,7 +112,7 @@ async function settleOne(
   // Equal symptoms of two scenarios with their own code are two bugs, whatever faults show them.
   const { bringsCode } = settling.scenarios.get(scenario)!;
   const id = before?.id ?? idOf(signature, bringsCode ? scenario : (story ?? scenario));
-  const { name, problem } = addPlan(folder, id, plan);
+  const { name, problem } = addPlan(folder, id, plan, how.responses);
   if (problem !== null) settling.onTrouble(problem);
   const seen: Seen = {
     is: 'seen',
@@ -146,6 +146,7 @@ interface Smallest {
   readonly isShrunk: boolean;
   readonly atRisk: boolean;
   readonly marks: readonly string[];
+  readonly responses?: string | undefined;
 }
 
 /** As it failed, where there is no time to shrink it or that cannot be. */

@@ -13,6 +13,7 @@ import { problemOf } from '../files/problem.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { planText } from '../results/plan-file.ts';
+import { responsesFile } from '../results/responses-file.ts';
 
 /** Version 1 added `violated`. */
 const noteVersion = 1;
@@ -123,10 +124,14 @@ export function addPlan(
   folder: string,
   id: string,
   plan: BasePlan,
+  responses?: string,
 ): { readonly name: string; readonly problem: string | null } {
   const content = planText(plan);
   const name = `plan-${createHash('sha256').update(content).digest('hex').slice(0, 12)}.json`;
-  return { name, problem: writeAside(join(folder, id), { [name]: content }) };
+  return {
+    name,
+    problem: writeAside(join(folder, id), { [name]: content, ...responsesFile(name, responses) }),
+  };
 }
 
 function notesIn(folder: string, onDamage: (problem: string) => void): Note[] {

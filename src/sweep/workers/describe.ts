@@ -5,11 +5,19 @@ import type { Workers } from './workers.ts';
 
 /**
  * What a scenario is called, once a worker has loaded it and found it right. Throws a UsageError,
- * also for a module that ends the process it is loaded in or never comes to its end.
+ * also for a module that ends the process it is loaded in or never comes to its end. A replay may
+ * have the responses of a server that is not installed.
  */
-export async function describe(workers: Workers, asked: string): Promise<DescribedScenario> {
+export async function describe(
+  workers: Workers,
+  asked: string,
+  isReplay = false,
+): Promise<DescribedScenario> {
   try {
-    return await workers.ask(0, 'describe', asked);
+    const described = await workers.ask(0, 'describe', asked);
+    if (described.missingServer && !isReplay)
+      throw new UsageError(`${asked}: ${described.missingServer}`);
+    return described;
   } catch (error) {
     if (error instanceof WorkerStalled) {
       throw new UsageError(`${asked}: cannot be loaded: its top-level code does not finish`);

@@ -1,6 +1,7 @@
 /** What the parent process learns about a scenario without loading it. */
 import { createHash } from 'node:crypto';
 import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
+import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { loadScenario, summaryOf } from '../scenarios.ts';
@@ -24,6 +25,8 @@ export interface DescribedScenario {
   readonly machines: readonly string[];
   /** Set if it has a `command`. */
   readonly realTime?: true;
+  /** Set if the program of a real server is not installed. */
+  readonly missingServer?: string;
   /** Processes, kinds of fault or checkers of its own: no plan can hold them. */
   readonly bringsCode: boolean;
   /** Of all but its faults: another one where somebody changes any of it. */
@@ -46,8 +49,10 @@ export async function describeScenario(asked: string): Promise<DescribedScenario
   const configuration = configurationOf(scenario);
   const allowed = [...scenario.mayBreak, ...(breaks === null ? [] : [breaks])];
   const about = { asked, file, name, summary, seed, breaks, allowed, configuration };
+  const missing = isKafka(scenario) && missingServer(scenario);
   return {
     ...about,
+    ...(missing && { missingServer: missing }),
     isKafka: isKafka(scenario) && hasCluster(scenario),
     ...(isKafka(scenario) && !hasCluster(scenario) && { cluster: false }),
     ...(isRealTime(scenario) && { realTime: true }),

@@ -1,5 +1,6 @@
 /** One run of one seed, in a worker process: trial, guard, wall time, files. */
 
+import { join } from 'node:path';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Reached } from '../../harness/search/coverage/coverage.ts';
@@ -9,6 +10,7 @@ import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { failureOf, isOfService, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
+import { realServers } from '../../processes/lock-step/servers.ts';
 import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
@@ -18,8 +20,9 @@ import { type Redact, redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { explorationPlan } from '../explore/plan.ts';
 import { type Reads, readsOf } from '../read-files.ts';
-import { runFolder, saveDigests, saveRun } from '../results/output.ts';
+import { type KeptRun, planName, runFolder, saveDigests, saveRun } from '../results/output.ts';
 import { loadPlan } from '../results/plan-file.ts';
+import { readResponses, responsesText } from '../results/responses-file.ts';
 import type { TraceFile } from '../results/trace-file.ts';
 import { openTraceFile } from '../results/trace-file.ts';
 import { loadScenario, nameToGive } from '../scenarios.ts';
@@ -27,7 +30,7 @@ import { type Start, startOf } from '../shrink/attempt.ts';
 import type { AnyOutcome, AnyScenario } from '../systems.ts';
 import { checkTrial, isKafka, systemOf } from '../systems.ts';
 import { type Advice, sweepTrial } from './sweep-trial.ts';
-import type { Load, Watch } from './timed-trial.ts';
+import type { Load, TimedTrial, Watch } from './timed-trial.ts';
 import { rulesOf, timedTrial } from './timed-trial.ts';
 
 /** Of which trials plan, result and history are kept: `failed` are those that broke anything. */
@@ -144,7 +147,7 @@ export async function runJob(
       ...explores,
     });
     const folder = runFolder(job.outputDirectory, scenario.name, job.seed);
-    const kept = { file: nameToGive(file), record, plan: outcome.plan };
+    const kept = keptRun(file, scenario, { record, outcome });
     const brokeSomething = record.verdict !== 'pass' || record.violations.length > 0;
     const isWanted = job.keeps === 'all' || (job.keeps === 'failed' && brokeSomething);
     const unsaved = isWanted ? saveRun(folder, kept, outcome.history, redactFor(scenario)) : null;
@@ -176,9 +179,14 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
   const trace = openTrace(job.trace, scenario.name, job.seed, redactFor(scenario));
   try {
     const recordDigests = job.digestsFile !== null;
-    const options = { plan, trace, watch, recordDigests, ...rulesOf(job.bug) };
-    const { record, outcome } = await timedTrial(scenario, job.seed, options, true);
-    const kept = { file: nameToGive(file), record, plan: outcome.plan };
+    const plans = [...(job.plan === null ? [] : [job.plan]), join(job.folder, '..', planName)];
+    // `--verify` is to show whether the server's responses repeat.
+    const servers = { ...realServers, recorded: recordDigests ? undefined : readResponses(plans) };
+    const options = { plan, trace, watch, recordDigests, servers, ...rulesOf(job.bug) };
+    const { record, outcome } = await checked(file, () =>
+      timedTrial(scenario, job.seed, options, true),
+    );
+    const kept = keptRun(file, scenario, { record, outcome });
     const unsaved = saveRun(job.folder, kept, outcome.history, redactFor(scenario));
     const unkept = trace.close() ?? unsaved;
     if (job.digestsFile !== null) saveDigests(job.digestsFile, outcome.digests!);
@@ -194,6 +202,18 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
     trace.close();
   }
 }
+
+const keptRun = (
+  file: string,
+  scenario: AnyScenario,
+  { record, outcome }: TimedTrial,
+): KeptRun => ({
+  file: nameToGive(file),
+  record,
+  plan: outcome.plan,
+  responses:
+    record.verdict === 'fail' ? responsesText(outcome.responses, redactFor(scenario)) : undefined,
+});
 
 /** What had to break and did not is a failure that nothing proves. */
 function failureIn(record: RunRecord, outcome: AnyOutcome, scenario: AnyScenario): Failure | null {

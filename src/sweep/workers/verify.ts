@@ -48,7 +48,9 @@ export async function repeat(repetition: Repetition, watch?: Watch): Promise<Dif
   const digests = DigestRecording.fromBytes(readFileSync(digestsFile));
   const difference = compare({ result: first, digests }, again);
   if (difference === null) return null;
-  const { event, message } = difference;
+  const { event } = difference;
+  const real = Object.keys(again.responses ?? {}).join(', ');
+  const message = `${difference.message}${real && ` (the responses of the real server ${real} may be the cause)`}`;
   if (event === null) return { scenario: first.scenario, seed, message };
   const lines: string[] = [];
   const write = (entry: TraceEntry): void => {

@@ -5,11 +5,8 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
 import { readInits } from '../../../src/dependencies/postgres/init-scripts.ts';
-import {
-  migrationFiles,
-  withoutDownSections,
-} from '../../../src/dependencies/postgres/migrations.ts';
 import { splitScript } from '../../../src/dependencies/postgres/sql-script.ts';
+import { migrationFiles, withoutDownSections } from '../../../src/dependencies/sql/migrations.ts';
 import { writePackage } from '../../node-runtime/stage.ts';
 
 it.each([

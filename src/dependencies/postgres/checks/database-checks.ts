@@ -2,8 +2,8 @@
 
 import type { DependencyTrial } from '../../../services/dependency.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { SqlEvent } from '../../sql/events.ts';
 import type { OwnConnection } from '../engine/connection.ts';
-import type { SqlEvent } from '../events.ts';
 import type { SqlInvariant } from '../options.ts';
 import { InvariantCheck } from './invariant.ts';
 import { RowWatch } from './row-watch.ts';

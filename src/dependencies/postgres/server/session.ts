@@ -5,9 +5,9 @@ import type { Micros } from '../../../base/ids.ts';
 import type { Connection } from '../../../host/network.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
+import type { SqlEvent } from '../../sql/events.ts';
 import type { ChangedPages } from '../checks/tables.ts';
 import type { Login } from '../engine/connection.ts';
-import type { SqlEvent } from '../events.ts';
 import { type Process, signal } from '../pglite/kernel.ts';
 import type { Client } from '../pglite/sockets.ts';
 import {

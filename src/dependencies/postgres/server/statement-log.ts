@@ -3,7 +3,7 @@
  */
 import type { Micros } from '../../../base/ids.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
-import type { LockWait, SqlEvent } from '../events.ts';
+import type { LockWait, SqlEvent } from '../../sql/events.ts';
 import { replacedBy } from '../protocol.ts';
 import { errorOf, type Message, parametersOf, rowsOf, stringsOf, typeOf } from '../wire.ts';
 

@@ -18,21 +18,33 @@ const parts = {
   database: /(DB|DATABASE)(_?NAME)?$/,
 };
 const otherSystem = anyOf(
-  /MONGO|MYSQL|MARIA|RABBIT|AMQP|MQTT|ELASTIC|DYNAMO|INFLUX|ZOOKEEPER|PGADMIN/,
+  /RABBIT|AMQP|MQTT|ELASTIC|DYNAMO|INFLUX|ZOOKEEPER|PGADMIN|MYADMIN|^ME_CONFIG/,
   /(^|_)(UI|CONNECT|TEST|SHADOW)_/,
 );
 
 const partOf = (name: string): string | undefined =>
   Object.entries(parts).find(([, one]) => one.test(name))?.[0];
-const signsOf = (name: string): Signs | undefined =>
-  otherSystem.test(name) ? undefined : table.find(({ variables }) => variables?.test(name));
+const anyDatabase = /(^|_)(DB|DATABASE|TYPEORM)(_|$)/;
+
+/** The kinds of server that a variable can concern. */
+function ownersOf(name: string): Signs[] {
+  if (otherSystem.test(name)) return [];
+  const named = table.find(({ variables }) => variables?.test(name));
+  return named ? [named] : table.filter(({ isDatabase }) => isDatabase && anyDatabase.test(name));
+}
+
 const portBeside = (host: string): string => host.replace(parts.host, 'PORT');
 
 /** The addresses and databases that the variables name for a kind of server. */
 export function configuredIn(env: Env, signs: Signs): { addresses: string[]; databases: string[] } {
   const own = Object.entries(env).filter(([name, value]) => {
     const scheme = /^([\w+]+):\/\//.exec(value)?.[1];
-    return signsOf(name) === signs && (scheme === undefined || signs.schemes?.includes(scheme));
+    const isOwnUrl =
+      signs.isDatabase && signs.schemes?.includes(scheme!) && !otherSystem.test(name);
+    return (
+      isOwnUrl ||
+      (ownersOf(name).includes(signs) && (scheme === undefined || signs.schemes?.includes(scheme)))
+    );
   });
   const having = (part: string): [string, string][] =>
     own.filter(([name]) => partOf(name) === part);
@@ -75,9 +87,12 @@ export function guess(variable: string, guessing: Guessing): string | undefined 
   const { service, peers, names } = guessing;
   const setting = settingFor(name, guessing);
   if (setting !== undefined) return setting;
-  const signs = signsOf(name);
+  const owners = ownersOf(name);
+  // Beside a SQL database, a name such as DB_HOST is rarely that of another one.
+  const signs =
+    owners.findLast(({ kind }) => service.logins?.some((one) => one.kind === kind)) ?? owners[0];
   // A value for these would switch on TLS or a login that the server does not ask for.
-  if (/SSL|TLS|CERT/.test(name) || (signs && !signs.sqlLogin && isSecretName(name)))
+  if (/SSL|TLS|CERT/.test(name) || (signs && !signs.isDatabase && isSecretName(name)))
     return undefined;
   if (/SALT(_ROUNDS?)?$/.test(name)) return '4';
   if (isSecretName(name)) return token;
@@ -100,15 +115,15 @@ export const isOwnPort = (name: string): boolean =>
 
 function serverValue(
   name: string,
-  { schemes }: Signs,
+  { schemes, isDatabase }: Signs,
   { address, user, database }: Login,
   names: Guessing['names'],
 ): string | undefined {
   const [host, port] = address.split(':');
   const url = `${schemes?.[0]}://${user ? `${user}:${token}@${address}/${database}` : address}`;
   const values: Record<string, string | undefined> = {
-    user,
-    database,
+    user: user ?? (isDatabase ? 'app' : undefined),
+    database: database ?? (isDatabase ? 'app' : undefined),
     port,
     host: schemes || names.has(portBeside(name)) ? host : address,
     address: schemes ? url : address,

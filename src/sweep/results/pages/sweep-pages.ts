@@ -84,7 +84,7 @@ export async function pageFor(
   const trace = join(folder, pageTraceName);
   try {
     makeFolder(folder);
-    const { summary } = await describe(workers, kept.scenario);
+    const { summary } = await describe(workers, kept.scenario, true);
     if (record.realTime) {
       if (existsSync(join(folder, pageName)) && runIn(folder)?.digest === record.digest)
         return null;

@@ -9,7 +9,7 @@ export interface LockWait {
   readonly blockers: readonly number[];
 }
 
-/** A statement on a `postgres()` machine, or the end of a transaction that wrote. */
+/** A statement on a SQL database, or the end of a transaction that wrote. */
 export interface SqlEvent extends EventOrigin {
   readonly is: 'sql';
   readonly step: 'statement' | 'commit' | 'rollback';
@@ -63,3 +63,12 @@ export type SqlFacts =
       readonly isAcknowledged: boolean;
     }
   | { readonly did: 'row-lost'; readonly record: string };
+
+/** A command on a database without SQL. */
+export interface StoreCommand extends EventOrigin {
+  readonly is: 'command';
+  readonly server: string;
+  readonly text: string;
+  /** Null until the database has sent a response. */
+  reply: string | null;
+}

@@ -1,11 +1,11 @@
 /** Finds the transactions that interfered with one, and adds them to a story side by side. */
-import { groupBy } from '../../../base/collections.ts';
-import type { Micros } from '../../../base/ids.ts';
-import { hasWord, mentions } from '../../../services/story/calls/mentions.ts';
-import type { StoryStep } from '../../../services/story/steps.ts';
-import type { Story } from '../../../services/story/story.ts';
-import type { SqlEvent } from '../events.ts';
-import { effectOf } from '../protocol.ts';
+import { groupBy } from '../../base/collections.ts';
+import type { Micros } from '../../base/ids.ts';
+import { hasWord, mentions } from '../../services/story/calls/mentions.ts';
+import type { StoryStep } from '../../services/story/steps.ts';
+import type { Story } from '../../services/story/story.ts';
+import { effectOf } from './effect.ts';
+import type { SqlEvent } from './events.ts';
 import { isWrite, tellCommit, tellStatement } from './sql-steps.ts';
 
 export type Transaction = readonly SqlEvent[];

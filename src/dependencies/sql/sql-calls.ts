@@ -1,9 +1,9 @@
 /** The statements on one database as calls, with the rows that their clients received. */
 
-import type { ServiceContext } from '../../../services/context.ts';
-import type { Call } from '../../../services/story/calls/call.ts';
-import type { SqlEvent } from '../events.ts';
-import { effectOf } from '../protocol.ts';
+import type { ServiceContext } from '../../services/context.ts';
+import type { Call } from '../../services/story/calls/call.ts';
+import { effectOf } from './effect.ts';
+import type { SqlEvent } from './events.ts';
 import { commitOf, Transactions } from './overlap.ts';
 import { isWrite, tellStatement, tellTransaction } from './sql-steps.ts';
 
@@ -30,7 +30,7 @@ export function sqlCalls(server: string, _: unknown, context: ServiceContext): C
       doneUs: origin.atUs,
       isFailed: error !== null || !isAcknowledged || conflict !== undefined,
       isWrite: isCommitted,
-      addsTo: isCommitted ? /\binsert\s+into\s+(?:\S+\.)?"?(\w+)/i.exec(text)?.[1] : undefined,
+      addsTo: isCommitted ? /\binsert\s+into\s+(?:\S+\.)?["`]?(\w+)/i.exec(text)?.[1] : undefined,
       tell(story, id) {
         if (isCommitted && own.length > 2) tellTransaction(context, story, commit, id);
         const step = tellStatement(story, origin, isWrite(origin) && !isCommitted);

@@ -1,20 +1,33 @@
 /** The steps of a story that happen in a database. */
 
-import type { ServiceContext } from '../../../services/context.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
-import { brief } from '../../../services/story/calls/call.ts';
-import type { StoryStep } from '../../../services/story/steps.ts';
-import type { Story } from '../../../services/story/story.ts';
-import type { SqlEvent, SqlFacts } from '../events.ts';
+import type { ServiceContext } from '../../services/context.ts';
+import type { EventOrigin } from '../../services/effects/effects.ts';
+import { brief } from '../../services/story/calls/call.ts';
+import type { StoryStep } from '../../services/story/steps.ts';
+import type { Story } from '../../services/story/story.ts';
+import type { SqlEvent, SqlFacts, StoreCommand } from './events.ts';
 
 const mostStatements = 4;
-const changesRows = /^(INSERT|UPDATE|DELETE|MERGE|TRUNCATE|CALL|DO)/;
+const changesRows = /^(INSERT|UPDATE|DELETE|MERGE|REPLACE|TRUNCATE|CALL|DO)/;
 
 export const isWrite = ({ result }: SqlEvent): boolean =>
   changesRows.test(result ?? '') && !result!.endsWith(' 0');
 
 export const isSql = (origin: EventOrigin): origin is SqlEvent =>
   (origin as Partial<SqlEvent>).is === 'sql';
+
+export const isStored = (origin: EventOrigin): origin is StoreCommand =>
+  (origin as Partial<StoreCommand>).is === 'command';
+
+export function tellCommand(story: Story, command: StoreCommand): StoryStep {
+  const { server, text, reply } = command;
+  return story.add(command, {
+    did: 'call',
+    server,
+    text: brief(text, 160),
+    reply: reply && brief(reply),
+  });
+}
 
 /** Adds the last writes of a transaction and its commit. `record` is the id that it stored. */
 export function tellTransaction(
@@ -23,6 +36,7 @@ export function tellTransaction(
   commit: EventOrigin,
   record: string | null,
 ): StoryStep {
+  if (isStored(commit)) return tellCommand(story, commit);
   if (!isSql(commit)) return story.add(commit, { did: 'start' });
   const writes = context.effects
     .of<SqlEvent>('sql')

@@ -1,17 +1,17 @@
 /**
- * The rows of a SQL end as items. A row keeps its origin and place when a commit updates it. An
+ * The rows or documents of an end as items. A row keeps its origin and place when a commit updates it. An
  * input still counts after a service has deleted it, as from an outbox. An output must be there at
  * the end.
  */
 
-import type { ServiceContext } from '../../../services/context.ts';
-import type { EndSource, Entry, Item } from '../../../services/flow/end.ts';
-import { keyOfFields } from '../../../services/flow/end.ts';
-import type { DeclaredEnd } from '../../../services/flow/ends.ts';
-import type { RowChange, WatchedQuery } from '../../../services/flow/watched-query.ts';
-import type { StoryStep } from '../../../services/story/steps.ts';
-import type { Story } from '../../../services/story/story.ts';
-import type { SqlFacts } from '../events.ts';
+import type { ServiceContext } from '../../services/context.ts';
+import type { EndSource, Entry, Item } from '../../services/flow/end.ts';
+import { keyOfFields } from '../../services/flow/end.ts';
+import type { DeclaredEnd } from '../../services/flow/ends.ts';
+import type { RowChange, WatchedQuery } from '../../services/flow/watched-query.ts';
+import type { StoryStep } from '../../services/story/steps.ts';
+import type { Story } from '../../services/story/story.ts';
+import type { SqlFacts } from './events.ts';
 import { isSql, tellLostResponse, tellTransaction } from './sql-steps.ts';
 
 export class Rows implements EndSource {
@@ -29,7 +29,7 @@ export class Rows implements EndSource {
   constructor(context: ServiceContext, end: DeclaredEnd) {
     this.#context = context;
     this.#end = end;
-    this.#query = context.queries.find((one) => one.sql === end.name && one.database === end.at)!;
+    this.#query = context.queries.find((one) => one.serves(end))!;
   }
 
   get problem(): string | null {

@@ -12,13 +12,13 @@ function unsupported(
   const { databases = new Set(), dependencies } = topology as ServiceTopology;
   const isService = role === 'service' && !dependencies?.has(name);
   if (databases.has(name) || (isService && databases.size > 0)) return null;
-  return `${name} has no SQL commits: target a postgres() machine`;
+  return `${name} has no SQL commits: target a postgres() or mysql() machine`;
 }
 
 export const lostCommitResponse = kindWith<ServiceTrial['arena']>()({
   name: 'lost-commit-response',
   description:
-    'the next `responses` SQL transactions that write are committed, and their connections are reset before the response. The target is a `postgres()` machine, or a service that uses one',
+    'the next `responses` SQL transactions that write are committed, and their connections are reset before the response. The target is a SQL database, or a service that uses one',
   story: 'responses to SQL commits on % are lost',
   harm: 'nothing',
   onClients: 'own',
@@ -39,7 +39,7 @@ export const lostCommitResponse = kindWith<ServiceTrial['arena']>()({
 export const slowCommit = kindWith<ServiceTrial['arena']>()({
   name: 'slow-commit',
   description:
-    'one in `oneIn` SQL transactions that write stays open for `holdMs` before it commits, while others continue. The target is a `postgres()` machine, or a service that uses one',
+    'one in `oneIn` SQL transactions that write stays open for `holdMs` before it commits, while others continue. The target is a SQL database, or a service that uses one',
   story: 'SQL commits on % are delayed',
   harm: 'nothing',
   onClients: 'own',

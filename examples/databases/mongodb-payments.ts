@@ -1,0 +1,3 @@
+import { payments } from './payments.ts';
+
+export default payments('mongodb', false);

@@ -1,0 +1,39 @@
+/** The commands that a machine has received, for stories and for the check that they work. */
+import type { ServiceContext } from '../../services/context.ts';
+import type { FailingOperation } from '../../services/dependency.ts';
+import type { Call } from '../../services/story/calls/call.ts';
+import type { StoreCommand } from '../sql/events.ts';
+import { tellCommand } from '../sql/sql-steps.ts';
+import { type Attempt, failingAmong } from '../sql/statements.ts';
+
+export interface Command extends StoreCommand, Attempt {
+  error: string | null;
+  /** A fault or a conflict caused its error. */
+  isTransient: boolean;
+  /** It changed a document, and that was committed. */
+  isWrite: boolean;
+  doneUs: number;
+}
+
+const commandsOn = (context: ServiceContext, server: string): readonly Command[] =>
+  (context.dependencies.get(server) as { commands?: Command[] } | undefined)?.commands ?? [];
+
+export const mongodbCalls = (server: string, _: unknown, context: ServiceContext): Call[] =>
+  commandsOn(context, server).map((origin) => {
+    const { operation, text: request, reply, doneUs, isWrite, error } = origin;
+    return {
+      ...{ origin, operation, request, reply, doneUs, isWrite },
+      isFailed: error !== null || reply === null,
+      addsTo: isWrite ? /^insert (.*)/.exec(operation)?.[1] : undefined,
+      tell: (story) => tellCommand(story, origin),
+    };
+  });
+
+export function failingCommands(context: ServiceContext, service: string): FailingOperation[] {
+  const all = [...context.dependencies.keys()].flatMap((name) => commandsOn(context, name));
+  return failingAmong(
+    context,
+    service,
+    all.filter(({ isTransient, doneUs }) => !isTransient && doneUs < Infinity),
+  );
+}

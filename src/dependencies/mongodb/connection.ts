@@ -1,0 +1,37 @@
+/** A connection to the real mongod. */
+import { ServerError } from '../../services/lock-step/real-server.ts';
+import { type Parse, ServerSocket } from '../../services/lock-step/socket.ts';
+import { type Document, decode, encodeRequest, errorOf, lengthOf, nameOf } from './wire.ts';
+
+export const parseResponse: Parse<Document> = (bytes) => {
+  const length = lengthOf(bytes);
+  return length === null ? null : { length, value: decode(bytes.subarray(0, length))?.body ?? {} };
+};
+
+export class MongoConnection extends ServerSocket {
+  /** The server's name for it. */
+  readonly connectionId: unknown = this.run({ isMaster: 1 }).connectionId;
+
+  /** The response may be an error. */
+  attempt(command: Document, $db = 'admin'): Document {
+    this.send(encodeRequest({ ...command, $db }));
+    return this.read(parseResponse);
+  }
+
+  run(command: Document, $db = 'admin'): Document {
+    const response = this.attempt(command, $db);
+    const error = errorOf(response);
+    if (error !== null) throw new ServerError(`${nameOf(command)} failed: ${error}`);
+    return response;
+  }
+
+  find(database: string, collection: string, filter: Document): Document[] {
+    let { cursor } = this.run({ find: collection, filter, batchSize: 1e6 }, database);
+    let found: Document[] = cursor.firstBatch;
+    while (!cursor.id.isZero()) {
+      ({ cursor } = this.run({ getMore: cursor.id, collection }, database));
+      found = found.concat(cursor.nextBatch);
+    }
+    return found;
+  }
+}

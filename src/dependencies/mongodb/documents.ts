@@ -1,0 +1,83 @@
+/** The committed documents of one machine, for flows and invariants. */
+import { getOrCreate } from '../../base/collections.ts';
+import type { DependencyTrial } from '../../services/dependency.ts';
+import type { EventOrigin } from '../../services/effects/effects.ts';
+import { Invariant } from '../sql/invariant.ts';
+import type { Change } from './oplog.ts';
+import type { MongoInvariant } from './options.ts';
+
+export class Documents {
+  /** The collections from which something was deleted. */
+  readonly emptied = new Set<string>();
+  readonly #trial: DependencyTrial;
+  readonly #invariants: readonly (readonly [MongoInvariant, Invariant])[];
+  /** By namespace and id. */
+  readonly #stored = new Map<string, Map<string, { readonly text: string; parsed?: object }>>();
+
+  constructor(trial: DependencyTrial, invariants: readonly MongoInvariant[]) {
+    this.#trial = trial;
+    this.#invariants = invariants.map((one) => [one, new Invariant(trial, one)]);
+  }
+
+  /** `changes` are those of one command. */
+  apply(changes: readonly Change[], origin: EventOrigin): void {
+    const { name, queries, context } = this.#trial;
+    for (const [namespace, id, text] of changes) {
+      const [database, collection] = partsOf(namespace);
+      const stored = getOrCreate(this.#stored, namespace, () => new Map());
+      const before = (id === null ? [...stored.values()] : [stored.get(id)]).flatMap(
+        (one) => one?.text ?? [],
+      );
+      if (id === null) stored.clear();
+      else if (text === null) stored.delete(id);
+      else stored.set(id, { text });
+      if (text === null) this.emptied.add(collection);
+      else if (origin.machine !== name)
+        context.effects.writes.of('dependency', name).add({
+          origin,
+          name: collection,
+          type: 'document',
+          record: { key: collection, value: text },
+        });
+      for (const query of queries)
+        if (
+          query.sql === collection &&
+          [name, `${name}/${database}`].includes(query.database ?? name)
+        )
+          query.replace(before, text === null ? [] : [text], origin, false);
+    }
+    if (changes.length > 0) this.#evaluate(origin);
+  }
+
+  conclude(origin: EventOrigin): void {
+    this.#evaluate(origin);
+    for (const [, invariant] of this.#invariants) invariant.conclude();
+  }
+
+  #evaluate(origin: EventOrigin): void {
+    // biome-ignore lint/suspicious/noExplicitAny: documents have the user's shape
+    const find = (wanted: string): any[] =>
+      [...this.#stored]
+        .filter(([namespace]) => [namespace, partsOf(namespace)[1]].includes(wanted))
+        .flatMap(([, all]) =>
+          [...all.values()].map((one) => (one.parsed ??= JSON.parse(one.text))),
+        );
+    for (const [{ holds }, invariant] of this.#invariants) {
+      if (invariant.isDone) continue;
+      let result: unknown;
+      try {
+        result = holds(find);
+      } catch (error) {
+        invariant.problem = `it threw ${String(error)}`;
+        continue;
+      }
+      if (typeof result === 'boolean') invariant.evaluated([origin], result, {});
+      else invariant.problem = `it returned ${typeof result}, not true or false`;
+    }
+  }
+}
+
+function partsOf(namespace: string): [database: string, collection: string] {
+  const dot = namespace.indexOf('.');
+  return [namespace.slice(0, dot), namespace.slice(dot + 1)];
+}

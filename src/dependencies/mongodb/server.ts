@@ -1,0 +1,243 @@
+/** One MongoDB machine in one trial. It is the only member of a replica set. */
+import { ObjectId } from 'bson';
+import { secondsToMicros } from '../../base/time.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { DependencyTrial } from '../../services/dependency.ts';
+import type { EventOrigin } from '../../services/effects/effects.ts';
+import type { FlowEnd } from '../../services/flow/flow.ts';
+import { ServerError, type ServerProgram } from '../../services/lock-step/real-server.ts';
+import { Recording } from '../../services/lock-step/recording.ts';
+import { type Client, type Conversation, LockStepServer } from '../../services/lock-step/server.ts';
+import type { Command } from './calls.ts';
+import { prepared, statistics } from './commands.ts';
+import { Documents } from './documents.ts';
+import { type Completion, MongoDriver } from './driver.ts';
+import { Greeter } from './greeter.ts';
+import { type MongoSettings, port } from './options.ts';
+import { injected, operationOf, reads, writes } from './protocol.ts';
+import {
+  bytesOf,
+  type Document,
+  decode,
+  encodeResponse,
+  jsonOf,
+  lengthOf,
+  type Message,
+  nameOf,
+  without,
+} from './wire.ts';
+
+interface Transaction {
+  readonly session: Document;
+  readonly commands: Command[];
+  client: Client;
+  endsUs: number;
+}
+
+/** The default of `transactionLifetimeLimitSeconds`. */
+const lifetimeUs = secondsToMicros(60);
+/** Otherwise a restarted service would retry its write conflicts for a minute. */
+const abandonedUs = secondsToMicros(5);
+const unshown = [
+  'lsid',
+  'txnNumber',
+  'autocommit',
+  'startTransaction',
+  '$db',
+  'ordered',
+  '$clusterTime',
+  '$readPreference',
+];
+
+export class MongoServer extends LockStepServer<MongoDriver> {
+  readonly commands: Command[] = [];
+  readonly #settings: MongoSettings;
+  readonly #documents: Documents;
+  readonly #greeter: Greeter;
+  /** By session. */
+  readonly #transactions = new Map<string, Transaction>();
+  readonly #running = new Map<number, (completion: Completion) => void>();
+  readonly #initialized: Set<string>;
+  #ids = 0;
+
+  constructor(trial: DependencyTrial, settings: MongoSettings, program: ServerProgram) {
+    super(trial, new Recording(trial, program, (server) => new MongoDriver(server)), port);
+    this.#settings = settings;
+    this.#documents = new Documents(trial, settings.invariants);
+    this.#greeter = new Greeter(trial, settings.replicaSet);
+    this.#initialized = new Set(['admin', 'config', 'local', ...Object.keys(settings.databases)]);
+  }
+
+  onKeyDerived(salt: Uint8Array, key: Uint8Array): void {
+    this.#greeter.onKeyDerived(salt, key);
+  }
+
+  /** The documents of a work queue need not be there at the end. */
+  endFor(collection: string): FlowEnd | undefined {
+    const isKept = !collection.includes('*') && !this.#documents.emptied.has(collection);
+    return isKept ? { collection, database: this.trial.name } : undefined;
+  }
+
+  protected reset(): string {
+    const { version, maxWireVersion } = this.recording.step('reset', '', (one) => one.reset());
+    this.#greeter.maxWireVersion = maxWireVersion;
+    this.#initialize(null);
+    return `MongoDB ${version}`;
+  }
+
+  protected recover(): void {
+    this.#transactions.clear();
+    this.#running.clear();
+    this.#documents.apply(
+      this.recording.step('recover', '', (one) => one.recover()),
+      this.#self,
+    );
+  }
+
+  protected accept(client: Client): Conversation {
+    const greet = this.#greeter.accept(client, this.host);
+    return {
+      lengthOf,
+      handle: (request) => {
+        const message = decode(request);
+        if (message === null)
+          throw new ServerError(
+            'a client sent what is no command: it needs a driver for MongoDB 3.6 or later',
+          );
+        for (const lsid of message.body.endSessions ?? []) this.#abort(jsonOf(lsid));
+        const own = greet(message.body);
+        if (own === undefined) this.#handle(client, message);
+        else client.respond(message.expectsResponse ? encodeResponse(bytesOf(own), message) : null);
+      },
+      close: () => {
+        for (const one of this.#transactions.values())
+          if (one.client === client)
+            one.endsUs = Math.min(one.endsUs, this.trial.context.now() + abandonedUs);
+      },
+    };
+  }
+
+  protected tick(): void {
+    const rejection = this.#greeter.rejection;
+    if (rejection !== null) throw new ServerError(rejection);
+    for (const [session, { endsUs }] of this.#transactions)
+      if (endsUs <= this.trial.context.now()) this.#abort(session);
+  }
+
+  protected conclude(): void {
+    this.#documents.conclude(this.#self);
+  }
+
+  get #self(): EventOrigin {
+    return { machine: this.trial.name, incarnation: 1, atUs: this.trial.context.now() };
+  }
+
+  /** Runs the steps that name their database, or else the others in `database`. */
+  #initialize(database: string | null): void {
+    for (const step of this.#settings.steps) {
+      if ((step.database === null) === (database === null)) continue;
+      this.#run(
+        this.#prepared({ ...step.command, $db: step.database ?? database }),
+        false,
+        ({ error, changes }) => {
+          if (error !== null) throw new InvalidInputError(`${step.place}: ${error}`);
+          this.#documents.apply(changes, this.#self);
+        },
+      );
+    }
+  }
+
+  #handle(client: Client, message: Message): void {
+    const { [injected]: error, ...body } = message.body;
+    if (!this.#initialized.has(body.$db)) {
+      this.#initialized.add(body.$db);
+      this.#initialize(body.$db);
+    }
+    const [name, operation, session] = [nameOf(body), operationOf(body), jsonOf(body.lsid ?? null)];
+    const details = jsonOf(without(body, [name, ...unshown]));
+    const command: Command = {
+      is: 'command',
+      ...this.trial.originOf(client.peer),
+      server: this.trial.name,
+      operation,
+      text: details === '{}' ? operation : `${operation} ${details}`,
+      ...{ reply: null, error: null, isTransient: false, isWrite: false, doneUs: Infinity },
+    };
+    if (reads.test(name) || writes.test(name)) this.commands.push(command);
+    if (statistics.test(name) && !/^buildInfo$/i.test(name)) this.warnOfChance(name);
+    const transaction = this.#track(client, body, command);
+    const respond = (response: Uint8Array, reply: string): void => {
+      command.doneUs = this.trial.context.now();
+      client.respond(message.expectsResponse ? encodeResponse(response, message) : null, () => {
+        command.reply = message.expectsResponse ? reply : 'no response is asked for (w: 0)';
+      });
+    };
+    if (error !== undefined) {
+      Object.assign(command, { error: error.errmsg, isTransient: true });
+      this.#abort(session);
+      respond(bytesOf(error), error.errmsg);
+      return;
+    }
+    const isEnd = /Transaction$/.test(name);
+    this.#run(this.#prepared(body), isEnd, (completion) => {
+      const { response, reply, changes, isTransient } = completion;
+      Object.assign(command, { error: completion.error, isTransient });
+      if (isEnd) this.#transactions.delete(session);
+      for (const one of changes.length === 0 ? [] : (transaction?.commands ?? [command]))
+        one.isWrite = writes.test(one.operation.split(' ')[0]!);
+      this.#documents.apply(changes, command);
+      respond(Buffer.from(response, 'latin1'), reply);
+    });
+  }
+
+  /** The transaction that a command belongs to. A higher number ends the session's earlier one. */
+  #track(
+    client: Client,
+    { lsid, txnNumber, startTransaction }: Document,
+    command: Command,
+  ): Transaction | undefined {
+    const key = jsonOf(lsid ?? null);
+    if (txnNumber === undefined) return undefined;
+    if (Number(txnNumber) > Number(this.#transactions.get(key)?.session.txnNumber))
+      this.#abort(key);
+    if (startTransaction) {
+      const endsUs = this.trial.context.now() + lifetimeUs;
+      this.#transactions.set(key, { session: { lsid, txnNumber }, commands: [], client, endsUs });
+    }
+    const transaction = this.#transactions.get(key);
+    if (transaction === undefined) return undefined;
+    transaction.client = client;
+    transaction.commands.push(command);
+    return transaction;
+  }
+
+  #abort(key: string): void {
+    const { session } = this.#transactions.get(key) ?? {};
+    if (session === undefined) return;
+    this.#run({ abortTransaction: 1, ...session, autocommit: false, $db: 'admin' }, true, () => {});
+    this.#transactions.delete(key);
+  }
+
+  #prepared(body: Document): Document {
+    const nowMs = this.wallMs;
+    const hex = (value: number, digits: number): string =>
+      Math.floor(value).toString(16).padStart(digits, '0');
+    return prepared(body, {
+      now: new Date(nowMs),
+      newId: () => new ObjectId(hex(nowMs / 1000, 8) + hex(++this.#ids, 16)),
+      onChance: (operator) => this.warnOfChance(operator),
+    });
+  }
+
+  #run(command: Document, mayRelease: boolean, onEnd: (completion: Completion) => void): void {
+    const [id, mayWait] = [++this.#ids, this.#transactions.size > 0];
+    this.#running.set(id, onEnd);
+    const request = bytesOf(command).toString('latin1');
+    for (const one of this.recording.step(operationOf(command), request, (driver) =>
+      driver.run(id, command, mayWait, mayRelease),
+    )) {
+      this.#running.get(one.id)!(one);
+      this.#running.delete(one.id);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+/** Asks the real server which connections wait for a lock. */
+import type { MysqlConnection } from './connection.ts';
+
+/** Null while a lock is being handed over, or a deadlock is not yet resolved. */
+export function waitingThreads(admin: MysqlConnection): Set<number> | null {
+  // Unlike the tables of information_schema, this text is not cached.
+  const status = admin.run('show engine innodb status')[0]![2]!;
+  const transactions = status.slice(status.lastIndexOf('\nTRANSACTIONS\n'));
+  const forRows = [
+    ...transactions.matchAll(/^LOCK WAIT.*\n(?:MySQL|MariaDB) thread id (\d+)/gm),
+  ].map(([, id]) => Number(id));
+  if (forRows.length > 1 && mayBeDeadlocked(admin, forRows.length)) return null;
+  const others = admin
+    .run('show processlist')
+    .filter((row) => /^(Waiting for .* lock|User lock)$/.test(row[6] ?? ''))
+    .map(([id]) => Number(id));
+  return new Set([...forRows, ...others]);
+}
+
+function mayBeDeadlocked(admin: MysqlConnection, waiting: number): boolean {
+  // MariaDB counts a wait once it has looked for a deadlock.
+  if (admin.version.includes('MariaDB'))
+    return Number(admin.run("show status like 'Innodb_row_lock_current_waits'")[0]![1]) !== waiting;
+  let edges = admin.run(
+    'select requesting_engine_transaction_id, blocking_engine_transaction_id from performance_schema.data_lock_waits',
+  );
+  for (let before = -1; edges.length !== before; ) {
+    before = edges.length;
+    edges = edges.filter(([, blocker], _, all) => all.some(([waiter]) => waiter === blocker));
+  }
+  return edges.length > 0;
+}

@@ -1,0 +1,128 @@
+/** The statements and transactions of one connection, as events of the observed history. */
+import type { DependencyTrial } from '../../services/dependency.ts';
+import type { Client } from '../../services/lock-step/server.ts';
+import type { SqlEvent } from '../sql/events.ts';
+import type { Completion } from './driver.ts';
+import { endsTransaction } from './protocol.ts';
+import { type Column, parametersOf } from './values.ts';
+import { command } from './wire.ts';
+
+export type Statement = Pick<SqlEvent, 'text' | 'parameters'>;
+
+const mostCharacters = 2_000;
+
+/** Its first word, in upper case. */
+export const verbOf = (sql: string): string =>
+  /\w+/.exec(sql.replace(/\/\*.*?\*\/|(--\s|#)[^\n]*/gs, ' '))?.[0].toUpperCase() ?? '';
+
+export class Session {
+  readonly id: number;
+  readonly client: Client;
+  database = '';
+  /** `innodb_lock_wait_timeout`, which the simulation applies. */
+  lockTimeoutS = 50;
+  /** It has written in a transaction that is still open. */
+  hasWritten = false;
+  isInTransaction = false;
+  /** The request that the real server has. */
+  running: {
+    readonly sinceUs: number;
+    hasTimedOut: boolean;
+    onEnd(completion: Completion): void;
+  } | null = null;
+  readonly #trial: DependencyTrial;
+  readonly #nextTransaction: () => number;
+  readonly #prepared: {
+    readonly text: string;
+    readonly count: number;
+    readonly types: Column[];
+  }[] = [];
+  #transaction = 0;
+
+  constructor(id: number, client: Client, trial: DependencyTrial, nextTransaction: () => number) {
+    this.id = id;
+    this.client = client;
+    this.#trial = trial;
+    this.#nextTransaction = nextTransaction;
+  }
+
+  /** Null for a request that runs no statement. */
+  statementOf(request: Buffer): Statement | null {
+    if (request[4] === command.query) return { text: request.toString('utf8', 5), parameters: [] };
+    const found =
+      request[4] === command.execute &&
+      request.length >= 14 &&
+      this.#prepared[request.readUInt32LE(5) - 1];
+    return found
+      ? { text: found.text, parameters: parametersOf(request, found.count, found.types) }
+      : null;
+  }
+
+  onPrepared(request: Buffer, response: Buffer): void {
+    const count = response[4] === 0 ? response.readUInt16LE(11) : 0;
+    this.#prepared.push({ text: request.toString('utf8', 5), count, types: [] });
+  }
+
+  /** Records a statement, and the end of its transaction if that had written. */
+  record(statement: Statement, completion: Completion, more: Partial<SqlEvent>): SqlEvent[] {
+    const { error, rows, affected } = completion;
+    const verb = verbOf(statement.text);
+    if (!this.isInTransaction) this.#transaction = this.#nextTransaction();
+    const isRead = /^(SELECT|SHOW|DESC(RIBE)?|EXPLAIN)$/.test(verb);
+    const isControl = /^(BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|USE|DO)$/.test(verb);
+    const count = isControl ? '' : ` ${rows.length || affected}`;
+    const events = [
+      this.#add({
+        step: 'statement',
+        text: statement.text.slice(0, mostCharacters),
+        parameters: statement.parameters.map((one) => one?.slice(0, mostCharacters) ?? null),
+        result: error ? null : verb + count,
+        error: error?.text ?? null,
+        ...(this.#trial.context.effects.traffic.bytesLeft >= 0 && {
+          rows: rows.map((row) => Object.values(row).join('\t')),
+        }),
+        ...more,
+      }),
+    ];
+    const hasSeveral = /;\s*\S/.test(statement.text.replace(/'(?:[^'\\]|\\.)*'/gs, ''));
+    this.hasWritten ||= hasSeveral || (!error && !isRead && !isControl);
+    const isUndone = error ? endsTransaction(error.code) : verb === 'ROLLBACK' && !hasSeveral;
+    this.isInTransaction =
+      error && isUndone ? false : (completion.isInTransaction ?? this.isInTransaction);
+    // Starting a transaction commits the previous one.
+    const startsAnother = !error && !hasSeveral && /^(BEGIN|START)$/.test(verb);
+    if (this.hasWritten && (!this.isInTransaction || startsAnother))
+      events.push(this.end(isUndone ? 'rollback' : 'commit', more));
+    return events;
+  }
+
+  end(step: 'commit' | 'rollback', { site }: Partial<SqlEvent> = {}): SqlEvent {
+    this.hasWritten = false;
+    return this.#add({
+      step,
+      text: '',
+      parameters: [],
+      result: null,
+      error: null,
+      ...(site && { site }),
+    });
+  }
+
+  #add(
+    fields: Statement & Pick<SqlEvent, 'step' | 'result' | 'error'> & Partial<SqlEvent>,
+  ): SqlEvent {
+    const { name, context, originOf } = this.#trial;
+    const event: SqlEvent = {
+      is: 'sql',
+      ...originOf(this.client.peer),
+      database: name,
+      databaseName: this.database,
+      connection: this.id,
+      transaction: this.#transaction,
+      isAcknowledged: false,
+      ...fields,
+    };
+    context.effects.add(event);
+    return event;
+  }
+}

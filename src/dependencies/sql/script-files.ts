@@ -1,0 +1,51 @@
+/** Reads the SQL that an `init` option names. */
+import { Inflate } from 'pako';
+import { isDirectory, readDataFile } from '../../node-runtime/loader/package-files.ts';
+import { decodeText } from '../../node-runtime/loader/text-encoding.ts';
+import { migrationFiles } from './migrations.ts';
+
+const mostScriptBytes = 32 << 20;
+
+export function textsOf(given: string | URL): [file: string | null, sql: string][] {
+  if (typeof given === 'string') {
+    if (!/^\S+\.sql(\.gz)?$/.test(given)) return [[null, given]];
+    throw new Error(`a string is SQL text: write new URL('${given}', import.meta.url)`);
+  }
+  const path = decodeURIComponent(given.pathname).replace(/\/$/, '');
+  if (!isDirectory(path)) return [[path.slice(path.lastIndexOf('/') + 1), readSql(given)]];
+  const files = migrationFiles(path);
+  if (files.length === 0) throw new Error(`${path} has no .sql file`);
+  return files.map((file) => [file.slice(path.length + 1), readSql(file)]);
+}
+
+function readSql(file: string | URL): string {
+  const bytes = readDataFile(file, mostScriptBytes);
+  const sql = decodeText(String(file).endsWith('.gz') ? gunzip(bytes, file) : bytes);
+  if (sql.includes('\0'))
+    throw new Error(`${file} is not UTF-8 text: save it as UTF-8, or dump with --format=plain`);
+  // Without any line feed, a comment would hide the rest of the file.
+  return sql.includes('\n') ? sql : sql.replaceAll('\r', '\n');
+}
+
+function gunzip(bytes: Uint8Array, file: string | URL): Uint8Array {
+  const [inflate, chunks] = [new Inflate(), [] as Uint8Array[]];
+  let size = 0;
+  inflate.onData = (chunk: Uint8Array): void => {
+    size += chunk.length;
+    if (size > mostScriptBytes)
+      throw new Error(`${file} holds more than ${mostScriptBytes >> 20} MiB: use a part of it`);
+    chunks.push(chunk);
+  };
+  inflate.push(bytes, true);
+  if (inflate.err !== 0 || !inflate.ended)
+    throw new Error(`${file} is not a complete gzip file: compress it again`);
+  return Buffer.concat(chunks);
+}
+
+export function inField<T>(field: string, read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw new Error(`${field}: ${(cause as Error).message}`, { cause });
+  }
+}
