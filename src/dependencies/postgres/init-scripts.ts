@@ -3,6 +3,7 @@ import { Inflate } from 'pako';
 import { isDirectory, readDataFile } from '../../node-runtime/loader/package-files.ts';
 import { checkEncoding, decodeText } from '../../node-runtime/loader/text-encoding.ts';
 import { migrationFiles, withoutDownSections } from './migrations.ts';
+import { prismaTexts } from './prisma/files.ts';
 import { type ScriptStatement, splitScript } from './sql-script.ts';
 
 /** The key of the database that all names lead to which have none of their own. */
@@ -39,7 +40,7 @@ export function readInits(inits: ReadonlyMap<string, Init>): {
 
 function readScripts(given: string | URL, database: string): InitScript[] {
   const field = database === defaultDatabase ? 'init' : `databases.${database}.init`;
-  return inField(field, () => textsOf(given)).map(([file, sql]) => {
+  return inField(field, () => prismaTexts(given) ?? textsOf(given)).map(([file, sql]) => {
     const name = file === null ? field : `${field} (${file})`;
     const statements = inField(name, () => splitScript(withoutDownSections(sql)));
     for (const { sql, copyData, line } of statements)

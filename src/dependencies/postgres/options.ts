@@ -14,7 +14,7 @@ export interface SqlInvariant {
 }
 
 export interface DatabaseOptions {
-  /** SQL text, or the URL of a file or of a folder of `.sql` files. It runs before the trial. */
+  /** SQL text, or the URL of an SQL file, migrations or a Prisma schema. Runs before the trial. */
   readonly init?: string | FileAddress | readonly (string | FileAddress)[];
   readonly invariants?: readonly SqlInvariant[];
 }
