@@ -4,7 +4,7 @@ import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
-const names = ['avsc', 'brotli-wasm', 'bullmq', 'ioredis', 'js-redis-server', 'protobufjs'];
+const names = ['avsc', 'brotli-wasm', 'bullmq', 'ioredis', 'js-redis-server', 'pg', 'protobufjs'];
 const unused = /(\.map|\.d\.[cm]?ts|\.tsbuildinfo|[/\\](node_modules|pkg\.(web|bundler)))$/;
 
 export function copyPrivatePackages(root) {

@@ -168,7 +168,11 @@ describe('tidiness', () => {
         !file.startsWith('src/dependencies/postgres/') &&
         linesOfCode(file).some(([line]) => /postgres|pglite/i.test(withoutSentences(line))),
     );
-    expect(naming.sort()).toEqual([...registry, 'src/postgres.ts']);
+    // Prisma's own names for its provider and its engine files.
+    const prisma = ['adapter', 'client'].map(
+      (one) => `src/node-runtime/stand-ins/prisma/${one}.ts`,
+    );
+    expect(naming.sort()).toEqual([...registry, ...prisma, 'src/postgres.ts']);
   });
 
   it('deterministic wings use nothing ambient', () => {

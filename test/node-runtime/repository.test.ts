@@ -142,6 +142,15 @@ it.each(['@prisma/client', './db/client'])('names the command that generates %s'
   expect(() => checkImports(join(root, 'main.cjs'))).toThrow('npx prisma generate');
 });
 
+it("does not take Prisma's placeholder for a generated client", () => {
+  const root = writePackage({
+    'main.cjs': "require('@prisma/client')",
+    'node_modules/@prisma/client/index.js': "require('.prisma/client/default')",
+    'node_modules/.prisma/client/index.js': "throw '@prisma/client did not initialize yet.'",
+  });
+  expect(() => checkImports(join(root, 'main.cjs'))).toThrow('npx prisma generate');
+});
+
 it("reads the repository's files, and none above it", async () => {
   const files = {
     outside: '',

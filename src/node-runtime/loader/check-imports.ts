@@ -25,6 +25,7 @@ import {
   type Resolved,
   resolve,
 } from './resolve.ts';
+import { notGenerated } from './unbuilt.ts';
 
 export interface ImportCheckOptions {
   /** Specifiers that the program is given by `provide`. */
@@ -100,6 +101,9 @@ class ImportCheck {
     if (link.specifier === '@prisma/client' && readText(path).includes('.prisma/client')) {
       const generated = this.#resolve({ specifier: '.prisma/client', way: 'require' }, path);
       if (typeof generated === 'string') fail(generated);
+      // Installing the package leaves a placeholder there.
+      else if (generated.is === 'file' && readText(generated.path).includes('did not initialize'))
+        fail(notGenerated);
     }
     if (formatOf(path) === 'json') {
       const problem = jsonProblem(path);

@@ -18,12 +18,14 @@ export function sourceCandidates(directory: string, output: string): string[] {
   return roots.flatMap((root) => [join(root, inside), join(root, inside, 'index')]);
 }
 
+export const notGenerated = 'the Prisma client has not been generated. Run `npx prisma generate`.';
+
 /** The remedy if a specifier that does not resolve names Prisma's generated client. */
 export function generatorAdvice(specifier: string, from: string): string | null {
   const isClient =
     /(^|\/)(\.prisma\/client|generated\/prisma|prisma\/generated)(\/|$)/.test(specifier) ||
     (specifier.startsWith('.') && isPrismaOutput(join(dirname(from), specifier)));
-  return isClient ? 'the Prisma client has not been generated. Run `npx prisma generate`.' : null;
+  return isClient ? notGenerated : null;
 }
 
 function isPrismaOutput(path: string): boolean {

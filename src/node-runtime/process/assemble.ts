@@ -19,6 +19,7 @@ import type { CodeObservers } from '../probe/probe.ts';
 import { resolvers } from '../runtimes/detect.ts';
 import type { Runtime, RuntimeParts } from '../runtimes/runtime.ts';
 import { pinoModules } from '../stand-ins/pino.ts';
+import { prismaModules } from '../stand-ins/prisma/client.ts';
 import { Chance, simulatedMath } from './chance.ts';
 import { simulatedConsole } from './console.ts';
 import { simulatedDate } from './dates.ts';
@@ -130,11 +131,15 @@ function standInsOf(
   const provided = new Map<string, unknown>();
   const addons = new AddonLoader(supplied, realm);
   const forPino = pinoModules(context, realPath(entry));
+  const forPrisma = prismaModules(context);
   const given = (specifier: string, from: string): unknown => {
     if (from.includes(streamPackage)) return forStreams[specifier]?.(context());
     if (Object.hasOwn(modules, specifier)) return undefined;
     const make = provide[specifier] ?? added.modules?.[specifier];
-    if (make === undefined) return addons.finder(specifier, from) ?? forPino(specifier, from);
+    if (make === undefined)
+      return (
+        addons.finder(specifier, from) ?? forPino(specifier, from) ?? forPrisma(specifier, from)
+      );
     if (!provided.has(specifier)) provided.set(specifier, make(realm.host, realm));
     return provided.get(specifier);
   };
