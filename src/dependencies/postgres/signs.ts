@@ -18,6 +18,7 @@ export const postgresSigns: DependencySigns = {
     'pg-pool',
     'slonik',
     '@prisma/adapter-pg',
+    'prisma:postgresql',
     '@mikro-orm/postgresql',
   ],
   adapters: [
