@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path';
 import { anyOf } from '../../base/patterns.ts';
 import { quoted } from '../../formats/shell.ts';
 import type { Container } from './containers/container.ts';
+import { prismaTables } from './prisma.ts';
 import { readCode } from './programs/code.ts';
 import { launchesOf, scriptsOf } from './programs/commands.ts';
 import { usualMigrationCommand } from './programs/migration-tools.ts';
@@ -57,6 +58,10 @@ export function addMigrations({ repository, servers }: Reading, all: readonly Wi
         if (!tables.every((table) => existing.includes(table))) migrations.push({ path, database });
       }
     }
+  }
+  for (const { program, links, database } of users) {
+    const { migrations } = sqlLink(links)!.server;
+    migrations.push(...prismaTables(repository, program, database, migrations));
   }
 }
 

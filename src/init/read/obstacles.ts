@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { isFile } from '../../node-runtime/loader/package-files.ts';
 import { commandAdvice } from '../../services/commands/advice.ts';
 import type { Container } from './containers/container.ts';
+import { prismaProblem } from './prisma.ts';
 import { installedAt } from './programs/code.ts';
 import { scriptsOf } from './programs/commands.ts';
 import { packagesIn } from './programs/entries.ts';
@@ -81,12 +82,8 @@ export function checkProgram(repository: Repository, program: Program): void {
         true,
       );
   }
-  if (hasPrisma && !imported.some((one) => one.startsWith('@prisma/adapter-')))
-    repository.report(
-      "Prisma's native query engine cannot be simulated.",
-      `With Prisma 6.16 or later, give PrismaClient a driver adapter such as @prisma/adapter-pg, and set engineType = "client" in the generator of schema.prisma. Or run it as a real process: ${asCommand}.`,
-      name,
-    );
+  const problem = prismaProblem(repository, program);
+  if (problem) repository.report(problem, `Run it as a real process: ${asCommand}.`, name);
 }
 
 function checkInstalled(

@@ -1,6 +1,7 @@
 /** Connects a program to its servers. */
 
 import { signs as table } from '../signs.ts';
+import { withPrismaDriver } from './prisma.ts';
 import { dependenciesOf, importsClient, installedAt, mentions } from './programs/code.ts';
 import type { Program } from './programs/programs.ts';
 import type { Signs } from './project.ts';
@@ -35,7 +36,7 @@ export function wire({ repository, servers }: Reading, program: Program): Wired 
     [read, environment.values]
       .map((env) => configuredIn(env, signs)[what])
       .find((found) => found.length > 0) ?? [];
-  const links = clientsOf(repository, program).map((signs) =>
+  const links = clientsOf(repository, withPrismaDriver(repository, program)).map((signs) =>
     linkTo(servers, signs, program, configured(signs, 'addresses')),
   );
   const sql = sqlLink(links);
