@@ -2,6 +2,7 @@
 import { checkEncoding } from '../../node-runtime/loader/text-encoding.ts';
 import { withoutDownSections } from '../sql/migrations.ts';
 import { inField, textsOf } from '../sql/script-files.ts';
+import { prismaTexts } from './prisma/files.ts';
 import { type ScriptStatement, splitScript } from './sql-script.ts';
 
 /** The key of the database that all names lead to which have none of their own. */
@@ -36,7 +37,7 @@ export function readInits(inits: ReadonlyMap<string, Init>): {
 
 function readScripts(given: string | URL, database: string): InitScript[] {
   const field = database === defaultDatabase ? 'init' : `databases.${database}.init`;
-  return inField(field, () => textsOf(given)).map(([file, sql]) => {
+  return inField(field, () => prismaTexts(given) ?? textsOf(given)).map(([file, sql]) => {
     const name = file === null ? field : `${field} (${file})`;
     const statements = inField(name, () => splitScript(withoutDownSections(sql)));
     for (const { sql, copyData, line } of statements)
