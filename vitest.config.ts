@@ -41,7 +41,7 @@ const trials = testFiles(
   'kafka-suite/{activities,faults}/kinds',
   'kafka-suite/{checks/transactions,services/results}/trials',
   'kafka-suite/{checks/quorum-changes,coverage/reach,run/wrong-rules,scenario/any-scenario}',
-  'dependencies/{postgres/postgres,schema-registry/trial}',
+  'dependencies/{lock-step/*,postgres/postgres,postgres/prisma/client,schema-registry/trial}',
   '{kafka/streams/driver/trials,services/explore/points}',
 );
 

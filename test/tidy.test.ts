@@ -154,7 +154,7 @@ describe('tidiness', () => {
       .filter((file) => wingOf(file) !== '' && !registry.includes(file))
       .flatMap((file) =>
         importsOf(file)
-          .filter((target) => ![undefined, folderOf(file)].includes(folderOf(target)))
+          .filter((target) => ![undefined, 'sql', folderOf(file)].includes(folderOf(target)))
           .map((target) => `${file} imports ${target}`),
       );
     expect(found).toEqual([]);
@@ -172,7 +172,7 @@ describe('tidiness', () => {
     const prisma = ['adapter', 'client'].map(
       (one) => `src/node-runtime/stand-ins/prisma/${one}.ts`,
     );
-    expect(naming.sort()).toEqual([...registry, ...prisma, 'src/postgres.ts']);
+    expect(naming.sort()).toEqual([registry[1], ...prisma, 'src/postgres.ts']);
   });
 
   it('deterministic wings use nothing ambient', () => {

@@ -19,6 +19,7 @@ export function payments(store: 'mongodb' | 'mysql', hasBug: boolean): Scenario 
   return scenario({
     name: `${store}-${hasBug ? 'bug' : 'payments'}`,
     description: 'A service stores one payment for every order.',
+    phases: { chaosMs: 30_000 },
     topics: [{ name: 'orders' }],
     machines: { db, billing: { entry: new URL('./main.mjs', import.meta.url), env } },
     load: [

@@ -1,11 +1,14 @@
 /** Decides which commands the real server gets, and takes its clock and chance out of them. */
 import type { ObjectId } from 'bson';
+import { anyOf } from '../../base/patterns.ts';
 import { ServerError } from '../../services/lock-step/real-server.ts';
 import { reads, writes } from './protocol.ts';
 import { type Document, nameOf, without } from './wire.ts';
 
-const others =
-  /^(abortTransaction|killCursors|create|drop|(create|drop|list)Indexes|dropDatabase|collMod|renameCollection|list(Collections|Databases))$/;
+const others = anyOf(
+  /^(abortTransaction|killCursors|create|drop|dropDatabase|collMod|renameCollection)$/,
+  /^((create|drop|list)Indexes|list(Collections|Databases))$/,
+);
 /** Their responses have sizes and times. */
 export const statistics = /^(serverStatus|dbStats|collStats|explain|buildInfo|replSetGetStatus)$/i;
 

@@ -1,4 +1,4 @@
-/** Runs the requests of services on the real server. It returns nothing that differs between runs. */
+/** Runs the requests of services on the real server. Its results are the same in each run. */
 import { getOrCreate } from '../../base/collections.ts';
 import type { RealServer } from '../../services/lock-step/real-server.ts';
 import { settle } from '../../services/lock-step/socket.ts';

@@ -4,8 +4,11 @@ import type { InitStep } from '../sql/server-options.ts';
 const token =
   /'[^'\\]*(?:\\.[^'\\]*)*'|"[^"\\]*(?:\\.[^"\\]*)*"|`[^`]*`|\/\*.*?\*\/|(?:--(?=\s|$)|#)[^\n]*|\s+|./sy;
 /** Every login is accepted, and the server's own settings must be the same for each trial. */
-const skipped =
-  /^(?:(?:create|alter|drop|rename)\s+(?:user|role)|grant|revoke|flush|set\s+(?:password|default\s+role|global|persist|@@global|@@session\.sql_log_bin))/i;
+const skipped = new RegExp(
+  String.raw`^((create|alter|drop|rename)\s+(user|role)|grant|revoke|flush|set\s+` +
+    String.raw`(password|default\s+role|global|persist|@@global|@@session\.sql_log_bin))`,
+  'i',
+);
 const refused =
   /^(?:source|system|\\|install|change|start\s+(?:slave|replica)|shutdown|create\s+server)\b/i;
 

@@ -1,7 +1,7 @@
 /**
- * The rows or documents of an end as items. A row keeps its origin and place when a commit updates it. An
- * input still counts after a service has deleted it, as from an outbox. An output must be there at
- * the end.
+ * The rows or documents of an end as items. A row keeps its origin and place when a commit updates
+ * it. An input still counts after a service has deleted it, as from an outbox. An output must be
+ * there at the end.
  */
 
 import type { ServiceContext } from '../../services/context.ts';

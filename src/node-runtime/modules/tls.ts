@@ -20,6 +20,17 @@ interface SecureOptions extends ConnectOptions, SocketOptions {
   readonly servername?: string;
 }
 
+const sessionMethods = {
+  getPeerCertificate: (): object => ({}),
+  getCertificate: (): object => ({}),
+  getProtocol: (): string => 'TLSv1.3',
+  getCipher: (): object => ({ name: 'none', standardName: 'none', version: 'TLSv1.3' }),
+  getSession: (): undefined => undefined,
+  isSessionReused: (): boolean => false,
+  setServername(): void {},
+  setMaxSendFragment: (): boolean => true,
+};
+
 export function makeTls({ module, realm }: ModuleContext): unknown {
   const net = module('net') as { Socket: SocketClass; Server: ServerClass };
   class TLSSocket extends net.Socket {
@@ -29,18 +40,8 @@ export function makeTls({ module, realm }: ModuleContext): unknown {
     alpnProtocol = false;
     /** Packages that speak HTTP/2 look here for a class of Node's own, in case they need it. */
     readonly _handle = { _parentWrap: {} };
-
-    getPeerCertificate = (): object => ({});
-    getCertificate = (): object => ({});
-    getProtocol = (): string => 'TLSv1.3';
-    getCipher = (): object => ({ name: 'none', standardName: 'none', version: 'TLSv1.3' });
-    getSession = (): undefined => undefined;
-    isSessionReused = (): boolean => false;
-    setServername(): void {}
-    setMaxSendFragment(): boolean {
-      return true;
-    }
   }
+  Object.assign(TLSSocket.prototype, sessionMethods);
   const secured = (socket: Secure): void => {
     socket.emit('secureConnect');
   };
@@ -50,7 +51,7 @@ export function makeTls({ module, realm }: ModuleContext): unknown {
     const socket = (plain ?? new TLSSocket(options)) as Secure;
     if (callback !== null) socket.once('secureConnect', callback);
     if (plain !== undefined) {
-      Object.assign(plain, { authorized: true, encrypted: true });
+      Object.assign(plain, sessionMethods, { authorized: true, encrypted: true });
       realm.nextTick(() => secured(socket));
       return socket;
     }

@@ -151,9 +151,8 @@ export const appliesTo = (action: EffectAction, effect: EffectKind): boolean =>
   (effectActions[action] as ActionInfo).on.includes(effect);
 
 export const onlyReads = ({ operation }: Effect): boolean =>
-  /^(SELECT|[HM]?GET(ALL)?|H?EXISTS|SISMEMBER|SMEMBERS|LRANGE|HEAD|find|getMore|aggregate|count|distinct)\b/.test(
-    operation,
-  );
+  /^(SELECT|[HM]?GET(ALL)?|H?EXISTS|SISMEMBER|SMEMBERS|LRANGE|HEAD)\b/.test(operation) ||
+  /^(find|getMore|aggregate|count|distinct)\b/.test(operation);
 
 export const pointFaultFields = {
   point: pointSchema,

@@ -42,7 +42,7 @@ export interface ServerRunner {
   prepare(): void;
   /** Starts the server if none is free. Throws InvalidInputError if its program is missing. */
   acquire(program: ServerProgram): RealServer;
-  /** By machine, responses of an earlier run. They are used as long as the requests are the same. */
+  /** By machine, responses of an earlier run. They are used while the requests are the same. */
   readonly recorded?: Readonly<Record<string, Responses>> | undefined;
   /** The server runs although its responses are recorded, and a difference is reported. */
   readonly compares?: boolean;

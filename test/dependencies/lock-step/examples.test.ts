@@ -1,0 +1,74 @@
+/** The examples pass, and fail at their planted bugs. A failure replays without its server. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { payments } from '../../../examples/databases/payments.ts';
+import { trial } from '../../../src/index.ts';
+import { readResponses, responsesText } from '../../../src/sweep/results/responses-file.ts';
+import { lacks } from './kit.ts';
+
+const root = join(import.meta.dirname, '../../..');
+function scratch() {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal-lock-step-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+describe.each([
+  ['mongodb', 'SEED_mongodb', 'ORDEAL_MONGOD'],
+  ['mysql', 'SEED_mysql', 'ORDEAL_MYSQLD'],
+])('%s', (store, seed, variable) => {
+  const correct = payments(store, false);
+
+  it.skipIf(lacks(correct.machines.db))('finds the bug, and replays it', async () => {
+    const name = `${store}-bug`;
+    expect((await trial({ ...correct, name }, { seed })).result.verdict).toBe('pass');
+    const [reports, temporary] = [scratch(), scratch()];
+    const ordeal = (words, env = {}) =>
+      spawnSync(
+        process.execPath,
+        [
+          'bin/ordeal.js',
+          ...words,
+          `examples/databases/${name}.ts`,
+          '--seed',
+          seed,
+          '--output-dir',
+          reports,
+        ],
+        { cwd: root, encoding: 'utf8', env: { ...process.env, TMPDIR: temporary, ...env } },
+      );
+    const found = ordeal(['run', '--no-shrink', '-j', '1']);
+    expect(found).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining(`${store}-store.mjs:`),
+    });
+    await expect
+      .poll(() => readdirSync(temporary).filter((one) => one.startsWith('ordeal-')))
+      .toEqual([]);
+    const without = { [variable]: '/absent' };
+    expect(ordeal(['run'], without)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('/absent is not a program'),
+    });
+    const [digest] = /\b[\da-f]{16}\b/.exec(found.stdout);
+    expect(ordeal(['replay'], without)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining(digest),
+    });
+  });
+});
+
+it('saves no responses with a credential, and rejects a newer file', () => {
+  const responses = { db: [[1, '"a secret"']] };
+  expect(responsesText(responses, () => '[redacted]')).toBeUndefined();
+  const [folder, text] = [scratch(), responsesText(responses, (value) => value)];
+  const read = (content) => {
+    writeFileSync(join(folder, 'plan.responses.json'), content);
+    return readResponses([join(folder, 'plan.json')]);
+  };
+  expect(read(text)).toEqual(responses);
+  expect(() => read(text.replace('"version":1', '"version":2'))).toThrow('format version 2');
+});

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { Recording } from '../../src/services/lock-step/recording.ts';
+
+/** The server adds up what it is sent, from `start`. */
+function run(requests, { start = 0, ...given } = {}) {
+  const [warned, state] = [[], { started: 0 }];
+  const acquire = () => ({ number: state.started++, release() {} });
+  const context = { findings: { warnings: { add: (rule) => warned.push(rule) } } };
+  const trial = { name: 'db', context, servers: { prepare() {}, acquire, ...given } };
+  const recording = new Recording(trial, {}, () => ({ sum: start }));
+  const sums = requests.map((n) =>
+    recording.step('add', `${n}`, (one) => Object.assign(one, { sum: one.sum + n }).sum),
+  );
+  return { sums, warned, ...state, recorded: { db: recording.responses } };
+}
+
+const { recorded } = run([1, 2, 3]);
+
+it('replays without a server', () => {
+  expect(run([1, 2, 3], { recorded })).toMatchObject({ sums: [1, 3, 6], started: 0 });
+});
+
+it('lets the server catch up when a request differs', () => {
+  expect(run([1, 5, 3], { recorded })).toMatchObject({ sums: [1, 6, 9], started: 1 });
+});
+
+it('reports a server that responds differently, and keeps to the recording', () => {
+  expect(run([1, 2, 3], { recorded, compares: true }).warned).toEqual([]);
+  expect(run([1, 2, 3], { recorded, compares: true, start: 7 })).toMatchObject({
+    sums: [1, 3, 6],
+    warned: ['server-not-deterministic'],
+  });
+});
