@@ -135,8 +135,8 @@ describe('layouts', () => {
 describe('obstacles', () => {
   it('names all at once, and only what is used', () => {
     const { obstacles } = read({
-      'a/package.json': { dependencies: { kafkajs: '*', mysql2: '*', amqplib: '*' } },
-      'a/index.js': `${kafka}require('mongoose'); new PrismaClient(); orm({ dialect: 'mysql' });`,
+      'a/package.json': { dependencies: { kafkajs: '*', tedious: '*', amqplib: '*' } },
+      'a/index.js': `${kafka}require('sqlite3'); new PrismaClient(); orm({ dialect: 'mssql' });`,
       'b/package.json': { scripts: { start: 'node gone.js' }, dependencies: { express: '*' } },
       'c/go.mod': '',
       'd/package.json': '{\n"name": }',
@@ -147,8 +147,8 @@ describe('obstacles', () => {
     const expected = [
       'd/package.json:2',
       'not installed in a',
-      'MongoDB',
-      'MySQL',
+      'SQLite',
+      'SQL Server',
       'Prisma',
       'b/package.json',
       'debezium',

@@ -17,8 +17,8 @@ function scratch() {
 }
 
 describe.each([
-  ['mongodb', 'SEED_mongodb', 'ORDEAL_MONGOD'],
-  ['mysql', 'SEED_mysql', 'ORDEAL_MYSQLD'],
+  ['mongodb', '1', 'ORDEAL_MONGOD'],
+  ['mysql', '2', 'ORDEAL_MYSQLD'],
 ])('%s', (store, seed, variable) => {
   const correct = payments(store, false);
 

@@ -96,7 +96,7 @@ it.each<[string, object, string[]]>([
   ["const { createClient } = require('redis');", {}, ['cache']],
   ["import type { Redis } from 'ioredis';\n// import 'redis';", { ioredis: '5' }, []],
   ["import 'drizzle-orm/node-postgres';", { pg: '8' }, ['db']],
-  ["import 'typeorm';", { mysql2: '3' }, []],
+  ["import 'typeorm';", { mysql2: '3' }, ['db']],
 ])('finds the needs of %j with the dependencies %j', (source, dependencies, machines) => {
   const files = { 'main.js': "import './a.js';", 'a.js': source };
   const project = writePackage({ ...files, 'package.json': JSON.stringify({ dependencies }) });

@@ -2,6 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { mongodb } from '../../../src/mongodb.ts';
+import { lacks } from '../../dependencies/lock-step/kit.ts';
 import { client, consumer, initOf, server } from './project.ts';
 
 const relay = `${client}${consumer("await send('bills', message.value);")}`;
@@ -43,14 +45,16 @@ it('leaves out a library, and runs a job that only creates topics first', async 
 });
 
 it('reports a missing database once, writes no workflow, and blames no service', async () => {
-  const source = `import { MongoClient } from 'mongodb';
-    await new MongoClient('mongodb://store:27017', { serverSelectionTimeoutMS: 500 }).connect();
+  const source = `import { connect } from 'node:net';
+    import { once } from 'node:events';
+    if (process.env.MACHINE === 'none') await import('cassandra-driver');
+    await once(connect(9042, 'store'), 'data');
     ${relay}`;
   const { project, stdout, code, run } = await initOf(source, {
     'mail/package.json': '{ "scripts": { "start": "node index.mjs" } }',
     'mail/index.mjs': source,
   });
-  expect(obstaclesIn(stdout)).toEqual([expect.stringMatching(/^- mail, .*: MongoDB/)]);
+  expect(obstaclesIn(stdout)).toEqual([expect.stringMatching(/^- mail, .*: Cassandra/)]);
   expect(stdout).not.toContain('ordeal run');
   expect([
     code,
@@ -58,7 +62,7 @@ it('reports a missing database once, writes no workflow, and blames no service',
   ]).toEqual([64]);
   expect(await run()).toEqual({
     code: 2,
-    output: expect.stringContaining('never reached store:27017'),
+    output: expect.stringContaining('never reached store:9042'),
   });
 });
 
@@ -94,4 +98,15 @@ it('does not let a consumer idle that silently reads nothing', async () => {
   });
   expect(obstaclesIn(stdout)).toEqual([expect.stringContaining('mail: It has a consumer')]);
   expect(written).not.toContain('mayIdle');
+});
+
+it.skipIf(lacks(mongodb()))('proposes a flow into a collection', async () => {
+  const { written, stdout } = await initOf(`import { MongoClient } from 'mongodb';
+    ${client}
+    const scans = new MongoClient('mongodb://store:27017/shop').db().collection('scans');
+    const consumer = kafka.consumer({ groupId: 'scans' });
+    await consumer.subscribe({ topic: 'scans', fromBeginning: true });
+    await consumer.run({ eachMessage: ({ message }) => scans.insertOne(JSON.parse(message.value)) });`);
+  expect(obstaclesIn(stdout)).toEqual([]);
+  expect(written).toMatch(/mongodb\(\).*store:27017.*collection: 'scans'/s);
 });
