@@ -50,7 +50,7 @@ describe.each([
       .toEqual([]);
     const without = { [variable]: '/absent' };
     expect(ordeal(['run'], without)).toMatchObject({
-      status: 2,
+      status: 64,
       stderr: expect.stringContaining('/absent is not a program'),
     });
     const [digest] = /\b[\da-f]{16}\b/.exec(found.stdout);

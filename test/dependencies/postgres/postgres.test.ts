@@ -245,7 +245,7 @@ describe('errors', () => {
     expect(() => postgres({ invariants: [{ name: 'x' }] })).toThrow('invariants.0.holds');
     const machines = { app: { entry: here('writer.mjs') } };
     expect(() => scenario({ ...base, machines, ...stored() })).toThrow(
-      'add postgres() to machines',
+      'add postgres() or mysql() to machines',
     );
     await expect(write([], { db: { init: 'crate table' } })).rejects.toThrow(
       'machines.db.init: syntax error',
