@@ -22,7 +22,12 @@ export const mongodbCalls = (server: string, _: unknown, context: ServiceContext
   commandsOn(context, server).map((origin) => {
     const { operation, text: request, reply, doneUs, isWrite, error } = origin;
     return {
-      ...{ origin, operation, request, reply, doneUs, isWrite },
+      origin,
+      operation,
+      request,
+      reply,
+      doneUs,
+      isWrite,
       isFailed: error !== null || reply === null,
       addsTo: isWrite ? /^insert (.*)/.exec(operation)?.[1] : undefined,
       tell: (story) => tellCommand(story, origin),

@@ -59,8 +59,14 @@ export class Greeter {
   #hello(service: string, { clock }: Host): Document {
     const me = `${this.#trial.name}:${port}`;
     return {
-      ...{ ismaster: true, isWritablePrimary: true, helloOk: true, secondary: false },
-      ...{ setName: this.#given ?? this.#nameInUrlOf(service), hosts: [me], primary: me, me },
+      ismaster: true,
+      isWritablePrimary: true,
+      helloOk: true,
+      secondary: false,
+      setName: this.#given ?? this.#nameInUrlOf(service),
+      hosts: [me],
+      primary: me,
+      me,
       maxBsonObjectSize: 16 << 20,
       // Each command is encoded again as one document.
       maxMessageSizeBytes: 16 << 20,

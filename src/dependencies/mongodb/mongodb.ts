@@ -48,7 +48,11 @@ export function mongodb(options: MongodbOptions = {}): DependencyMachine {
       ['MONGO_URL', 'MONGO_URI', 'MONGODB_URL', 'MONGODB_URI'].map((name) => [name, url]),
     );
   const dependency: Dependency = {
-    ...{ kind: 'mongodb', port, standIn: `MongoDB ${standIn}`, packages: [], server },
+    kind: 'mongodb',
+    port,
+    standIn: `MongoDB ${standIn}`,
+    packages: [],
+    server,
     isDurable: true,
     watches: 'collection',
     reportsWrites: true,

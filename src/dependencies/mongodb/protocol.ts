@@ -45,7 +45,10 @@ export function mongodbProtocol(): Protocol {
 /** The labels are those by which a driver decides what to retry. */
 function errorFor(command: Document, isRetriable: boolean, variant: number): Document {
   const error = (code: number, codeName: string, errmsg: string, label?: string): Document => ({
-    ...{ ok: 0, errmsg, code, codeName },
+    ok: 0,
+    errmsg,
+    code,
+    codeName,
     ...(label && { errorLabels: [label] }),
   });
   const name = nameOf(command);

@@ -161,7 +161,11 @@ export class MongoServer extends LockStepServer<MongoDriver> {
       server: this.trial.name,
       operation,
       text: details === '{}' ? operation : `${operation} ${details}`,
-      ...{ reply: null, error: null, isTransient: false, isWrite: false, doneUs: Infinity },
+      reply: null,
+      error: null,
+      isTransient: false,
+      isWrite: false,
+      doneUs: Infinity,
     };
     if (reads.test(name) || writes.test(name)) this.commands.push(command);
     if (statistics.test(name) && !/^buildInfo$/i.test(name)) this.warnOfChance(name);

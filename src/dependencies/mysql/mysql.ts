@@ -53,7 +53,11 @@ export function mysql(options: MysqlOptions = {}): DependencyMachine {
     launch,
   };
   const dependency: Dependency = {
-    ...{ kind: 'mysql', port, standIn: `MySQL ${standIn}`, packages: [], server },
+    kind: 'mysql',
+    port,
+    standIn: `MySQL ${standIn}`,
+    packages: [],
+    server,
     isDurable: true,
     watches: 'sql',
     delays: [300, 1_500].map((holdMs) => ({ kind: 'slow-commit', holdMs, durationMs: 4_000 })),
@@ -62,8 +66,11 @@ export function mysql(options: MysqlOptions = {}): DependencyMachine {
     failingOperations: (context, service) => failingStatements(context, service, 'mysql'),
     env: (host) => ({
       DATABASE_URL: `mysql://root:root@${host}:${port}/${defaultDatabase}`,
-      ...{ MYSQL_HOST: host, MYSQL_PORT: String(port) },
-      ...{ MYSQL_USER: 'root', MYSQL_PASSWORD: 'root', MYSQL_DATABASE: defaultDatabase },
+      MYSQL_HOST: host,
+      MYSQL_PORT: String(port),
+      MYSQL_USER: 'root',
+      MYSQL_PASSWORD: 'root',
+      MYSQL_DATABASE: defaultDatabase,
     }),
     commandEnv: (host) => ({
       SPRING_DATASOURCE_URL: `jdbc:mysql://${host}:${port}/${defaultDatabase}`,
