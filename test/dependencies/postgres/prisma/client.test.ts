@@ -1,9 +1,14 @@
-import { describe, expect, it } from 'vitest';
+import { execFileSync } from 'node:child_process';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { flow, trial } from '../../../../src/index.ts';
 import { postgres } from '../../../../src/postgres.ts';
 import { base, id, script } from '../../../kafka-suite/services/kit.ts';
 
 const here = (name) => new URL(name, import.meta.url);
+beforeAll(() => {
+  execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: here('.') });
+});
+
 const run = (client, file, app = {}, more = {}) =>
   trial(
     {
