@@ -7,7 +7,8 @@ import { mongodbProtocol } from './protocol.ts';
 
 const standIn =
   'ran in lock-step, as a replica set of one member. A command runs alone until it waits for a ' +
-  'transaction, a crash keeps every write, and TTL indexes delete nothing.';
+  'transaction, and a crash keeps every write. A transaction ends 5 s after its connection. ' +
+  'Read and write concerns, maxTimeMS and TTL indexes have no effect.';
 
 /** The server's own timeouts would count real time. */
 const parameters = [

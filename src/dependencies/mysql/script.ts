@@ -18,7 +18,9 @@ export function statementsOf(script: string, name: string): InitStep<string>[] {
   let database: string | null = null;
   let [at, line, firstLine, sql, delimiter] = [0, 1, 1, '', ';'];
   const end = (): void => {
-    if (refused.test(sql))
+    // The server runs what is in a versioned comment, as in `/*!80000 SET GLOBAL … */`.
+    const plain = sql.replace(/\/\*M?!\d*|\/\*.*?\*\/|\*\//gs, ' ').trim();
+    if (refused.test(plain))
       throw new Error(`line ${firstLine}: ${sql.slice(0, 40)} is not supported: remove it`);
     const used = /^use\s+`?([^`\s]+)/i.exec(sql)?.[1];
     // A database is created when it is used, so a script may find it there already.
@@ -27,7 +29,7 @@ export function statementsOf(script: string, name: string): InitStep<string>[] {
       '$1 if not exists ',
     );
     if (used !== undefined) database = used;
-    else if (sql !== '' && !skipped.test(sql))
+    else if (sql !== '' && !skipped.test(plain))
       steps.push({ place: `${name}, line ${firstLine}`, database, command });
     sql = '';
   };

@@ -1,10 +1,11 @@
 /** The examples pass, and fail at their planted bugs. A failure replays without its server. */
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { payments } from '../../../examples/databases/payments.ts';
+import { statementsOf } from '../../../src/dependencies/mysql/script.ts';
 import { trial } from '../../../src/index.ts';
 import { readResponses, responsesText } from '../../../src/sweep/results/responses-file.ts';
 import { lacks } from './kit.ts';
@@ -59,6 +60,42 @@ describe.each([
       stdout: expect.stringContaining(digest),
     });
   });
+});
+
+it.skipIf(lacks(payments('mongodb', false).machines.db)).each(['SIGINT', 'SIGKILL'])(
+  'leaves no server behind after %s',
+  async (signal) => {
+    const [reports, TMPDIR] = [scratch(), scratch()];
+    const words = [
+      'run',
+      'examples/databases/mongodb-payments.ts',
+      '-j',
+      '1',
+      '--output-dir',
+      reports,
+    ];
+    const options = { cwd: root, env: { ...process.env, TMPDIR }, stdio: 'ignore', detached: true };
+    const child = spawn(process.execPath, ['bin/ordeal.js', ...words], options);
+    const servers = () =>
+      spawnSync('ps', ['-eo', 'args'], { encoding: 'utf8' })
+        .stdout.split('\n')
+        .filter((line) => line.includes(`--dbpath=${TMPDIR}`));
+    await expect.poll(servers).toHaveLength(1);
+    // The group includes the worker.
+    process.kill(-child.pid, signal);
+    await expect.poll(servers).toEqual([]);
+    await expect
+      .poll(() => readdirSync(TMPDIR).filter((one) => one.startsWith('ordeal-')))
+      .toEqual([]);
+  },
+);
+
+it('reads a versioned comment of an init script as a statement', () => {
+  const script = '/*!80000 SET GLOBAL max_connections = 1 */; /*!40101 SET NAMES utf8 */;';
+  expect(statementsOf(script, 'a').map(({ command }) => command)).toEqual([
+    '/*!40101 SET NAMES utf8 */',
+  ]);
+  expect(() => statementsOf('/*!80000 SHUTDOWN */;', 'a')).toThrow('is not supported');
 });
 
 it('saves no responses with a credential, and rejects a newer file', () => {
