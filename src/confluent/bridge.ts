@@ -8,12 +8,11 @@ import type { Host } from '../host/host.ts';
 import type { Timer } from '../host/timers.ts';
 import type { AddonContext } from '../node-runtime/addons.ts';
 import { RefusedError } from '../node-runtime/loader/refused.ts';
-import { currentSite, withSite } from '../node-runtime/probe/current-site.ts';
-import type { SourceSite } from '../node-runtime/probe/probe.ts';
+import { type Cause, currentCause, withCause } from '../node-runtime/probe/current-site.ts';
 import { plainErrorOf } from './errors.ts';
 
 export type Callback = (...values: unknown[]) => void;
-export type Site = SourceSite | null;
+export type Site = Cause | null;
 /** Puts a difference from librdkafka into the trial's result. */
 export type Report = (name: string, message: string) => void;
 
@@ -54,7 +53,7 @@ export class Bridge {
 
   /** The user's line that led to the running call. Null unless the trial runs with call sites. */
   site(): Site {
-    return this.realm.probe === null ? null : currentSite();
+    return this.realm.probe === null ? null : currentCause();
   }
 
   /** Also reported in the result, because a service may catch the error and go on. */
@@ -87,7 +86,7 @@ export class Bridge {
     const site = this.site();
     return (...values) => {
       const call = (): void => callback(...values);
-      this.post(site === null ? call : () => withSite(site, call));
+      this.post(site === null ? call : () => withCause(site, call));
       release();
     };
   }

@@ -10,7 +10,7 @@ import type {
   Network,
 } from '../../host/network.ts';
 import { machineOf } from '../../node-runtime/modules/addresses.ts';
-import { withSite } from '../../node-runtime/probe/current-site.ts';
+import { withCause } from '../../node-runtime/probe/current-site.ts';
 import type { Bridge, Site } from '../bridge.ts';
 import { codes } from '../errors.ts';
 import type { Login } from './login.ts';
@@ -83,7 +83,7 @@ export class ClientNetwork implements Network {
       peer: connection.peer,
       write(frame) {
         const site = sites.get((frame[4]! << 8) | frame[5]!)?.(frame) ?? null;
-        withSite(site, () => probe.wrote(probed, frame));
+        withCause(site, () => probe.wrote(probed, frame));
         return connection.write(frame);
       },
       pauseReading: () => connection.pauseReading(),

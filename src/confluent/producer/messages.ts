@@ -1,9 +1,11 @@
 /** Converts between the arguments and reports of `produce` and the records of our client. */
+
 import type { RecordHeader } from '../../kafka/client/produce/producer-types.ts';
 import { produceApi } from '../../kafka/protocol/apis/00-produce.ts';
 import { decodeRequest, decodeRequestHeader } from '../../kafka/protocol/message.ts';
 import { readRecords } from '../../kafka/records/reader.ts';
 import { utf8 } from '../../kafka/security/sasl/encoding.ts';
+import { union } from '../../node-runtime/probe/work.ts';
 import type { Bridge, Site } from '../bridge.ts';
 import type { Session } from '../connection/session.ts';
 import type { Delivery, Message } from './outbox.ts';
@@ -54,17 +56,16 @@ export function reportForJs(
   };
 }
 
-/** The line that produced the first record of a Produce request, which has one batch. */
+/** The line that produced the first record of a Produce request, and the work of all. */
 export function siteOfProduce(session: Session, sent: Iterable<Message>, frame: Uint8Array): Site {
   const { apiVersion } = decodeRequestHeader(frame, 4);
   const { name, topicId, partitionData } = decodeRequest(produceApi, apiVersion, frame, 4).body
     .topicData[0]!;
   const topic = name || session.parts.cache.topicNameOf(topicId);
   const { index, records } = partitionData[0]!;
-  const [first] = readRecords(records!);
-  for (const { site, timestamp, ...message } of sent) {
-    if (message.topic === topic && message.partition === index && timestamp === first?.timestamp)
-      return site;
-  }
-  return null;
+  const times = new Set(readRecords(records!).map(({ timestamp }) => timestamp));
+  const causes = [...sent]
+    .filter((one) => one.topic === topic && one.partition === index && times.has(one.timestamp))
+    .map(({ site }) => site);
+  return { site: causes[0]?.site ?? null, work: union(causes.map((one) => one?.work ?? null)) };
 }

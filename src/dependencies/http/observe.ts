@@ -1,6 +1,8 @@
 /** Records the calls to endpoints and the requests of the load, and checks that some succeeded. */
 
 import type { ServiceContext } from '../../services/context.ts';
+import { recorded } from '../../services/effects/effects.ts';
+import { handlingOfRequest } from '../../services/effects/handlings.ts';
 import type { World } from '../../sim/world.ts';
 import { describeOutcome } from './client.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -46,9 +48,11 @@ export function recordAttempt(
   const served = all.findLast(({ responses }) => (responses.get(peer) ?? -1) >= attempt.sentUs);
   const { incarnation = 0 } =
     served ?? all.findLast(({ startedUs }) => startedUs <= attempt.sentUs) ?? {};
-  const site = served?.code.responseSites.get(peer);
+  const site = served?.code.responseSites.get(peer) ?? null;
+  const receiver = processes.of({ machine, incarnation });
+  const work = (receiver && handlingOfRequest(receiver, peer, attempt.sentUs)?.works[0]) ?? null;
   const respondedUs = served?.responses.get(peer) ?? -1;
-  const origin = { machine, incarnation, atUs: now(), ...(site ? { site } : {}) };
+  const origin = { machine, incarnation, atUs: now(), ...recorded({ site, work }) };
   effects.add<RequestEvent>({ is: 'request', ...origin, ...attempt, respondedUs });
 }
 

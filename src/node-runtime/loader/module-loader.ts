@@ -9,7 +9,6 @@ import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AddonLoader } from '../addons.ts';
 import { codedError } from '../modules/coded-error.ts';
-import { keepSitesIn } from '../probe/libraries.ts';
 import type { CodeCounts } from '../source/counters.ts';
 import { explainAddonFailure } from './addon-failure.ts';
 import { CommonJs, type Require, type ScriptModule } from './commonjs.ts';
@@ -43,6 +42,8 @@ export interface LoaderOptions {
   readonly given: (specifier: string, from: string) => unknown;
   /** Whether user files are instrumented for a probe. */
   readonly isProbed?: boolean;
+  /** Called when a CommonJS file has run. */
+  readonly loaded?: (path: string, exports: unknown) => void;
   /** If set, user files count their statements and branches in it. */
   readonly counts?: CodeCounts | undefined;
   /** User code reports its comparisons to the global `__compared`. */
@@ -77,7 +78,7 @@ export class ModuleLoader {
       ...options,
       run: (module, filename, text) => this.#runScript(module, filename, text),
       loading: (filename) => this.#notePackage(filename),
-      loaded: options.isProbed ? keepSitesIn : () => {},
+      loaded: options.loaded ?? (() => {}),
     });
   }
 

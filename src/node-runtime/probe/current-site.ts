@@ -1,30 +1,39 @@
 /** The user's call on whose behalf code is running. It follows promises, ticks and timers. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { SourceSite } from './probe.ts';
+import type { Work } from './work.ts';
 
-const storage = new AsyncLocalStorage<SourceSite | null>();
+/** A call of user code, and the inputs that it was made for. */
+export interface Cause {
+  readonly site: SourceSite | null;
+  readonly work: Work | null;
+}
+
+const storage = new AsyncLocalStorage<Cause | null>();
 
 /** Null without a probe, and in code that no call of user code led to. */
-export const currentSite = (): SourceSite | null => storage.getStore() ?? null;
+export const currentCause = (): Cause | null => storage.getStore() ?? null;
 
-export function setCurrentSite(site: SourceSite | null): void {
-  if (site !== currentSite()) storage.enterWith(site);
+export const currentSite = (): SourceSite | null => currentCause()?.site ?? null;
+
+export function setCause(cause: Cause | null): void {
+  if (cause !== currentCause()) storage.enterWith(cause);
 }
 
 /** Unlike `AsyncLocalStorage.run`, this leaves the program's own storages as `task` set them. */
-export function withSite<T>(site: SourceSite | null, task: () => T): T {
-  const outer = currentSite();
-  setCurrentSite(site);
+export function withCause<T>(cause: Cause | null, task: () => T): T {
+  const outer = currentCause();
+  setCause(cause);
   try {
     return task();
   } finally {
-    setCurrentSite(outer);
+    setCause(outer);
   }
 }
 
-export function bindSite<T extends () => void>(task: T): T {
-  const site = currentSite();
-  return (() => withSite(site, task)) as T;
+export function bindCause<T extends () => void>(task: T): T {
+  const cause = currentCause();
+  return (() => withCause(cause, task)) as T;
 }
 
 /**

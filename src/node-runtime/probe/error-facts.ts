@@ -11,3 +11,8 @@ export function factsOf(error: unknown): { name: string; message: string } {
     return { name: typeof error, message: '' };
   }
 }
+
+export function textOf(error: unknown): string {
+  const { name, message } = factsOf(error);
+  return `${name}: ${message}`;
+}

@@ -3,16 +3,24 @@
  * one. The frame puts the previous site back before control returns to its caller, so a library
  * that calls a user's handler continues under its own site.
  */
+import { types } from 'node:util';
 import { getOrCreate } from '../../base/collections.ts';
-import { currentSite, setCurrentSite, withSite } from './current-site.ts';
+import { Attribution, type CallKind, type Ledger, type UserCall } from './attribution.ts';
+import { type Cause, currentCause, setCause, withCause } from './current-site.ts';
+import { textOf } from './error-facts.ts';
 import type { SourceSite } from './probe.ts';
+import type { Scope } from './scope.ts';
+import type { Tag } from './tags.ts';
+import type { Work, WorkStep } from './work.ts';
 
 /** What frames report to. */
-export interface FrameEvents {
-  called(site: SourceSite): void;
+export interface FrameEvents extends Ledger {
+  /** The call of user code that has not returned yet. */
+  active: UserCall | null;
+  called(call: UserCall): void;
   awaits(site: SourceSite): () => void;
   /** An error passes a line of user code. */
-  note(error: unknown, site: SourceSite): void;
+  note(error: unknown, site: SourceSite, works: readonly Work[]): void;
   /** An error leaves a function. */
   threw(error: unknown): void;
 }
@@ -43,47 +51,114 @@ function withCaller(site: SourceSite, parent: SourceSite | null): SourceSite {
   return getOrCreate(byCaller, caller, () => ({ ...site, caller }));
 }
 
-export class Frame {
+export class Frame extends Attribution {
   /** The number of the statement, call or await that is running. */
   at = -1;
   readonly #parent: SourceSite | null;
   readonly #events: FrameEvents;
-  /** The site to put back; undefined while this frame has not changed it. */
-  #outer: SourceSite | null | undefined;
+  /** The cause to put back; undefined while this frame has not changed it. */
+  #outer: Cause | null | undefined;
+  #outerCall: UserCall | null = null;
   #resume: (() => void) | null = null;
+  /** The last call of the running statement. */
+  #call: UserCall | null = null;
+  #waits: WorkStep[] = [];
+  /** A synchronous function that user code has called. A handling does not end in one. */
+  #isHelper = false;
+  #error: { readonly value: unknown; readonly works: readonly Work[] } | null = null;
 
   /** `parent` is null unless user code called the function. */
   constructor(events: FrameEvents, parent: SourceSite | null = null) {
+    super(events);
     this.#parent = parent;
     this.#events = events;
   }
 
+  /** `role` is `catch` for the argument of `.catch()`. */
+  enter(number: number, role: string, values: ArrayLike<unknown>, lexical?: Scope): this {
+    const [cause, { active }] = [currentCause(), this.#events];
+    const isDirect = active !== null && active === cause;
+    if (isDirect) this.#isHelper = !this.enterFrom(active, values) && role !== 'async';
+    else this.enterLater(cause, values, lexical);
+    if (!this.#isHelper) this.#entered(number);
+    const isError = !isDirect && types.isNativeError(values[0]);
+    if (isError || role === 'catch')
+      this.#step('catch', number, { text: isError ? textOf(values[0]) : undefined });
+    return this;
+  }
+
+  /** `isAwaited`: the loop is a `for await`, whose element may be new input. */
+  turn(number: number, element?: unknown, isAwaited = false): Scope {
+    const scope = this.beginTurn(number, element);
+    if (isAwaited) this.received(element, sites[number]!);
+    this.#entered(number);
+    return scope;
+  }
+
+  line(number: number): void {
+    this.at = number;
+    this.passed = this.#call = null;
+    if (this.#isHelper || this.scope.isBorrowed) return;
+    const { work } = this.scope;
+    if (work !== null) this.handlings.ran(work, sites[number]!);
+  }
+
+  /** The function or the turn ends early. `number` is the site of the condition. */
+  branch(number: number): void {
+    this.#step('branch', number, { isInHelper: this.#isHelper });
+  }
+
   /** Spread as the last argument of a call. */
-  call(number: number): readonly never[] {
+  call(number: number, kind?: CallKind): readonly never[] {
     const site = withCaller(sites[number]!, this.#parent);
     positions.set(site, sites[number]!);
     this.at = number;
-    if (this.#outer === undefined) this.#outer = currentSite();
-    setCurrentSite(site);
-    this.#events.called(site);
+    // An interval outlives the input that has started it.
+    const work = kind === 'repeat' ? null : this.workOfCall();
+    this.#call = { site, work, scope: this.scope, kind };
+    if (this.#outer === undefined)
+      [this.#outer, this.#outerCall] = [currentCause(), this.#events.active];
+    setCause(this.#call);
+    this.#events.called(this.#call);
     return noArguments;
   }
 
+  /** The last argument of `push`, `set` and the like. */
+  keep<T>(number: number, how: Tag['how'], isSpread: boolean, value: T): T {
+    const values = isSpread && Array.isArray(value) ? value : [value];
+    this.store(withCaller(sites[number]!, this.#parent), how, values);
+    return value;
+  }
+
+  /** The result of a call that is returned, or that `isDropped`. */
+  result<T>(isDropped: boolean, value: T): T {
+    const { site = null, work } = this.#call ?? {};
+    if (work && types.isPromise(value)) {
+      const step = this.handlings.add(work, 'promise', site);
+      Object.assign(step, { call: site, promise: value, isDropped });
+    }
+    return value;
+  }
+
   leave<T>(value?: T): T | undefined {
-    if (this.#outer !== undefined) setCurrentSite(this.#outer);
+    if (this.#outer !== undefined) {
+      setCause(this.#outer);
+      this.#events.active = this.#outerCall;
+    }
     this.#outer = undefined;
     return value;
   }
 
   /** Returns what to await in place of `value`. It settles in the same microtask turn. */
-  wait(number: number, value: unknown): unknown {
+  wait(number: number, isLast: boolean, value: unknown): unknown {
+    const cause = { site: sites[number]!, work: this.#call?.work ?? this.scope.work };
+    if (cause.work !== null && !this.scope.isBorrowed) this.#awaits(cause, isLast);
     this.next(number);
     const isNative = value instanceof Promise && value.constructor === Promise;
     const then = isNative ? null : (value as { then?: unknown } | null | undefined)?.then;
     if (typeof then !== 'function') return value;
     // Query builders start their work in `then`, which therefore runs under the await's site.
-    const start = (...to: unknown[]) =>
-      withSite(sites[number] ?? null, () => then.apply(value, to));
+    const start = (...to: unknown[]) => withCause(cause, () => then.apply(value, to));
     // biome-ignore lint/suspicious/noThenProperty: it stands in for the user's thenable.
     return { then: start };
   }
@@ -101,20 +176,61 @@ export class Frame {
   }
 
   resumed<T>(value?: T): T | undefined {
-    this.#resume?.();
-    this.#resume = null;
+    const site = sites[this.at];
+    this.#endWait(true);
+    if (site !== undefined) this.received(value, site);
     return value;
   }
 
   note(error: unknown): unknown {
     const site = sites[this.at];
-    this.resumed();
-    if (site !== undefined) this.#events.note(error, site);
+    this.#endWait(false);
+    const earlier = this.#error !== null && this.#error.value === error ? this.#error.works : [];
+    const work = this.#call?.work ?? this.scope.work;
+    const works = [...new Set([...earlier, work, this.scope.work])].filter((one) => one !== null);
+    this.#error = { value: error, works };
+    if (site !== undefined) this.#events.note(error, site, works);
     return error;
+  }
+
+  /** A `catch` clause begins. */
+  caught(number: number): void {
+    const { value, works = [] } = this.#error ?? {};
+    for (const work of works)
+      this.handlings.add(work, 'catch', sites[number]!).text = textOf(value);
+    this.#error = null;
   }
 
   threw(error: unknown): unknown {
     this.#events.threw(this.note(error));
     return error;
+  }
+
+  #entered(number: number): void {
+    if (this.scope.work?.steps.length === 0) this.#step('enter', number, {});
+  }
+
+  #step(did: WorkStep['did'], number: number, more: Partial<WorkStep>): void {
+    const { work, isBorrowed } = this.scope;
+    if (work !== null && !isBorrowed)
+      Object.assign(this.handlings.add(work, did, sites[number] ?? null), more);
+  }
+
+  /** The rest of a batch waits while the function awaits something for one of its records. */
+  #awaits({ site, work }: Cause, isLast: boolean): void {
+    const call = this.#call?.site;
+    this.#waits = [Object.assign(this.handlings.add(work!, 'await', site), { call, isLast })];
+    for (let scope: Scope | null = this.scope; scope !== null; scope = scope.outer) {
+      if (!scope.has(work!) || scope.work === work) continue;
+      const step = this.handlings.add(scope.work!, 'await', site);
+      this.#waits.push(Object.assign(step, { isForOther: true }));
+      return;
+    }
+  }
+
+  #endWait(isOk: boolean): void {
+    for (const step of this.#waits.splice(0)) this.handlings.close(step, isOk);
+    this.#resume?.();
+    this.#resume = null;
   }
 }

@@ -1,19 +1,41 @@
 /**
  * Rewrites a user file so that it reports to a probe. Each function gets a `Frame` (frame.ts):
  *
- *     async function f() { const F = __probe.frame(); try {
- *       F.at = 7; F.resumed(await F.wait(8, a.b(x, ...F.call(9))));
+ *     async function f() { const F = __probe.frame().enter(6, 'async', arguments); try {
+ *       F.line(7); F.resumed(await F.wait(8, true, a.b(F.pass(x), ...F.call(9))));
  *     } catch (E) { throw F.threw(E); } finally { F.leave(); } }
  *
  * The numbers stand for sites. Calls keep their shape, so `this`, optional chains and the order of
  * evaluation are unchanged. No line, stack frame or microtask turn is added.
  */
-import type { AnyNode, CallExpression, ForOfStatement, NewExpression } from 'acorn';
+import type {
+  AnyNode,
+  BlockStatement,
+  CallExpression,
+  ForOfStatement,
+  NewExpression,
+  StaticBlock,
+} from 'acorn';
 import MagicString from 'magic-string';
 import { isUserFile, siteAt } from '../source/sites.ts';
 import type { Source } from '../source/source.ts';
 import { childrenOf, isFunctionNode, parseTree } from '../source/syntax-tree.ts';
+import { argumentsOf, elementOf, enclosing, frame, isLoop, kindOfCall } from './data-flow.ts';
 import { numberOf } from './frame.ts';
+import {
+  calledName,
+  conditionOfExit,
+  containsCall,
+  has,
+  isAwait,
+  isDirective,
+  isInList,
+  isLastAwait,
+  isMarked,
+  nameOf,
+  redeclaresFunction,
+  unlabeled,
+} from './syntax.ts';
 
 /**
  * `initializer`: a default parameter or class field, which runs outside any function body.
@@ -21,16 +43,14 @@ import { numberOf } from './frame.ts';
  */
 type Region = 'top' | 'function' | 'initializer' | 'foreign';
 
-const frame = '__ordeal_frame';
 const error = '__ordeal_error';
-const declareFrame = `;const ${frame} = __probe.frame();`;
+const scopeAt = (depth: number): string => (depth === 0 ? 'undefined' : `__ordeal_scope${depth}`);
 const endFunction = `} catch (${error}) { throw ${frame}.threw(${error}); } finally { ${frame}.leave(); }`;
 const hasFrame = (region: Region): boolean => region === 'top' || region === 'function';
-const mayThrow = /^(Expression|Return|Throw|If|Switch|While|For|ForIn|ForOf)Statement$|^VariableDe/;
 
 export function instrumented(source: Source, format: string): Source {
-  const pass = new Instrumenter(source);
   const program = parseTree(source.code, format);
+  const pass = new Instrumenter(source, program);
   const first = program.body.find((statement) => !isDirective(statement));
   if (first === undefined) return source;
   pass.edits.appendRight(first.start, `;const ${frame} = __probe.topFrame();`);
@@ -42,18 +62,33 @@ export function instrumented(source: Source, format: string): Source {
 class Instrumenter {
   readonly edits: MagicString;
   readonly #source: Source;
+  /** The nodes around the one that is being visited, and that node. */
+  readonly #path: AnyNode[];
+  /** The number of functions and loops with a scope around it. */
+  #depth = 0;
 
-  constructor(source: Source) {
+  constructor(source: Source, program: AnyNode) {
     this.#source = source;
+    this.#path = [program];
     this.edits = new MagicString(source.code);
   }
 
   visit(node: AnyNode, parent: AnyNode, region: Region): void {
-    const inner = (): void => this.#visitNode(node, parent, region);
-    const site = region === 'function' && isMarked(node, parent) ? this.#site(node) : null;
-    if (site === null) inner();
-    else if (isInList(parent)) this.#around(node, `${frame}.at = ${site}; `, '', inner);
-    else this.#around(node, `{ ${frame}.at = ${site}; `, ' }', inner);
+    this.#path.push(node);
+    const siteOf = (call: AnyNode): number | null =>
+      this.#site(nameOf((call as CallExpression).callee));
+    const around = hasFrame(region) ? enclosing(this.#path, this.#source.code, siteOf) : [];
+    const site = hasFrame(region) && isMarked(node, parent) ? this.#site(node) : null;
+    if (site !== null) {
+      const condition = conditionOfExit(this.#path);
+      const branch = condition ? `${frame}.branch(${this.#site(condition) ?? site}); ` : '';
+      const mark = `${frame}.line(${site}); ${branch}`;
+      around.unshift(isInList(parent) ? [mark, ''] : [`{ ${mark}`, ' }']);
+    }
+    for (const [open] of around) this.edits.appendRight(node.start, open);
+    this.#visitNode(node, parent, region);
+    for (const [, close] of around.toReversed()) this.edits.appendLeft(node.end, close);
+    this.#path.pop();
   }
 
   #visitNode(node: AnyNode, parent: AnyNode, region: Region): void {
@@ -76,14 +111,19 @@ class Instrumenter {
       const visit = node === loop ? () => this.#forAwait(loop, region) : children;
       this.#around(node, 'try { ', ` } finally { ${frame}.resumed(); }`, visit);
     } else if (node.type === 'ForOfStatement' && node.await) this.#forAwait(node, region);
-    else this.#control(node, parent, children);
+    else if (node.type === 'ForOfStatement' || (isLoop(node) && has(node, isAwait))) {
+      const { body } = node as ForOfStatement;
+      for (const child of childrenOf(node)) if (child !== body) this.visit(child, node, region);
+      this.#turn(node as ForOfStatement, region);
+    } else this.#control(node, parent, children);
   }
 
   #control(node: AnyNode, parent: AnyNode, children: () => void): void {
     const isCaught = parent.type === 'TryStatement' && parent.finalizer !== node;
     if (node.type === 'AwaitExpression') {
       const site = this.#site(node);
-      const open = site === null ? ` ${frame}.leave(` : ` ${frame}.wait(${site}, `;
+      const wait = `wait(${site}, ${isLastAwait(this.#path)}, `;
+      const open = ` ${frame}.${site === null ? 'leave(' : wait}`;
       const visit = (): void => this.#around(node.argument, open, ')', children);
       this.#around(node, `${frame}.resumed(`, ')', visit);
     } else if (node.type === 'YieldExpression') {
@@ -92,7 +132,9 @@ class Instrumenter {
     } else if (node.type === 'BlockStatement' && (isCaught || parent.type === 'CatchClause')) {
       // The line is noted before a `catch` or `finally` block moves on to other lines.
       const close = ` catch (${error}) { throw ${frame}.note(${error}); } }`;
-      this.#around(node, '{ try ', close, children);
+      const site = parent.type === 'CatchClause' ? this.#site(parent) : null;
+      const caught = site === null ? '' : `${frame}.caught(${site}); `;
+      this.#around(node, `{ ${caught}try `, close, children);
     } else children();
   }
 
@@ -103,23 +145,61 @@ class Instrumenter {
     for (const parameter of isFunctionNode(node) ? node.params : []) {
       this.visit(parameter, node, site === null ? 'foreign' : 'initializer');
     }
-    if (body.type !== 'BlockStatement' && body.type !== 'StaticBlock') {
-      const visit = (): void => this.visit(body, node, region);
-      const open = `{ ${declareFrame} try { ${frame}.at = ${this.#site(body) ?? site}; return `;
-      if (site === null) visit();
-      else this.#around(body, open, ` ${endFunction} }`, visit);
+    if (site === null) {
+      for (const child of body === node ? childrenOf(node) : [body])
+        this.visit(child, node, region);
       return;
     }
+    const enter = this.#enter(node, site);
+    const declare = `;const ${frame} = ${enter}, ${scopeAt(++this.#depth)} = ${frame}.scope;`;
+    if (body.type === 'BlockStatement' || body.type === 'StaticBlock') this.#block(body, declare);
+    else {
+      const open = `{ ${declare} try { ${frame}.line(${this.#site(body) ?? site}); return `;
+      this.#around(body, open, ` ${endFunction} }`, () => this.visit(body, node, region));
+    }
+    this.#depth--;
+  }
+
+  #enter(node: AnyNode, site: number): string {
+    if (!isFunctionNode(node)) return '__probe.frame()';
+    const isCatch = calledName(this.#path.at(-2)) === 'catch';
+    const role = isCatch ? 'catch' : node.async || node.generator ? 'async' : '';
+    const values = argumentsOf(node, this.#source.code, this.edits);
+    return `__probe.frame().enter(${site}, '${role}', ${values}, ${scopeAt(this.#depth)})`;
+  }
+
+  #block(body: BlockStatement | StaticBlock, declare: string): void {
     const statements = body.body.filter((statement) => !isDirective(statement));
     const [first, last] = [statements[0], statements.at(-1)];
-    if (first === undefined || last === undefined) return;
+    if (first === undefined || last === undefined) {
+      this.edits.appendLeft(body.end - 1, declare);
+      return;
+    }
     const visit = (): void => {
-      for (const statement of statements) this.visit(statement, body, region);
+      this.#path.push(body);
+      for (const statement of statements) this.visit(statement, body, 'function');
+      this.#path.pop();
     };
     const whole = { start: first.start, end: last.end };
-    if (site === null) visit();
-    else if (redeclaresFunction(statements)) this.#around(whole, declareFrame, '', visit);
-    else this.#around(whole, `${declareFrame} try { `, ` ${endFunction}`, visit);
+    if (redeclaresFunction(statements)) this.#around(whole, declare, '', visit);
+    else this.#around(whole, `${declare} try { `, ` ${endFunction}`, visit);
+  }
+
+  /** Each turn of a loop has its own scope, because it may work for another record. */
+  #turn(node: ForOfStatement, region: Region): void {
+    const visit = (): void => this.visit(node.body, node, region);
+    const site = this.#site(node);
+    if (site === null) {
+      visit();
+      return;
+    }
+    const element =
+      node.type === 'ForOfStatement' && elementOf(node, this.#source.code, this.edits);
+    const { name = 'undefined', prologue = '' } = element || {};
+    const scope = scopeAt(++this.#depth);
+    const open = `{ const ${scope} = ${frame}.turn(${site}, ${name}, ${node.await === true}); try { `;
+    this.#around(node.body, open + prologue, ` } finally { ${frame}.endTurn(${scope}); } }`, visit);
+    this.#depth--;
   }
 
   #initializer(value: AnyNode, parent: AnyNode): void {
@@ -133,7 +213,7 @@ class Instrumenter {
     const { callee, end } = node;
     const site = this.#site(node.type === 'NewExpression' ? node : nameOf(callee));
     if (site === null || (callee.type === 'Identifier' && callee.name === 'eval')) return;
-    const argument = `...${hasFrame(region) ? frame : '__probe.frame()'}.call(${site})`;
+    const argument = `...${hasFrame(region) ? frame : '__probe.frame()'}.call(${site}${kindOfCall(node)})`;
     const last = node.arguments.at(-1);
     if (last !== undefined) this.edits.appendLeft(last.end, `, ${argument}`);
     else if (callee.end === end) this.edits.appendLeft(end, `(${argument})`);
@@ -146,7 +226,7 @@ class Instrumenter {
     this.visit(left, node, region);
     this.#around(right, ` ${next}, `, ')', () => this.visit(right, node, region));
     const close = ` } catch (${error}) { throw ${frame}.note(${error}); } finally { ${next}); } }`;
-    this.#around(body, `{ ${frame}.resumed(); try { `, close, () => this.visit(body, node, region));
+    this.#around(body, `{ ${frame}.resumed(); try { `, close, () => this.#turn(node, region));
   }
 
   #around(range: { start: number; end: number }, open: string, close: string, visit: () => void) {
@@ -159,46 +239,4 @@ class Instrumenter {
     const at = loc ? this.#source.original(loc.start.line, loc.start.column + 1) : null;
     return at && isUserFile(at.file) ? numberOf(siteAt(at.file, at.line, at.column)) : null;
   }
-}
-
-const isDirective = (node: AnyNode): boolean => 'directive' in node && node.directive !== undefined;
-
-const isInList = ({ type }: AnyNode): boolean =>
-  /^(BlockStatement|StaticBlock|SwitchCase)$/.test(type);
-
-/** Whether a node is a statement whose line is recorded before it runs. */
-function isMarked(node: AnyNode, parent: AnyNode): boolean {
-  if (!mayThrow.test(node.type) || node.type === 'VariableDeclarator') return false;
-  if (parent.type === 'LabeledStatement') return false;
-  return isInList(parent) || node.type !== 'VariableDeclaration';
-}
-
-const unlabeled = (node: AnyNode): AnyNode =>
-  node.type === 'LabeledStatement' ? unlabeled(node.body) : node;
-
-/** The part of a callee that names the function: in a chain over several lines, the method. */
-function nameOf(callee: AnyNode): AnyNode {
-  if (callee.type === 'ParenthesizedExpression') return nameOf(callee.expression);
-  if (callee.type === 'SequenceExpression') return nameOf(callee.expressions.at(-1) ?? callee);
-  return callee.type === 'MemberExpression' ? callee.property : callee;
-}
-
-function containsCall(node: AnyNode): boolean {
-  if (node.type === 'CallExpression' || node.type === 'NewExpression') return true;
-  return !isFunctionNode(node) && childrenOf(node).some(containsCall);
-}
-
-/** A body may declare a function's name twice, but the `try` block around it could not. */
-function redeclaresFunction(statements: readonly AnyNode[]): boolean {
-  const names = statements.flatMap((node) =>
-    node.type === 'FunctionDeclaration' && node.id ? [node.id.name] : [],
-  );
-  if (names.length === 0) return false;
-  const declares = (node: AnyNode): boolean =>
-    node.type === 'VariableDeclaration' && node.kind === 'var'
-      ? node.declarations.some(({ id }) => mentions(id))
-      : !isFunctionNode(node) && childrenOf(node).some(declares);
-  const mentions = (node: AnyNode): boolean =>
-    node.type === 'Identifier' ? names.includes(node.name) : childrenOf(node).some(mentions);
-  return new Set(names).size < names.length || statements.some(declares);
 }

@@ -4,6 +4,9 @@
  * the digest, and it reports the same sites on Node, Deno and Bun.
  */
 
+import type { Handlings } from './handlings.ts';
+import type { Work } from './work.ts';
+
 /** A position in the original source, after source maps. Lines and columns start at 1. */
 export interface SourceSite {
   /** Absolute path. */
@@ -36,16 +39,32 @@ export interface LiveHandle {
 export interface ProbedProcess {
   /** Oldest first; empty after the process has exited. */
   keptAliveBy(): LiveHandle[];
+  /** What it has done for each of its inputs. */
+  readonly handlings?: Handlings;
+}
+
+export interface ProcessClock {
+  /** In microseconds. */
+  now(): number;
+  /** After a kill, code can run to the end of its event. */
+  hasEnded(): boolean;
 }
 
 /** Every method is optional. Sites are interned: a position with its caller is one object. */
 export interface CodeProbe {
   /** A process starts. Later calls belong to it, until `started` is called again. */
   started?(process: ProbedProcess): void;
+  /** The clock for the handlings of the process that starts. */
+  clock?(): ProcessClock;
   /** Bytes given to `socket.write()`, in order, with the user's call that led to them. */
-  wrote?(connection: ProbedConnection, bytes: Uint8Array, site: SourceSite | null): void;
+  wrote?(
+    connection: ProbedConnection,
+    bytes: Uint8Array,
+    site: SourceSite | null,
+    work?: Work | null,
+  ): void;
   /** User code is about to call or construct something; its arguments are evaluated. */
-  called?(site: SourceSite): void;
+  called?(site: SourceSite, work?: Work | null): void;
   /** An exception left a user function. Once per error object, with the innermost user line. */
   threw?(error: { name: string; message: string }, site: SourceSite): void;
   /** User code begins an `await`. The returned function is called when it resumes or rejects. */

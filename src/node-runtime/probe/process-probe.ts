@@ -1,8 +1,12 @@
 /** Connects one process to a `CodeProbe`. It exists only when the program was given a probe. */
-import { currentSite, setCurrentSite, withSite } from './current-site.ts';
-import { factsOf } from './error-facts.ts';
+import type { UserCall } from './attribution.ts';
+import { type Cause, currentCause, currentSite, setCause, withCause } from './current-site.ts';
+import { factsOf, textOf } from './error-facts.ts';
 import { Frame, type FrameEvents } from './frame.ts';
+import { Handlings } from './handlings.ts';
 import type { CodeProbe, LiveHandle, ProbedConnection, SourceSite } from './probe.ts';
+import { Tags } from './tags.ts';
+import type { Work, WorkStep } from './work.ts';
 
 type Method = (this: unknown, ...values: unknown[]) => unknown;
 
@@ -14,9 +18,12 @@ interface Emitter extends Record<'on' | 'addListener' | 'prependListener', unkno
 interface Passage {
   readonly site: SourceSite;
   isReported: boolean;
+  /** Those that have it as a step. */
+  readonly works: Set<Work>;
 }
 
 const nothing = (): void => {};
+const mostPrinted = 300;
 
 export class ProcessProbe implements FrameEvents {
   /** What instrumented code knows as `__probe`. */
@@ -27,12 +34,17 @@ export class ProcessProbe implements FrameEvents {
       this.#topFrames.push(frame);
       return frame;
     },
-    current: currentSite,
-    restore<T>(site: SourceSite | null, value: T): T {
-      setCurrentSite(site);
+    current: (): [Cause | null, UserCall | null] => [currentCause(), this.active],
+    restore: <T>([cause, active]: [Cause | null, UserCall | null], value: T): T => {
+      setCause(cause);
+      this.active = active;
       return value;
     },
   };
+  readonly handlings: Handlings;
+  readonly tags: Tags;
+  active: UserCall | null = null;
+  readonly #timers = new WeakMap<object, WorkStep>();
   /** Empty once the process has exited: code that catches the exit has no effect. */
   #probe: CodeProbe;
   readonly #handles = new Map<object, LiveHandle>();
@@ -46,7 +58,10 @@ export class ProcessProbe implements FrameEvents {
 
   constructor(probe: CodeProbe) {
     this.#probe = probe;
-    probe.started?.({ keptAliveBy: () => [...this.#handles.values()] });
+    const handlings = new Handlings(probe.clock?.() ?? { now: () => 0, hasEnded: () => false });
+    this.handlings = handlings;
+    this.tags = new Tags(handlings);
+    probe.started?.({ keptAliveBy: () => [...this.#handles.values()], handlings });
   }
 
   ended(): void {
@@ -57,22 +72,54 @@ export class ProcessProbe implements FrameEvents {
   /** An event starts with no site, whatever ran before it. */
   event(task: () => void): void {
     this.#thrownValues.clear();
-    this.#lastCall = null;
-    withSite(null, task);
+    this.#lastCall = this.active = null;
+    withCause(null, task);
   }
 
-  called(site: SourceSite): void {
-    this.#lastCall = site;
-    this.#probe.called?.(site);
+  called(call: UserCall): void {
+    this.active = call;
+    this.#lastCall = call.site;
+    this.#probe.called?.(call.site, call.work);
+  }
+
+  /** A request has arrived. Its handlers run under the returned cause. */
+  requested(method: string, peer: string, objects: readonly object[]): Cause {
+    const work = this.handlings.begin({ kind: 'request', method, peer });
+    for (const one of objects) this.tags.set(one, work, 'queued');
+    return { site: null, work };
+  }
+
+  printed(text: string): void {
+    const { work, site = null, scope } = (currentCause() ?? {}) as Partial<UserCall>;
+    if (work && !scope?.isBorrowed)
+      this.handlings.add(work, 'log', site).text = text.slice(0, mostPrinted);
+  }
+
+  /** Only the timers of user code count: libraries set their own for each request. */
+  timerSet(timer: object): void {
+    const { active } = this;
+    if (active?.kind === 'timer' && active.work !== null && active === currentCause())
+      this.#timers.set(timer, this.handlings.add(active.work, 'timer', active.site));
+  }
+
+  timerEnded(timer: object): void {
+    const step = this.#timers.get(timer);
+    if (step !== undefined) this.handlings.close(step);
   }
 
   awaits(site: SourceSite): () => void {
     return this.#probe.awaits?.(site) ?? nothing;
   }
 
-  note(error: unknown, site: SourceSite): void {
+  note(error: unknown, site: SourceSite, works: readonly Work[]): void {
     const passages = this.#passagesFor(error);
-    if (!passages.has(error as object)) passages.set(error as object, { site, isReported: false });
+    if (!passages.has(error as object))
+      passages.set(error as object, { site, isReported: false, works: new Set() });
+    const passage = passages.get(error as object)!;
+    for (const work of works.filter((one) => !passage.works.has(one))) {
+      passage.works.add(work);
+      this.handlings.add(work, 'throw', passage.site).text = textOf(error);
+    }
   }
 
   threw(error: unknown): void {
@@ -106,7 +153,7 @@ export class ProcessProbe implements FrameEvents {
   }
 
   wrote(connection: ProbedConnection, bytes: Uint8Array): void {
-    this.#probe.wrote?.(connection, bytes, currentSite());
+    this.#probe.wrote?.(connection, bytes, currentSite(), currentCause()?.work ?? null);
   }
 
   signaled(signal: string): void {

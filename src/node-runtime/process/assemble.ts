@@ -15,6 +15,7 @@ import { type Replacements, withReplacements } from '../loader/replacements.ts';
 import type { ModuleContext } from '../modules/context.ts';
 import { runtimeModules } from '../modules/registry.ts';
 import { globalTimers } from '../modules/timers.ts';
+import { keepCausesIn } from '../probe/libraries.ts';
 import type { CodeObservers } from '../probe/probe.ts';
 import { resolvers } from '../runtimes/detect.ts';
 import type { Runtime, RuntimeParts } from '../runtimes/runtime.ts';
@@ -106,6 +107,7 @@ export function assemble(assembly: Assembly): Assembled {
     meta: added.meta,
     counts: realm.counts,
     isProbed: realm.probe !== null,
+    loaded: (path, exports) => realm.probe && keepCausesIn(realm.probe, path, exports),
     isCompared: assembly.onStart !== undefined,
   });
   // Ordeal's own packages are not among the modules that foreign code sees.

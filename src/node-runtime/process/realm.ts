@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { realConstructors, useConstructors } from '../../base/function-constructors.ts';
 import type { Host } from '../../host/host.ts';
 import { RefusedError } from '../loader/refused.ts';
-import { bindSite } from '../probe/current-site.ts';
+import { bindCause } from '../probe/current-site.ts';
 import { factsOf } from '../probe/error-facts.ts';
 import type { CodeObservers, LiveHandle } from '../probe/probe.ts';
 import { ProcessProbe } from '../probe/process-probe.ts';
@@ -100,7 +100,7 @@ export class Realm {
     this.onListen = observers.onListen;
     this.onKeyDerived = observers.onKeyDerived;
     this.probe = observers.probe === undefined ? null : new ProcessProbe(observers.probe);
-    if (this.probe !== null) this.bind = bindSite;
+    if (this.probe !== null) this.bind = bindCause;
   }
 
   get hasEnded(): boolean {
@@ -269,6 +269,7 @@ export class Realm {
 
   output(stream: Output, text: string): void {
     if (this.#hasEnded) return;
+    this.probe?.printed(text);
     this.#onOutput(stream, text);
     this.host.log(stream === 'stdout' ? 'info' : 'warn', text.replace(/\n$/, ''));
   }

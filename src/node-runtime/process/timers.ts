@@ -185,6 +185,7 @@ export class ProcessTimers {
     if (this.realm.hasEnded || timeout.isCleared) return;
     if (!timeout.isActive) {
       timeout.isActive = true;
+      this.realm.probe?.timerSet(timeout);
       if (timeout.isReferenced) this.realm.retain(timeout, 'timer');
     }
     timeout.setting++;
@@ -203,6 +204,7 @@ export class ProcessTimers {
     if (!timeout.isActive) return;
     timeout.isActive = false;
     timeout.setting++;
+    this.realm.probe?.timerEnded(timeout);
     if (timeout.isReferenced) this.realm.release(timeout);
   }
 

@@ -5,7 +5,9 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { secondsToMicros } from '../../base/time.ts';
+import type { Cause } from '../../node-runtime/probe/current-site.ts';
 import type { CodeProbe, ProbedProcess, SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { Work } from '../../node-runtime/probe/work.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import { statusOf } from './responses.ts';
 
@@ -32,22 +34,38 @@ export class CodeLog {
   readonly #waiting = new Set<Wait>();
   readonly #longWaits: Wait[] = [];
   /** By port, each run of bytes that one line wrote, with the offset of its end. */
-  readonly #writes = new Map<number, { end: number; readonly site: SourceSite | null }[]>();
+  readonly #writes = new Map<number, (Cause & { end: number })[]>();
   /** By peer, the line that began the last HTTP response. */
   readonly responseSites = new Map<string, SourceSite | null>();
   lastCall: { readonly atUs: Micros; readonly site: SourceSite } | null = null;
+  lastWork: Work | null = null;
   signalHandlers: readonly SourceSite[] = [];
   handles: ProbedProcess | null = null;
 
-  wrote(localPort: number, bytes: Uint8Array, site: SourceSite | null): void {
+  wrote(
+    localPort: number,
+    bytes: Uint8Array,
+    site: SourceSite | null,
+    work: Work | null = null,
+  ): void {
     const runs = this.#writes.get(localPort) ?? [];
     this.#writes.set(localPort, runs);
-    if (runs.at(-1)?.site !== site) runs.push({ end: runs.at(-1)?.end ?? 0, site });
+    const last = runs.at(-1);
+    if (last?.site !== site || last.work !== work) runs.push({ end: last?.end ?? 0, site, work });
     runs.at(-1)!.end += bytes.length;
   }
 
+  lastWrite(localPort: number): Cause | undefined {
+    return this.#writes.get(localPort)?.at(-1);
+  }
+
+  /** @deprecated Use `lastWrite`. */
   siteOfLastWrite(localPort: number): SourceSite | null {
-    return this.#writes.get(localPort)?.at(-1)?.site ?? null;
+    return this.lastWrite(localPort)?.site ?? null;
+  }
+
+  get lastCause(): Cause {
+    return { site: this.lastCall?.site ?? null, work: this.lastWork };
   }
 
   /** The offsets of one port must not decrease between calls. */
@@ -89,16 +107,21 @@ export function probeOf(
     started(handles) {
       current().handles = handles;
     },
-    wrote({ localPort, remoteHost, remotePort }, bytes, site) {
+    clock() {
+      const own = running();
+      return { now, hasEnded: () => own.end !== null };
+    },
+    wrote({ localPort, remoteHost, remotePort }, bytes, site, work) {
       if (statusOf(bytes) !== null) {
         // If a framework responds for a handler, `site` is only a call around it, such as `next()`.
         const isOwnCall = current().lastCall?.site === site;
         current().responseSites.set(`${remoteHost}:${remotePort}`, isOwnCall ? site : null);
       }
-      current().wrote(localPort, bytes, site);
-      if (isServer(remoteHost)) running().wrote(localPort, bytes, site);
+      current().wrote(localPort, bytes, site, work);
+      if (isServer(remoteHost)) running().wrote(localPort, bytes, site, work);
     },
-    called(site) {
+    called(site, work = null) {
+      current().lastWork = work;
       current().lastCall = { atUs: now(), site };
     },
     threw({ name, message }, site) {

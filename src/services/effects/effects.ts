@@ -1,10 +1,15 @@
 /** What the processes of services did, in order of time. Each dependency adds its own events. */
 
 import type { Micros } from '../../base/ids.ts';
+import type { Cause } from '../../node-runtime/probe/current-site.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { Work } from '../../node-runtime/probe/work.ts';
 import type { World } from '../../sim/world.ts';
 import type { ServiceProcesses } from '../machines/processes.ts';
 import { WriteLog } from './writes.ts';
+
+/** A symbol, so that JSON leaves the field out. */
+export const doneFor: unique symbol = Symbol('doneFor');
 
 export interface EventOrigin {
   readonly machine: string;
@@ -14,7 +19,15 @@ export interface EventOrigin {
   readonly atUs: Micros;
   /** The line of the service that caused the event. Set only in a run with `callSites`. */
   readonly site?: SourceSite;
+  /** The inputs whose handling caused it. Set like `site`, unless that is unknown. */
+  readonly [doneFor]?: Work;
 }
+
+/** The fields of an origin that instrumented code has recorded. */
+export const recorded = (cause: Cause | null | undefined): Partial<EventOrigin> => ({
+  ...(cause?.site && { site: cause.site }),
+  ...(cause?.work && { [doneFor]: cause.work }),
+});
 
 export interface ObservedEffect extends EventOrigin {
   readonly is: string;
@@ -31,6 +44,8 @@ export interface ProcessEvent extends EventOrigin {
 /** One write to a server, and what arrived before the next. Each character is one byte. */
 export interface Exchange {
   readonly origin: EventOrigin;
+  /** How the server knows the connection. */
+  readonly peer?: string;
   readonly sent: string;
   received: string;
   /** When the last bytes arrived; Infinity if none did. */
@@ -78,7 +93,7 @@ export class Effects {
     const world = this.#world;
     const [machine, port] = peer.split(':') as [string, string];
     const incarnation = world.machine(machine).incarnationOfPort(Number(port));
-    const site = this.#processes.of({ machine, incarnation })?.code.siteOfLastWrite(Number(port));
-    return { machine, incarnation, atUs: world.now, ...(site ? { site } : {}) };
+    const cause = this.#processes.of({ machine, incarnation })?.code.lastWrite(Number(port));
+    return { machine, incarnation, atUs: world.now, ...recorded(cause) };
   }
 }

@@ -7,6 +7,7 @@ import { appendTo, getOrCreate } from '../../base/collections.ts';
 import type { Disk, DiskFile } from '../../host/disk.ts';
 import type { ServiceContext } from '../context.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
+import { recorded as causeOf } from './effects.ts';
 import type { HostSubscriber } from './intercept.ts';
 import type { Write } from './writes.ts';
 
@@ -23,8 +24,7 @@ export function recordingFiles(writer: ServiceProcess, context: ServiceContext):
     [...held.keys()].filter((one) => one === path || one.startsWith(`${path}/`));
 
   function add(path: string, value: string, renamedFrom?: Write): void {
-    const site = code.lastCall?.site;
-    const origin = { machine, incarnation, atUs: context.now(), ...(site && { site }) };
+    const origin = { machine, incarnation, atUs: context.now(), ...causeOf(code.lastCause) };
     const name = `/${path}`;
     const write = {
       origin,

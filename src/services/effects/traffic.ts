@@ -5,7 +5,7 @@
 
 import type { ServiceContext } from '../context.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
-import type { Exchange } from './effects.ts';
+import { type Exchange, recorded } from './effects.ts';
 import type { HostSubscriber } from './intercept.ts';
 
 const bytesPerEntry = 100;
@@ -25,9 +25,10 @@ export function recordingTraffic(client: ServiceProcess, context: ServiceContext
       return (next, connection) => ({
         write(bytes) {
           if (traffic.bytesLeft < 0 || client.wasKilled) return next.write(bytes);
-          const site = code.siteOfLastWrite(connection.port!);
-          const origin = { machine, incarnation, atUs: context.now(), ...(site && { site }) };
-          exchanges.push({ origin, sent: kept(bytes), received: '', doneUs: Infinity });
+          const cause = code.lastWrite(connection.port!);
+          const origin = { machine, incarnation, atUs: context.now(), ...recorded(cause) };
+          const peer = `${machine}:${connection.port}`;
+          exchanges.push({ origin, peer, sent: kept(bytes), received: '', doneUs: Infinity });
           return next.write(bytes);
         },
         onData(bytes) {

@@ -11,7 +11,7 @@ import { assertionsOf } from '../checks/assertions.ts';
 import { noteRefusal } from '../checks/works.ts';
 import { refusingTls } from '../commands/tls.ts';
 import { probeOf } from '../effects/code-log.ts';
-import type { ProcessEvent } from '../effects/effects.ts';
+import { type ProcessEvent, recorded } from '../effects/effects.ts';
 import { recordingFiles } from '../effects/file-writes.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import type { HostSubscriber } from '../effects/intercept.ts';
@@ -260,8 +260,8 @@ export class Instance {
         const fact = { kind, atUs: world.now, facts: plainFacts(given) };
         Object.assign(this.#current, { workedUs: world.now, hasEffect: true });
         processes.report({ by, ...fact });
-        const site = code.lastCall === null ? {} : { site: code.lastCall.site };
-        services.context.reports.push({ machine: by, incarnation, ...fact, ...site });
+        const cause = recorded(code.lastCause);
+        services.context.reports.push({ machine: by, incarnation, ...fact, ...cause });
       },
       sometimes,
       ...assertionsOf(services.context, () => this.#current),

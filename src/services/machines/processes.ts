@@ -2,6 +2,7 @@
 
 import type { Micros } from '../../base/ids.ts';
 import type { Crash, SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { Work } from '../../node-runtime/probe/work.ts';
 import { CodeLog } from '../effects/code-log.ts';
 
 /** `code` is null if the process was killed. */
@@ -66,7 +67,12 @@ export abstract class ServiceProcess {
   /** How long it may be silent before its input goes to another process; null if it never does. */
   abstract readonly sessionMs: number | null;
   /** Called with what it writes to the messaging system, in a run with call sites. */
-  abstract wrote(localPort: number, bytes: Uint8Array, site: SourceSite | null): void;
+  abstract wrote(
+    localPort: number,
+    bytes: Uint8Array,
+    site: SourceSite | null,
+    work?: Work | null,
+  ): void;
 
   /**
    * After a kill at a fault point, its code runs to the end of the event, and must have no effect.
@@ -97,7 +103,9 @@ export abstract class ServiceProcess {
     // Stories have the source line, and stack frames differ between runtimes.
     const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
     const at = lines.findIndex((line) =>
-      /error(?!_?code)|exception|fatal|fail|invalid|missing/i.test(line),
+      /error(?!_?code|s?"?: ?(\[\]|null|false|0\b))|exception|fatal|fail|invalid|missing/i.test(
+        line,
+      ),
     );
     if (at >= 0) {
       const text = lines

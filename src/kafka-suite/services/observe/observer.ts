@@ -9,7 +9,7 @@ import type { Observation } from '../../../kafka/observation.ts';
 import type { MetadataResponse } from '../../../kafka/protocol/apis/03-metadata.ts';
 import { errorCode } from '../../../kafka/protocol/errors.ts';
 import type { Said } from '../../../kafka/rpc/tap.ts';
-import { Effects, type EventOrigin } from '../../../services/effects/effects.ts';
+import { Effects, type EventOrigin, recorded } from '../../../services/effects/effects.ts';
 import type { RecordCodec } from '../../../services/load/record-codec.ts';
 import { ServiceProcesses } from '../../../services/machines/processes.ts';
 import type { Machine } from '../../../sim/machine.ts';
@@ -139,8 +139,8 @@ export class Observer {
     if (client === null) return null;
     const sender = { machine: name, incarnation: client.incarnationOfPort(port), atUs: world.now };
     const service = this.processes.of(sender);
-    const site = service?.siteOfRequest(port, said.correlationId ?? -1);
-    const origin = site === undefined ? sender : { ...sender, site };
+    const cause = service?.causeOfRequest(port, said.correlationId ?? -1);
+    const origin = cause === undefined ? sender : { ...sender, ...recorded(cause) };
     const broker = nodes.get(said.machine)!;
     return { origin, service, broker, peer, body: said.request, isClosed: said.isClosed === true };
   }

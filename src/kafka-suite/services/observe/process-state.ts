@@ -1,7 +1,9 @@
 /** What is known about one process of a service as a client of Kafka. */
 
 import type { Micros, Offset } from '../../../base/ids.ts';
+import type { Cause } from '../../../node-runtime/probe/current-site.ts';
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
+import type { Work } from '../../../node-runtime/probe/work.ts';
 import { ServiceProcess } from '../../../services/machines/processes.ts';
 
 export interface Membership {
@@ -35,7 +37,7 @@ export class KafkaProcess extends ServiceProcess {
   /** Topics of which it fetched a partition whose number it had never been assigned. */
   readonly fetchedUnassigned = new Set<string>();
   readonly #framers = new Map<number, RequestFramer>();
-  readonly #requestSites = new Map<string, SourceSite>();
+  readonly #requestCauses = new Map<string, Cause>();
 
   get isConsumer(): boolean {
     return this.groups.size > 0 || this.positions.size > 0;
@@ -64,14 +66,26 @@ export class KafkaProcess extends ServiceProcess {
     return all.toSorted((a, b) => a.atUs - b.atUs).at(-1) ?? null;
   }
 
-  wrote(localPort: number, bytes: Uint8Array, site: SourceSite | null): void {
+  wrote(
+    localPort: number,
+    bytes: Uint8Array,
+    site: SourceSite | null,
+    work: Work | null = null,
+  ): void {
     const framer = this.#framers.get(localPort) ?? new RequestFramer();
     this.#framers.set(localPort, framer);
-    framer.write(bytes, site, (id, found) => this.#requestSites.set(`${localPort}/${id}`, found));
+    framer.write(bytes, { site, work }, (id, found) =>
+      this.#requestCauses.set(`${localPort}/${id}`, found),
+    );
   }
 
+  causeOfRequest(localPort: number, correlationId: number): Cause | undefined {
+    return this.#requestCauses.get(`${localPort}/${correlationId}`);
+  }
+
+  /** @deprecated Use `causeOfRequest`. */
   siteOfRequest(localPort: number, correlationId: number): SourceSite | undefined {
-    return this.#requestSites.get(`${localPort}/${correlationId}`);
+    return this.causeOfRequest(localPort, correlationId)?.site ?? undefined;
   }
 }
 
@@ -81,26 +95,26 @@ const requestHeadBytes = 12;
 /** Finds the start of each Kafka request in the bytes that are written to one connection. */
 class RequestFramer {
   #head: number[] = [];
-  #site: SourceSite | null = null;
+  #cause: Cause | null = null;
   #left = 0;
 
   write(
     bytes: Uint8Array,
-    site: SourceSite | null,
-    onRequest: (correlationId: number, site: SourceSite) => void,
+    cause: Cause,
+    onRequest: (correlationId: number, cause: Cause) => void,
   ): void {
     for (let at = 0; at < bytes.length; ) {
       const skipped = Math.min(this.#left, bytes.length - at);
       this.#left -= skipped;
       at += skipped;
       if (at === bytes.length) return;
-      if (this.#head.length === 0) this.#site = site;
+      if (this.#head.length === 0) this.#cause = cause;
       this.#head.push(bytes[at++]!);
       if (this.#head.length < requestHeadBytes) continue;
       const head = new DataView(Uint8Array.from(this.#head).buffer);
       this.#left = Math.max(0, head.getUint32(0) + 4 - requestHeadBytes);
       this.#head = [];
-      if (this.#site !== null) onRequest(head.getInt32(8), this.#site);
+      onRequest(head.getInt32(8), this.#cause!);
     }
   }
 }

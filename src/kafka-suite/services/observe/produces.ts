@@ -37,7 +37,7 @@ export function observeProduces(
           error: null,
           respondedUs: -1,
         };
-        if (origin.site !== undefined) Object.assign(event, { site: origin.site });
+        if (service !== undefined) Object.assign(event, origin);
         events.push(event);
         recorder.add(event);
         topics?.received(event, crc(bytes));

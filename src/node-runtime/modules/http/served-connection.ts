@@ -1,5 +1,6 @@
 /** One connection of an http.Server. Handlers run as requests arrive; responses leave in order. */
 import type { EventEmitter } from 'node:events';
+import { type Cause, withCause } from '../../probe/current-site.ts';
 import { codedError, type ModuleContext } from '../context.ts';
 import type { Socket } from '../net/socket.ts';
 import { listenTo, publish } from './events.ts';
@@ -52,6 +53,8 @@ export class ServedConnection {
   /** Unfinished responses, oldest first. The first one has the socket. */
   readonly #responses: ServerResponse[] = [];
   #reading: IncomingMessage | null = null;
+  /** Under a probe, the handling of the request that is being read. */
+  #cause: Cause | null = null;
   #upgrade: IncomingMessage | null = null;
   /** When the request that is arriving began. Null between requests. */
   #startMs: number | null;
@@ -71,9 +74,9 @@ export class ServedConnection {
         this.#startMs = context.uptime.nowMs();
       },
       onHead: (head: MessageHead) => this.#onHead(head),
-      onBody: (bytes: Uint8Array) => pushBody(this.#reading, bytes),
+      onBody: (bytes: Uint8Array) => this.#handling(() => pushBody(this.#reading, bytes)),
       onEnd: (trailers: readonly string[]) => {
-        if (this.#reading !== null) endBody(this.#reading, trailers);
+        this.#handling(() => this.#reading && endBody(this.#reading, trailers));
         this.#reading = null;
         this.#startMs = null;
         if (this.#upgrade === null) socket.resume();
@@ -170,9 +173,19 @@ export class ServedConnection {
       publish(this.#context, 'http.server.response.finish', exchange);
       this.#onFinish(request, response);
     });
-    if (request.httpVersion === '1.1') this.#dispatch(request, response);
-    else server.emit('request', request, response);
+    const { machine, port } = socket.wire?.peer ?? {};
+    const { probe } = this.#context.realm;
+    this.#cause = probe?.requested(head.method, `${machine}:${port}`, [request, response]) ?? null;
+    this.#handling(() => {
+      if (request.httpVersion === '1.1') this.#dispatch(request, response);
+      else server.emit('request', request, response);
+    });
     return false;
+  }
+
+  #handling(task: () => void): void {
+    if (this.#cause === null) task();
+    else withCause(this.#cause, task);
   }
 
   #dispatch(request: IncomingMessage, response: ServerResponse): void {

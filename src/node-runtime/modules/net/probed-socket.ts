@@ -1,6 +1,6 @@
 /** Reports a socket's writes to a probe when they are made; the stream may send them later. */
-import { currentSite, withSite } from '../../probe/current-site.ts';
-import type { ProbedConnection, SourceSite } from '../../probe/probe.ts';
+import { type Cause, currentCause, withCause } from '../../probe/current-site.ts';
+import type { ProbedConnection } from '../../probe/probe.ts';
 import type { ProcessProbe } from '../../probe/process-probe.ts';
 import type { Socket } from './socket.ts';
 
@@ -8,10 +8,10 @@ type Method = (this: Socket, ...values: unknown[]) => unknown;
 
 interface Watched {
   /** The call that opened the socket. Writes that waited for the connection belong to it. */
-  readonly site: SourceSite | null;
+  readonly cause: Cause | null;
   connection: ProbedConnection | null;
   /** Writes made while a custom `lookup` has not yet named the peer. */
-  readonly early: { readonly bytes: Uint8Array; readonly site: SourceSite | null }[];
+  readonly early: { readonly bytes: Uint8Array; readonly cause: Cause | null }[];
 }
 
 export function probeSockets(prototype: object, probe: ProcessProbe): void {
@@ -22,8 +22,8 @@ export function probeSockets(prototype: object, probe: ProcessProbe): void {
     if (peer === null) return;
     watched.connection ??= probe.newConnection(peer.machine, peer.port, open?.port ?? 0);
     const { connection } = watched;
-    for (const { bytes, site } of watched.early.splice(0)) {
-      withSite(site, () => probe.wrote(connection, bytes));
+    for (const { bytes, cause } of watched.early.splice(0)) {
+      withCause(cause, () => probe.wrote(connection, bytes));
     }
   };
   const wrap = (name: string, make: (original: Method) => Method): void => {
@@ -35,7 +35,7 @@ export function probeSockets(prototype: object, probe: ProcessProbe): void {
       name,
       (original) =>
         function (...values) {
-          sockets.set(this, { site: currentSite(), connection: null, early: [] });
+          sockets.set(this, { cause: currentCause(), connection: null, early: [] });
           return original.apply(this, values);
         },
     );
@@ -48,7 +48,7 @@ export function probeSockets(prototype: object, probe: ProcessProbe): void {
           const watched = sockets.get(this);
           const bytes = this.writable ? bytesOf(values) : null;
           if (watched !== undefined && bytes?.length) {
-            watched.early.push({ bytes, site: currentSite() });
+            watched.early.push({ bytes, cause: currentCause() });
             flush(this, watched);
           }
           return original.apply(this, values);
@@ -62,7 +62,7 @@ export function probeSockets(prototype: object, probe: ProcessProbe): void {
         const watched = values[0] === 'connect' ? sockets.get(this) : undefined;
         if (watched === undefined) return original.apply(this, values);
         flush(this, watched);
-        return withSite(watched.site, () => original.apply(this, values));
+        return withCause(watched.cause, () => original.apply(this, values));
       },
   );
 }

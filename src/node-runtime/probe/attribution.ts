@@ -1,0 +1,183 @@
+/**
+ * Decides which inputs one invocation of a function works for. The tags of values come first, then
+ * the scope that created the function, then the async context. Instrumented code calls these
+ * methods (data-flow.ts), and each returns the value that it is given.
+ */
+import { types } from 'node:util';
+import type { Cause } from './current-site.ts';
+import type { Handlings } from './handlings.ts';
+import type { SourceSite } from './probe.ts';
+import { Scope } from './scope.ts';
+import { isObject, type Search, type Tag, type Tags } from './tags.ts';
+import { union, type Work } from './work.ts';
+
+/** `search`: an array method that only looks at elements. `repeat`: `setInterval`. */
+export type CallKind = 'search' | 'timer' | 'repeat';
+
+export interface UserCall extends Cause {
+  readonly site: SourceSite;
+  readonly scope: Scope;
+  readonly kind: CallKind | undefined;
+}
+
+export interface Ledger {
+  readonly handlings: Handlings;
+  readonly tags: Tags;
+}
+
+const anyTag: Search = { accepts: () => true, begins: true };
+const wasSeen = ({ how, store }: Tag): boolean =>
+  how === 'kept' || (store !== undefined && store.endUs < Infinity);
+
+export class Attribution {
+  scope = new Scope(null, false);
+  protected readonly handlings: Handlings;
+  protected readonly tags: Tags;
+  /** What the arguments of the running statement have carried so far. */
+  protected passed: Work | null = null;
+  readonly #since: number;
+  #callOrder = 0;
+  /** The loop that empties a queue which also held the input that started the loop. */
+  #drain: number | null = null;
+  #isCollection = false;
+
+  constructor({ handlings, tags }: Ledger) {
+    this.handlings = handlings;
+    this.tags = tags;
+    this.#since = handlings.order;
+  }
+
+  /** User code has called the function, perhaps through an array method. True if it took over. */
+  protected enterFrom(call: UserCall, values: ArrayLike<unknown>): boolean {
+    this.scope = new Scope(call.work, call.scope.isBorrowed);
+    let other: Tag | undefined;
+    for (let at = 0; at < values.length; at++) {
+      const value = values[at];
+      const tag = isObject(value) || call.scope.isFree ? this.tags.of(value) : undefined;
+      if (tag && this.scope.has(tag.work)) {
+        if (call.kind === undefined) this.tags.take([tag]);
+        this.scope.work = tag.work;
+        return tag.work !== call.work;
+      }
+      if (tag?.how === 'queued' && call.kind !== 'search') other ??= tag;
+    }
+    if (other === undefined) return false;
+    this.scope.isBorrowed = wasSeen(other);
+    this.scope.work = this.tags.take([other]);
+    call.scope.touch(other.work);
+    return true;
+  }
+
+  /** A library, a timer or a promise has called the function. `lexical` has created it. */
+  protected enterLater(cause: Cause | null, values: ArrayLike<unknown>, lexical?: Scope): void {
+    let tags: Tag[] = [];
+    for (let at = 0; at < values.length && tags.length === 0; at++)
+      tags = this.tags.find(values[at], anyTag);
+    const ambient = cause?.work ?? null;
+    const repeats = (cause as UserCall | null)?.kind === 'repeat';
+    const closure =
+      repeats || (lexical?.isFree && ambient?.isWeak === false) ? null : lexical?.work;
+    const queued = tags.filter(({ how }) => how === 'queued');
+    const work = this.tags.take(queued) ?? closure ?? ambient ?? this.tags.take(tags);
+    this.scope = new Scope(work, queued.length === 0 && lexical?.isBorrowed === true);
+  }
+
+  /** A turn of a loop begins. `element` is that of a `for…of`. */
+  protected beginTurn(loop: number, element: unknown): Scope {
+    const outer = this.scope;
+    const accepts = ({ work, how }: Tag): boolean =>
+      how === 'queued' || outer.has(work) || (how === 'kept' && outer.isFree);
+    const mayCarry = isObject(element) || outer.isFree;
+    const tags = mayCarry ? this.tags.find(element, { accepts, begins: true }) : [];
+    const isBorrowed = tags.some((tag) => wasSeen(tag) && !outer.has(tag.work));
+    const own = this.tags.take(tags);
+    if (tags.some(({ store }) => store)) outer.touch(own!);
+    const work = own ?? (this.#drain === loop ? null : outer.work);
+    this.passed = null;
+    this.scope = new Scope(work, outer.isBorrowed || isBorrowed, outer, loop);
+    return this.scope;
+  }
+
+  endTurn({ outer }: Scope): void {
+    this.scope = outer!;
+  }
+
+  /** An `await` has returned `value`, which may be new input. */
+  protected received(value: unknown, site: SourceSite): void {
+    const { scope, tags } = this;
+    if (!scope.isFree || value === undefined) return;
+    // A row that is older than the awaited call has been read again.
+    const accepts = ({ work, order, store }: Tag): boolean =>
+      !work.isWeak || store !== undefined || order > this.#callOrder;
+    const known = tags.find(value, { accepts, begins: true });
+    scope.work = tags.take(known) ?? tags.rowsIn(value, site, scope.work) ?? scope.work;
+  }
+
+  /** The work of the call that is about to be made. */
+  protected workOfCall(): Work | null {
+    const { scope, passed } = this;
+    this.#callOrder = this.handlings.order;
+    if (passed === null) return scope.work;
+    if (scope.has(passed)) return passed;
+    scope.touch(passed);
+    return scope.work;
+  }
+
+  /** An argument of a call. */
+  pass<T>(value: T): T {
+    const { scope } = this;
+    if (typeof value === 'object' || (typeof value === 'string' && scope.isFree)) {
+      const isEmpty = scope.work === null;
+      // Outside an array, a value of another input is usually long-lived, as in a cache.
+      const accepts = ({ work, how, order }: Tag, isElement: boolean): boolean =>
+        scope.has(work) ||
+        ((isElement || isEmpty) && (how === 'queued' || order >= this.#since)) ||
+        (isEmpty && how === 'kept');
+      const tags = this.tags.find(value, { accepts });
+      if (tags.length > 0) this.passed = union([this.passed, this.tags.take(tags)]);
+    }
+    return value;
+  }
+
+  /** An object literal, a new instance or the result of `JSON.parse`. */
+  made<T>(value: T): T {
+    const { passed, scope } = this;
+    const work = passed?.handlings.length === 1 ? passed : scope.work;
+    if (isObject(value) && (work?.handlings.length ?? 1) === 1) this.tags.set(value, work, 'made');
+    return value;
+  }
+
+  /** The receiver of a call that may store its last argument. */
+  into<T>(target: T): T {
+    this.#isCollection = Array.isArray(target) || types.isMap(target) || types.isSet(target);
+    return target;
+  }
+
+  protected store(site: SourceSite, how: Tag['how'], values: readonly unknown[]): void {
+    const { scope, tags } = this;
+    const isInMemory = this.#isCollection;
+    for (const value of values) {
+      // A client's `set` and `add` send their arguments.
+      if (!isInMemory && how === 'kept' && !isObject(value)) continue;
+      const own = tags.find(value, { accepts: ({ work }) => scope.has(work) });
+      const work = union(own.map((tag) => tag.work)) ?? scope.work;
+      if (work === null) return;
+      const step = Object.assign(this.handlings.add(work, 'store', site), { isInMemory });
+      tags.store(value, work, how, step);
+    }
+  }
+
+  /** What `shift`, `pop` or `splice` has returned, or an element that a loop has picked. */
+  took<T>(value: T, isRemoved: boolean): T {
+    const { scope } = this;
+    const accepts = ({ work, how }: Tag): boolean =>
+      scope.has(work) || (how === 'queued' && (isRemoved || scope.isFree));
+    const work = this.tags.take(this.tags.find(value, { accepts }));
+    if (work === null) return value;
+    const own = scope.work;
+    if (isRemoved && own !== null && work.includes(own) && scope.outer) this.#drain = scope.loop;
+    if (own === null || own.includes(work) || own.isWeak) scope.work = work;
+    else scope.touch(work);
+    return value;
+  }
+}

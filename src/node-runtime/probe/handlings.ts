@@ -1,0 +1,51 @@
+/** The handlings of one process, and their steps. */
+import type { ProcessClock, SourceSite } from './probe.ts';
+import { type Handling, type Input, Work, type WorkStep } from './work.ts';
+
+const mostSteps = 2_000_000;
+
+export class Handlings {
+  /** In order of their starts. */
+  readonly all: Handling[] = [];
+  /** Counts the steps. */
+  order = 0;
+  /** The client libraries for which an adapter has been installed. */
+  readonly libraries = new Set<string>();
+  readonly #clock: ProcessClock;
+
+  constructor(clock: ProcessClock) {
+    this.#clock = clock;
+  }
+
+  /** False if steps are missing. Their absence then proves nothing. */
+  get isComplete(): boolean {
+    return this.order < mostSteps;
+  }
+
+  begin(input: Input): Work {
+    const handling: Handling = { input, atUs: this.#clock.now(), works: [] };
+    if (this.isComplete && !this.#clock.hasEnded()) this.all.push(handling);
+    if (input.kind === 'row') input.parent?.reads.push(handling);
+    this.order++;
+    return new Work([handling]);
+  }
+
+  add(work: Work, did: WorkStep['did'], site: SourceSite | null): WorkStep {
+    const step = { did, site, atUs: this.#clock.now(), order: ++this.order, endUs: Infinity };
+    // A process that is killed inside a call runs on to the `await` of that call.
+    const counts = !this.#clock.hasEnded() || did === 'await' || did === 'promise';
+    if (counts && this.isComplete) work.steps.push(step);
+    return step;
+  }
+
+  ran(work: Work, site: SourceSite): void {
+    if (this.#clock.hasEnded()) return;
+    work.last = { did: 'line', site, atUs: this.#clock.now(), order: this.order, endUs: 0 };
+  }
+
+  close(step: WorkStep, isOk = true): void {
+    if (step.endUs < Infinity || this.#clock.hasEnded()) return;
+    step.endUs = this.#clock.now();
+    step.isOk = isOk;
+  }
+}

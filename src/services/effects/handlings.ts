@@ -1,0 +1,26 @@
+/** Finds the handlings that the instrumented code of a process has recorded. */
+
+import type { Micros } from '../../base/ids.ts';
+import type { Handling } from '../../node-runtime/probe/work.ts';
+import type { ServiceProcess } from '../machines/processes.ts';
+
+/** Empty if the process is not instrumented, or has done more than can be recorded. */
+export function handlingsOf({ code }: ServiceProcess): readonly Handling[] {
+  const { handlings } = code.handles ?? {};
+  return handlings?.isComplete ? handlings.all : [];
+}
+
+/** The first request on the connection of `peer` since `sentUs`. */
+export function handlingOfRequest(
+  server: ServiceProcess,
+  peer: string,
+  sentUs: Micros,
+): Handling | undefined {
+  const all = handlingsOf(server);
+  let found: Handling | undefined;
+  for (let at = all.length - 1; at >= 0 && all[at]!.atUs >= sentUs; at--) {
+    const { input } = all[at]!;
+    if (input.kind === 'request' && input.peer === peer) found = all[at];
+  }
+  return found;
+}
