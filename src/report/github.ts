@@ -1,4 +1,5 @@
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
+import { isMarked } from '../services/story/steps.ts';
 import { problemsOf } from './outcome.ts';
 import { printable } from './printable.ts';
 import type { Difference, Reporter, Reproduce } from './reporter.ts';
@@ -25,7 +26,7 @@ export function githubReporter(reproduce: Reproduce): Reporter {
         again,
       ]);
       if (record.reason !== null) messages.push([record.verdict, record.reason, again]);
-      const sites = firsts.map((one) => stepsOf(one).find(({ isCause }) => isCause)?.site);
+      const sites = firsts.map((one) => stepsOf(one).find(isMarked)?.site);
       return messages
         .map(([title, ...lines], at) => annotation(titled(title!, record), lines, sites[at]))
         .join('');

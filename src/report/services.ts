@@ -4,11 +4,12 @@ import { microsToMs } from '../base/time.ts';
 import type { ServiceStep } from '../kafka-suite/history/steps.ts';
 import type { TrialResult, ViolationReport } from '../kafka-suite/run/result.ts';
 import type { Warning } from '../services/checks/warnings.ts';
+import { isMarked } from '../services/story/steps.ts';
 import { atSecond, counted, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
 import { laneLines, laneOf, lanesOf, laneText } from './text/lanes.ts';
-import { siteInWords, stepInWords } from './text/service-words.ts';
+import { markInWords, siteInWords, stepInWords } from './text/service-words.ts';
 
 /** The steps of a violation by a service; empty for any other violation. */
 export const stepsOf = ({ evidence }: Pick<ViolationReport, 'evidence'>): ServiceStep[] =>
@@ -34,7 +35,8 @@ export function storyLines(steps: readonly ServiceStep[]): string[] {
       ...more.map((line) => `  | ${printable(line)}`),
     ];
   });
-  const { site, excerpt } = steps.find(({ isCause }) => isCause) ?? {};
+  const marked = steps.find(isMarked);
+  const { site, excerpt } = marked ?? {};
   if (site === undefined) return story;
   const { firstLine, lines } = excerpt ?? { firstLine: site.line, lines: [site.text] };
   const width = String(firstLine + lines.length).length;
@@ -44,7 +46,7 @@ export function storyLines(steps: readonly ServiceStep[]): string[] {
   });
   const { caller } = site;
   const from = caller ? [printable(`called at ${siteInWords(caller)}: ${caller.text}`)] : [];
-  return [...story, '', printable(siteInWords(site)), ...source, ...from];
+  return [...story, '', printable(markInWords(marked!)), ...source, ...from];
 }
 
 export const lackCluster = (records: readonly TrialResult[]): boolean =>

@@ -1,8 +1,9 @@
 /** What the checks and stories of services ask the system that carries their messages. */
 
 import type { Micros } from '../base/ids.ts';
+import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import type { EventOrigin } from './effects/effects.ts';
-import type { FailedWrite, Item, Matching } from './flow/end.ts';
+import type { FailedWrite, Tellable } from './flow/end.ts';
 import type { FlowRecord } from './flow/flow.ts';
 import type { ServiceProcess } from './machines/processes.ts';
 import type { StoryStep } from './story/steps.ts';
@@ -20,29 +21,46 @@ export interface Messaging {
   tellUnfinished(story: Story, of: ServiceProcess): Micros | undefined;
   /** Adds that the process of `event` lost its input to another one, if it did until `toUs`. */
   tellEviction(story: Story, event: EventOrigin, toUs: Micros): StoryStep | undefined;
-  /** The messages that passed an id on between the ends of a flow. */
-  relays(given: Matching, input: Item, id: string): Item[];
-  /** The service that should have handled a message. */
-  readerOf(given: Matching, message: Item): string;
-  /** Adds what the service did with the last message of a lost input, and returns the cause. */
-  explainLoss(given: Matching, loss: Loss): string;
+  /** Each message of each attempt by a service to write. Call it when the trial has ended. */
+  sent(): readonly SentMessage[];
+  /** The deliveries of a message to all services, in order of time. */
+  receipts(message: Position): Receipt[];
+  topicsReadBy(service: string): string[];
+  /** The commit by which a service gave the message up. */
+  commitOf(message: Position, service: string): Tellable | undefined;
+  /** Adds how a service came to read on without the message, and returns why. */
+  tellMissed(story: Story, message: Position, service: string): Missed;
+  /** Adds where the next process of the service began, after the message. */
+  tellResumed(story: Story, message: Position, service: string): void;
+  /** Adds the settings of a service that can lose what it writes to these topics. */
+  tellSettings(story: Story, service: string, topics: readonly string[]): void;
 }
 
-/** A record, and the first write by which a service passed it on. */
-export interface Handling {
-  readonly record: Item;
-  readonly next: Item;
+export interface Position {
+  /** The partition. */
+  readonly sequence: string;
+  readonly offset: number;
 }
 
-export interface Loss {
-  readonly story: Story;
-  readonly id: string;
-  /** The last copy of the record, which `service` should have passed on. */
-  readonly place: Item;
-  readonly service: string;
-  /** The step that says which output is missing. */
-  readonly missing: StoryStep;
-  readonly failed: FailedWrite | undefined;
-  /** The records from the same place that the service did pass on. */
-  handlings(): readonly Handling[];
+export interface SentMessage extends Position {
+  readonly origin: EventOrigin;
+  readonly record: FlowRecord;
+  readonly server: string;
+  /** False if its writer asked for no acknowledgement. */
+  readonly isConfirmable: boolean;
+  readonly isAcknowledged: boolean;
+  readonly fate: FailedWrite['fate'] | 'committed';
+  readonly untilUs: Micros;
+  /** `label` names it in the step. */
+  tell(story: Story, label: string): StoryStep;
 }
+
+export interface Receipt extends Tellable {
+  /** The groups of the receiving process that read the topic. */
+  readonly groups: readonly string[];
+  /** `site` is where its handling began. */
+  tell(story: Story, site?: SourceSite | null): StoryStep | undefined;
+}
+
+/** `skipped`: the service read on after the message, for an unknown reason. */
+export type Missed = 'unread' | 'skipped' | 'reset-to-latest' | 'shared-group';

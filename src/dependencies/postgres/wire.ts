@@ -1,5 +1,7 @@
 /** The messages of PostgreSQL's wire protocol, version 3, as far as Ordeal reads or writes them. */
+
 import { joinBytes } from '../../base/bytes.ts';
+import { binaryAsText } from './binary.ts';
 
 /** A type byte, a 32-bit length and a body. */
 export type Message = Uint8Array;
@@ -85,13 +87,17 @@ export function errorOf(responses: readonly Message[]): SqlError | null {
 }
 
 /** A 16-bit count, and that many values with their lengths. */
-function valuesAt(message: Message, from: number): (string | null)[] {
+function valuesAt(
+  message: Message,
+  from: number,
+  textOf = (bytes: Uint8Array, _nth: number): string => decoder.decode(bytes),
+): (string | null)[] {
   const view = viewOf(message);
   let at = from + 2;
-  return Array.from({ length: view.getUint16(from) }, () => {
+  return Array.from({ length: view.getUint16(from) }, (_, nth) => {
     const length = view.getInt32(at);
     at += 4 + Math.max(0, length);
-    return length < 0 ? null : decoder.decode(message.subarray(at - length, at));
+    return length < 0 ? null : textOf(message.subarray(at - length, at), nth);
   });
 }
 
@@ -107,13 +113,25 @@ export function columnsOf(description: Message): string[] {
 }
 
 /** The parameters of a Bind message; none if it is malformed, which the backend rejects. */
-export function parametersOf(bind: Message): (string | null)[] {
+export function parametersOf(bind: Message, types: readonly number[] = []): (string | null)[] {
   try {
     const formats = bind.indexOf(0, bind.indexOf(0, 5) + 1) + 1;
-    return valuesAt(bind, formats + 2 + 2 * viewOf(bind).getUint16(formats));
+    const count = viewOf(bind).getUint16(formats);
+    const isBinary = (nth: number): boolean =>
+      count > 0 && viewOf(bind).getUint16(formats + 2 + 2 * Math.min(nth, count - 1)) === 1;
+    return valuesAt(bind, formats + 2 + 2 * count, (bytes, nth) =>
+      isBinary(nth) ? binaryAsText(bytes, types[nth]) : decoder.decode(bytes),
+    );
   } catch {
     return [];
   }
+}
+
+/** The OIDs of the parameters, in a Parse or a ParameterDescription message. */
+export function typesOf(message: Message): number[] {
+  const from = typeOf(message) === 'P' ? message.indexOf(0, message.indexOf(0, 5) + 1) + 1 : 5;
+  const count = Math.max(0, (message.length - from - 2) >> 2);
+  return Array.from({ length: count }, (_, nth) => viewOf(message).getUint32(from + 2 + 4 * nth));
 }
 
 export const literal = (text: string): string => `E'${text.replace(/['\\]/g, '$&$&')}'`;

@@ -2,7 +2,7 @@
 
 import type { Offset } from '../../base/ids.ts';
 import type { DependencyFacts } from '../../dependencies/events.ts';
-import type { ProcessFacts, StoryStep } from '../../services/story/steps.ts';
+import { isMarked, type ProcessFacts, type StoryStep } from '../../services/story/steps.ts';
 
 /** What became of a produced batch. `not-stored`: no leader appended it. */
 export type WriteFate = 'committed' | 'open' | 'aborted' | 'lost' | 'not-stored';
@@ -34,6 +34,13 @@ export type KafkaFacts =
     }
   /** The process reads on at `offset`, which is after the record. */
   | { readonly did: 'resume'; readonly partition: string; readonly offset: Offset }
+  /** What the brokers see of a client's configuration. `reset` has the group as its value. */
+  | {
+      readonly did: 'setting';
+      readonly setting: 'acks' | 'reset' | 'group' | 'transactional-id';
+      readonly value: string;
+      readonly sharedWith?: string;
+    }
   | { readonly did: 'leave'; readonly group: string }
   | { readonly did: 'evicted'; readonly group: string; readonly sessionTimeoutMs: number }
   | { readonly did: 'begin' | 'timeout'; readonly transactionalId: string };
@@ -42,6 +49,6 @@ export type StepFacts = KafkaFacts | DependencyFacts | ProcessFacts;
 
 export type ServiceStep = StoryStep<StepFacts>;
 
-/** The step of a violation's evidence that is marked as its cause. */
+/** The marked step of a violation's evidence: its cause, or where the handling ended. */
 export const causeOf = (evidence: readonly { readonly is: string }[]): ServiceStep | undefined =>
-  (evidence as readonly ServiceStep[]).find(({ is, isCause }) => is === 'service' && isCause);
+  (evidence as readonly ServiceStep[]).find((step) => step.is === 'service' && isMarked(step));

@@ -23,16 +23,33 @@ export function wiringOf(experiment: Experiment): Wiring {
 /** Whether a service that got too little CPU could show it without having a bug. */
 const isTimeout = ({ property, about }: ViolationReport): boolean =>
   /^service-(stops|makes-progress|keeps-up|ends-transactions)$/.test(property) ||
-  /^(unread|unprocessed|left-in-store|output-open|crash-loop.*)$/.test(String(about.cause));
+  /^(unread|unprocessed|left-in-store|output-open|unexplained|crash-loop.*)$/.test(
+    String(about.cause),
+  );
 
-export function inRealTime(given: TrialResult, strain: Strain | null): TrialResult {
+/** However late anything ran, these outputs were written. */
+const isProven = ({ property }: ViolationReport): boolean =>
+  /^flow-(at-most-once|order|output-has-input)$/.test(property);
+
+/** Removes the violations that a slow host can explain. The others still fail the trial. */
+export function inRealTime(
+  given: TrialResult,
+  strain: Strain | null,
+  mayBreak: readonly string[] = [],
+): TrialResult {
   const result = { ...given, realTime: true } as const;
-  const { violations } = result;
-  if (strain === null || (strain.level === 'busy' && !violations.some(isTimeout))) return result;
-  const names = [...new Set(violations.map(({ property }) => property))].join(', ');
+  if (strain === null) return result;
+  const isBusy = strain.level === 'busy';
+  const removed = result.violations.filter((one) => (isBusy ? isTimeout(one) : !isProven(one)));
+  if (isBusy && removed.length === 0) return result;
+  const violations = result.violations.filter((one) => !removed.includes(one));
+  const names = [...new Set(removed.map(({ property }) => property))].join(', ');
   const unjudged = names && ` That may explain the violation of ${names}.`;
   const reason = `the host was too slow for real time: ${strain.reason}.${unjudged} Use fewer --workers, or a lower load`;
-  return { ...result, verdict: 'inconclusive', reason, violations: [] };
+  const fails =
+    result.verdict === 'fail' &&
+    violations.some(({ property }) => property !== result.expected && !mayBreak.includes(property));
+  return { ...result, verdict: fails ? 'fail' : 'inconclusive', reason, violations };
 }
 
 const mostEntries = 500_000;

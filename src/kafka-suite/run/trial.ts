@@ -3,6 +3,7 @@ import type { BaseOutcome } from '../../harness/run/execute.ts';
 import { execute } from '../../harness/run/execute.ts';
 import { Trial } from '../../harness/run/trial.ts';
 import { stopTrackingSites } from '../../node-runtime/probe/current-site.ts';
+import type { FlowFailure } from '../../services/checks/findings.ts';
 import type { RunningDependency } from '../../services/dependency.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
@@ -10,10 +11,12 @@ import { differingResponse, type Responses } from '../../services/lock-step/reco
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import type { History } from '../history/history.ts';
+import { isOfFlow } from '../search/shrink/signature.ts';
 import { kafka } from '../system.ts';
 import { checksBrokers } from './create-checks.ts';
 import type { KafkaOptions } from './experiment.ts';
 import { outOfMemory, whyOutOfMemory } from './memory.ts';
+import { withoutNeedlessFaults } from './needless-faults.ts';
 import { inRealTime, KeptTrace } from './real-time.ts';
 import type { TrialResult } from './result.ts';
 import type { KafkaRunning } from './running.ts';
@@ -29,6 +32,8 @@ export interface TrialOutcome extends BaseOutcome {
   readonly survey?: Survey;
   /** The digest of the replay that `replayWith` asked for. */
   readonly replayDigest?: string;
+  /** For each violation of a flow, all ids that fail in that way. */
+  readonly flowFailures?: ReadonlyMap<string, FlowFailure>;
   /** By machine, what its real server responded in lock-step. */
   readonly responses?: Readonly<Record<string, Responses>>;
 }
@@ -48,7 +53,11 @@ export async function runTrial(
     const trial = new Trial(kafka, given, seed, { ...options, trace });
     const { experiment } = trial.running as KafkaRunning;
     const outcome = await outcomeOf(trial);
-    const result = inRealTime(outcome.result, experiment.commands!.strain(outcome.chaosUs));
+    const result = inRealTime(
+      outcome.result,
+      experiment.commands!.strain(outcome.chaosUs),
+      scenario.mayBreak,
+    );
     return { experiment, outcome, result, trace };
   });
   const sink =
@@ -74,6 +83,7 @@ async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
     result.reason === outOfMemory
       ? await whyOutOfMemory(experiment, (trial.options as KafkaOptions).memory!)
       : result.reason;
+  const flows = services?.context.findings.flows;
   const responses = [...dependencies].flatMap(([name, one]) =>
     one.responses ? [[name, one.responses]] : [],
   );
@@ -81,6 +91,7 @@ async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
     ...outcome,
     result: { ...result, reason },
     history,
+    ...(flows?.size && { flowFailures: flows as TrialOutcome['flowFailures'] }),
     ...(responses.length > 0 && !commands && { responses: Object.fromEntries(responses) }),
     ...(findsPoints && { survey: surveyOf(experiment, experiment.observer.processes) }),
   } as TrialOutcome;
@@ -133,12 +144,24 @@ export async function runLocated(
     JSON.stringify(
       all
         .filter(({ evidence }) => evidence[0]?.is === 'service')
-        .map(({ property, at, about }) => [property, at, about.cause]),
+        .map(({ property, at, about }) =>
+          isOfFlow({ property })
+            ? [property, about.flow, about.count]
+            : [property, at, about.cause],
+        ),
     );
   if (violations.length === 0 || factsOf(violations) !== factsOf(result.violations)) return outcome;
+  const located = { ...result, violations, verdict, reason, ...warnings };
+  // A known failure is not shown again, so its story is not worth further trials.
+  const isShown = more === undefined || 'trace' in more;
+  const plain = { ...options, trace: null, coverage: null, recordDigests: false, callSites: false };
   return {
     ...outcome,
-    result: { ...result, violations, verdict, reason, ...warnings },
+    result: isShown
+      ? await withoutNeedlessFaults(located, outcome.plan, (plan) =>
+          runTrial(scenario, seed, { ...plain, plan }),
+        )
+      : located,
     ...(more && { replayDigest: digest }),
   };
 }

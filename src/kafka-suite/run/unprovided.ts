@@ -1,5 +1,6 @@
 /** A service that lacked something which the trial did not provide has not failed. */
 
+import { keyOfFlow } from '../../services/checks/findings.ts';
 import { lacksOf } from '../../services/checks/works.ts';
 import type { ServiceContext } from '../../services/context.ts';
 import type { Scenario } from '../config/scenario.ts';
@@ -18,9 +19,11 @@ export function withoutUnprovided(
   if (result.verdict !== 'fail' || result.violations.length === 0) return result;
   const { all } = context.processes;
   const lackOf = ({ property, about, evidence }: ViolationReport): string | undefined => {
-    const steps = evidence.flatMap((one) => (one.is === 'service' ? one.machine : []));
-    if (steps.length === 0) return undefined;
-    const own = all.filter((one) => one.service === about.service || steps.includes(one.machine));
+    const told = evidence.flatMap((one) => (one.is === 'service' ? one.machine : []));
+    if (told.length === 0) return undefined;
+    const { service = about.service, machines = told } =
+      context.findings.flows.get(keyOfFlow(property, about)) ?? {};
+    const own = all.filter((one) => one.service === service || machines.includes(one.machine));
     const involved = all.filter((one) =>
       own.some((other) => other === one || other.peers.has(one.machine)),
     );

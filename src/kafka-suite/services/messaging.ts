@@ -3,9 +3,8 @@
 import type { Messaging } from '../../services/messaging.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
-import { explainLoss, readerOf } from './story/last-hop.ts';
-import { tellEviction, tellUnfinished } from './story/record-trail.ts';
-import { relaysOf } from './story/relays.ts';
+import { messagesOf } from './messages.ts';
+import { tellEviction, tellUnfinished } from './record-trail.ts';
 
 export function kafkaMessaging(context: KafkaContext, brokers: readonly string[]): Messaging {
   const { processes, transactions, unknownTopics } = context.observer;
@@ -28,8 +27,6 @@ export function kafkaMessaging(context: KafkaContext, brokers: readonly string[]
     },
     tellUnfinished: (story, of) => tellUnfinished(context, story, processes.of(of)!),
     tellEviction: (...rest) => tellEviction(context, ...rest),
-    relays: (given, ...rest) => relaysOf({ ...given, context }, ...rest),
-    readerOf: (given, message) => readerOf({ ...given, context }, message),
-    explainLoss: (given, loss) => explainLoss({ ...given, context }, loss),
+    ...messagesOf(context),
   };
 }

@@ -12,7 +12,7 @@ import type { ProduceEvent, RecordContent } from '../history/observed.ts';
 import { topicOf } from '../model/incarnations.ts';
 import type { KafkaContext } from './context.ts';
 import type { LoggedRecord } from './observe/topic-logs.ts';
-import { RecordTrail, tellProduce } from './story/record-trail.ts';
+import { RecordTrail, tellProduce } from './record-trail.ts';
 
 export function topicEnd(context: KafkaContext, end: DeclaredEnd): EndSource {
   const { observer, history, logs } = context;
@@ -62,10 +62,14 @@ export function topicEnd(context: KafkaContext, end: DeclaredEnd): EndSource {
 }
 
 /** Undefined for an item that is not in a topic. */
-export const writeOf = ({ end, origin }: Item): ProduceEvent | undefined =>
+const writeOf = ({ end, origin }: Item): ProduceEvent | undefined =>
   end.kind === 'topic' ? (origin as ProduceEvent) : undefined;
 
-function flowRecordOf(write: ProduceEvent, content: RecordContent, offset: number): FlowRecord {
+export function flowRecordOf(
+  write: ProduceEvent,
+  content: RecordContent,
+  offset: number,
+): FlowRecord {
   const { partition: name, machine } = write;
   const partition = Number.parseInt(name.slice(topicOf(name).length + 1), 10);
   return { ...content, value: content.value!, topic: write.topic, partition, offset, machine };

@@ -1,10 +1,12 @@
 /** The source lines around the line at fault, for the page of a service's failure. */
 import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
-import { siteInWords } from '../text/service-words.ts';
+import { isMarked } from '../../services/story/steps.ts';
+import { markInWords } from '../text/service-words.ts';
 import { html, type Markup } from './markup.ts';
 
 export function sourceSection(steps: readonly ServiceStep[]): Markup | null {
-  const { site, excerpt } = steps.find(({ isCause }) => isCause) ?? {};
+  const marked = steps.find(isMarked);
+  const { site, excerpt } = marked ?? {};
   if (site === undefined) return null;
   const { firstLine, lines } = excerpt ?? { firstLine: site.line, lines: [site.text] };
   const indents = lines.filter((text) => text.trim() !== '').map((text) => text.search(/\S/));
@@ -15,7 +17,7 @@ export function sourceSection(steps: readonly ServiceStep[]): Markup | null {
   });
   return html`<section aria-labelledby="source">
   <h2 id="source">Your code</h2>
-  <p><code>${siteInWords(site)}</code></p>
+  <p><code>${markInWords(marked!)}</code></p>
   <pre class="source">${rows}</pre>
 </section>`;
 }

@@ -11,12 +11,30 @@ export const siteInWords = ({ file, line }: SourceSite): string => `${file}:${li
 
 /** One sentence, with the source location if the step has one. */
 export function stepInWords(step: ServiceStep): string {
-  const text = withoutSite(step);
+  const text = withoutSite(step) + relationOf(step);
   if (step.site === undefined) return text;
   const { caller } = step.site;
   const site = siteInWords(step.site) + (caller ? `, called at ${siteInWords(caller)}` : '');
   if (step.did === 'no-output') return `${text}; other records are sent there at ${site}`;
   return step.did === 'sigterm' ? `${text}, handled at ${site}` : `${text} (${site})`;
+}
+
+function relationOf({ isMatch, batch, isOfOther }: ServiceStep): string {
+  if (isMatch) return ' [matched by id]';
+  if (isOfOther) return ', while it handles another record';
+  return batch === undefined ? '' : `, for a batch of ${batch}`;
+}
+
+/** The heading of a marked step's source lines. */
+export const markInWords = ({ site, isEnd }: ServiceStep): string =>
+  `${isEnd ? 'no cause is proven; the handling ended at ' : ''}${siteInWords(site!)}`;
+
+function settingInWords({ machine, setting, value, sharedWith }: Of<'setting'>): string {
+  if (setting === 'acks') return `${machine} produces with acks=${value}`;
+  if (setting === 'reset')
+    return `${machine} finds no committed offset for group ${value}, and resets to the latest`;
+  const name = setting === 'group' ? 'group' : 'transactional';
+  return `${machine} has the ${name} id ${value}, and so has ${sharedWith}`;
 }
 
 const seconds = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${Math.round(ms / 100) / 10} s`);
@@ -63,6 +81,24 @@ export function withoutSite(step: ServiceStep): string {
       return `${machine} receives SIGTERM`;
     case 'last-call':
       return `${machine} runs its own code for the last time`;
+    case 'branch':
+      return `${machine} leaves early on a condition`;
+    case 'detach':
+      return `${machine} starts work that it does not await`;
+    case 'last-line':
+      return `${machine} runs its last line for the record`;
+    case 'defer':
+      return step.to === 'timer'
+        ? `${machine} sets a timer${step.isOpen ? ', which never fires' : ''}`
+        : `${machine} keeps the record in memory${step.isOpen ? ', and never takes it out' : ''}`;
+    case 'catch':
+      return `${machine} catches ${step.error ?? 'an error'}`;
+    case 'unsent':
+      return `${machine} sends ${step.record}, which reaches no broker`;
+    case 'log':
+      return `${machine} logs: ${step.text}`;
+    case 'setting':
+      return settingInWords(step);
     case 'exit':
       return `${machine} exits with code ${step.code}${step.error === null ? '' : `: ${step.error}`}`;
     case 'killed':

@@ -15,11 +15,25 @@ export interface StandIn {
   readonly message: string;
 }
 
+export interface FlowFailure {
+  /** All that fail in this way. */
+  readonly ids: readonly string[];
+  /** The service that had the record, and the machines that it passed. */
+  readonly service: string;
+  readonly machines: readonly string[];
+  readonly cause: string;
+}
+
+export const keyOfFlow = (property: string, { flow, to }: About): string =>
+  JSON.stringify([property, flow, to]);
+
 export class Findings {
   readonly warnings = new Warnings();
   /** Why the trial checked too little to pass. */
   readonly inconclusive: string[] = [];
   readonly standIns: StandIn[] = [];
+  /** What the history alone shows about each violation of a flow, by `keyOfFlow`. */
+  readonly flows = new Map<string, FlowFailure>();
   readonly #report: BaseReport;
   readonly #machines: Relaxed;
   readonly #mayBreak: readonly string[];
@@ -48,11 +62,12 @@ export class Findings {
     about: Case,
     story: Story,
     scope: string | null = null,
+    service: string = about.service,
   ): boolean {
     const { name } = property;
-    if (this.#isRelaxedFor(name, about.service)) {
+    if (this.#isRelaxedFor(name, service)) {
       const message = `${name}: ${property.say(about)}`;
-      this.warnings.add('relaxed-for-machine', about.service, message, 1, name);
+      this.warnings.add('relaxed-for-machine', service, message, 1, name);
       return false;
     }
     this.#report(property, { about, atUs: story.decidedUs, scope, evidence: story.proof() });

@@ -45,6 +45,7 @@ const kinds = {
   'server-not-deterministic': 'warning',
   'unknown-topic': 'warning',
   'load-not-sent': 'warning',
+  'story-failed': 'warning',
   'key-in-several-partitions': 'warning',
 } as const satisfies Record<string, Warning['kind']>;
 

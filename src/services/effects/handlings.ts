@@ -24,3 +24,9 @@ export function handlingOfRequest(
   }
   return found;
 }
+
+/** `partition` is a name such as `orders-0`, or `orders-0#2` for the second topic of that name. */
+export function isOfMessage({ input }: Handling, partition: string, offset: number): boolean {
+  if (input.kind !== 'message' || input.offset !== offset) return false;
+  return `${input.topic}-${input.partition}` === partition.replace(/#\d+$/, '');
+}

@@ -5,7 +5,9 @@
  */
 
 import { atRisk } from '../../base/mark.ts';
+import type { About, BaseProperty } from '../../harness/check/property.ts';
 import { inputAfterCutoff, spoiledInput, unidentifiedRequest } from '../checks/excuses.ts';
+import { keyOfFlow } from '../checks/findings.ts';
 import {
   flowAtLeastOnce,
   flowAtMostOnce,
@@ -14,11 +16,13 @@ import {
   flowProperties,
 } from '../checks/properties.ts';
 import type { ServiceContext } from '../context.ts';
-import { duplicateStory, unexpectedStory } from '../story/flow-stories.ts';
-import { typicalLoss } from '../story/lost-story.ts';
-import { orderStory } from '../story/order-story.ts';
-import type { FlowCase } from '../story/path.ts';
-import { failedWrites } from '../story/path.ts';
+import { isProvenLoss } from '../story/flows/causes.ts';
+import { duplicateStory } from '../story/flows/duplicate.ts';
+import { lossStory } from '../story/flows/loss.ts';
+import { orderStory } from '../story/flows/order.ts';
+import { explained, type Told } from '../story/flows/told.ts';
+import { unexpectedStory } from '../story/flows/unexpected.ts';
+import { type FlowCase, failedWrites } from '../story/journey/effects.ts';
 import type { ById, End, EndSource, FailedWrite, Item } from './end.ts';
 import type { DeclaredEnd, Ends } from './ends.ts';
 import { endsOf, nameOfEnds } from './ends.ts';
@@ -33,6 +37,9 @@ import {
   repeatedIds,
   withoutSpoiled,
 } from './match.ts';
+
+/** Each story reads the whole history, so only this many losses get one. */
+const mostSampled = 16;
 
 export class FlowCheck {
   readonly name: string;
@@ -103,7 +110,14 @@ export class FlowCheck {
       warnings.add(spoiledInput, ends.name, message, 1, content);
     }
     const of = (destination: readonly End[], items: readonly Item[]): FlowCase => {
-      return { context: this.#context, ends, destination, inputs, outputs: byId(items) };
+      return {
+        context: this.#context,
+        ends,
+        destination,
+        inputs,
+        outputs: byId(items),
+        usesCode: false,
+      };
     };
     for (const destination of ends.to) {
       const outputs = this.#items.at(destination);
@@ -152,11 +166,26 @@ export class FlowCheck {
       findings.warnings.add('lost-at-most-once', name, message, missing.length);
       return;
     }
-    const typical = typicalLoss(given, missing, isBlocked);
-    if (typical === undefined) return;
-    const { story, service, cause, id } = typical;
-    const about = { service, cause, flow: name, id, to, count: missing.length };
-    findings.violation(flowAtLeastOnce, about, story);
+    const stride = Math.ceil(missing.length / mostSampled);
+    const losses = missing
+      .filter((_, at) => at % stride === 0)
+      .map((id) => {
+        const item = inputs.get(id)!.find((one) => !one.isOptional)!;
+        return { id, ...explained(given, { item, id }, (view) => lossStory(view, item, id)) };
+      })
+      .filter(({ seen }) => !isBlocked(seen.service, seen.cause));
+    // The first loss with the most common cause, among those that have a proven one.
+    const weight = ({ best: { cause } }: (typeof losses)[number]): number =>
+      losses.filter(({ best }) => best.cause === cause).length +
+      (isProvenLoss(cause) ? mostSampled : 0);
+    const [shown] = losses.toSorted((a, b) => weight(b) - weight(a));
+    if (shown === undefined) return;
+    const { id, best } = shown;
+    const about = { id, to, count: missing.length, ...(best.release && { release: best.release }) };
+    // One service's `mayBreak` does not cover what another one has lost.
+    const { seen } =
+      losses.find((one) => !findings.isRelaxed(flowAtLeastOnce, one.seen.service)) ?? losses[0]!;
+    this.#report(flowAtLeastOnce, { seen, best }, about, missing);
   }
 
   #checkRepeated(given: FlowCase): void {
@@ -174,9 +203,15 @@ export class FlowCheck {
       findings.warnings.add('duplicate-at-least-once', name, message, repeated.length);
       return;
     }
-    const { story, service, cause } = duplicateStory(given, id);
-    const about = { service, cause, flow: name, id, to, count: repeated.length };
-    findings.violation(flowAtMostOnce, { ...about, outputs: outputs.length }, story);
+    const told = explained(given, { item: outputs.at(-1)!, id }, (view) =>
+      duplicateStory(view, id),
+    );
+    this.#report(
+      flowAtMostOnce,
+      told,
+      { id, to, count: repeated.length, outputs: outputs.length },
+      repeated,
+    );
   }
 
   #checkOrder(given: FlowCase): void {
@@ -194,10 +229,25 @@ export class FlowCheck {
       findings.warnings.add('key-in-several-partitions', name, message, scattered.length);
     }
     if (inversions.length === 0) return;
-    const { story, service, cause, inversion } = orderStory(given, inversions);
-    const { earlier, later, lane } = inversion;
-    const about = { service, cause, flow: name, id: earlier.id, to, count: inversions.length };
-    findings.violation(flowOrder, { ...about, overtaker: later.id, lane }, story);
+    // One that needs no fault is the simplest.
+    const inversion =
+      inversions.find(
+        ({ earlier: { input, output } }) =>
+          this.#context.disturbances(input.origin.atUs, output.origin.atUs).length === 0,
+      ) ?? inversions[0]!;
+    const {
+      earlier: { id, output: item },
+      later,
+      lane,
+    } = inversion;
+    const told = explained(given, { item, id }, (view) => orderStory(view, inversion));
+    const about = { id, to, count: inversions.length, overtaker: later.id, lane };
+    this.#report(
+      flowOrder,
+      told,
+      about,
+      inversions.map(({ earlier }) => earlier.id),
+    );
   }
 
   #checkUnexpected(given: FlowCase, all: readonly Item[], mayBeFiltered = false): void {
@@ -213,15 +263,35 @@ export class FlowCheck {
     );
     const [id] = unexpected;
     if (id === undefined) return;
-    const { story, service, cause } = unexpectedStory(
-      given,
-      id,
-      unfiltered.get(id)?.[0],
-      writeOf(id),
+    const told = explained(given, { item: given.outputs.get(id)![0]!, id }, (view) =>
+      unexpectedStory(view, id, unfiltered.get(id)?.[0], writeOf(id)),
     );
     const to = nameOfEnds(given.destination);
-    const about = { service, cause, flow: this.#ends.name, id, to, count: unexpected.length };
-    this.#context.findings.violation(flowOutputHasInput, about, story);
+    this.#report(flowOutputHasInput, told, { id, to, count: unexpected.length }, unexpected);
+  }
+
+  /** Only `seen` can affect the verdict. */
+  #report<Case extends About & { service: string; cause: string }>(
+    property: BaseProperty<Case>,
+    { seen, best }: Record<'seen' | 'best', Told<Case['cause']>>,
+    facts: Omit<Case, 'service' | 'cause' | 'flow'>,
+    ids: readonly string[],
+  ): void {
+    const { findings } = this.#context;
+    const about = {
+      service: best.service,
+      cause: best.cause,
+      flow: this.#ends.name,
+      ...facts,
+    } as unknown as Case;
+    const { service, cause, story } = seen;
+    findings.flows.set(keyOfFlow(property.name, about), {
+      ids,
+      service,
+      cause,
+      machines: story.machines,
+    });
+    findings.violation(property, about, best.story, null, service);
   }
 
   #allowedWithoutInput(given: FlowCase, inputs: readonly Item[], known: ById): Set<string> {

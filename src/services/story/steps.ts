@@ -19,6 +19,18 @@ export type ProcessFacts =
       readonly status: number;
     }
   | { readonly did: 'start' | 'sigterm' | 'last-call' }
+  /**
+   * `branch`: it left a function or a loop's turn because of a condition. `detach`: it did not
+   * await a promise. `last-line`: the last statement that ran for the record.
+   */
+  | { readonly did: 'branch' | 'detach' | 'last-line' }
+  /** `isOpen`: the process ended before the timer fired, or before the value was taken out. */
+  | { readonly did: 'defer'; readonly to: 'timer' | 'buffer'; readonly isOpen: boolean }
+  /** `error` is null if the handler does not take it. */
+  | { readonly did: 'catch'; readonly error: string | null }
+  /** A send that reached no broker. */
+  | { readonly did: 'unsent'; readonly record: string }
+  | { readonly did: 'log'; readonly text: string }
   | { readonly did: 'exit'; readonly code: number; readonly error: string | null }
   /** `fault` is null if the grace period after SIGTERM ended. */
   | { readonly did: 'killed'; readonly fault: string | null }
@@ -54,6 +66,17 @@ export type StoryStep<Facts = { readonly did: string }> = Facts & {
   readonly site?: SourceSite;
   /** The step at which the failure was decided. A story has at most one. */
   readonly isCause?: true;
-  /** Only on that step. */
+  /** In a story without a proven cause, the step at which the handling ended. */
+  readonly isEnd?: true;
+  /** Only on one of those two. */
   readonly excerpt?: SourceExcerpt;
+  /** Only the id in its text connects it to the record. */
+  readonly isMatch?: true;
+  /** It was done for a batch of this many records. */
+  readonly batch?: number;
+  /** It was done while the process handled another record. */
+  readonly isOfOther?: true;
 };
+
+export const isMarked = ({ isCause, isEnd }: Pick<StoryStep, 'isCause' | 'isEnd'>): boolean =>
+  isCause === true || isEnd === true;

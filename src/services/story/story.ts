@@ -6,6 +6,7 @@ import type { BaseFinding } from '../../harness/check/check.ts';
 import { readText } from '../../node-runtime/loader/package-files.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 import { longWaitUs } from '../effects/code-log.ts';
+import { handlingsOf, isOfMessage } from '../effects/handlings.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
 import type { ServiceProcess, ServiceProcesses } from '../machines/processes.ts';
 import type { ProcessFacts, SourceExcerpt, StoryStep } from './steps.ts';
@@ -27,15 +28,19 @@ interface Where {
 }
 
 /** All but the first need an instrumented run, in which a failure must have the same time. */
-const untimed = ['no-output', 'throw', 'await', 'last-call', 'keep-alive'];
+const untimed = /^(no-output|throw|catch|await|last-|keep-alive|branch|detach|defer|log|setting)/;
 const linesAround = 2;
 const outputWithinUs = 5_000_000;
 const mostColumns = 160;
 
+type Notes = Pick<StoryStep, 'isMatch' | 'batch' | 'isOfOther'>;
+
 export class Story {
   readonly #context: Scene;
   readonly #steps: StoryStep[] = [];
+  readonly #notes = new Map<StoryStep, Notes>();
   #cause: StoryStep | undefined;
+  #mark: 'isCause' | 'isEnd' = 'isCause';
 
   constructor(context: Scene) {
     this.#context = context;
@@ -63,6 +68,28 @@ export class Story {
   blame(...candidates: (StoryStep | undefined)[]): void {
     const steps = candidates.filter((step) => step !== undefined);
     this.#cause = steps.find(({ site }) => site !== undefined) ?? steps[0];
+    this.#mark = 'isCause';
+  }
+
+  /** Marks the step at which the handling ended, in place of a cause. */
+  endAt(step: StoryStep | undefined): void {
+    this.#cause = step;
+    this.#mark = 'isEnd';
+  }
+
+  /** Says how a step belongs to the record. */
+  note(step: StoryStep | undefined, notes: Notes): StoryStep | undefined {
+    if (step !== undefined) this.#notes.set(step, { ...this.#notes.get(step), ...notes });
+    return step;
+  }
+
+  /** Puts a step after the others of its instant. */
+  moveToEnd(step: StoryStep): void {
+    this.#steps.push(...this.#steps.splice(this.#steps.indexOf(step), 1));
+  }
+
+  get machines(): string[] {
+    return [...new Set(this.#steps.map(({ machine }) => machine))];
   }
 
   fault(fault: Disturbance, machine = fault.machines[0]!): StoryStep {
@@ -107,6 +134,20 @@ export class Story {
     return this.add({ machine, atUs, site }, { did: 'throw', error, times });
   }
 
+  /** The last exception in the handling of this message, and how often that line has thrown. */
+  thrownFor(holder: ServiceProcess, partition: string, offset: number): StoryStep | undefined {
+    const errors = handlingsOf(holder)
+      .filter((one) => isOfMessage(one, partition, offset))
+      .flatMap(({ works }) => works[0]!.steps.filter(({ did }) => did === 'throw'));
+    const same = errors.filter(({ site }) => site === errors.at(-1)!.site);
+    if (same[0] === undefined) return undefined;
+    const { atUs, site, text } = same[0];
+    return this.add(
+      { machine: holder.machine, atUs, site },
+      { did: 'throw', error: text!, times: same.length },
+    );
+  }
+
   /** The longest `await` that began in this span; of nested ones, the innermost. */
   waited({ machine, code }: ServiceProcess, fromUs: Micros, toUs: Micros): StoryStep | undefined {
     // One that has only just begun may well finish.
@@ -136,7 +177,7 @@ export class Story {
 
   /** The time of the last step that still contributes to the failure. */
   get decidedUs(): Micros {
-    const events = this.#steps.filter(({ did }) => !untimed.includes(did));
+    const events = this.#steps.filter(({ did }) => !untimed.test(did));
     return Math.max(0, ...events.map(({ atUs }) => atUs));
   }
 
@@ -164,7 +205,11 @@ export class Story {
 
   #shown(step: StoryStep): StoryStep {
     const { site } = step;
-    const marked = step === this.#cause ? { ...step, isCause: true as const } : step;
+    const marked = {
+      ...step,
+      ...this.#notes.get(step),
+      ...(step === this.#cause && { [this.#mark]: true }),
+    };
     if (site === undefined) return marked;
     const root = `${this.#context.sourceRoot}/`;
     const shown = ({ file, caller, ...rest }: SourceSite): SourceSite => ({

@@ -8,6 +8,7 @@ import { servicePasses } from '../../kafka-suite/search/rules.ts';
 import {
   breaks,
   hasLine,
+  isOfFlow,
   isOfService,
   type Signature,
 } from '../../kafka-suite/search/shrink/signature.ts';
@@ -62,7 +63,7 @@ export async function shrinkFailure(
 ): Promise<Shrunk | null> {
   const begun = performance.now();
   const first =
-    known ?? (await workers.ask(0, 'examine', { ...subject, locates: false, counts: false }));
+    known ?? (await workers.ask(0, 'examine', { ...subject, locates: true, counts: false }));
   const { signature, survives, sent } = first;
   if (signature === null) return null;
   const { endMs = Infinity, onlyFaults = false, interrupted } = limits;
@@ -80,7 +81,7 @@ export async function shrinkFailure(
   for (const shortWait of hasStory ? [true, false] : [false]) {
     const options = {
       shortWait,
-      callSites: hasStory && hasLine(signature),
+      callSites: hasStory && (hasLine(signature) || isOfFlow(signature)),
       brokerChecks: !hasStory,
     };
     let now = { about: '', best: first.plan };

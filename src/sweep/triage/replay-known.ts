@@ -2,14 +2,14 @@
 
 import { join } from 'node:path';
 import { parsePlan } from '../../kafka-suite/config/plan.ts';
-import { breaks } from '../../kafka-suite/search/shrink/signature.ts';
+import { breaks, signatureOf, violationWith } from '../../kafka-suite/search/shrink/signature.ts';
 import type { Replayed, SweepProblem } from '../../report/reporter.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import type { Examined } from '../shrink/attempt.ts';
 import type { Settling } from './settle.ts';
-import { addNote, mostPlanMiB, type Outcome, type Seen } from './store.ts';
+import { addNote, hasOldShape, mostPlanMiB, type Outcome, type Seen } from './store.ts';
 
 /** Those that were seen last; the others wait for `ordeal triage`. */
 const mostReplayed = 50;
@@ -24,7 +24,8 @@ export async function replayKnown(
   const queue = [...due.entries()];
   const drive = async (worker: number): Promise<void> => {
     while (queue.length > 0 && time.leftMs > 0) {
-      const [index, { id, smallest, outcome: before, muted }] = queue.shift()!;
+      const [index, stored] = queue.shift()!;
+      const { id, smallest, outcome: before, muted } = stored;
       const { seed, scenario, property, file } = smallest;
       const path = join(folder, id, smallest.plan);
       try {
@@ -33,7 +34,11 @@ export async function replayKnown(
         const isOther = ![null, configuration].includes(smallest.configuration);
         const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
         const subject = { scenario: scenarioFile, seed, plan, bug: null, isRegression: true };
-        const outcome = outcomeOf(await workers.ask(worker, 'examine', subject), smallest);
+        const replay = await workers.ask(worker, 'examine', subject);
+        const outcome = outcomeOf(replay, smallest);
+        // Its own plan shows which shape this release gives it.
+        const same = hasOldShape(stored) && violationWith(replay.record, smallest);
+        if (same) stored.sightings.push({ ...smallest, ...signatureOf(same) });
         const reproduce = reproduceCommand(file, seed, isOther ? null : path, null);
         results[index] = { id, scenario, property, outcome, muted, reproduce };
         const note = { is: 'replayed', at: new Date().toISOString(), commit, outcome } as const;

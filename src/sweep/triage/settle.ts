@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { overlaps, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { scriptedRecordsOf, storyOf } from '../../kafka-suite/search/shrink/story.ts';
 import { combined } from '../../report/merge.ts';
 import { type DistinctFailure, runKey } from '../../report/reporter.ts';
@@ -17,7 +17,7 @@ import { closingRuns, shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { DescribedScenario } from '../workers/described.ts';
 import type { Workers } from '../workers/workers.ts';
 import { type Alike, keyOf } from './failures.ts';
-import { addNote, addPlan, type Known, type Seen } from './store.ts';
+import { addNote, addPlan, hasOldShape, type Known, type Seen } from './store.ts';
 import type { TimeBudget } from './time-budget.ts';
 
 export interface Settling {
@@ -46,7 +46,12 @@ export const isUnshrunk = (alike: Identity, known: readonly Known[]): boolean =>
 function storedAs({ scenario, signature }: Identity, known: readonly Known[]): Known | undefined {
   const key = keyOf(scenario, signature);
   const isIt = (seen: Seen): boolean => keyOf(seen.scenario, seen as unknown as Signature) === key;
-  return known.find(({ first, smallest, last }) => [first, smallest, last].some(isIt));
+  const wasIt = (seen: Seen): boolean =>
+    seen.scenario === scenario && seen.property === signature.property && overlaps(seen, signature);
+  return (
+    known.find(({ sightings }) => sightings.some(isIt)) ??
+    known.find((one) => hasOldShape(one) && one.sightings.some(wasIt))
+  );
 }
 
 /** Those of most seeds first; none where it is interrupted. */
@@ -102,7 +107,8 @@ async function settleOne(
   const found = isUnshrunk(alike, known) ? await smallestOf(alike, settling, wallMs) : null;
   if (interrupted.aborted) return null;
   if (before !== undefined && !found?.isShrunk) {
-    const seen: Seen = { ...before.smallest, ...now };
+    const { hasOldShape: _, ...kept } = before.smallest;
+    const seen: Seen = { ...kept, ...now, ...signature };
     keep(settling, before.id, seen);
     return lineOf(before.id, { ...seen, scenario }, before, settling, alike.first);
   }

@@ -9,14 +9,15 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
+import { isOfFlow } from '../../kafka-suite/search/shrink/signature.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';
 import { planText } from '../results/plan-file.ts';
 import { responsesFile } from '../results/responses-file.ts';
 
-/** Version 1 added `violated`. */
-const noteVersion = 1;
+/** Version 1 added `violated`. In version 2, the shape of a flow's failure has only proven causes. */
+const noteVersion = 2;
 const mostNoteMiB = 1;
 export const mostPlanMiB = 32;
 
@@ -52,6 +53,8 @@ const noteSchema = z.discriminatedUnion('is', [
     configuration: text.nullable().default(null),
     /** Every property that those trials violated. Notes without a version do not have it. */
     violated: z.array(text).optional(),
+    /** The note is older than version 2, so this release may give the failure another shape. */
+    hasOldShape: z.literal(true).optional(),
   }),
   /** Its plan ran again. */
   z.strictObject({
@@ -74,6 +77,8 @@ export interface Known {
   readonly last: Seen;
   /** With the smallest plan. */
   readonly smallest: Seen;
+  /** Each shape under which it has been seen. */
+  readonly sightings: Seen[];
   /** What came of its plan when it ran last; null where it never did since it was seen last. */
   readonly outcome: Outcome | null;
   /** Why nobody wants to hear of it; null where it counts. */
@@ -152,7 +157,8 @@ function notesIn(folder: string, onDamage: (problem: string) => void): Note[] {
 function parseNote(content: string, file: string): Note {
   const { version, ...note } = JSON.parse(content);
   if (version !== undefined) readFormatVersion({ version }, file, noteVersion);
-  return noteSchema.parse(note);
+  const isOld = note.is === 'seen' && (version ?? 0) < 2;
+  return noteSchema.parse(isOld ? { ...note, hasOldShape: true } : note);
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
@@ -171,6 +177,7 @@ function summed(id: string, notes: readonly Note[]): Known | null {
     first,
     last,
     smallest,
+    sightings: [...new Map(seen.map((one) => [`${one.scenario} ${one.shape}`, one])).values()],
     outcome: isNewer ? replay.outcome : null,
     muted: mute?.is === 'muted' ? mute.reason : null,
     mutedWith: lists.includes(undefined) ? null : lists.flatMap((list) => list ?? []),
@@ -179,3 +186,7 @@ function summed(id: string, notes: readonly Note[]): Known | null {
 
 /** Faults count first; what is sent at a steady rate is much. */
 const sizeOf = ({ faults, records }: Seen): number => faults * 1e6 + Math.min(records ?? 1e6, 1e6);
+
+/** Whether it is the failure of a flow that only releases up to 0.6.0 have seen. */
+export const hasOldShape = ({ sightings }: Known): boolean =>
+  sightings.every((one) => one.hasOldShape && isOfFlow(one));

@@ -5,7 +5,15 @@ import type { Micros } from '../../../base/ids.ts';
 import type { EventOrigin } from '../../../services/effects/effects.ts';
 import type { LockWait, SqlEvent } from '../../sql/events.ts';
 import { replacedBy } from '../protocol.ts';
-import { errorOf, type Message, parametersOf, rowsOf, stringsOf, typeOf } from '../wire.ts';
+import {
+  errorOf,
+  type Message,
+  parametersOf,
+  rowsOf,
+  stringsOf,
+  typeOf,
+  typesOf,
+} from '../wire.ts';
 
 export type Step = Omit<SqlEvent, 'is' | 'database' | 'connection' | 'isAcknowledged'>;
 
@@ -32,6 +40,9 @@ export class StatementLog {
   /** Parse, Bind, Execute, Sync, Query and FunctionCall messages that have no response yet. */
   readonly #pending: Request[] = [];
   readonly #prepared = new Map<string, string>();
+  /** The types of each prepared statement's parameters. */
+  readonly #types = new Map<string, number[]>();
+  #lastPrepared = '';
   readonly #portals = new Map<string, Statement>();
   readonly #steps: Step[] = [];
   /** A backend commits before it responds to the statement, but the history has it after. */
@@ -74,6 +85,7 @@ export class StatementLog {
   response(message: Message): void {
     const type = typeOf(message);
     if (type === 'D' && this.#context.keepsRows()) this.#rows.push(message);
+    else if (type === 't') this.#types.set(this.#lastPrepared, typesOf(message));
     else if (type === '1' || type === '2') this.#define(this.#next(type === '1' ? 'P' : 'B'));
     else if ('CIs'.includes(type)) this.#complete(type === 'C' ? stringsOf(message, 1)[0]! : null);
     else if (type === 'E' && this.#pending.length > 0) {
@@ -115,8 +127,11 @@ export class StatementLog {
     if (request === undefined) return;
     const [name = ''] = stringsOf(request.message, 1);
     const statement = this.#statementOf(request);
-    if (request.type === 'P') this.#prepared.set(name, statement.text);
-    else this.#portals.set(name, statement);
+    if (request.type === 'P') {
+      this.#prepared.set(name, statement.text);
+      this.#types.set(name, typesOf(request.message));
+      this.#lastPrepared = name;
+    } else this.#portals.set(name, statement);
   }
 
   #complete(tag: string | null): void {
@@ -146,7 +161,10 @@ export class StatementLog {
     if (type === 'E') return this.#portals.get(first) ?? noStatement;
     if (type === 'P') return { text: second, parameters: [] };
     if (type === 'B')
-      return { text: this.#prepared.get(second) ?? '', parameters: parametersOf(message) };
+      return {
+        text: this.#prepared.get(second) ?? '',
+        parameters: parametersOf(message, this.#types.get(second)),
+      };
     if (type !== 'Q') return this.#last;
     const replaced = replacedBy(first);
     return replaced ? { ...replaced, isInjected: true } : { text: first, parameters: [] };

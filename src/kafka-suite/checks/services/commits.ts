@@ -9,7 +9,7 @@ import { Story } from '../../../services/story/story.ts';
 import type { CommitEvent, DeliveryEvent } from '../../history/observed.ts';
 import type { KafkaFacts } from '../../history/steps.ts';
 import type { KafkaContext } from '../../services/context.ts';
-import { isStored, tellCommit } from '../../services/story/record-trail.ts';
+import { isStored, tellCommit } from '../../services/record-trail.ts';
 import { offsetSetByTool } from './excuses.ts';
 import { serviceCommitsDelivered } from './properties.ts';
 

@@ -12,7 +12,7 @@ import { labelOf, Story } from '../../../services/story/story.ts';
 import type { CommitEvent } from '../../history/observed.ts';
 import type { KafkaContext } from '../../services/context.ts';
 import type { LoggedRecord, PartitionLog } from '../../services/observe/topic-logs.ts';
-import { isStored, tellCommit, tellProduce } from '../../services/story/record-trail.ts';
+import { isStored, tellCommit, tellProduce } from '../../services/record-trail.ts';
 import type { Targets } from './progress.ts';
 import { serviceKeepsUp } from './properties.ts';
 import type { Reader } from './readers.ts';

@@ -14,7 +14,7 @@ import type { KafkaFacts } from '../../history/steps.ts';
 import type { KafkaContext } from '../../services/context.ts';
 import type { KafkaProcess } from '../../services/observe/process-state.ts';
 import type { LoggedRecord, PartitionLog } from '../../services/observe/topic-logs.ts';
-import { RecordTrail, tellEviction, tellProduce } from '../../services/story/record-trail.ts';
+import { RecordTrail, tellEviction, tellProduce } from '../../services/record-trail.ts';
 import { groupReplaced } from './excuses.ts';
 import { serviceMakesProgress } from './properties.ts';
 import { lastReadUs, nameOfReader, ownerOf, positionOf, type Reader } from './readers.ts';
@@ -168,7 +168,9 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
     story.blame(story.waited(holder, sinceUs, nowUs), received);
     return 'too-slow';
   }
-  const thrown = story.thrown(holder, sinceUs, untilUs);
+  const thrown =
+    story.thrownFor(holder, log.partition, behind.record.offset) ??
+    story.thrown(holder, sinceUs, untilUs);
   if (holder.hasFailed) {
     story.blame(thrown, story.end(holder));
     story.output(holder, sinceUs);
@@ -191,7 +193,8 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
     isOfRecord && !thrown && !waited
       ? story.add({ machine, ...lastCall }, { did: 'last-call' })
       : undefined;
-  story.blame(thrown, waited, last, call, left, evicted, received);
+  if (last && !call) story.endAt(last);
+  else story.blame(thrown, waited, call, left, evicted, received);
   story.output(holder, sinceUs);
   if (left !== undefined) return 'left-group';
   if (isRepeating) return evicted ? 'evicted' : 'redelivered';

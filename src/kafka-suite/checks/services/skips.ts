@@ -18,7 +18,7 @@ import { topicOf } from '../../model/incarnations.ts';
 import type { KafkaContext } from '../../services/context.ts';
 import type { ReadSpan } from '../../services/observe/read-spans.ts';
 import type { LoggedRecord } from '../../services/observe/topic-logs.ts';
-import { isStored, RecordTrail, tellProduce } from '../../services/story/record-trail.ts';
+import { isStored, RecordTrail, tellProduce } from '../../services/record-trail.ts';
 import { removedBeforeDelivery } from './excuses.ts';
 import { serviceReceivesRecords } from './properties.ts';
 

@@ -12,7 +12,7 @@ import { labelOf, Story } from '../../../services/story/story.ts';
 import type { KafkaFacts } from '../../history/steps.ts';
 import type { KafkaContext } from '../../services/context.ts';
 import type { ObservedTransaction } from '../../services/observe/transactions.ts';
-import { tellProduce } from '../../services/story/record-trail.ts';
+import { tellProduce } from '../../services/record-trail.ts';
 import { transactionInterrupted } from './excuses.ts';
 import { serviceEndsTransactions } from './properties.ts';
 

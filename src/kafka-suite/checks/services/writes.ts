@@ -9,7 +9,7 @@ import { atRisk } from '../../../base/mark.ts';
 import { labelOf, Story } from '../../../services/story/story.ts';
 import type { ProduceEvent } from '../../history/observed.ts';
 import type { KafkaContext } from '../../services/context.ts';
-import { tellProduce } from '../../services/story/record-trail.ts';
+import { tellProduce } from '../../services/record-trail.ts';
 import type { Targets } from './progress.ts';
 import { serviceWritesSurvive } from './properties.ts';
 

@@ -20,7 +20,8 @@ export const fromCause =
   async (failing, attempts) => {
     const { plan, chaosAtMs, brokeAtMs } = failing;
     const result = failing.result as TrialResult;
-    const steps = violationWith(result, signature)!.evidence as readonly ServiceStep[];
+    const steps = (violationWith(result, signature, true) ?? violationWith(result, signature))!
+      .evidence as readonly ServiceStep[];
     const reports = namedFaults(result, steps);
     const named = reports.map((report) => asItActed(plan.faults[report.id]!, report));
     const firstMs = Math.min(...named.map(({ atMs }) => atMs));
@@ -37,7 +38,7 @@ export const fromCause =
   };
 
 /** The faults that began at the time and on the machine of a step that reports one. */
-function namedFaults(
+export function namedFaults(
   { faults }: TrialResult,
   steps: readonly ServiceStep[],
 ): TrialResult['faults'] {

@@ -3,6 +3,7 @@
  * of its proof. Numbers and the names of machines and partitions differ from seed to seed; what
  * kind of thing proves it, and what was said in words, does not.
  */
+import { flowProperties } from '../../../services/checks/properties.ts';
 import type { Evidence } from '../../checks/evidence.ts';
 import { causeOf } from '../../history/steps.ts';
 import type { TrialResult, ViolationReport } from '../../run/result.ts';
@@ -45,6 +46,10 @@ export function signatureOf({
   return { property, shape: shape.join('; ') };
 }
 
+/** The service and the cause of such a violation depend on whether the code was instrumented. */
+export const isOfFlow = ({ property }: Pick<Signature, 'property'>): boolean =>
+  flowProperties.some(({ name }) => name === property);
+
 /** Source lines are compared only if `byLine` is set, because most trials run without them. */
 export function violationWith(
   { violations }: Pick<TrialResult, 'violations'>,
@@ -53,6 +58,7 @@ export function violationWith(
 ): ViolationReport | undefined {
   return violations.find((violation) => {
     if (violation.property !== wanted.property) return false;
+    if (!byLine && isOfFlow(wanted)) return true;
     const found = signatureOf(violation);
     return byLine ? found.shape === wanted.shape : withoutLine(found) === withoutLine(wanted);
   });
@@ -67,6 +73,14 @@ export const isOfService = (result: Pick<TrialResult, 'violations'>, wanted: Sig
   violationWith(result, wanted)?.evidence[0]?.is === 'service';
 
 export const hasLine = ({ shape }: Signature): boolean => shape.includes(atLine);
+
+/** Whether two shapes have the same service and cause, or the same service and line. */
+export function overlaps(one: Signature, other: Signature): boolean {
+  const placeOf = ({ shape }: Signature): string => shape.replace(/: .*? @ /, atLine);
+  return (
+    withoutLine(one) === withoutLine(other) || (hasLine(one) && placeOf(one) === placeOf(other))
+  );
+}
 
 const atLine = ' @ ';
 

@@ -9,7 +9,6 @@ import type { Property } from '../../checks/property.ts';
 import type { WrongResult } from '../../checks/services/properties.ts';
 import { aggregateResult, joinResult } from '../../checks/services/properties.ts';
 import type { KafkaContext } from '../context.ts';
-import { resultStory } from '../story/result-story.ts';
 import { topicEnd } from '../topic-end.ts';
 import { compareAggregate } from './aggregates.ts';
 import { type Aggregate, type Join, sourcesOf } from './declare.ts';
@@ -17,6 +16,7 @@ import { Deliveries } from './deliveries.ts';
 import { compareJoin } from './joins.ts';
 import type { Comparison, Input } from './model.ts';
 import { readInput, readOutput } from './read.ts';
+import { resultStory } from './story.ts';
 import { resultOf } from './values.ts';
 
 export class ResultCheck {

@@ -8,6 +8,8 @@ import type { Story } from '../story.ts';
 
 export interface Call {
   readonly origin: EventOrigin;
+  /** How the server knows its connection. */
+  readonly peer?: string | undefined;
   /** Equal for calls that do the same for different records, such as `INSERT orders`. */
   readonly operation: string;
   /** A call belongs to the records whose ids are in `request` or `reply`. */

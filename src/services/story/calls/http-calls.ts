@@ -15,7 +15,7 @@ export function httpCalls(server: string, exchanges: readonly Exchange[]): Call[
     requests.at(-1)?.push(one);
   }
   return requests.map((parts): Call => {
-    const { origin } = parts[0]!;
+    const { origin, peer } = parts[0]!;
     const { doneUs, responseSite: site } = parts.findLast((one) => one.received) ?? parts[0]!;
     const request = utf8(parts.map(({ sent }) => sent).join(''));
     const received = utf8(parts.map((one) => one.received).join(''));
@@ -24,6 +24,7 @@ export function httpCalls(server: string, exchanges: readonly Exchange[]): Call[
     const reply = response === undefined ? null : `${status} ${bodyOf(response)}`;
     return {
       origin,
+      peer,
       operation: `${method} ${path?.replace(/\?.*|[^/]*\d[^/?]*/g, '')}`,
       request,
       reply,

@@ -1,11 +1,11 @@
 /** The story of a wrong aggregate or join: its inputs, the faults around them, and the output. */
 
 import type { Item } from '../../../services/flow/end.ts';
-import { tellItem } from '../../../services/story/path.ts';
+import { tellItem } from '../../../services/story/journey/effects.ts';
 import { labelOf, Story } from '../../../services/story/story.ts';
 import type { WrongResult } from '../../checks/services/properties.ts';
 import type { KafkaContext } from '../context.ts';
-import { type Mismatch, placeOf } from '../results/model.ts';
+import { type Mismatch, placeOf } from './model.ts';
 
 const mostRecords = 5;
 const short = (text: string): string => (text.length > 200 ? `${text.slice(0, 200)}…` : text);

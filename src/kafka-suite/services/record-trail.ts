@@ -1,15 +1,16 @@
 /** Finds what one service did with one record: its deliveries, and the commit that passed it. */
 
-import type { Micros, Offset } from '../../../base/ids.ts';
-import type { EventOrigin } from '../../../services/effects/effects.ts';
-import { isSameProcess } from '../../../services/effects/effects.ts';
-import type { StoryStep } from '../../../services/story/steps.ts';
-import type { Story } from '../../../services/story/story.ts';
-import { labelOf } from '../../../services/story/story.ts';
-import type { CommitEvent, DeliveryEvent, ProduceEvent } from '../../history/observed.ts';
-import type { KafkaFacts, WriteFate } from '../../history/steps.ts';
-import type { KafkaContext } from '../context.ts';
-import type { KafkaProcess } from '../observe/process-state.ts';
+import type { Micros, Offset } from '../../base/ids.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { EventOrigin } from '../../services/effects/effects.ts';
+import { isSameProcess } from '../../services/effects/effects.ts';
+import type { StoryStep } from '../../services/story/steps.ts';
+import type { Story } from '../../services/story/story.ts';
+import { labelOf } from '../../services/story/story.ts';
+import type { CommitEvent, DeliveryEvent, ProduceEvent } from '../history/observed.ts';
+import type { KafkaFacts, WriteFate } from '../history/steps.ts';
+import type { KafkaContext } from './context.ts';
+import type { KafkaProcess } from './observe/process-state.ts';
 
 /** Whether the coordinator stored it, even if its response was lost. */
 export const isStored = ({ respondedUs, error }: CommitEvent): boolean =>
@@ -63,11 +64,15 @@ export class RecordTrail {
     return before.findLast((one) => isSameProcess(one, event)) ?? before.at(-1);
   }
 
-  tellDelivery(story: Story, delivery: DeliveryEvent | undefined): StoryStep | undefined {
+  tellDelivery(
+    story: Story,
+    delivery: DeliveryEvent | undefined,
+    site?: SourceSite | null,
+  ): StoryStep | undefined {
     if (delivery === undefined) return undefined;
     const times = this.deliveries.indexOf(delivery) + 1;
     const facts = { partition: this.#partition, offset: this.#offset, times };
-    return story.add<KafkaFacts>(delivery, { did: 'receive', ...facts });
+    return story.add<KafkaFacts>({ ...delivery, site }, { did: 'receive', ...facts });
   }
 
   /** Adds the last commit between the first delivery and a later one. */

@@ -1,0 +1,103 @@
+/** The story of an input with two outputs. It follows both back to where their ways part. */
+
+import { tellInterruption } from '../interruption.ts';
+import { type FlowCase, serviceOf } from '../journey/effects.ts';
+import { fateOf } from '../journey/fate.ts';
+import { type Copy, Journey, type Visit } from '../journey/journey.ts';
+import { Teller } from '../journey/tell.ts';
+import type { RepeatCause } from './causes.ts';
+import type { Told } from './told.ts';
+
+/** Two copies whose writers had received the same copy, or different inputs. */
+type Fork = readonly [Copy & { parent: Visit }, Copy & { parent: Visit }];
+
+/** The first that applies is the cause. */
+const repeatRules: readonly [RepeatCause, (fork: Fork, given: FlowCase) => boolean][] = [
+  ['repeated-input', ([a, b]) => a.parent.copy !== b.parent.copy],
+  ['two-services', ([a, b]) => a.parent.service !== b.parent.service],
+  [
+    'two-groups',
+    ([{ parent: a }, { parent: b }]) =>
+      !!a.groups?.length && !!b.groups?.length && !a.groups.some((one) => b.groups!.includes(one)),
+  ],
+  ['redelivered', ([a, b]) => a.parent !== b.parent && a.parent.by === 'message'],
+  ['read-again', ([a, b]) => a.parent !== b.parent],
+  [
+    'two-paths',
+    ([a, b]) => a.effect.place !== b.effect.place || a.effect.item?.end !== b.effect.item?.end,
+  ],
+  ['resent', ([a, b], given) => isUnconfirmed(a) || hasErrorBetween(given, a, b)],
+  ['sent-twice', () => true],
+];
+
+function isUnconfirmed({ effect, parent }: Fork[0]): boolean {
+  const { item, message, isFailed, origin } = effect;
+  const call = parent.effects.findLast(
+    (one) => one.effect.call && one.effect.origin.atUs <= origin.atUs,
+  );
+  if (item === undefined) return isFailed || message?.isAcknowledged === false;
+  return item.end.source.isUnacknowledged?.(item) ?? call?.effect.isFailed === true;
+}
+
+const hasErrorBetween = (given: FlowCase, a: Fork[0], b: Copy): boolean =>
+  fateOf(given, a.parent).facts.some(
+    ({ did, atUs, batch }) =>
+      did === 'catch' &&
+      batch === 1 &&
+      atUs >= a.effect.origin.atUs &&
+      atUs <= b.effect.origin.atUs,
+  );
+
+function forkOf(journey: Journey, first: Copy, second: Copy): Fork | undefined {
+  const [a, b] = [journey.pathTo(first), journey.pathTo(second)];
+  if (!a[0]!.effect.item?.end.isInput || !b[0]!.effect.item?.end.isInput) return undefined;
+  const at = Math.max(
+    1,
+    a.findIndex((copy, index) => copy !== b[index]),
+  );
+  if (!a[at] || !b[at]) return undefined;
+  const fork = [a[at], b[at]].sort(
+    (x, y) => x.effect.origin.atUs - y.effect.origin.atUs,
+  ) as unknown as Fork;
+  // Two rows with one id cannot be told apart when they are read.
+  const { copy, by } = fork[0].parent;
+  const twin = journey.copies.find(
+    (one) => one !== copy && one.effect.place === copy.effect.place && !one.effect.isFailed,
+  );
+  return by === 'read' && twin?.parent && copy.parent ? forkOf(journey, copy, twin) : fork;
+}
+
+export function duplicateStory(given: FlowCase, id: string): Told<RepeatCause> {
+  const { context } = given;
+  const teller = new Teller(new Journey(given, id));
+  const { story, journey } = teller;
+  const [first, second] = given.outputs
+    .get(id)!
+    .slice(-2)
+    .map((item) => journey.copyOf(item)) as [Copy, Copy];
+  teller.copy(journey.copyOf(given.inputs.get(id)![0]!));
+  teller.path(first);
+  const fork = forkOf(journey, first, second);
+  if (fork === undefined) {
+    teller.path(second);
+    return {
+      story,
+      service: serviceOf(context, second.effect.origin),
+      cause: 'repeated-on-the-way',
+    };
+  }
+  const [{ parent: before }, { parent: again }] = fork;
+  teller.visit(before, fateOf(given, before));
+  if (before !== again && before.service === again.service && before.copy === again.copy) {
+    const [earlier, later] = [before, again].sort((a, b) => a.origin.atUs - b.origin.atUs);
+    tellInterruption(context, story, earlier!.origin, later!.origin.atUs);
+  }
+  teller.path(second);
+  teller.visit(again, fateOf(given, again));
+  story.blame(teller.copy(fork[1]));
+  return {
+    story,
+    service: again.service,
+    cause: repeatRules.find(([, applies]) => applies(fork, given))![0],
+  };
+}

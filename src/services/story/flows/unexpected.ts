@@ -1,0 +1,28 @@
+/** The story of an output without an input. */
+
+import type { FailedWrite, Item } from '../../flow/end.ts';
+import { type FlowCase, serviceOf, tellItem } from '../journey/effects.ts';
+import { Story } from '../story.ts';
+import type { UnexpectedCause } from './causes.ts';
+import type { Told } from './told.ts';
+
+/** `filtered` is the input that the filter excludes; `uncommitted` is the send of an aborted one. */
+export function unexpectedStory(
+  { context, outputs }: FlowCase,
+  id: string,
+  filtered: Item | undefined,
+  uncommitted: FailedWrite | undefined,
+): Told<UnexpectedCause> {
+  const output = outputs.get(id)![0]!;
+  const service = serviceOf(context, output.origin);
+  const story = new Story(context);
+  story.blame(tellItem(story, output, id));
+  if (filtered !== undefined) {
+    tellItem(story, filtered, id);
+    filtered.end.source.deliveryBefore?.(filtered, service, output.origin)?.tell(story);
+    return { story, service, cause: 'filtered-input' };
+  }
+  uncommitted?.tell(story);
+  const wasStored = uncommitted !== undefined && uncommitted.fate !== 'not-stored';
+  return { story, service, cause: wasStored ? 'aborted-input' : 'no-input' };
+}

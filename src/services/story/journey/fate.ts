@@ -1,0 +1,123 @@
+/** What became of the work for one visit, by the steps that its code has recorded. */
+
+import { inspect } from 'node:util';
+import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
+import type { WorkStep } from '../../../node-runtime/probe/work.ts';
+import { handlingsOf } from '../../effects/handlings.ts';
+import { oncePer } from '../../flow/end.ts';
+import { effectsIn, type FlowCase, keyOfSite, workOf } from './effects.ts';
+import type { Visit } from './journey.ts';
+
+export interface Fact extends WorkStep {
+  /** The number of records that share it. */
+  readonly batch: number;
+}
+
+export interface Fate {
+  /** In the order in which they happened. */
+  readonly facts: readonly Fact[];
+  /** Timers and buffers that have led to a write for some record. */
+  readonly deferred: readonly Fact[];
+  /** What had not finished when the process ended. */
+  readonly open: readonly Fact[];
+  /** The last `throw` or `catch`, unless the handling recovered from it. */
+  readonly error: Fact | undefined;
+  /** The last statement that ran for the record. */
+  readonly last: Fact | undefined;
+}
+
+/** Attaching a handler would change what the program does with a rejection. */
+export function stateOf({ promise }: WorkStep): 'pending' | 'rejected' | 'fulfilled' {
+  const text = inspect(promise, { depth: 0, customInspect: false });
+  return (/^[^{]*\{\s*<(pending|rejected)>/.exec(text)?.[1] as 'pending') ?? 'fulfilled';
+}
+
+/** A timeout and a set of seen ids also outlive a handling, but no write ever follows from them. */
+const deferringSites = oncePer((given: FlowCase): Set<string> => {
+  const { byWork, outputs } = effectsIn(given);
+  const writtenUs = new Map<object, number>();
+  const writes = [...byWork].flatMap(([work, all]) =>
+    all.flatMap(({ origin, isWrite }) => (isWrite ? { work, atUs: origin.atUs } : [])),
+  );
+  const written = outputs.flatMap(({ origin }) => {
+    const work = workOf(given, origin);
+    return work ? { work, atUs: origin.atUs } : [];
+  });
+  const latest = new Map(
+    [...writes, ...written].sort((a, b) => a.atUs - b.atUs).map((one) => [one.work, one.atUs]),
+  );
+  for (const [{ handlings }, atUs] of latest)
+    for (const one of handlings) writtenUs.set(one, Math.max(atUs, writtenUs.get(one) ?? 0));
+  const sites = new Set<string>();
+  for (const handling of given.context.processes.all.flatMap(handlingsOf)) {
+    for (const { did, site, atUs, endUs } of handling.works[0]!.steps) {
+      const isDeferred = (did === 'timer' || did === 'store') && endUs > atUs;
+      if (isDeferred && (writtenUs.get(handling) ?? -1) >= endUs) sites.add(keyOfSite(site));
+    }
+  }
+  return sites;
+});
+
+/** `release` is the line that gave the record up, as by a commit. */
+export function fateOf(given: FlowCase, visit: Visit, release?: SourceSite): Fate {
+  const byOrder = (a: Fact, b: Fact): number => a.order - b.order;
+  const works = [...visit.works];
+  const facts = works
+    .flatMap(([{ steps }, batch]) => steps.map((step): Fact => ({ ...step, batch })))
+    .sort(byOrder);
+  const lasts = works.flatMap(([{ last }, batch]): Fact[] => (last ? [{ ...last, batch }] : []));
+  const last = lasts.sort(byOrder).findLast(({ batch }) => batch === 1) ?? lasts.at(-1);
+  const isReached = facts.some(({ batch }) => batch === 1);
+  // `await sleep()` also sets a timer.
+  const isSlept = (timer: Fact): boolean =>
+    facts.some(
+      ({ did, atUs, endUs }) => did === 'await' && atUs === timer.atUs && endUs === timer.endUs,
+    );
+  const deferred = facts.filter(
+    (one) =>
+      (one.did === 'store' || (one.did === 'timer' && !isSlept(one))) &&
+      one.endUs > one.atUs &&
+      deferringSites(given).has(keyOfSite(one.site)),
+  );
+  /** What a batch awaits after its turn, such as the next poll, is not for this record. */
+  const isForIt = ({ batch, isForOther, call }: Fact): boolean =>
+    batch === 1 ||
+    !isReached ||
+    (!isForOther && effectsIn(given).writingSites.has(keyOfSite(call)));
+  const awaits = facts.filter(
+    (one) => one.did === 'await' && one.endUs === Infinity && isForIt(one),
+  );
+  const promises = facts.filter(
+    (one) =>
+      one.did === 'promise' &&
+      (one.isDropped || awaits.length === 0) &&
+      isForIt(one) &&
+      stateOf(one) === 'pending',
+  );
+  const waits = [...awaits, ...promises];
+  const isReleasing =
+    release !== undefined && waits.some(({ call }) => keyOfSite(call) === keyOfSite(release));
+  const isDone = isReleasing && !awaits.some(({ isLast }) => isLast === false);
+  const open = [...deferred.filter(({ endUs }) => endUs === Infinity), ...(isDone ? [] : waits)];
+  return { facts, deferred, open: open.sort(byOrder), error: errorOf(visit, facts), last };
+}
+
+function errorOf({ effects }: Visit, facts: readonly Fact[]): Fact | undefined {
+  const error = facts.findLast(({ did }) => did === 'throw' || did === 'catch');
+  if (error === undefined) return undefined;
+  const isChoice = ({ did, batch, isInHelper }: Fact): boolean =>
+    did === 'branch' && batch === 1 && !isInHelper;
+  // An error of the batch does not concern a record that has left it.
+  if (error.batch > 1 && facts.some((one) => isChoice(one) && one.order < error.order))
+    return undefined;
+  const later = facts.filter(({ order }) => order > error.order);
+  const failed = facts.findLast(({ did, isOk }) => did === 'await' && isOk === false);
+  if (later.some(({ site, isOk }) => isOk && site === failed?.site)) return undefined;
+  // After a fallback, such as a query in place of a cache, the code has decided on its own.
+  const fallback = effects.find(
+    ({ effect }) => !effect.isFailed && effect.origin.atUs >= error.atUs,
+  );
+  const hasDecided =
+    fallback && later.some((one) => isChoice(one) && one.atUs >= fallback.effect.doneUs);
+  return hasDecided ? undefined : error;
+}

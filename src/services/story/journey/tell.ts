@@ -1,0 +1,177 @@
+/** Turns parts of a journey into the steps of a story. */
+
+import { stripVTControlCharacters } from 'node:util';
+import { groupBy } from '../../../base/collections.ts';
+import type { Micros } from '../../../base/ids.ts';
+import { isOfCluster } from '../../faults/reach.ts';
+import { brief } from '../calls/call.ts';
+import { tellFault } from '../interruption.ts';
+import type { ProcessFacts, StoryStep } from '../steps.ts';
+import { Story } from '../story.ts';
+import { effectsIn, keyOfSite } from './effects.ts';
+import type { Fact, Fate } from './fate.ts';
+import type { Copy, Journey, Visit } from './journey.ts';
+
+const mostEffects = 8;
+const mostAside = 2;
+
+/** Of retries, the first and the last. */
+function endsOf<T>(all: readonly T[], kindOf: (one: T) => string): T[] {
+  const ends = [...groupBy(all, kindOf).values()].flatMap((same) => [same[0], same.at(-1)]);
+  return all.filter((one) => ends.includes(one));
+}
+
+function factsOf({ did, text, endUs }: Fact): ProcessFacts {
+  switch (did) {
+    case 'throw':
+      return { did, error: brief(text!, 160), times: 1 };
+    case 'catch':
+      return { did, error: text === undefined ? null : brief(text, 160) };
+    case 'log':
+      return { did, text: brief(stripVTControlCharacters(text!), 160) };
+    case 'timer':
+    case 'store':
+      return { did: 'defer', to: did === 'store' ? 'buffer' : did, isOpen: endUs === Infinity };
+    case 'await':
+      return { did, ms: null };
+    case 'promise':
+      return { did: 'detach' };
+    default:
+      return { did: did === 'branch' ? did : 'last-line' };
+  }
+}
+
+export class Teller {
+  readonly story: Story;
+  readonly journey: Journey;
+
+  constructor(journey: Journey, story = new Story(journey.given.context)) {
+    this.journey = journey;
+    this.story = story;
+  }
+
+  copy({ effect, isMatch, batch }: Copy): StoryStep | undefined {
+    const step = effect.tell(this.story, this.journey.id);
+    if (effect.call === undefined) return step;
+    return this.story.note(step, isMatch ? { isMatch } : batch > 1 ? { batch } : {});
+  }
+
+  arrival({ tell, handling }: Visit): StoryStep | undefined {
+    const entered = handling?.works[0]?.steps.find(({ did }) => did === 'enter');
+    return tell?.(this.story, entered?.site);
+  }
+
+  /** Adds each copy up to this one, its arrival, and what other services did with it. */
+  path(to: Copy): void {
+    for (const copy of this.journey.pathTo(to)) {
+      if (copy.parent) {
+        this.arrival(copy.parent);
+        this.aside(copy.parent.copy, copy.parent.service);
+      }
+      this.copy(copy);
+    }
+  }
+
+  /** Adds the visits of all services but this one. */
+  aside({ visits }: Copy, service: string): void {
+    const others = visits.filter((one) => one.service !== service);
+    for (const [visit] of groupBy(others, (one) => one.service).values()) {
+      this.arrival(visit!);
+      for (const one of visit!.effects.slice(0, mostAside)) this.copy(one);
+    }
+  }
+
+  fact({ origin: { machine } }: Visit, fact: Fact): StoryStep {
+    const { atUs, site, batch, did, isDropped } = fact;
+    // A returned promise is awaited by the caller.
+    const facts = factsOf(did === 'promise' && !isDropped ? { ...fact, did: 'await' } : fact);
+    const step = this.story.add({ machine, atUs, site }, facts);
+    return this.story.note(step, batch > 1 ? { batch } : {})!;
+  }
+
+  /** Adds the last line of a handling, unless a condition on that line is a step already. */
+  end(visit: Visit, { facts, last }: Fate): StoryStep | undefined {
+    const isThere = ({ did, site }: Fact): boolean =>
+      did === 'branch' && site?.line === last?.site?.line && site?.file === last?.site?.file;
+    return last && this.fact(visit, facts.findLast(isThere) ?? last);
+  }
+
+  /** Adds the arrival, the effects and the fate of a visit, and the faults that made it fail. */
+  visit(visit: Visit, fate: Fate): void {
+    this.arrival(visit);
+    const kindOf = ({ effect }: Copy): string =>
+      `${effect.call?.operation ?? effect.place} ${keyOfSite(effect.origin.site)}`;
+    const effects = endsOf(visit.effects, kindOf).slice(-mostEffects);
+    const parts = [
+      ...this.#shown(fate).map((fact) => ({ atUs: fact.atUs, tell: () => this.fact(visit, fact) })),
+      ...effects.map((one) => ({ atUs: one.effect.origin.atUs, tell: () => this.copy(one) })),
+    ];
+    this.#faults(visit, fate);
+    for (const { tell } of parts.sort((a, b) => a.atUs - b.atUs)) tell();
+  }
+
+  #shown({ facts, deferred, open, error }: Fate): Fact[] {
+    const own = facts.filter(({ batch }) => batch === 1);
+    const of = (did: Fact['did'], all = own): Fact[] => all.filter((one) => one.did === did);
+    const once = (all: readonly Fact[]): Fact[] => [
+      ...new Map(all.map((one) => [one.site, one])).values(),
+    ];
+    const branches = once(of('branch'));
+    const choices = branches.filter(({ isInHelper }) => !isInHelper);
+    const troubled =
+      error !== undefined && error.batch > 1
+        ? facts.filter(({ atUs }) => atUs === error.atUs)
+        : own;
+    const waits = open.filter(({ did }) => did === 'await' || did === 'promise');
+    const shown = new Set([
+      ...(choices.length > 0 ? choices : branches).slice(-2),
+      ...once(of('promise').filter(({ isDropped }) => isDropped)).slice(-2),
+      ...once(deferred).slice(-2),
+      ...once(of('throw', troubled)).slice(-2),
+      ...once(of('catch', troubled)).slice(-2),
+      ...once(of('log', troubled)).slice(-3),
+      ...waits.slice(0, 1),
+      ...waits.slice(-1),
+    ]);
+    return facts.filter((one) => shown.has(one));
+  }
+
+  #faults({ origin, effects }: Visit, { facts }: Fate): void {
+    const { given } = this.journey;
+    const { context } = given;
+    const isCluster = (machine: string): boolean => isOfCluster(context, machine);
+    const failed = effects.findLast(
+      ({ effect }) => effect.isFailed || effect.message?.isAcknowledged === false,
+    )?.effect;
+    const wait = facts.find(({ did, isOk }) => did === 'await' && isOk === false);
+    if (failed !== undefined) {
+      const { origin: sent, doneUs, server, failure } = failed;
+      const isServer = (machine: string): boolean => machine === server;
+      // A fault at an effect acts before the request reaches its server.
+      const asked = facts.findLast(
+        ({ call, atUs }) => call && call === sent.site && atUs <= sent.atUs,
+      );
+      const from = { ...sent, atUs: asked?.atUs ?? sent.atUs };
+      if (failure?.fate === 'lost' && !failure.hasFailed) this.#truncation(sent.atUs, server!);
+      else
+        tellFault(
+          context,
+          this.story,
+          from,
+          Number.isFinite(doneUs) ? doneUs : sent.atUs,
+          isServer,
+        );
+    } else if (wait !== undefined) {
+      const isSend = effectsIn(given).sendingSites.has(keyOfSite(wait.call));
+      const from = { ...origin, atUs: wait.atUs, ...(wait.call && { site: wait.call }) };
+      tellFault(context, this.story, from, wait.endUs, (machine) => isSend && isCluster(machine));
+    }
+  }
+
+  /** A server loses a stored write in the first fault that it has from then on. */
+  #truncation(storedUs: Micros, server: string): void {
+    const { disturbances, now } = this.journey.given.context;
+    const fault = disturbances(storedUs, now()).find(({ machines }) => machines.includes(server));
+    if (fault !== undefined) this.story.fault(fault, server);
+  }
+}
