@@ -3,13 +3,13 @@
 import type { Micros } from '../base/ids.ts';
 import type { SourceSite } from '../node-runtime/probe/probe.ts';
 import type { EventOrigin } from './effects/effects.ts';
-import type { FailedWrite, Tellable } from './flow/end.ts';
+import type { FailedWrite, Item, Matching, Tellable } from './flow/end.ts';
 import type { FlowRecord } from './flow/flow.ts';
 import type { ServiceProcess } from './machines/processes.ts';
 import type { StoryStep } from './story/steps.ts';
 import type { Story } from './story/story.ts';
 
-export interface Messaging {
+export interface Messaging extends FormerMessaging {
   isServer(machine: string): boolean;
   /** Processes that have one of these ids in common depend on each other. */
   sharedIds(of: ServiceProcess): string[];
@@ -64,3 +64,23 @@ export interface Receipt extends Tellable {
 
 /** `skipped`: the service read on after the message, for an unknown reason. */
 export type Missed = 'unread' | 'skipped' | 'reset-to-latest' | 'shared-group';
+
+/** @deprecated Ordeal no longer calls these. A custom dependency can reach them. */
+export interface FormerMessaging {
+  /** The messages that passed an id on between the ends of a flow. */
+  relays(given: Matching, input: Item, id: string): Item[];
+  /** The service that should have handled a message. */
+  readerOf(given: Matching, message: Item): string;
+  /** Adds what happened to a lost input, and returns the cause. */
+  explainLoss(given: Matching, loss: Loss): string;
+}
+
+interface Loss {
+  readonly story: Story;
+  readonly id: string;
+  readonly place: Item;
+  readonly service: string;
+  readonly missing: StoryStep;
+  readonly failed: FailedWrite | undefined;
+  handlings(): readonly { readonly record: Item; readonly next: Item }[];
+}

@@ -66,7 +66,9 @@ describe('init --entry', () => {
     expect(code).toBe(1);
     expect(stdout).toMatch(/^t=\d+\.\d{3} s +pay +\[start\]$/m);
     expect(stdout).toMatch(/^t=\d+\.\d{3} s +pay +<b>paying<\/b> o9$/m);
-    expect(stdout).toContain('o9 never reached bills: pay committed the offset without an output');
+    expect(stdout).toContain(
+      'o9 never reached bills: pay was the last to have it, and committed the offset',
+    );
     expect(stdout).toMatch(/^pay +pay +1 +0 +\d+ +\d+ +\d+$/m);
     const page = read('reports/pay/1/replay/report.html');
     expect(page).toMatch(/<mark><i>11<\/i> *await producer\.send/);

@@ -97,6 +97,16 @@ describe('a slow host', () => {
     violation('flow-at-least-once', 'commit-before-output'),
   ];
 
+  it.each(['busy', 'behind'])('keeps a duplicate beside a timeout if the host is %s', (level) => {
+    const violations = [results[1], violation('flow-at-most-once', 'redelivered')].flatMap(
+      (one) => one.violations,
+    );
+    expect(inRealTime({ verdict: 'fail', violations }, { level, reason: 'late' })).toMatchObject({
+      verdict: 'fail',
+      violations: [{ property: 'flow-at-most-once' }],
+    });
+  });
+
   it.each([
     [1_000, 'pass fail fail fail'],
     [3_000, 'pass inconclusive inconclusive fail'],

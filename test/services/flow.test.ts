@@ -52,7 +52,7 @@ describe('delivery', () => {
 
   it('follows a lost record from its write to the resumed consumer', async () => {
     const outcome = await run(commitFirst, { ...crashAfter('commit'), expect: paid() });
-    expect(outcome.found).toEqual(['flow-at-least-once commit-before-output']);
+    expect(outcome.found).toEqual(['flow-at-least-once dropped']);
     expect(outcome.steps).toEqual([
       'produce',
       'receive',
@@ -71,7 +71,7 @@ describe('delivery', () => {
     expect(outcome).toMatchObject({ ...passes, warned: ['lost-at-most-once'] });
   });
 
-  it('gives losses with different causes different signatures', async () => {
+  it('puts only a proven cause into the signature of a loss', async () => {
     const given = { ...crashAfter('commit'), expect: paid() };
     const latest = billing((record, { send }) => send('payments', record), {
       autoOffsetReset: 'latest',
@@ -83,11 +83,7 @@ describe('delivery', () => {
       await shapeOf(dropping(5), given),
       await shapeOf(latest, { ...given, ...script({ kind: 'crash', target: 'billing' }) }),
     ];
-    expect(shapes).toEqual([
-      'billing: commit-before-output',
-      'billing: dropped',
-      'billing: skipped',
-    ]);
+    expect(shapes).toEqual(['billing: dropped', 'billing: dropped', 'billing: reset-to-latest']);
   });
 
   it('waits for an output that comes long after its commit', async () => {

@@ -35,10 +35,9 @@ describe('through an outbox', () => {
 
   it('blames the relay that deleted the row', async () => {
     const { blamed, line, text } = await pipeline('orders insert', 'outbox drop', { db });
-    expect(blamed).toBe('last taken-without-output');
-    expect(line).toContain('delete from outbox');
+    expect(blamed).toBe('last dropped');
+    expect(line).toContain('drop:');
     expect(text).toMatch(/insert into outbox.*\n.*select \*.*\n.*→ DELETE 1/);
-    expect(text).toContain('how to fix: docs/guides/fix-bugs.md#dual-write');
   });
 
   it('records the statement that met an injected error', async () => {
@@ -57,7 +56,7 @@ describe('through an outbox', () => {
   it('blames the writer if there is no row', async () => {
     const { blamed, text } = await pipeline('orders skipInsert', 'outbox pay', { db });
     expect(blamed).toBe('billing dropped');
-    expect(text).toContain('outbox never gets o4');
+    expect(text).toContain('skipInsert:');
     expect(text).not.toContain('how to fix');
   });
 });
@@ -66,13 +65,18 @@ describe('through Redis', () => {
   const cache = redis();
 
   it.each([
-    ['queue drop', 'last taken-without-output', 'blpop'],
-    ['window pay 1', 'last left-in-store', 'lrange'],
+    ['queue drop', 'last dropped', 'drop:'],
     ['window pay -1', 'last read-again', 'producer.send'],
     ['stack pay', 'last reordered-from-store', 'rpop'],
   ])('blames the worker: %s', async (worker, blamed, command) => {
     const line = expect.stringContaining(command);
     expect(await pipeline('orders push', worker, { cache })).toMatchObject({ blamed, line });
+  });
+
+  it('shows the poll that missed a record, and marks no line', async () => {
+    const { blamed, line, text } = await pipeline('orders push', 'window pay 1', { cache });
+    expect([blamed, line]).toEqual(['last left-in-store', undefined]);
+    expect(text).toContain('LRANGE jobs');
   });
 
   it('marks the command that a stuck service repeats', async () => {
@@ -94,7 +98,7 @@ describe('through Redis', () => {
 describe('through HTTP', () => {
   it('blames the server that accepted the record, and draws its reply as text', async () => {
     const { blamed, line, evidence } = await pipeline('orders post', 'http drop');
-    expect(blamed).toBe('last accepted-without-output');
+    expect(blamed).toBe('last dropped');
     expect(line).toContain('writeHead');
     expect(sequenceSection(evidence).text).toMatch(/>billing<.*>last<.*201 &lt;img src=x&gt;/s);
   });
@@ -108,10 +112,10 @@ describe('through HTTP', () => {
     expect(text).toContain('POST /payments {"id":"o4","token":"[redacted]"} → 503');
   });
 
-  it('marks the call, and its caller, if a 2xx response reports an error', async () => {
+  it('shows the call, its caller and the body of a 2xx response', async () => {
     const { blamed, text } = await pipeline('orders viaHelper', 'http softReject');
-    expect(blamed).toBe('last error-in-response');
-    expect(text).toMatch(/post-to.mjs:1\n.*\n +called at \S+hops.mjs:\d+: viaHelper/);
+    expect(blamed).toBe('last dropped');
+    expect(text).toMatch(/→ 201 {"error":1} \(\S+post-to.mjs:1, called at \S+hops.mjs:\d+\)/);
   });
 
   it('shows the injected timeout before a retry', async () => {

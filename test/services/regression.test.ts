@@ -29,7 +29,7 @@ it('still fails after an edit that moves the window, with a plan that replays', 
   const edited = regression(commitsFirst(1));
   expect((await trial(edited, { plan })).result.verdict).toBe('pass');
   const found = await trial(edited);
-  expect(found.result.violations[0].about.cause).toBe('commit-before-output');
+  expect(found.result.violations[0].property).toBe('flow-at-least-once');
   expect((await trial(edited, { plan: found.plan })).result.digest).toBe(found.result.digest);
 });
 

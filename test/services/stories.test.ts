@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { causeOf } from '../../src/kafka-suite/history/steps.ts';
+import { mentions } from '../../src/services/story/calls/mentions.ts';
 import {
   billing,
   crashAfter,
+  order,
   paid,
   program,
   run,
@@ -66,14 +68,14 @@ describe('in a chain of two services', () => {
     });
   });
 
-  it('finds an early commit of the second', async () => {
+  it('shows the crash after an early commit of the second', async () => {
     const crash = script({
       kind: 'crash',
       target: 'last',
       when: { seen: 'commit-answered', of: 'last' },
     });
-    const { about } = await chain(correct, commitsFirst('payments'), crash);
-    expect(about).toMatchObject({ service: 'last', cause: 'commit-before-output' });
+    const { about, steps } = await chain(correct, commitsFirst('payments'), crash);
+    expect([about.service, steps.includes('killed')]).toEqual(['last', true]);
   });
 
   it('blames the service that sends one record by another path', async () => {
@@ -96,7 +98,7 @@ describe('in a chain of two services', () => {
   });
 });
 
-it('names an early commit and a fault only if the fault came before the next output', async () => {
+it('shows a fault only if the fault came before the next output', async () => {
   const late = await run(billing(commitsFirst('payments', 4)), {
     ...script({ kind: 'pause', target: 'billing', atMs: 4_000 }),
     expect: paid(),
@@ -109,7 +111,7 @@ it('names an early commit and a fault only if the fault came before the next out
     ...crashAfter('commit'),
     expect: paid(),
   });
-  expect(hit.about.cause).toBe('commit-before-output');
+  expect(hit.steps).toContain('killed');
 });
 
 it('shows the SIGTERM after which a record was skipped', async () => {
@@ -126,4 +128,82 @@ it('shows the SIGTERM after which a record was skipped', async () => {
   });
   const restart = script({ kind: 'restart', target: 'billing', durationMs: 2_000 });
   expect((await run(skipping, { ...restart, expect: paid() })).steps).toContain('sigterm');
+});
+
+it('leaves out a crash without which the same record is lost', async () => {
+  const load = [{ topic: 'orders', count: 1, record: () => order(4) }];
+  const skips = billing((_, { commit }) => commit().then(() => true));
+  const { steps, result } = await run(skips, {
+    load,
+    expect: paid(),
+    ...script({ kind: 'crash', target: 'billing' }),
+  });
+  expect([result.faults[0].tookEffect, steps.includes('killed')]).toEqual([true, false]);
+});
+
+describe('the settings that brokers see', () => {
+  it('names a shared group, and not two groups', async () => {
+    const audit = (groupId) => ({
+      program: billing((_, { commit }) => commit().then(() => true), { groupId }),
+      catchUpWithinMs: 20_000,
+    });
+    const shared = await run(billing(), { machines: { audit: audit('billing') }, expect: paid() });
+    expect(shared.about).toMatchObject({ service: 'billing', cause: 'shared-group' });
+    const apart = await run(
+      billing((record, { commit }) => drops(record) && commit().then(() => true)),
+      { machines: { audit: audit('audit') }, expect: paid() },
+    );
+    expect(apart.about).toMatchObject({ service: 'billing', cause: 'dropped' });
+  });
+
+  it('names two groups or two services as the cause of a duplicate', async () => {
+    const strict = paid({ delivery: 'exactly-once' });
+    const last = { program: billing(correct, { groupId: 'last' }), catchUpWithinMs: 20_000 };
+    expect((await run(billing(), { machines: { last }, expect: strict })).about.cause).toBe(
+      'two-services',
+    );
+    let starts = 0;
+    const renamed = (host, told) => billing(correct, { groupId: `g${starts++ % 2}` })(host, told);
+    const { about } = await run(renamed, {
+      ...script({ kind: 'crash', target: 'billing' }),
+      expect: strict,
+    });
+    expect(about.cause).toBe('two-groups');
+  });
+});
+
+describe('the hooks of a custom end', () => {
+  const withSource = (source) => {
+    const origin = { machine: 'billing', incarnation: 1, atUs: 1 };
+    const entries = [{ origin, record: { value: '{"id":"x1"}' } }];
+    const create = async () => ({
+      program: () => ({ stop() {} }),
+      isReady: () => true,
+      end: () => ({ entries: () => entries, ...source }),
+    });
+    const dependency = { kind: 'own', standIn: '', packages: [], env: () => ({}), create };
+    return run(billing(), {
+      machines: { own: { dependency } },
+      expect: paid({ from: { dependency: 'own' }, sharedOutput: true }),
+    });
+  };
+
+  it('cannot change the verdict by throwing', async () => {
+    const outcome = await withSource({ tell: () => JSON.parse('') });
+    expect(outcome).toMatchObject({ verdict: 'fail', found: ['flow-at-least-once unexplained'] });
+    expect(outcome.warned).toContain('story-failed');
+  });
+
+  it('can give a cause of their own', async () => {
+    const { result } = await withSource({ causeOfLoss: 'never-mailed' });
+    expect(result.violations[0].message).toMatch(/produced no output for it: never-mailed$/);
+  });
+});
+
+it('matches an id only as a whole', () => {
+  expect(
+    ['a order-1', 'order-1-2', 'order-12', 'seen:order-1.'].map((text) =>
+      mentions(text, 'order-1'),
+    ),
+  ).toEqual([true, false, false, true]);
 });

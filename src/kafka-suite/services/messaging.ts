@@ -1,6 +1,7 @@
 /** Kafka as the messaging system of services. */
 
 import type { Messaging } from '../../services/messaging.ts';
+import { formerMessaging } from '../../services/story/flows/former.ts';
 import type { KafkaContext } from './context.ts';
 import { SpoiledRecords } from './load/spoiled.ts';
 import { messagesOf } from './messages.ts';
@@ -28,5 +29,6 @@ export function kafkaMessaging(context: KafkaContext, brokers: readonly string[]
     tellUnfinished: (story, of) => tellUnfinished(context, story, processes.of(of)!),
     tellEviction: (...rest) => tellEviction(context, ...rest),
     ...messagesOf(context),
+    ...formerMessaging(context),
   };
 }

@@ -8,11 +8,15 @@ import type { Cause } from './current-site.ts';
 import type { Handlings } from './handlings.ts';
 import type { SourceSite } from './probe.ts';
 import { Scope } from './scope.ts';
-import { isObject, type Search, type Tag, type Tags } from './tags.ts';
+import type { Search, Tag, Tags } from './tags.ts';
+import { isObject } from './values.ts';
 import { union, type Work } from './work.ts';
 
-/** `search`: an array method that only looks at elements. `repeat`: `setInterval`. */
-export type CallKind = 'search' | 'timer' | 'repeat';
+/**
+ * `search`: an array method that only looks at elements. `repeat`: `setInterval`. `tail`: its result
+ * is returned or awaited, so the handling goes on in the called function.
+ */
+export type CallKind = 'search' | 'timer' | 'repeat' | 'tail';
 
 export interface UserCall extends Cause {
   readonly site: SourceSite;
@@ -53,13 +57,15 @@ export class Attribution {
     let other: Tag | undefined;
     for (let at = 0; at < values.length; at++) {
       const value = values[at];
-      const tag = isObject(value) || call.scope.isFree ? this.tags.of(value) : undefined;
+      const tag = this.tags.of(value);
       if (tag && this.scope.has(tag.work)) {
-        if (call.kind === undefined) this.tags.take([tag]);
+        if (call.kind !== 'search') this.tags.take([tag]);
         this.scope.work = tag.work;
         return tag.work !== call.work;
       }
-      if (tag?.how === 'queued' && call.kind !== 'search') other ??= tag;
+      // Equal texts, such as a customer's name, also occur in other records.
+      const isSure = isObject(value) || call.scope.isFree || tag?.store?.isInMemory === false;
+      if (tag?.how === 'queued' && isSure && call.kind !== 'search') other ??= tag;
     }
     if (other === undefined) return false;
     this.scope.isBorrowed = wasSeen(other);
@@ -110,7 +116,10 @@ export class Attribution {
     const accepts = ({ work, order, store }: Tag): boolean =>
       !work.isWeak || store !== undefined || order > this.#callOrder;
     const known = tags.find(value, { accepts, begins: true });
-    scope.work = tags.take(known) ?? tags.rowsIn(value, site, scope.work) ?? scope.work;
+    const work = tags.take(known) ?? tags.rowsIn(value, site, scope.work);
+    if (work === null) return;
+    scope.work = work;
+    this.handlings.ran(work, site);
   }
 
   /** The work of the call that is about to be made. */

@@ -13,11 +13,12 @@ const isCall = (node: AnyNode): boolean =>
   node.type === 'CallExpression' || node.type === 'ChainExpression';
 
 /** The argument of a call's site that says what kind of call it is; empty for most. */
-export function kindOfCall(node: AnyNode): string {
+export function kindOfCall(node: AnyNode, parent: AnyNode): string {
   const name = calledName(node);
   if (name === 'setTimeout') return ", 'timer'";
   if (name === 'setInterval') return ", 'repeat'";
-  return /^(find\w*|some|every|filter|sort|toSorted)$/.test(name) ? ", 'search'" : '';
+  if (/^(find(Last)?(Index)?|some|every|filter|sort|toSorted)$/.test(name)) return ", 'search'";
+  return /^(Return|Await|ArrowFunction)/.test(parent.type) ? ", 'tail'" : '';
 }
 
 /**

@@ -78,7 +78,8 @@ export class Frame extends Attribution {
   enter(number: number, role: string, values: ArrayLike<unknown>, lexical?: Scope): this {
     const [cause, { active }] = [currentCause(), this.#events];
     const isDirect = active !== null && active === cause;
-    if (isDirect) this.#isHelper = !this.enterFrom(active, values) && role !== 'async';
+    const goesOn = role === 'async' || active?.kind === 'tail';
+    if (isDirect) this.#isHelper = !this.enterFrom(active, values) && !goesOn;
     else this.enterLater(cause, values, lexical);
     if (!this.#isHelper) this.#entered(number);
     const isError = !isDirect && types.isNativeError(values[0]);
@@ -115,7 +116,12 @@ export class Frame extends Attribution {
     this.at = number;
     // An interval outlives the input that has started it.
     const work = kind === 'repeat' ? null : this.workOfCall();
-    this.#call = { site, work, scope: this.scope, kind };
+    this.#call = {
+      site,
+      work,
+      scope: this.scope,
+      kind: kind === 'tail' && this.#isHelper ? undefined : kind,
+    };
     if (this.#outer === undefined)
       [this.#outer, this.#outerCall] = [currentCause(), this.#events.active];
     setCause(this.#call);

@@ -213,7 +213,7 @@ class Instrumenter {
     const { callee, end } = node;
     const site = this.#site(node.type === 'NewExpression' ? node : nameOf(callee));
     if (site === null || (callee.type === 'Identifier' && callee.name === 'eval')) return;
-    const argument = `...${hasFrame(region) ? frame : '__probe.frame()'}.call(${site}${kindOfCall(node)})`;
+    const argument = `...${hasFrame(region) ? frame : '__probe.frame()'}.call(${site}${kindOfCall(node, this.#path.at(-2)!)})`;
     const last = node.arguments.at(-1);
     if (last !== undefined) this.edits.appendLeft(last.end, `, ${argument}`);
     else if (callee.end === end) this.edits.appendLeft(end, `(${argument})`);

@@ -1,4 +1,5 @@
 /** Connects one process to a `CodeProbe`. It exists only when the program was given a probe. */
+import { stripVTControlCharacters } from 'node:util';
 import type { UserCall } from './attribution.ts';
 import { type Cause, currentCause, currentSite, setCause, withCause } from './current-site.ts';
 import { factsOf, textOf } from './error-facts.ts';
@@ -23,7 +24,7 @@ interface Passage {
 }
 
 const nothing = (): void => {};
-const mostPrinted = 300;
+const mostPrinted = 2_000;
 
 export class ProcessProbe implements FrameEvents {
   /** What instrumented code knows as `__probe`. */
@@ -92,7 +93,9 @@ export class ProcessProbe implements FrameEvents {
   printed(text: string): void {
     const { work, site = null, scope } = (currentCause() ?? {}) as Partial<UserCall>;
     if (work && !scope?.isBorrowed)
-      this.handlings.add(work, 'log', site).text = text.slice(0, mostPrinted);
+      this.handlings.add(work, 'log', site).text = stripVTControlCharacters(
+        text.slice(0, mostPrinted),
+      );
   }
 
   /** Only the timers of user code count: libraries set their own for each request. */

@@ -6,6 +6,7 @@
 import { types } from 'node:util';
 import type { Handlings } from './handlings.ts';
 import type { SourceSite } from './probe.ts';
+import { fieldOf, isObject } from './values.ts';
 import { union, type Work, type WorkStep } from './work.ts';
 
 export interface Tag {
@@ -30,11 +31,6 @@ interface Place {
 const mostFields = 24;
 const mostTexts = 200_000;
 const longArray = 32;
-
-export const isObject = (value: unknown): value is object => Object(value) === value;
-
-export const fieldOf = (value: object, key: PropertyKey): unknown =>
-  Object.getOwnPropertyDescriptor(value, key)?.value;
 
 function isPlain(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);

@@ -85,6 +85,8 @@ export function withoutSite(step: ServiceStep): string {
       return `${machine} leaves early on a condition`;
     case 'detach':
       return `${machine} starts work that it does not await`;
+    case 'remember':
+      return `${machine} adds an entry to a collection in memory`;
     case 'last-line':
       return `${machine} runs its last line for the record`;
     case 'defer':

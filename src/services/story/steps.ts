@@ -21,9 +21,10 @@ export type ProcessFacts =
   | { readonly did: 'start' | 'sigterm' | 'last-call' }
   /**
    * `branch`: it left a function or a loop's turn because of a condition. `detach`: it did not
-   * await a promise. `last-line`: the last statement that ran for the record.
+   * await a promise. `remember`: it added to a collection. `last-line`: its last statement for
+   * the record.
    */
-  | { readonly did: 'branch' | 'detach' | 'last-line' }
+  | { readonly did: 'branch' | 'detach' | 'remember' | 'last-line' }
   /** `isOpen`: the process ended before the timer fired, or before the value was taken out. */
   | { readonly did: 'defer'; readonly to: 'timer' | 'buffer'; readonly isOpen: boolean }
   /** `error` is null if the handler does not take it. */

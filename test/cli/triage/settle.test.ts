@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -20,13 +20,15 @@ const plan = parsePlan(
 const chaos = { asked: 'chaos', configuration: 'abc', bringsCode: true, allowed: ['duplicate'] };
 
 /** A sweep of one trial that violates these properties, and is recognized by the first. */
-async function sweep(folder: string, ...properties: string[]) {
+const sweep = (folder: string, ...properties: string[]) => sweepAs('a', folder, properties);
+
+async function sweepAs(shape: string, folder: string, properties: string[]) {
   const violations = properties.map((property) => ({ ...failed.violations[0]!, property }));
   const record = { ...failed, violations } as typeof failed;
   const found = new Failures();
   found.add({
     record,
-    failure: { plan, signature: { property: properties[0], shape: 'a' } },
+    failure: { plan, signature: { property: properties[0], shape } },
   } as never);
   const messages: string[] = [];
   const failures = await settle(found.all, {
@@ -54,6 +56,23 @@ async function mute(folder: string, id: string): Promise<void> {
 }
 
 describe('a failure in the store', () => {
+  it.each([
+    [1, 'pay: error-ignored @ a.ts: send()', true],
+    [1, 'pay: send-failed @ a.ts: catch', true],
+    [1, 'pay: dropped @ a.ts: return', false],
+    [2, 'pay: error-ignored @ a.ts: send()', false],
+  ])('of a flow, muted in version %i, is %s: %s', async (version, shape, isSame) => {
+    const [folder, flow] = [mkdtempSync(join(root, 'old')), ['flow-at-least-once']];
+    const { id } = await sweepAs('pay: send-failed @ a.ts: send()', folder, flow);
+    await mute(folder, id);
+    for (const name of readdirSync(join(folder, id)).filter((one) => /^\d/.test(one))) {
+      const file = join(folder, id, name);
+      writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), version }));
+    }
+    const ids = [await sweepAs(shape, folder, flow), await sweepAs(shape, folder, flow)];
+    expect(ids.map((one) => one.id === id)).toEqual([isSame, isSame]);
+  });
+
   it('is muted with what its trials had violated, and hides nothing new', async () => {
     const folder = join(root, 'muted');
     const { id } = await sweep(folder, 'lost-write', 'unseen');

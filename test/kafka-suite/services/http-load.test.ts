@@ -97,10 +97,10 @@ describe('a fault after a response', () => {
     expect(causeOf(result.violations[0].evidence).site.text).toContain(early);
   });
 
-  it('shows the send, not a call around the handler, if a framework responds', async () => {
+  it('shows the open await, not a call around the handler, if a framework responds', async () => {
     const { found, result } = await post({ ...crash, mode: 'framework' });
     expect(found).toEqual(lost);
-    expect(causeOf(result.violations[0].evidence).site.text).toContain('producer.send');
+    expect(causeOf(result.violations[0].evidence).site.text).toContain('await new Promise');
   });
 
   it('passes a service that sends first', async () => {

@@ -165,7 +165,7 @@ function tellWhy(context: KafkaContext, story: Story, behind: Behind, trail: Rec
   trail.tellDelivery(story, deliveries.at(-1));
   const { repeated, failed } = callsOfStuck(context, holder, sinceUs);
   if (isAdvancing(context, behind, trail, repeated.length > 0)) {
-    story.blame(story.waited(holder, sinceUs, nowUs), received);
+    story.blame(sinceUs < 0 ? undefined : story.waited(holder, sinceUs, nowUs), received);
     return 'too-slow';
   }
   const thrown =

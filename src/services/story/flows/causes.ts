@@ -6,7 +6,7 @@ export type Release = 'commit' | 'response' | 'read' | 'row';
 const released: Readonly<Record<Release, string>> = {
   commit: 'committed the offset',
   response: 'responded with success',
-  read: 'read the record from a table or queue, and gave it up',
+  read: 'took the record from a table or queue',
   row: 'stored the input, and went on',
 };
 

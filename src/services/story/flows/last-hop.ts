@@ -1,27 +1,17 @@
 /** What the last service that received a lost record did with it. */
 
 import { isSameProcess } from '../../effects/effects.ts';
-import type { Item } from '../../flow/end.ts';
-import { nameOfEnds } from '../../flow/ends.ts';
-import { callsIn, isReadOf } from '../calls/record-calls.ts';
-import { tellFault, tellInterruption } from '../interruption.ts';
-import {
-  destination,
-  effectsIn,
-  type FlowCase,
-  serviceOf,
-  tellItem,
-  topicPlace,
-  workOf,
-} from '../journey/effects.ts';
-import { fateOf } from '../journey/fate.ts';
-import { type Copy, Journey, type Visit } from '../journey/journey.ts';
+import { isReadOf } from '../calls/record-calls.ts';
+import { tellInterruption } from '../interruption.ts';
+import { effectsIn, topicPlace, workOf } from '../journey/effects.ts';
+import { type Fact, fateOf } from '../journey/fate.ts';
+import type { Copy, Visit } from '../journey/journey.ts';
 import { routesOf } from '../journey/routes.ts';
 import type { Teller } from '../journey/tell.ts';
 import { positionOf, seesMessages } from '../journey/visits.ts';
+import type { StoryStep } from '../steps.ts';
 import type { LossCause, Release } from './causes.ts';
-import { type Loss, type Proof, proofOf, tooEarly } from './loss-rules.ts';
-import type { Told } from './told.ts';
+import { type Loss, type Mark, type Proof, proofOf, tooEarly } from './loss-rules.ts';
 
 function releaseOf(teller: Teller, visit: Visit): Loss['release'] {
   const { story, journey } = teller;
@@ -71,15 +61,9 @@ export function lostIn(
     .filter((one) => one.service === visit.service && one.copy.effect.place === stop.effect.place)
     .filter((one) => one !== visit && one.origin.atUs <= visit.origin.atUs)
     .map((one) => ({ visit: one, fate: fateOf(given, one) }));
-  for (const one of new Set([earlier[0], earlier.at(-1)].filter((one) => one !== undefined))) {
-    teller.path(one.visit.copy);
-    teller.visit(one.visit, one.fate);
-    tellInterruption(context, story, one.visit.origin, visit.origin.atUs);
-  }
   teller.arrival(visit);
   const release = releaseOf(teller, visit);
   const fate = fateOf(given, visit, release?.step.site);
-  teller.visit(visit, fate);
   const isOnward = (place: string | null): boolean =>
     routesOf(given).has(place ?? '') ||
     given.destination.some(({ name }) => topicPlace(name) === place);
@@ -91,7 +75,21 @@ export function lostIn(
     seesMessages(given, visit.origin, position) &&
     !visits.some(({ handling }) => handling);
   const loss: Loss = { given, teller, visit, fate, holder, earlier, release, failed, isUnhandled };
-  const proof = proofOf(loss);
+  const isAlone = processes.all.every(({ service }) => service === visit.service);
+  const isHidden =
+    (!isOnRoute && !isAlone) || visit.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
+  const proof = isHidden && release && !failed ? undefined : proofOf(loss);
+  const mark = proof ? proof.mark : endOf(loss);
+  const fact = mark && 'order' in mark ? mark : undefined;
+  const marked = proof?.visit ?? visit;
+  for (const one of earlier.filter(
+    (one, at) => at === 0 || one === earlier.at(-1) || one.visit === marked,
+  )) {
+    teller.path(one.visit.copy);
+    teller.visit(one.visit, one.fate, one.visit === marked ? fact : undefined);
+    tellInterruption(context, story, one.visit.origin, visit.origin.atUs);
+  }
+  teller.visit(visit, fate, visit === marked ? fact : undefined);
   // In one instant, a response follows the work unless that is the bug.
   if (release !== undefined && proof?.mark !== release.step) story.moveToEnd(release.step);
   const topics = effectsIn(given).all.flatMap(({ message, place }) =>
@@ -100,26 +98,34 @@ export function lostIn(
   messaging.tellSettings(story, visit.service, [...new Set(topics)]);
   if (!stop.effect.item?.end.source.tellLostResponse?.(story, stop.effect.item))
     tellEnd(teller, loss, proof);
-  const isAlone = processes.all.every(({ service }) => service === visit.service);
-  const isHidden =
-    (!isOnRoute && !isAlone) || visit.unclear.some(({ place }) => routesOf(given).has(place ?? ''));
-  if (proof !== undefined && !(isHidden && release && !failed)) {
-    const { mark, cause } = proof;
-    if (mark === undefined || 'is' in mark) story.blame(mark);
-    else
-      story.blame('effect' in mark ? teller.copy(mark) : teller.fact(proof.visit ?? visit, mark));
-    return { cause, ...(release && { release: release.kind }) };
+  const step = fact
+    ? teller.fact(marked, fact)
+    : mark && 'effect' in mark
+      ? teller.copy(mark)
+      : (mark as StoryStep | undefined);
+  const released = release && { release: release.kind };
+  if (proof !== undefined) {
+    story.blame(step);
+    return { cause: proof.cause, ...released };
   }
-  const last = teller.end(visit, fate);
-  if (release === undefined && visit.by === 'message') {
-    story.endAt(last);
-    return { cause: 'unprocessed' };
-  }
-  if (isHidden) return { cause: 'lost-on-the-way' };
-  story.endAt(last);
+  const isUncommitted = release === undefined && visit.by === 'message';
+  if (isHidden && !isUncommitted) return { cause: 'lost-on-the-way' };
+  story.endAt(step);
+  if (isUncommitted) return { cause: 'unprocessed' };
   const custom = visit.by === 'row' ? stop.effect.item?.end.source.causeOfLoss : undefined;
-  const cause = custom === undefined || custom === tooEarly.row ? 'dropped' : custom;
-  return { cause, ...(release && { release: release.kind }) };
+  return {
+    cause: custom === undefined || custom === tooEarly.row ? 'dropped' : custom,
+    ...released,
+  };
+}
+
+/** The last line of the handling, or the step that is on that line. */
+function endOf({ fate: { facts, last }, release }: Loss): Mark | undefined {
+  const isThere = ({ site }: Pick<Fact, 'site'> | StoryStep): boolean =>
+    site?.line === last?.site?.line && site?.file === last?.site?.file;
+  if (last === undefined) return undefined;
+  if (release?.isOwn && isThere(release.step)) return release.step;
+  return facts.findLast((one) => one.did === 'branch' && isThere(one)) ?? last;
 }
 
 /** The end of the process, if it can have cut the work short. */

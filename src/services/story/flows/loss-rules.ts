@@ -3,10 +3,11 @@
  * prove it. The first that applies wins, and gives the step to mark.
  */
 
+import { stateOf } from '../../../node-runtime/probe/values.ts';
 import type { ServiceProcess } from '../../machines/processes.ts';
 import { tellFault } from '../interruption.ts';
 import { effectsIn, type FlowCase, keyOfSite, workOf } from '../journey/effects.ts';
-import { type Fact, type Fate, stateOf } from '../journey/fate.ts';
+import type { Fact, Fate } from '../journey/fate.ts';
 import type { Copy, Visit } from '../journey/journey.ts';
 import type { Teller } from '../journey/tell.ts';
 import type { StoryStep } from '../steps.ts';
@@ -133,34 +134,34 @@ const rules = {
     isUnhandled && release !== undefined && { cause: 'committed-unhandled' },
 
   /**
-   * An earlier attempt stored something, went further than the last one, and did not finish. The
-   * last one ended by itself.
+   * An earlier attempt stored something, and did not finish. The last one made no other request,
+   * and either got another reply for that write or stopped sooner.
    */
   skippedOnRedelivery({ earlier, visit: last, fate, release, holder, given }) {
-    if (release === undefined || fate.facts.length === 0 || fate.open.length > 0) return false;
+    if (release === undefined || fate.last === undefined || fate.open.length > 0) return false;
     const reached = new Set(fate.facts.map(({ site }) => site));
     for (const { visit, fate: before } of earlier) {
-      const stop = before.open.at(-1) ?? before.error;
-      const further = before.facts.find(
+      const isUnfinished = before.open.length > 0 || before.error !== undefined;
+      const failsAlike = fate.error !== undefined && fate.error.text === before.error?.text;
+      const known = new Set(visit.effects.map(({ effect }) => effect.origin.site));
+      const doesMore = last.effects.some(({ effect }) => !known.has(effect.origin.site));
+      if (!isUnfinished || failsAlike || doesMore) continue;
+      const writes = visit.effects.filter(
+        ({ effect, isMatch }) =>
+          !isMatch && effect.isWrite && (!effect.isFailed || effect.call?.reply === null),
+      );
+      const changed = writes.findLast((one) => isAnsweredOtherwise(one, last));
+      const isHere = given.context.processes.of(visit.origin) === holder;
+      const kept = before.facts.find(
+        ({ isInMemory, batch }) => isHere && isInMemory && batch === 1,
+      );
+      const wentFurther = before.facts.some(
         ({ did, site }) => (did === 'await' || did === 'throw') && !reached.has(site),
       );
-      const isHere = given.context.processes.of(visit.origin) === holder;
-      const claim =
-        visit.effects.find(
-          ({ effect, isMatch }) =>
-            !isMatch && effect.isWrite && (!effect.isFailed || effect.call?.reply === null),
-        ) ?? before.facts.find(({ isInMemory, batch }) => isHere && isInMemory && batch === 1);
-      // Without its response, the first attempt got no further, but its write may have counted.
-      const isUnanswered =
-        claim !== undefined && 'effect' in claim && claim === visit.effects.at(-1);
-      const isRefused = fate.error === undefined || fate.error.text !== before.error?.text;
-      if (
-        stop &&
-        claim &&
-        isRefused &&
-        (further || (isUnanswered && isAnsweredOtherwise(claim, last)))
-      )
-        return { cause: 'skipped-on-redelivery', mark: claim, visit };
+      const mark =
+        changed ??
+        (wentFurther ? (writes.at(-1) ?? (kept && { ...kept, isClaim: true })) : undefined);
+      if (mark !== undefined) return { cause: 'skipped-on-redelivery', mark, visit };
     }
     return false;
   },

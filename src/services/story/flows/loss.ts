@@ -16,6 +16,7 @@ import { type Copy, Journey } from '../journey/journey.ts';
 import { routesOf } from '../journey/routes.ts';
 import { Teller } from '../journey/tell.ts';
 import { positionOf } from '../journey/visits.ts';
+import type { Story } from '../story.ts';
 import type { LossCause, Release } from './causes.ts';
 import { lostIn } from './last-hop.ts';
 import type { Told } from './told.ts';
@@ -23,9 +24,9 @@ import type { Told } from './told.ts';
 /** A custom end can give a cause of its own. */
 export type ToldLoss = Told<LossCause | (string & {})> & { readonly release?: Release };
 
-export function lossStory(given: FlowCase, input: Item, id: string): ToldLoss {
+export function lossStory(given: FlowCase, input: Item, id: string, into?: Story): ToldLoss {
   const { context } = given;
-  const teller = new Teller(new Journey(given, id));
+  const teller = new Teller(new Journey(given, id), into);
   const { story, journey } = teller;
   tellItem(story, input, id);
   for (const { source } of given.destination.toReversed()) {

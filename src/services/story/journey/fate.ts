@@ -1,7 +1,7 @@
 /** What became of the work for one visit, by the steps that its code has recorded. */
 
-import { inspect } from 'node:util';
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
+import { stateOf } from '../../../node-runtime/probe/values.ts';
 import type { WorkStep } from '../../../node-runtime/probe/work.ts';
 import { handlingsOf } from '../../effects/handlings.ts';
 import { oncePer } from '../../flow/end.ts';
@@ -11,6 +11,8 @@ import type { Visit } from './journey.ts';
 export interface Fact extends WorkStep {
   /** The number of records that share it. */
   readonly batch: number;
+  /** A `store` that marks the record as seen. */
+  readonly isClaim?: boolean;
 }
 
 export interface Fate {
@@ -24,12 +26,6 @@ export interface Fate {
   readonly error: Fact | undefined;
   /** The last statement that ran for the record. */
   readonly last: Fact | undefined;
-}
-
-/** Attaching a handler would change what the program does with a rejection. */
-export function stateOf({ promise }: WorkStep): 'pending' | 'rejected' | 'fulfilled' {
-  const text = inspect(promise, { depth: 0, customInspect: false });
-  return (/^[^{]*\{\s*<(pending|rejected)>/.exec(text)?.[1] as 'pending') ?? 'fulfilled';
 }
 
 /** A timeout and a set of seen ids also outlive a handling, but no write ever follows from them. */

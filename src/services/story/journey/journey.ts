@@ -103,9 +103,15 @@ export class Journey {
     const owner = work && earlier.findLast(({ works }) => works.has(work));
     const before = earlier.filter((one) => one.origin.atUs <= origin.atUs);
     const service = serviceOf(given.context, origin);
+    const own = before.filter((one) => isSameProcess(one.origin, origin));
+    // Two copies with one id can arrive together. Each then gets one of the matches.
+    const latest = [...new Map(own.map((one) => [one.copy, one])).values()].filter(
+      ({ copy }) => copy.effect.place === own.at(-1)!.copy.effect.place,
+    );
     const parent =
       owner ??
-      before.findLast((one) => isSameProcess(one.origin, origin)) ??
+      latest.find(({ effects }) => !effects.some((one) => one.effect.place === place)) ??
+      own.at(-1) ??
       before.findLast((one) => one.service === service) ??
       null;
     const batch = owner?.works.get(work!) ?? 1;

@@ -4,9 +4,11 @@
  */
 
 import { appendTo, groupBy } from '../../../base/collections.ts';
+import { textsIn } from '../../../node-runtime/probe/values.ts';
 import type { Handling } from '../../../node-runtime/probe/work.ts';
 import type { EventOrigin } from '../../effects/effects.ts';
 import { oncePer } from '../../flow/end.ts';
+import { mentions } from '../calls/mentions.ts';
 import { callsIn, isReadOf } from '../calls/record-calls.ts';
 import {
   destination,
@@ -25,6 +27,13 @@ function polledBy(given: FlowCase): Map<string, string[]> {
   const { idsIn } = effectsIn(given);
   const { all } = callsIn(given.context);
   const polled = new Map<string, string[]>();
+  const isLookup = (origin: EventOrigin, request: string): boolean => {
+    const input = workOf(given, origin)?.handlings[0]?.input;
+    if (input?.kind !== 'row') return input !== undefined;
+    return textsIn(input.value).some(
+      (text) => /\d/.test(text) && text.length > 3 && mentions(request, text),
+    );
+  };
   for (const [place, [insert]] of groupBy(
     all.filter(({ addsTo }) => addsTo),
     storePlace,
@@ -32,7 +41,7 @@ function polledBy(given: FlowCase): Map<string, string[]> {
     const reads = all.filter((call) => isReadOf(insert!, call));
     for (const [service, own] of groupBy(reads, (call) => call.service)) {
       const isPolled = own.some(({ origin, request, reply }) => {
-        if (given.usesCode && origin.site && !workOf(given, origin) && reply?.includes('\n'))
+        if (given.usesCode && origin.site && reply?.includes('\n') && !isLookup(origin, request))
           return true;
         return idsIn(request).length === 0 && idsIn(reply ?? '').length > 0;
       });

@@ -1,6 +1,5 @@
 /** Turns parts of a journey into the steps of a story. */
 
-import { stripVTControlCharacters } from 'node:util';
 import { groupBy } from '../../../base/collections.ts';
 import type { Micros } from '../../../base/ids.ts';
 import { isOfCluster } from '../../faults/reach.ts';
@@ -21,16 +20,17 @@ function endsOf<T>(all: readonly T[], kindOf: (one: T) => string): T[] {
   return all.filter((one) => ends.includes(one));
 }
 
-function factsOf({ did, text, endUs }: Fact): ProcessFacts {
+function factsOf({ did, text, endUs, isClaim }: Fact): ProcessFacts {
   switch (did) {
     case 'throw':
       return { did, error: brief(text!, 160), times: 1 };
     case 'catch':
       return { did, error: text === undefined ? null : brief(text, 160) };
     case 'log':
-      return { did, text: brief(stripVTControlCharacters(text!), 160) };
+      return { did, text: brief(text!, 160) };
     case 'timer':
     case 'store':
+      if (isClaim) return { did: 'remember' };
       return { did: 'defer', to: did === 'store' ? 'buffer' : did, isOpen: endUs === Infinity };
     case 'await':
       return { did, ms: null };
@@ -89,21 +89,17 @@ export class Teller {
     return this.story.note(step, batch > 1 ? { batch } : {})!;
   }
 
-  /** Adds the last line of a handling, unless a condition on that line is a step already. */
-  end(visit: Visit, { facts, last }: Fate): StoryStep | undefined {
-    const isThere = ({ did, site }: Fact): boolean =>
-      did === 'branch' && site?.line === last?.site?.line && site?.file === last?.site?.file;
-    return last && this.fact(visit, facts.findLast(isThere) ?? last);
-  }
-
   /** Adds the arrival, the effects and the fate of a visit, and the faults that made it fail. */
-  visit(visit: Visit, fate: Fate): void {
+  visit(visit: Visit, fate: Fate, marked?: Fact): void {
     this.arrival(visit);
     const kindOf = ({ effect }: Copy): string =>
       `${effect.call?.operation ?? effect.place} ${keyOfSite(effect.origin.site)}`;
     const effects = endsOf(visit.effects, kindOf).slice(-mostEffects);
+    const shown = [...this.#shown(fate), ...(marked ? [marked] : [])].sort(
+      (a, b) => a.order - b.order,
+    );
     const parts = [
-      ...this.#shown(fate).map((fact) => ({ atUs: fact.atUs, tell: () => this.fact(visit, fact) })),
+      ...shown.map((fact) => ({ atUs: fact.atUs, tell: () => this.fact(visit, fact) })),
       ...effects.map((one) => ({ atUs: one.effect.origin.atUs, tell: () => this.copy(one) })),
     ];
     this.#faults(visit, fate);

@@ -1,8 +1,7 @@
 /** Who received a copy of a record: by its offset, its request, or its row. */
 
-import { types } from 'node:util';
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
-import { fieldOf, isObject } from '../../../node-runtime/probe/tags.ts';
+import { textsIn } from '../../../node-runtime/probe/values.ts';
 import type { Handling } from '../../../node-runtime/probe/work.ts';
 import type { EventOrigin } from '../../effects/effects.ts';
 import { handlingOfRequest, handlingsOf, isOfMessage } from '../../effects/handlings.ts';
@@ -137,26 +136,12 @@ function reads(given: FlowCase, insert: ServiceCall, id: string): Arrival[] {
     const untilUs = found[at + 1]?.doneUs ?? Infinity;
     const handling = recorded(given, read.origin).find(
       ({ input, atUs }) =>
-        input.kind === 'row' && atUs >= read.doneUs && atUs < untilUs && holds(input.value, key),
+        input.kind === 'row' &&
+        atUs >= read.doneUs &&
+        atUs < untilUs &&
+        textsIn(input.value).some((text) => text === key || mentions(text, key)),
     );
     const origin = { ...read.origin, atUs: read.doneUs };
     return { origin, by: 'read', handling, read, tell: (story) => read.tell(story, id) };
   });
-}
-
-/** Whether a row, perhaps as the entity of an ORM, has this value. */
-function holds(row: unknown, key: string): boolean {
-  const parts = [row];
-  for (const part of parts) {
-    if (!isObject(part)) {
-      if (typeof part !== 'symbol' && (String(part) === key || mentions(String(part), key)))
-        return true;
-    } else if (parts.length < mostParts && !types.isProxy(part) && !ArrayBuffer.isView(part))
-      parts.push(
-        ...Object.keys(part)
-          .slice(0, mostParts)
-          .map((name) => fieldOf(part, name)),
-      );
-  }
-  return false;
 }

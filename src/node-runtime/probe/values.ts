@@ -1,0 +1,27 @@
+/** Looks at the values of user code without running any of it. */
+import { inspect, types } from 'node:util';
+import type { WorkStep } from './work.ts';
+
+const mostParts = 200;
+
+export const isObject = (value: unknown): value is object => Object(value) === value;
+
+export const fieldOf = (value: object, key: PropertyKey): unknown =>
+  Object.getOwnPropertyDescriptor(value, key)?.value;
+
+/** Attaching a handler would change what the program does with a rejection. */
+export function stateOf({ promise }: WorkStep): 'pending' | 'rejected' | 'fulfilled' {
+  const text = inspect(promise, { depth: 0, customInspect: false });
+  return (/^[^{]*\{\s*<(pending|rejected)>/.exec(text)?.[1] as 'pending') ?? 'fulfilled';
+}
+
+/** The first values in a row, which may be the entity of an ORM. */
+export function textsIn(row: unknown): string[] {
+  const parts = [row];
+  for (const part of parts) {
+    if (parts.length > mostParts) break;
+    if (!isObject(part) || types.isProxy(part) || ArrayBuffer.isView(part)) continue;
+    for (const name of Object.keys(part).slice(0, mostParts)) parts.push(fieldOf(part, name));
+  }
+  return parts.filter((part) => !isObject(part)).map(String);
+}
