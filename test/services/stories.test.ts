@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { causeOf } from '../../src/kafka-suite/history/steps.ts';
+import { describeFailure } from '../../src/report/terminal.ts';
 import { mentions } from '../../src/services/story/calls/mentions.ts';
 import {
   billing,
@@ -196,7 +197,7 @@ describe('the hooks of a custom end', () => {
 
   it('can give a cause of their own', async () => {
     const { result } = await withSource({ causeOfLoss: 'never-mailed' });
-    expect(result.violations[0].message).toMatch(/produced no output for it: never-mailed$/);
+    expect(describeFailure(result, '')).toContain('produced no output for it: never-mailed\n');
   });
 });
 

@@ -51,7 +51,7 @@ describe('at-effect', () => {
   it('acts at the effect that it names, and reports when', async () => {
     const more = { ...atEffect('crash-before', { operation: 'Produce payments' }), expect: paid() };
     const { found, result } = await run(commitsFirst, more);
-    expect(found).toEqual(['flow-at-least-once commit-before-output']);
+    expect(found).toEqual(['flow-at-least-once dropped']);
     const killed = result.violations[0].evidence.find(({ did }) => did === 'killed');
     expect(result.faults).toMatchObject([{ operation: 'Produce payments' }]);
     expect(result.faults[0].at).toBe(Math.floor(killed.atUs / 1000));
@@ -90,7 +90,7 @@ describe('operations', () => {
   it('a late consumer loses records only if it starts at the latest offset', async () => {
     expect(await run(billing(), late)).toMatchObject(passes);
     const { found, steps } = await run(billing(undefined, { autoOffsetReset: 'latest' }), late);
-    expect(found).toEqual(['flow-at-least-once skipped']);
+    expect(found).toEqual(['flow-at-least-once reset-to-latest']);
     expect(steps[0]).toBe('fault');
   });
 
@@ -152,7 +152,7 @@ describe('operations', () => {
       load: [{ ...base.load[0], count: 13 }],
       expect: paid(),
     });
-    expect(found).toEqual(['flow-at-least-once output-not-resent']);
+    expect(found).toEqual(['flow-at-least-once unprocessed']);
   });
 
   it('a rolling restart deploys entry over previousEntry', async () => {
