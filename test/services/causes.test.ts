@@ -27,7 +27,6 @@ async function lose(words, { machines = {}, ...more } = {}) {
   const { evidence } = result.violations[0];
   const { site, isCause = false } = causeOf(evidence) ?? {};
   const text = describeFailure(result, '');
-  if (process.env.SHOW) console.log(words, text);
   return { ...about, line: site?.text, isCause, steps, evidence, text };
 }
 
@@ -94,6 +93,14 @@ describe('a cause is proven', () => {
     expect(loss.steps.includes('killed')).toBe(faults === crash);
     expect(loss.text).toContain('how to fix');
   });
+});
+
+it('names the line that empties a buffer, and not the end of the process', async () => {
+  const loss = await lose('each discard', {
+    load: [{ topic: 'orders', perSecond: 2, record: (n) => order(n + 3), count: 4 }],
+  });
+  expect(loss).toMatchObject(proven('discarded', '// discards'));
+  expect(loss.text).not.toMatch(/never takes it out|SIGTERM/);
 });
 
 describe('no cause is proven', () => {

@@ -9,7 +9,7 @@ import type { Handlings } from './handlings.ts';
 import type { SourceSite } from './probe.ts';
 import { Scope } from './scope.ts';
 import type { Search, Tag, Tags } from './tags.ts';
-import { isObject } from './values.ts';
+import { elementsOf, isObject } from './values.ts';
 import { union, type Work } from './work.ts';
 
 /**
@@ -43,7 +43,7 @@ export class Attribution {
   #callOrder = 0;
   /** The loop that empties a queue which also held the input that started the loop. */
   #drain: number | null = null;
-  #isCollection = false;
+  #collection: object | null = null;
 
   constructor({ handlings, tags }: Ledger) {
     this.handlings = handlings;
@@ -158,21 +158,42 @@ export class Attribution {
 
   /** The receiver of a call that may store its last argument. */
   into<T>(target: T): T {
-    this.#isCollection = Array.isArray(target) || types.isMap(target) || types.isSet(target);
+    const isCollection = Array.isArray(target) || types.isMap(target) || types.isSet(target);
+    this.#collection = isCollection ? (target as object) : null;
     return target;
   }
 
   protected store(site: SourceSite, how: Tag['how'], values: readonly unknown[]): void {
     const { scope, tags } = this;
-    const isInMemory = this.#isCollection;
+    const collection = this.#collection;
+    const isInMemory = collection !== null;
     for (const value of values) {
       // A client's `set` and `add` send their arguments.
       if (!isInMemory && how === 'kept' && !isObject(value)) continue;
       const own = tags.find(value, { accepts: ({ work }) => scope.has(work) });
       const work = union(own.map((tag) => tag.work)) ?? scope.work;
       if (work === null) return;
-      const step = Object.assign(this.handlings.add(work, 'store', site), { isInMemory });
-      tags.store(value, work, how, step);
+      const { store } = tags.of(value) ?? {};
+      const earlier = store?.endUs === Infinity ? store : undefined;
+      const held = collection ? ([collection, value] as const) : undefined;
+      // The line that calls the user's own `enqueue` says more than the `push` inside it.
+      const isInner =
+        earlier?.isInMemory === false &&
+        earlier.order <= this.#since &&
+        earlier.atUs === this.handlings.now;
+      const step = isInner
+        ? earlier
+        : Object.assign(this.handlings.add(work, 'store', site), { earlier });
+      tags.store(value, work, how, Object.assign(step, { isInMemory, held }));
+    }
+  }
+
+  /** The values in `old` leave their collection, except those that `rest` has. */
+  protected discard(site: SourceSite, old: unknown, rest?: unknown): void {
+    const kept = new Set(elementsOf(rest));
+    for (const value of elementsOf(old)) {
+      const { work, store } = this.tags.of(value) ?? {};
+      if (store?.endUs === Infinity && !kept.has(value)) this.handlings.add(work!, 'discard', site);
     }
   }
 

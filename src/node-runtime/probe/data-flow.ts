@@ -1,5 +1,5 @@
 /** The edits by which instrumented code shows its values to its frame (attribution.ts). */
-import type { AnyNode, ForOfStatement } from 'acorn';
+import type { AnyNode, CallExpression, ForOfStatement } from 'acorn';
 import type MagicString from 'magic-string';
 import { type FunctionNode, isFunctionNode } from '../source/syntax-tree.ts';
 import { calledName, containsCall, has } from './syntax.ts';
@@ -68,6 +68,9 @@ export function enclosing(
 
   const isUsedWhole = !/^(Member|Call|New|TaggedTemplate|Chain)Expression$/.test(parent.type);
   const isRemoval = /^(shift|pop|splice)$/.test(calledName(node)) && !isStatement;
+  if (isDiscarded(node, parent, above)) add('removed');
+  const replaced = replacedBy(node, parent, code);
+  if (replaced !== undefined) add('replaces', `() => ${replaced}, `);
   if (isRemoval && !isChained(node)) add('took', '', ', true');
   const isPick = node.type === 'MemberExpression' && node.computed && isUsedWhole;
   if (isPick && parent.type === 'VariableDeclarator' && path.some(isLoop))
@@ -77,6 +80,33 @@ export function enclosing(
     node.type === 'NewExpression' && !/new\s+$/.test(code.slice(node.start - 8, node.start));
   if (node.type === 'ObjectExpression' || isNew || isParse) add('made');
   return all;
+}
+
+function isDiscarded(node: AnyNode, parent: AnyNode, above: AnyNode | undefined): boolean {
+  if (parent.type === 'ExpressionStatement') return /^(shift|pop|splice)$/.test(calledName(node));
+  const isReceiver = parent.type === 'MemberExpression' && parent.object === node;
+  const isPlain =
+    /^(Identifier|MemberExpression)$/.test(node.type) &&
+    !has(node, (one) => 'optional' in one && one.optional === true);
+  return (
+    isReceiver &&
+    isPlain &&
+    calledName(above) === 'clear' &&
+    (above as CallExpression).callee === parent
+  );
+}
+
+/** For the right side of `a = []`, `a = a.slice(n)` or `a.length = 0`: the text `a`. */
+function replacedBy(node: AnyNode, parent: AnyNode, code: string): string | undefined {
+  if (parent.type !== 'AssignmentExpression' || parent.right !== node || parent.operator !== '=')
+    return undefined;
+  const [left, right] = [parent.left, node].map(({ start, end }) =>
+    code.slice(start, Math.min(end, start + 200)),
+  ) as [string, string];
+  if (!/^[\w$.#]+$/.test(left) || left.startsWith('super.')) return undefined;
+  if (left.endsWith('.length')) return right === '0' ? left.slice(0, -'.length'.length) : undefined;
+  const isPart = ['slice', 'filter'].some((name) => right.startsWith(`${left}.${name}(`));
+  return isPart || /^(\[\]|new (Map|Set)\(\))$/.test(right) ? left : undefined;
 }
 
 const calleeText = (call: AnyNode & { callee: AnyNode }, code: string): string =>

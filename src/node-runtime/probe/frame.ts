@@ -29,6 +29,8 @@ const sites: SourceSite[] = [];
 const numbers = new Map<SourceSite, number>();
 /** Of each site that has made a call, the same site without its caller. */
 const positions = new Map<SourceSite, SourceSite>();
+/** The call that returned an object, such as a query that another function awaits. */
+const builtAt = new WeakMap<object, SourceSite>();
 const noArguments: readonly never[] = [];
 
 /** The number by which instrumented code names a site. */
@@ -136,10 +138,29 @@ export class Frame extends Attribution {
     return value;
   }
 
+  /** An unused result of `shift` and the like, or the receiver of `clear`. */
+  removed<T>(value: T): T {
+    if (sites[this.at]) this.discard(sites[this.at]!, value);
+    return value;
+  }
+
+  /** `value` is assigned in place of a collection, or as its length. */
+  replaces<T>(read: () => unknown, value: T): T {
+    try {
+      if (sites[this.at]) this.discard(sites[this.at]!, read(), value);
+    } catch {
+      // The assignment creates the variable, or fails by itself.
+    }
+    return value;
+  }
+
   /** The result of a call that is returned, or that `isDropped`. */
   result<T>(isDropped: boolean, value: T): T {
     const { site = null, work } = this.#call ?? {};
-    if (work && types.isPromise(value)) {
+    if (!types.isPromise(value)) {
+      if (!isDropped && site && typeof value === 'object' && value && !builtAt.has(value))
+        builtAt.set(value, site);
+    } else if (work) {
       const step = this.handlings.add(work, 'promise', site);
       Object.assign(step, { call: site, promise: value, isDropped });
     }
@@ -163,8 +184,9 @@ export class Frame extends Attribution {
     const isNative = value instanceof Promise && value.constructor === Promise;
     const then = isNative ? null : (value as { then?: unknown } | null | undefined)?.then;
     if (typeof then !== 'function') return value;
-    // Query builders start their work in `then`, which therefore runs under the await's site.
-    const start = (...to: unknown[]) => withCause(cause, () => then.apply(value, to));
+    // Query builders start their work in `then`, which therefore runs under their own site.
+    const built = { ...cause, site: builtAt.get(value as object) ?? cause.site };
+    const start = (...to: unknown[]) => withCause(built, () => then.apply(value, to));
     // biome-ignore lint/suspicious/noThenProperty: it stands in for the user's thenable.
     return { then: start };
   }

@@ -22,6 +22,10 @@ export class Handlings {
     return this.order < mostSteps;
   }
 
+  get now(): number {
+    return this.#clock.now();
+  }
+
   begin(input: Input): Work {
     const handling: Handling = { input, atUs: this.#clock.now(), works: [] };
     if (this.isComplete && !this.#clock.hasEnded()) this.all.push(handling);
@@ -47,5 +51,6 @@ export class Handlings {
     if (step.endUs < Infinity || this.#clock.hasEnded()) return;
     step.endUs = this.#clock.now();
     step.isOk = isOk;
+    if (step.earlier) this.close(step.earlier);
   }
 }

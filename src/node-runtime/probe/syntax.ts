@@ -66,12 +66,16 @@ function within(path: readonly AnyNode[]): AnyNode[] {
   return path.slice(path.findLastIndex(isFunctionNode) + 1).reverse();
 }
 
-/** The `if` under which the last of `path` ends its function or turn without a further call. */
+/**
+ * The `if` under which the last of `path` ends its function or turn without a further call. In a
+ * `catch` clause, it is that statement itself.
+ */
 export function conditionOfExit(path: readonly AnyNode[]): AnyNode | undefined {
   const exit = path.at(-1)!;
   if (!exits.test(exit.type) || has(exit, isAwait)) return undefined;
   if (exit.type === 'ReturnStatement' && exit.argument?.type === 'CallExpression') return undefined;
-  const around = within(path).find(({ type }) => /^(If|For|While|Do|Switch)/.test(type));
+  const around = within(path).find(({ type }) => /^(If|For|While|Do|Switch|Catch)/.test(type));
+  if (around?.type === 'CatchClause') return exit;
   return around?.type === 'IfStatement' ? around : undefined;
 }
 

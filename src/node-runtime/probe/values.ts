@@ -25,3 +25,11 @@ export function textsIn(row: unknown): string[] {
   }
   return parts.filter((part) => !isObject(part)).map(String);
 }
+
+/** The values of an array, a Map or a Set. Anything else is its own only value. */
+export function elementsOf(collection: unknown): unknown[] {
+  if (types.isProxy(collection)) return [];
+  if (types.isMap(collection)) return [...Map.prototype.values.call(collection)];
+  if (types.isSet(collection)) return [...Set.prototype.values.call(collection)];
+  return Array.isArray(collection) ? collection : [collection];
+}

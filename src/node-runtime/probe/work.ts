@@ -32,8 +32,9 @@ export interface WorkStep {
   /**
    * `branch`: a `return`, `continue` or `break` under a condition. `store`: a value went into a
    * collection or a queue. `promise`: a call returned one, and the line did not await it.
+   * `discard`: a line removed the value from its collection without using it.
    */
-  readonly did: 'enter' | 'line' | 'branch' | 'log' | 'throw' | 'catch' | OpenKind;
+  readonly did: 'enter' | 'line' | 'branch' | 'log' | 'throw' | 'catch' | 'discard' | OpenKind;
   readonly site: SourceSite | null;
   readonly atUs: number;
   /** Its position among the steps of the process. */
@@ -55,6 +56,10 @@ export interface WorkStep {
   isForOther?: boolean;
   /** A `store` into an array, a Map or a Set. */
   isInMemory?: boolean;
+  /** For such a `store`, the collection and the value. */
+  held?: readonly [collection: object, value: unknown] | undefined;
+  /** An open `store` of the same value, which ends with this one. */
+  earlier?: WorkStep | undefined;
   /** A `branch` in a synchronous function. */
   isInHelper?: boolean;
 }

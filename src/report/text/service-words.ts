@@ -82,9 +82,11 @@ export function withoutSite(step: ServiceStep): string {
     case 'last-call':
       return `${machine} runs its own code for the last time`;
     case 'branch':
-      return `${machine} leaves early on a condition`;
+      return `${machine} leaves early`;
     case 'detach':
       return `${machine} starts work that it does not await`;
+    case 'discard':
+      return `${machine} removes the record from memory without using it`;
     case 'remember':
       return `${machine} adds an entry to a collection in memory`;
     case 'last-line':

@@ -24,7 +24,7 @@ export type ProcessFacts =
    * await a promise. `remember`: it added to a collection. `last-line`: its last statement for
    * the record.
    */
-  | { readonly did: 'branch' | 'detach' | 'remember' | 'last-line' }
+  | { readonly did: 'branch' | 'detach' | 'discard' | 'remember' | 'last-line' }
   /** `isOpen`: the process ended before the timer fired, or before the value was taken out. */
   | { readonly did: 'defer'; readonly to: 'timer' | 'buffer'; readonly isOpen: boolean }
   /** `error` is null if the handler does not take it. */

@@ -29,7 +29,7 @@ interface Where {
 
 /** All but the first need an instrumented run, in which a failure must have the same time. */
 const untimed =
-  /^(no-output|throw|catch|await|last-|keep-alive|branch|detach|remember|defer|log|setting)/;
+  /^(no-output|throw|catch|await|last-|keep-alive|branch|detach|discard|remember|defer|log|setting)/;
 const linesAround = 2;
 const outputWithinUs = 5_000_000;
 const mostColumns = 160;

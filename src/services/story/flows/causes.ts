@@ -19,6 +19,7 @@ const lostBecause = {
   'committed-unhandled': 'committed the offset before its code was given the record',
   'left-in-timer': '%, while the work waited for a timer. The process ended first',
   'left-in-buffer': '%, while the record was only in memory. The process ended first',
+  discarded: 'kept the record in memory, and removed it there before it had passed it on',
   'accepted-without-output': 'responded with success before its output was stored',
   'row-without-output': 'committed the row, and did not get as far as its output',
   'taken-without-output': 'took the record from a table or queue before it had passed it on',

@@ -67,6 +67,20 @@ function forkOf(journey: Journey, first: Copy, second: Copy): Fork | undefined {
   return by === 'read' && twin?.parent && copy.parent ? forkOf(journey, copy, twin) : fork;
 }
 
+/** A match does not show that two copies are from one visit, if the service had an earlier one. */
+function apart(fork: Fork | undefined): Fork | undefined {
+  if (fork === undefined) return undefined;
+  const [a, b] = fork;
+  const { copy, service } = a.parent;
+  if (a.parent !== b.parent || !(a.isMatch || b.isMatch) || isUnconfirmed(a)) return fork;
+  const own = copy.visits.filter(
+    (one) => one.service === service && one.origin.atUs <= b.effect.origin.atUs,
+  );
+  const parent = own.findLast((one) => one !== a.parent);
+  if (parent === undefined) return fork;
+  return a.isMatch ? [{ ...a, parent }, b] : [a, { ...b, parent }];
+}
+
 export function duplicateStory(given: FlowCase, id: string): Told<RepeatCause> {
   const { context } = given;
   const teller = new Teller(new Journey(given, id));
@@ -77,7 +91,7 @@ export function duplicateStory(given: FlowCase, id: string): Told<RepeatCause> {
     .map((item) => journey.copyOf(item)) as [Copy, Copy];
   teller.copy(journey.copyOf(given.inputs.get(id)![0]!));
   teller.path(first);
-  const fork = forkOf(journey, first, second);
+  const fork = apart(forkOf(journey, first, second));
   if (fork === undefined) {
     teller.path(second);
     return {

@@ -89,6 +89,10 @@ export function lostIn(
     teller.visit(one.visit, one.fate, one.visit === marked ? fact : undefined);
     tellInterruption(context, story, one.visit.origin, visit.origin.atUs);
   }
+  // The caller of a request goes on with its response, and may have to retry.
+  const caller = visit.by === 'request' ? stop.parent : null;
+  const rest = caller && fateOf(given, caller);
+  if (rest) teller.visit(caller, rest, rest.last && { ...rest.last, order: Infinity });
   teller.visit(visit, fate, visit === marked ? fact : undefined);
   // In one instant, a response follows the work unless that is the bug.
   if (release !== undefined && proof?.mark !== release.step) story.moveToEnd(release.step);
@@ -125,7 +129,9 @@ function endOf({ fate: { facts, last }, release }: Loss): Mark | undefined {
     site?.line === last?.site?.line && site?.file === last?.site?.file;
   if (last === undefined) return undefined;
   if (release?.isOwn && isThere(release.step)) return release.step;
-  return facts.findLast((one) => one.did === 'branch' && isThere(one)) ?? last;
+  // The `return` under a condition is one step with that condition.
+  const branch = facts.findLast(({ did, order }) => did === 'branch' && order === last.order + 1);
+  return branch ?? { ...last, order: Infinity };
 }
 
 /** The end of the process, if it can have cut the work short. */

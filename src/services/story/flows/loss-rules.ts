@@ -166,6 +166,9 @@ const rules = {
     return false;
   },
 
+  /** A line removed the record from a buffer, and nothing had used it there. */
+  discarded: ({ fate: { discard } }) => discard && { cause: 'discarded', mark: discard },
+
   /** The record was given up, and the process ended while work for it was open. */
   endedWithOpenWork(loss) {
     const { release, fate } = loss;

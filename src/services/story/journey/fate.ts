@@ -1,7 +1,7 @@
 /** What became of the work for one visit, by the steps that its code has recorded. */
 
 import type { SourceSite } from '../../../node-runtime/probe/probe.ts';
-import { stateOf } from '../../../node-runtime/probe/values.ts';
+import { elementsOf, stateOf } from '../../../node-runtime/probe/values.ts';
 import type { WorkStep } from '../../../node-runtime/probe/work.ts';
 import { handlingsOf } from '../../effects/handlings.ts';
 import { oncePer } from '../../flow/end.ts';
@@ -13,6 +13,8 @@ export interface Fact extends WorkStep {
   readonly batch: number;
   /** A `store` that marks the record as seen. */
   readonly isClaim?: boolean;
+  /** A `store` whose value was never taken out, and is no longer there. */
+  isGone?: boolean;
 }
 
 export interface Fate {
@@ -22,6 +24,8 @@ export interface Fate {
   readonly deferred: readonly Fact[];
   /** What had not finished when the process ended. */
   readonly open: readonly Fact[];
+  /** The line that removed it from a buffer, unused. */
+  readonly discard: Fact | undefined;
   /** The last `throw` or `catch`, unless the handling recovered from it. */
   readonly error: Fact | undefined;
   /** The last statement that ran for the record. */
@@ -75,6 +79,14 @@ export function fateOf(given: FlowCase, visit: Visit, release?: SourceSite): Fat
       one.endUs > one.atUs &&
       deferringSites(given).has(keyOfSite(one.site)),
   );
+  const unused = deferred.filter(({ did, endUs }) => did === 'store' && endUs === Infinity);
+  const discard = facts.findLast(
+    ({ did, order }) => did === 'discard' && unused.some((one) => one.order < order),
+  );
+  for (const one of unused)
+    one.isGone =
+      discard !== undefined ||
+      (one.held !== undefined && !elementsOf(one.held[0]).includes(one.held[1]));
   /** What a batch awaits after its turn, such as the next poll, is not for this record. */
   const isForIt = ({ batch, isForOther, call }: Fact): boolean =>
     batch === 1 ||
@@ -94,8 +106,11 @@ export function fateOf(given: FlowCase, visit: Visit, release?: SourceSite): Fat
   const isReleasing =
     release !== undefined && waits.some(({ call }) => keyOfSite(call) === keyOfSite(release));
   const isDone = isReleasing && !awaits.some(({ isLast }) => isLast === false);
-  const open = [...deferred.filter(({ endUs }) => endUs === Infinity), ...(isDone ? [] : waits)];
-  return { facts, deferred, open: open.sort(byOrder), error: errorOf(visit, facts), last };
+  const open = [
+    ...deferred.filter(({ endUs, isGone }) => endUs === Infinity && !isGone),
+    ...(isDone ? [] : waits),
+  ];
+  return { facts, deferred, discard, open: open.sort(byOrder), error: errorOf(visit, facts), last };
 }
 
 function errorOf({ effects }: Visit, facts: readonly Fact[]): Fact | undefined {

@@ -20,7 +20,7 @@ function endsOf<T>(all: readonly T[], kindOf: (one: T) => string): T[] {
   return all.filter((one) => ends.includes(one));
 }
 
-function factsOf({ did, text, endUs, isClaim }: Fact): ProcessFacts {
+function factsOf({ did, text, endUs, isClaim, isGone }: Fact): ProcessFacts {
   switch (did) {
     case 'throw':
       return { did, error: brief(text!, 160), times: 1 };
@@ -31,13 +31,17 @@ function factsOf({ did, text, endUs, isClaim }: Fact): ProcessFacts {
     case 'timer':
     case 'store':
       if (isClaim) return { did: 'remember' };
-      return { did: 'defer', to: did === 'store' ? 'buffer' : did, isOpen: endUs === Infinity };
+      return {
+        did: 'defer',
+        to: did === 'store' ? 'buffer' : did,
+        isOpen: endUs === Infinity && !isGone,
+      };
     case 'await':
       return { did, ms: null };
     case 'promise':
       return { did: 'detach' };
     default:
-      return { did: did === 'branch' ? did : 'last-line' };
+      return { did: did === 'branch' || did === 'discard' ? did : 'last-line' };
   }
 }
 
@@ -95,8 +99,8 @@ export class Teller {
     const kindOf = ({ effect }: Copy): string =>
       `${effect.call?.operation ?? effect.place} ${keyOfSite(effect.origin.site)}`;
     const effects = endsOf(visit.effects, kindOf).slice(-mostEffects);
-    const shown = [...this.#shown(fate), ...(marked ? [marked] : [])].sort(
-      (a, b) => a.order - b.order,
+    const shown = [...this.#shown(fate), ...(marked ? [marked] : [])].sort((a, b) =>
+      a === b ? 0 : a.order - b.order,
     );
     const parts = [
       ...shown.map((fact) => ({ atUs: fact.atUs, tell: () => this.fact(visit, fact) })),
