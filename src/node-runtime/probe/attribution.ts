@@ -13,10 +13,11 @@ import { elementsOf, isObject } from './values.ts';
 import { union, type Work } from './work.ts';
 
 /**
- * `search`: an array method that only looks at elements. `repeat`: `setInterval`. `tail`: its result
+ * `each`: an array method that uses elements. `search`: one that only looks at them.
+ * `repeat`: `setInterval`. `tail`: its result
  * is returned or awaited, so the handling goes on in the called function.
  */
-export type CallKind = 'search' | 'timer' | 'repeat' | 'tail';
+export type CallKind = 'search' | 'timer' | 'repeat' | 'tail' | 'each';
 
 export interface UserCall extends Cause {
   readonly site: SourceSite;
@@ -59,7 +60,7 @@ export class Attribution {
       const value = values[at];
       const tag = this.tags.of(value);
       if (tag && this.scope.has(tag.work)) {
-        if (call.kind !== 'search') this.tags.take([tag]);
+        if (call.kind === 'each' || tag.store?.isInMemory === false) this.tags.take([tag]);
         this.scope.work = tag.work;
         return tag.work !== call.work;
       }
@@ -138,12 +139,18 @@ export class Attribution {
     if (typeof value === 'object' || (typeof value === 'string' && scope.isFree)) {
       const isEmpty = scope.work === null;
       // Outside an array, a value of another input is usually long-lived, as in a cache.
-      const accepts = ({ work, how, order }: Tag, isElement: boolean): boolean =>
-        scope.has(work) ||
-        ((isElement || isEmpty) && (how === 'queued' || order >= this.#since)) ||
-        (isEmpty && how === 'kept');
+      const accepts = (tag: Tag, isElement: boolean): boolean => {
+        const { work, how, order } = tag;
+        const isIt =
+          scope.has(work) ||
+          ((isElement || isEmpty) && (how === 'queued' || order >= this.#since)) ||
+          (isEmpty && how === 'kept');
+        // A handling that has stored a value may still pass that value on, as to a logger.
+        if (isIt && tag.store && (isElement || isEmpty)) this.handlings.close(tag.store);
+        return isIt;
+      };
       const tags = this.tags.find(value, { accepts });
-      if (tags.length > 0) this.passed = union([this.passed, this.tags.take(tags)]);
+      if (tags.length > 0) this.passed = union([this.passed, ...tags.map(({ work }) => work)]);
     }
     return value;
   }
@@ -178,11 +185,9 @@ export class Attribution {
       const held = collection ? ([collection, value] as const) : undefined;
       // The line that calls the user's own `enqueue` says more than the `push` inside it.
       const isInner =
-        earlier?.isInMemory === false &&
-        earlier.order <= this.#since &&
-        earlier.atUs === this.handlings.now;
+        isInMemory && store?.isInMemory === false && store.atUs === this.handlings.now;
       const step = isInner
-        ? earlier
+        ? Object.assign(store, { endUs: Infinity })
         : Object.assign(this.handlings.add(work, 'store', site), { earlier });
       tags.store(value, work, how, Object.assign(step, { isInMemory, held }));
     }

@@ -18,6 +18,7 @@ export function kindOfCall(node: AnyNode, parent: AnyNode): string {
   if (name === 'setTimeout') return ", 'timer'";
   if (name === 'setInterval') return ", 'repeat'";
   if (/^(find(Last)?(Index)?|some|every|filter|sort|toSorted)$/.test(name)) return ", 'search'";
+  if (/^(map|flatMap|forEach|reduce)$/.test(name)) return ", 'each'";
   return /^(Return|Await|ArrowFunction)/.test(parent.type) ? ", 'tail'" : '';
 }
 

@@ -21,7 +21,7 @@ export function stepInWords(step: ServiceStep): string {
 
 function relationOf({ isMatch, batch, isOfOther }: ServiceStep): string {
   if (isMatch) return ' [matched by id]';
-  if (isOfOther) return ', while it handles another record';
+  if (isOfOther) return ', while it handles other records';
   return batch === undefined ? '' : `, for a batch of ${batch}`;
 }
 
