@@ -12,7 +12,7 @@ import type { Job, JobResult } from '../workers/job.ts';
 import type { Advice } from '../workers/sweep-trial.ts';
 
 /** Recording source lines costs about this share of a trial. */
-const leastFailingShare = 0.2;
+const leastFailingShare = 0.4;
 
 export class Replays {
   /** The traces that replays have left for pages. */
