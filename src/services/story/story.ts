@@ -27,9 +27,23 @@ interface Where {
   readonly site?: SourceSite | null | undefined;
 }
 
-/** All but the first need an instrumented run, in which a failure must have the same time. */
-const untimed =
-  /^(no-output|throw|catch|await|last-|keep-alive|branch|detach|discard|remember|defer|log|setting)/;
+/** Most need an instrumented run, and must not move the time of a failure. */
+const untimed = [
+  'no-output',
+  'throw',
+  'catch',
+  'await',
+  'last-call',
+  'last-line',
+  'keep-alive',
+  'branch',
+  'detach',
+  'remember',
+  'discard',
+  'defer',
+  'log',
+  'setting',
+];
 const linesAround = 2;
 const outputWithinUs = 5_000_000;
 const mostColumns = 160;
@@ -178,7 +192,7 @@ export class Story {
 
   /** The time of the last step that still contributes to the failure. */
   get decidedUs(): Micros {
-    const events = this.#steps.filter(({ did }) => !untimed.test(did));
+    const events = this.#steps.filter(({ did }) => !untimed.includes(did));
     return Math.max(0, ...events.map(({ atUs }) => atUs));
   }
 

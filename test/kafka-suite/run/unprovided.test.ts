@@ -14,7 +14,7 @@ const all = [
 const context = {
   machines: { app: { count: 1 }, other: { count: 1 } },
   declared: new Map(),
-  findings: { warnings: { all: [] } },
+  findings: { flows: new Map(), warnings: { all: [] } },
   processes: { all, on: () => [] },
 };
 const of = (service, property) => ({
