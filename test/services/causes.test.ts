@@ -44,6 +44,7 @@ describe('the handling is followed to its last line', () => {
     'each charge',
     'indexed charge',
     'parallel charge',
+    'chunks charge',
     'each queue',
     'each rxjs',
     'parallel pool',

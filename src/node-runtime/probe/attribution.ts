@@ -55,18 +55,24 @@ export class Attribution {
   /** User code has called the function, perhaps through an array method. True if it took over. */
   protected enterFrom(call: UserCall, values: ArrayLike<unknown>): boolean {
     this.scope = new Scope(call.work, call.scope.isBorrowed);
+    const own: Work[] = [];
     let other: Tag | undefined;
     for (let at = 0; at < values.length; at++) {
       const value = values[at];
       const tag = this.tags.of(value);
       if (tag && this.scope.has(tag.work)) {
         if (call.kind === 'each' || tag.store?.isInMemory === false) this.tags.take([tag]);
-        this.scope.work = tag.work;
-        return tag.work !== call.work;
+        own.push(tag.work);
+        continue;
       }
       // Equal texts, such as a customer's name, also occur in other records.
       const isSure = isObject(value) || call.scope.isFree || tag?.store?.isInMemory === false;
       if (tag?.how === 'queued' && isSure && call.kind !== 'search') other ??= tag;
+    }
+    if (own.length > 0) {
+      // The first argument of a `reduce` has the tag of an earlier element.
+      this.scope.work = call.kind === 'each' ? own.at(-1)! : union(own);
+      return this.scope.work !== call.work;
     }
     if (other === undefined) return false;
     this.scope.isBorrowed = wasSeen(other);
