@@ -24,6 +24,7 @@ export interface Fate {
   readonly deferred: readonly Fact[];
   /** What had not finished when the process ended. */
   readonly open: readonly Fact[];
+  readonly release: SourceSite | undefined;
   /** The line that removed it from a buffer, unused. */
   readonly discard: Fact | undefined;
   /** The last `throw` or `catch`, unless the handling recovered from it. */
@@ -110,7 +111,15 @@ export function fateOf(given: FlowCase, visit: Visit, release?: SourceSite): Fat
     ...deferred.filter(({ endUs, isGone }) => endUs === Infinity && !isGone),
     ...(isDone ? [] : waits),
   ];
-  return { facts, deferred, discard, open: open.sort(byOrder), error: errorOf(visit, facts), last };
+  return {
+    facts,
+    deferred,
+    discard,
+    release,
+    open: open.sort(byOrder),
+    error: errorOf(visit, facts),
+    last,
+  };
 }
 
 function errorOf({ effects }: Visit, facts: readonly Fact[]): Fact | undefined {
