@@ -35,6 +35,8 @@ export {
   type Expectation,
   type Join,
   join,
+  type Latest,
+  latest,
 } from './kafka-suite/services/results/declare.ts';
 export type { Warning } from './services/checks/warnings.ts';
 export type { RealMachine } from './services/commands/fields.ts';

@@ -99,6 +99,7 @@ const rules: Record<string, Record<string, Rule>> = {
     geoadd: members('zscore', everyNthFromEnd(3)),
   },
   stream: { xadd: unlessRefused(xadd) },
+  deleted: { 'del unlink getdel': always((keys) => keys.map((key) => [key, ''])) },
   message: { 'publish spublish': always(last) },
 };
 

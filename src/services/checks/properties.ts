@@ -84,9 +84,19 @@ export const flowOutputHasInput = serviceProperty({
     `${c.service} wrote ${c.id} to ${c.to}${others(c.count)}, but ${unexpectedBecause[c.cause]}`,
 });
 
+export const flowContent = serviceProperty({
+  name: 'flow-content',
+  headline: 'An output has the wrong value',
+  sentence: 'an output of a flow does not have the value that its input gives',
+  risk: 'a flow with `value` has an output',
+  say: (c: OfFlow<'wrong-value' | 'unexplained'> & { expected: string; actual: string }) =>
+    `${c.service} wrote ${c.actual} for ${c.id} to ${c.to}${others(c.count)}, but its input gives ${c.expected}`,
+});
+
 export const flowProperties = [
   flowAtLeastOnce,
   flowAtMostOnce,
   flowOrder,
   flowOutputHasInput,
+  flowContent,
 ] as const;

@@ -1,7 +1,7 @@
 /**
  * Verifies one flow: each input has the outputs that `delivery` requires, in the declared order,
- * and no output lacks an input. Only committed records count. It does not verify what an output
- * says beyond its id.
+ * and no output lacks an input. Only committed records count. What an output says beyond its id is
+ * verified only with `value`.
  */
 
 import { atRisk } from '../../base/mark.ts';
@@ -11,18 +11,22 @@ import { keyOfFlow } from '../checks/findings.ts';
 import {
   flowAtLeastOnce,
   flowAtMostOnce,
+  flowContent,
   flowOrder,
   flowOutputHasInput,
   flowProperties,
 } from '../checks/properties.ts';
 import type { ServiceContext } from '../context.ts';
+import { brief } from '../story/calls/call.ts';
 import { isProvenLoss } from '../story/flows/causes.ts';
+import { contentStory } from '../story/flows/content.ts';
 import { duplicateStory } from '../story/flows/duplicate.ts';
 import { lossStory } from '../story/flows/loss.ts';
 import { orderStory } from '../story/flows/order.ts';
 import { explained, type Told } from '../story/flows/told.ts';
 import { unexpectedStory } from '../story/flows/unexpected.ts';
 import { type FlowCase, failedWrites } from '../story/journey/effects.ts';
+import { compareContent } from './content.ts';
 import type { ById, End, EndSource, FailedWrite, Item } from './end.ts';
 import type { DeclaredEnd, Ends } from './ends.ts';
 import { endsOf, nameOfEnds } from './ends.ts';
@@ -126,6 +130,7 @@ export class FlowCheck {
       // With one destination, an output and a dead letter are two outcomes of one input.
       this.#checkRepeated(ends.to.length === 1 ? of(destination, [...outputs, ...dead]) : given);
       this.#checkOrder(given);
+      this.#checkContent(given);
       this.#checkUnexpected(given, all);
       if (inputs.size > 0 && outputs.length === 0)
         this.#problem ??= `${nameOfEnds(destination)} received no output, so nothing was checked`;
@@ -247,6 +252,28 @@ export class FlowCheck {
       told,
       about,
       inversions.map(({ earlier }) => earlier.id),
+    );
+  }
+
+  #checkContent(given: FlowCase): void {
+    const { compared, wrong } = compareContent(this.#flow, given.inputs, given.outputs);
+    if (compared > 0) atRisk(flowContent);
+    if (wrong[0] === undefined) return;
+    const { id, output: item, expected, actual } = wrong[0];
+    const told = explained(given, { item, id }, (view) => contentStory(view, id, item));
+    const to = nameOfEnds(given.destination);
+    const about = {
+      id,
+      to,
+      count: wrong.length,
+      expected: brief(expected, 200),
+      actual: brief(actual, 200),
+    };
+    this.#report(
+      flowContent,
+      told,
+      about,
+      wrong.map((one) => one.id),
     );
   }
 

@@ -16,6 +16,8 @@ export interface DeclaredEnd {
   readonly type?: string | undefined;
   readonly method?: string | undefined;
   readonly respond?: Respond | undefined;
+  /** A deleted key is a record without a value, as a tombstone is. */
+  readonly hasDeletions?: boolean;
   /** Set for a `dependency` end that the scenario reads itself. */
   readonly read?: ReadRecords;
 }
@@ -40,24 +42,26 @@ function nameOf({ kind, name }: DeclaredEnd): string {
 
 export const nameOfEnds = (ends: readonly DeclaredEnd[]): string => ends.map(nameOf).join(' or ');
 
+export function declaredEnd(given: FlowEnd, usual: IdOf): DeclaredEnd {
+  if (typeof given === 'string') return { kind: 'topic', name: given, id: usual };
+  const id = given.id ?? usual;
+  if ('topic' in given) return { kind: 'topic', name: given.topic, id };
+  if ('report' in given) return { kind: 'report', name: given.report, id };
+  if ('sql' in given) return { kind: 'sql', name: given.sql, id, at: given.database };
+  if ('collection' in given)
+    return { kind: 'collection', name: given.collection, id, at: given.database };
+  if ('read' in given)
+    return { kind: 'dependency', name: given.name ?? 'read()', id, at: '', read: given.read };
+  if ('file' in given) return { kind: 'file', name: given.file, id };
+  if ('dependency' in given) {
+    const { dependency: at, name: pattern, type } = given;
+    return { kind: 'dependency', name: pattern ?? at, id, at, pattern, type };
+  }
+  return { kind: 'http', name: given.http, id, method: given.method, respond: given.respond };
+}
+
 export function endsOf(flow: Flow): Ends {
-  const endOf = (given: FlowEnd): DeclaredEnd => {
-    if (typeof given === 'string') return { kind: 'topic', name: given, id: flow.id };
-    const id = given.id ?? flow.id;
-    if ('topic' in given) return { kind: 'topic', name: given.topic, id };
-    if ('report' in given) return { kind: 'report', name: given.report, id };
-    if ('sql' in given) return { kind: 'sql', name: given.sql, id, at: given.database };
-    if ('collection' in given)
-      return { kind: 'collection', name: given.collection, id, at: given.database };
-    if ('read' in given)
-      return { kind: 'dependency', name: given.name ?? 'read()', id, at: '', read: given.read };
-    if ('file' in given) return { kind: 'file', name: given.file, id };
-    if ('dependency' in given) {
-      const { dependency: at, name: pattern, type } = given;
-      return { kind: 'dependency', name: pattern ?? at, id, at, pattern, type };
-    }
-    return { kind: 'http', name: given.http, id, method: given.method, respond: given.respond };
-  };
+  const endOf = (given: FlowEnd): DeclaredEnd => declaredEnd(given, flow.id);
   const alternatives = (given: FlowDestination): readonly FlowEnd[] =>
     typeof given !== 'string' && 'anyOf' in given ? given.anyOf : [given];
   const from = listOf(flow.from).map((given) => ({ ...endOf(given), isInput: true }));

@@ -86,6 +86,10 @@ export interface Flow {
   readonly repeatedIds?: 'one-record' | 'separate';
   /** Other inputs also lead to `to`, so an output without an input is counted and does not fail. */
   readonly sharedOutput?: boolean;
+  /** The value that each output of an input must have. Without it, only ids are compared. */
+  readonly value?: (input: FlowRecord, id: string) => unknown;
+  /** Reads the value of an output, for `value`. By default, it is the record's value as JSON. */
+  readonly result?: (output: FlowRecord) => { readonly value: unknown };
 }
 
 /** Declares a flow for the `expect` of a scenario. `scenario()` validates it. */
@@ -96,7 +100,7 @@ export const aFunction = <F>(): z.ZodType<F, F> =>
 
 const name = z.string().min(1).max(249);
 const id = aFunction<IdOf>().optional();
-const end = z.union(
+export const endSchema = z.union(
   [
     name,
     z.strictObject({ topic: name, id }),
@@ -118,13 +122,15 @@ const some = <T extends z.ZodType>(one: T) =>
 
 export const flowSchema = z.strictObject({
   name: name.optional(),
-  from: some(end),
-  to: some(z.union([end, z.strictObject({ anyOf: z.array(end).min(1).max(20) })])),
+  from: some(endSchema),
+  to: some(z.union([endSchema, z.strictObject({ anyOf: z.array(endSchema).min(1).max(20) })])),
   id: aFunction<IdOf>(),
   delivery: z.enum(['at-least-once', 'at-most-once', 'exactly-once']).optional(),
   order: z.enum(['per-key', 'per-partition', 'none']).optional(),
   filter: aFunction().optional(),
-  deadLetter: end.optional(),
+  deadLetter: endSchema.optional(),
   repeatedIds: z.enum(['one-record', 'separate']).optional(),
   sharedOutput: z.boolean().optional(),
+  value: aFunction().optional(),
+  result: aFunction().optional(),
 }) as unknown as z.ZodType<Flow, Flow>;

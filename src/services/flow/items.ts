@@ -96,7 +96,11 @@ function idsOf(idOf: IdOf, record: FlowRecord): string[] {
   );
 }
 
-function called<T>(name: string, callback: (record: FlowRecord) => T, record: FlowRecord): T {
+export function called<T>(
+  name: string,
+  callback: (record: FlowRecord) => T,
+  record: FlowRecord,
+): T {
   try {
     return callback(record);
   } catch (error) {

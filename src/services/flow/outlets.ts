@@ -22,7 +22,9 @@ export function outletsOf(context: ServiceContext): Outlet[] {
   const places = [...context.effects.writes.stores.values()].flatMap((store) => {
     // A file that was renamed is known by its last name.
     const renamed = new Set(store.writes.map(({ renamedFrom }) => renamedFrom));
-    const writes = store.writes.filter((write) => !isRead(write) && !renamed.has(write));
+    const writes = store.writes.filter(
+      (write) => !isRead(write) && write.type !== 'deleted' && !renamed.has(write),
+    );
     return writes.map((write) => placeOf(store, write));
   });
   return [...new Map(places)].map(([name, end]) => {

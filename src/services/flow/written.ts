@@ -4,7 +4,7 @@ import type { ServiceContext } from '../context.ts';
 import type { Store, Write } from '../effects/writes.ts';
 import { addressName } from '../machines/router.ts';
 import { addressOfUrl, pathMatcher, wildcards } from './calls.ts';
-import type { EndSource } from './end.ts';
+import { type EndSource, oncePer } from './end.ts';
 import type { DeclaredEnd } from './ends.ts';
 
 interface WrittenEnd extends EndSource {
@@ -13,6 +13,12 @@ interface WrittenEnd extends EndSource {
 
 export const isRead = ({ record, type }: Write): boolean =>
   record.topic !== undefined && ['GET', 'HEAD', 'OPTIONS'].includes(type!);
+
+export const isDeletion = ({ type }: Write): boolean => type === 'deleted' || type === 'DELETE';
+
+const tombstoneOf = oncePer(
+  (write: Write): Write => ({ ...write, record: { ...write.record, value: null as never } }),
+);
 
 export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEnd {
   const isNamed = matcherOf(end);
@@ -26,11 +32,14 @@ export function writtenEnd(context: ServiceContext, end: DeclaredEnd): WrittenEn
         // Any call is an output at an endpoint that exists only for the flow.
         const isOfType =
           type === undefined ? kind === 'stub' || !isRead(write) : write.type === type;
+        if (isDeletion(write) && end.hasDeletions) return isNamed(write.name);
+        if (write.type === 'deleted') return false;
         return isOfType && isNamed(write.name) && !wasNamed(write);
       }),
     );
   return {
-    entries,
+    entries: () =>
+      entries().map((one) => (end.hasDeletions && isDeletion(one) ? tombstoneOf(one) : one)),
     get problem() {
       const hasCommand = Object.values(context.machines).some((one) => one.command !== undefined);
       if (end.kind === 'file' && hasCommand && entries().length === 0)

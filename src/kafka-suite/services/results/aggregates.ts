@@ -113,13 +113,16 @@ function compareWindow(
     return found.accepted.push({ why: excuse!, message });
   found.checked++;
   if (isSame(value, actual)) return;
-  if (!output) return fail('missing', { role: 'Never counted' });
+  if (!output)
+    return fail('missing', { role: declared.isLatest ? 'Never stored' : 'Never counted' });
   const search = { compute, members, actual, relayed: null };
   const byOrder = isPossible(search);
   if (byOrder) return found.accepted.push({ why: excuse ?? partitionsInterleaved, message });
   const byRepeats = !isExact && isPossible({ ...search, relayed: observed.relayed.get(key) ?? 0 });
   if (byRepeats) return found.accepted.push({ why: 'recounted-at-least-once', message });
   if (byOrder === null || byRepeats === null) return found.undecided.push(message);
+  if (declared.isLatest)
+    return fail('wrong-value', { inputs: inputs.slice(-3), role: 'Its last inputs' });
   // Only the first mismatch is shown, and an explanation takes a search.
   return fail('wrong-value', found.mismatches.length === 0 ? explain(compute, inputs, actual) : {});
 }

@@ -1,17 +1,17 @@
 /** Verifies one `aggregate()` or `join()` against the committed records of a trial. */
 
+import { sameItems } from '../../../base/collections.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { inputAfterCutoff, spoiledInput } from '../../../services/checks/excuses.ts';
-import type { End, Item } from '../../../services/flow/end.ts';
-import type { DeclaredEnd } from '../../../services/flow/ends.ts';
+import type { End, EndSource, Item } from '../../../services/flow/end.ts';
+import { type DeclaredEnd, nameOfEnds } from '../../../services/flow/ends.ts';
 import { CallbackError, Items } from '../../../services/flow/items.ts';
 import type { Property } from '../../checks/property.ts';
 import type { WrongResult } from '../../checks/services/properties.ts';
 import { aggregateResult, joinResult } from '../../checks/services/properties.ts';
 import type { KafkaContext } from '../context.ts';
-import { topicEnd } from '../topic-end.ts';
 import { compareAggregate } from './aggregates.ts';
-import { type Aggregate, type Join, sourcesOf } from './declare.ts';
+import { type Aggregate, endsOfExpected, type Join, sourcesOf } from './declare.ts';
 import { Deliveries } from './deliveries.ts';
 import { compareJoin } from './joins.ts';
 import type { Comparison, Input } from './model.ts';
@@ -29,20 +29,22 @@ export class ResultCheck {
   readonly #to: End;
   readonly #items: Items;
   #required = new Set<Item>();
-  /** The last answer of `isWaiting`, which holds until another record is committed. */
-  #waiting = { records: -1, answer: false };
+  /** The last answer of `isWaiting`, which holds until a record is written or changed. */
+  #waiting: { readonly records: readonly Item[]; readonly answer: boolean } | null = null;
 
-  constructor(context: KafkaContext, declared: Aggregate | Join) {
-    const topics = sourcesOf(declared).map(({ topic }) => topic);
-    const endOf = (name: string): End => {
-      const end: DeclaredEnd = { kind: 'topic', name, id: () => null };
-      return { ...end, source: topicEnd(context, end) };
-    };
+  constructor(
+    context: KafkaContext,
+    declared: Aggregate | Join,
+    sourceOf: (end: DeclaredEnd) => EndSource,
+  ) {
+    const ends = endsOfExpected(declared).map((end): End => ({ ...end, source: sourceOf(end) }));
     this.#context = context;
     this.#declared = declared;
-    this.#name = declared.name ?? `${topics.join(' and ')} -> ${declared.to}`;
-    this.#from = topics.map(endOf);
-    this.#to = endOf(declared.to);
+    this.#from = ends.slice(0, -1);
+    this.#to = ends.at(-1)!;
+    this.#name =
+      declared.name ??
+      `${this.#from.map(({ name }) => name).join(' and ')} -> ${nameOfEnds([this.#to])}`;
     this.#items = new Items(context);
     this.name = `${declared.kind} ${this.#name}`;
     this.properties = [declared.kind === 'join' ? joinResult : aggregateResult];
@@ -51,13 +53,13 @@ export class ResultCheck {
   /** Requires the results to include the inputs that exist now. Returns how many those are. */
   requireInputs(): number {
     this.#required = new Set(this.#items.at(this.#from));
-    this.#waiting.records = -1;
+    this.#waiting = null;
     return this.#required.size;
   }
 
   isWaiting(): boolean {
-    const records = this.#items.at([...this.#from, this.#to]).length;
-    if (records !== this.#waiting.records) {
+    const records = this.#items.at([...this.#from, this.#to]);
+    if (this.#waiting === null || !sameItems(records, this.#waiting.records)) {
       const found = this.#compare();
       const answer =
         typeof found !== 'string' && found.mismatches.length + found.undecided.length > 0;
@@ -69,7 +71,7 @@ export class ResultCheck {
   /** `isBlocked`: another violation already explains why this service has not finished. */
   conclude(isBlocked: (service: string, cause: string) => boolean): void {
     const { findings } = this.#context;
-    const { to } = this.#declared;
+    const to = nameOfEnds([this.#to]);
     const giveUp = (why: string): void => void findings.inconclusive.push(`${this.name}: ${why}`);
     const found = this.#compare();
     if (typeof found === 'string') {
@@ -100,13 +102,15 @@ export class ResultCheck {
   /** Returns the problem if a callback fails. */
   #compare(): Comparison | string {
     const declared = this.#declared;
+    const { problem } = this.#to.source;
+    if (problem) return `${nameOfEnds([this.#to])} failed: ${problem}`;
     const deliveries = new Deliveries(this.#context);
     const topics = [...this.#from, this.#to].map(({ name }) => name);
     try {
       const observed = {
         inputs: this.#inputs(deliveries),
         outputs: inWriteOrder(this.#items.at([this.#to])).flatMap(
-          ({ item }) => readOutput(declared, item.record) ?? [],
+          ({ item }) => readOutput(declared, item.record, this.#to.kind) ?? [],
         ),
         relayed: deliveries.relayed(this.#context, this.#context.logs(), topics),
       };

@@ -1,5 +1,7 @@
 /** `aggregate()` and `join()`: declare the results that a stream processor must write. */
-import type { Flow, FlowRecord } from '../../../services/flow/flow.ts';
+import { parsed } from '../../../services/flow/content.ts';
+import { allEndsOf, type DeclaredEnd, declaredEnd } from '../../../services/flow/ends.ts';
+import type { Flow, FlowEnd, FlowRecord } from '../../../services/flow/flow.ts';
 
 export interface StreamInput {
   /** The key to group or join by; null skips the record. The default is the record's key. */
@@ -21,7 +23,8 @@ export interface StreamResult {
 interface Common {
   /** Shown in reports. The default is `<inputs> -> <to>`. */
   readonly name?: string;
-  readonly to: string;
+  /** A topic, or any place in which a flow can end. */
+  readonly to: FlowEnd;
   /** The default is `at-least-once`. */
   readonly delivery?: 'at-least-once' | 'exactly-once';
   /** Reads an output; null skips it. By default, values and windowed keys are JSON. */
@@ -47,6 +50,14 @@ export interface Aggregate<State = unknown> extends Common, StreamInput {
     | { readonly gapMs: number; readonly graceMs: number };
   /** With `on-update`, the default, the last output of each key and window is checked. */
   readonly emit?: 'on-update' | 'on-close';
+  /** Set by `latest()`: tombstones take part. */
+  readonly isLatest?: boolean;
+}
+
+export interface Latest extends Omit<Common, 'delivery'>, Omit<StreamInput, 'time'> {
+  readonly from: string;
+  /** What the store holds for a record. The default is its value as JSON. */
+  readonly value?: (record: FlowRecord) => unknown;
 }
 
 export type JoinSide = (StreamInput & { readonly stream: string }) | { readonly table: string };
@@ -70,6 +81,18 @@ export function aggregate<State>(declared: Omit<Aggregate<State>, 'kind'>): Aggr
   return { ...declared, kind: 'aggregate' };
 }
 
+/**
+ * Declares that a store ends with the last value of each key, and with nothing for a key whose last
+ * record is a tombstone.
+ */
+export function latest({ value = (record) => parsed(record.value), ...rest }: Latest): Aggregate {
+  const add = (_: unknown, record: FlowRecord): unknown =>
+    record.value === null ? null : value(record);
+  // Redeliveries come in order, so they excuse no older value.
+  const compute = { initial: () => null, add };
+  return { ...rest, kind: 'aggregate', compute, delivery: 'exactly-once', isLatest: true };
+}
+
 /** Declares a join for the `expect` of a scenario. `scenario()` validates it. */
 export const join = (declared: Omit<Join, 'kind'>): Join => ({ ...declared, kind: 'join' });
 
@@ -82,10 +105,22 @@ export interface Source extends StreamInput {
 
 export function sourcesOf(declared: Aggregate | Join): Source[] {
   if (declared.kind === 'aggregate')
-    return [declared.from].flat().map((topic) => ({ ...declared, topic, isTable: false }));
+    return [declared.from]
+      .flat()
+      .map((topic) => ({ ...declared, topic, isTable: declared.isLatest === true }));
   return [declared.left, declared.right].map((side) =>
     'table' in side
       ? { topic: side.table, isTable: true }
       : { ...side, topic: side.stream, isTable: false },
   );
+}
+
+/** Its inputs, and then its output. */
+export function endsOfExpected(declared: Expectation): DeclaredEnd[] {
+  if (isFlow(declared)) return allEndsOf(declared);
+  const noId = (): null => null;
+  return [
+    ...sourcesOf(declared).map(({ topic }) => ({ ...declaredEnd(topic, noId), isInput: true })),
+    { ...declaredEnd(declared.to, noId), id: noId, hasDeletions: true },
+  ];
 }

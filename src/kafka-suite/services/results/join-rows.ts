@@ -1,4 +1,5 @@
 /** The outputs that a join with a stream must or may write for one key. */
+import { getOrCreate } from '../../../base/collections.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import {
   possiblyLate,
@@ -35,7 +36,10 @@ export function joined(
   return guarded('value', (a ?? b)!, () => textOf(value(a, b)));
 }
 
-/** A record sees one version of the table, and the next of its partition sees no older one. */
+/**
+ * A record sees one version of the table, and the next of its partition sees no older one. At least
+ * once, that holds only for a version that was used and committed before the record was written.
+ */
 export function streamTableRows(declared: Join, { left, right, isOutput }: Sides): Row[] {
   const choices = left.map((input) => {
     const oldest = right.findLastIndex((one) => !one.excuse && one.doneUs < input.writtenUs);
@@ -45,18 +49,19 @@ export function streamTableRows(declared: Join, { left, right, isOutput }: Sides
     });
   });
   const byValue = groupsOf(choices.flat(), ({ value }) => value ?? '');
-  const floors = new Map<string, number>();
+  const floors = new Map<string, { version: number; sinceUs: number }[]>();
   return left.map((input, at) => {
-    const possible = choices[at]!.filter(
-      ({ version }) => version >= (floors.get(input.lane) ?? -1),
-    );
+    const earlier = getOrCreate(floors, input.lane, () => []);
+    const floor = earlier.findLast(({ sinceUs }) => sinceUs < input.writtenUs)?.version ?? -1;
+    const possible = choices[at]!.filter(({ version }) => version >= floor);
     const seen = possible.filter(({ value }) => value === null || isOutput(value));
     const own = seen.find(
       ({ value }) => value !== null && byValue.get(value)!.every((one) => one.input === input),
     );
     const used = own ?? seen[0];
-    if (used && !input.excuse && declared.delivery === 'exactly-once')
-      floors.set(input.lane, used.version);
+    const sinceUs = declared.delivery === 'exactly-once' ? -Infinity : input.doneUs;
+    if (used && !input.excuse && used.version > (earlier.at(-1)?.version ?? -1))
+      earlier.push({ version: used.version, sinceUs });
     const current = right.findLastIndex((one) => one.writtenUs <= input.writtenUs);
     const ranked = [...possible.filter(({ version }) => version === current), ...possible];
     const values = [...new Set(ranked.map(({ value }) => value)), ...(input.excuse ? [null] : [])];

@@ -33,7 +33,7 @@ export function compareJoin(declared: Join, observed: Observed): Comparison {
     const sides = { left: on(0), right: on(1), isOutput: (value: string) => written.has(value) };
     const rowsOf = declared.window ? streamStreamRows : streamTableRows;
     const rows = isTable ? [tableRow(declared, sides)] : rowsOf(declared, sides, clock);
-    compareRows(found, { declared, key, rows, written, relayed: observed.relayed.get(key) ?? 0 });
+    compareRows(found, { declared, key, rows, written });
   }
   return found;
 }
@@ -53,11 +53,10 @@ interface OfKey {
   readonly key: string;
   readonly rows: readonly Row[];
   readonly written: ReadonlyMap<string, readonly Output[]>;
-  readonly relayed: number;
 }
 
 /** Rows can have equal values, so outputs are assigned to them by bipartite matching. */
-function compareRows(found: Comparison, { declared, key, rows, written, relayed }: OfKey): void {
+function compareRows(found: Comparison, { declared, key, rows, written }: OfKey): void {
   const holders = new Map([...written.keys()].map((value) => [value, [] as Row[]]));
   const assigned = new Map<Row, string>();
   const assign = (row: Row, tried = new Set<string>()): boolean =>
@@ -83,15 +82,12 @@ function compareRows(found: Comparison, { declared, key, rows, written, relayed 
     const message = `key ${key} has ${value ?? 'no result'} in place of ${usual ?? 'no result'}`;
     found.accepted.push({ why: row.excuse!, message });
   }
+  // A redelivery or a producer's retry repeats a result, and a flow allows that too.
   for (const row of declared.delivery === 'exactly-once' ? [] : rows) {
-    const copies = row.inputs.reduce(
-      (product, one) => product * (1 + one.redeliveries + relayed),
-      1,
-    );
-    for (let n = 1; n < copies && assign({ ...row }); n++)
+    while (assign({ ...row }))
       found.accepted.push({
         why: 'duplicate-at-least-once',
-        message: `a redelivered record of key ${key} was joined again`,
+        message: `a result of key ${key} was written again`,
       });
   }
   const fail = (

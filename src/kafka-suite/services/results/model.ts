@@ -2,6 +2,7 @@
 import type { Micros } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { WarningRule } from '../../../services/checks/warnings.ts';
+import { textOf } from '../../../services/flow/content.ts';
 import type { FlowRecord } from '../../../services/flow/flow.ts';
 import { CallbackError } from '../../../services/flow/items.ts';
 
@@ -66,13 +67,7 @@ export class Comparison {
   readonly undecided: string[] = [];
 }
 
-/** JSON with sorted members, so that equal values have equal text. */
-export const textOf = (value: unknown): string =>
-  JSON.stringify(value ?? null, (_, one) =>
-    typeof one === 'object' && one !== null && !Array.isArray(one)
-      ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : one,
-  );
+export { textOf };
 
 export const placeOf = ({ topic, partition, offset }: FlowRecord): string =>
   `${topic}-${partition} offset ${offset}`;

@@ -1,4 +1,5 @@
 /** Turns records into inputs and outputs with the user's callbacks. Throws CallbackError. */
+import { parsed } from '../../../services/flow/content.ts';
 import type { FlowRecord } from '../../../services/flow/flow.ts';
 import type { Aggregate, Join, Source, StreamResult } from './declare.ts';
 import { finite, guarded, type Input, type Output } from './model.ts';
@@ -26,18 +27,21 @@ export function readInput(
   return { key, time: time ? guarded('time', record, () => eventTime(time(record))) : 0 };
 }
 
-function parsed(text: string | null): unknown {
-  try {
-    return JSON.parse(text ?? 'null');
-  } catch {
-    return text;
-  }
-}
-
-export function readOutput(declared: Aggregate | Join, record: FlowRecord): Output | null {
+export function readOutput(
+  declared: Aggregate | Join,
+  record: FlowRecord,
+  kind = 'topic',
+): Output | null {
   const window = declared.kind === 'aggregate' ? declared.window : undefined;
   const byDefault = (): StreamResult => {
     const value = parsed(record.value);
+    if (/^(sql|collection|report)$/.test(kind)) {
+      const row = value as StreamResult;
+      if (row.key !== undefined && row.value !== undefined) return row;
+      throw new Error('it has no fields key and value: select them, or set result to read it');
+    }
+    if (kind !== 'topic' && record.key === null)
+      throw new Error('it has no key: set result to read it');
     if (!window) return { key: record.key, value };
     const key = parsed(record.key) as StreamResult | null;
     if (key?.start !== undefined) return { ...key, value };

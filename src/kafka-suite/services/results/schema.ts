@@ -1,7 +1,13 @@
 /** Validates the entries of a scenario's `expect`. */
 import * as z from 'zod';
-import { aFunction, flowSchema } from '../../../services/flow/flow.ts';
-import { type Aggregate, type Expectation, type Join, sourcesOf } from './declare.ts';
+import { aFunction, endSchema, flowSchema } from '../../../services/flow/flow.ts';
+import {
+  type Aggregate,
+  type Expectation,
+  endsOfExpected,
+  type Join,
+  sourcesOf,
+} from './declare.ts';
 
 /** A union that fails with one message, not with one for each shape. */
 const oneOf = (shapes: readonly z.ZodType[], message: string): z.ZodType =>
@@ -13,7 +19,7 @@ const [ms, graceMs] = [z.int().min(1), z.int().min(0)];
 const input = { key: callback.optional(), time: callback.optional(), filter: callback.optional() };
 const common = {
   name: name.optional(),
-  to: name,
+  to: endSchema,
   delivery: z.enum(['at-least-once', 'exactly-once']).optional(),
   result: callback.optional(),
 };
@@ -39,6 +45,7 @@ const aggregateSchema = z.strictObject({
     'expected { sizeMs, graceMs } with an optional advanceMs, or { gapMs, graceMs }',
   ).optional(),
   emit: z.enum(['on-update', 'on-close']).optional(),
+  isLatest: z.boolean().optional(),
 });
 const side = oneOf(
   [z.strictObject({ stream: name, ...input }), z.strictObject({ table: name })],
@@ -61,7 +68,7 @@ export const expectationSchema = z.discriminatedUnion(
     aggregateSchema,
     joinSchema,
   ],
-  'expected the result of flow(), aggregate() or join()',
+  'expected the result of flow(), latest(), aggregate() or join()',
 ) as unknown as z.ZodType<Expectation, Expectation>;
 
 const mostOverlap = 100;
@@ -70,8 +77,9 @@ const mostOverlap = 100;
 export function* resultProblems(declared: Aggregate | Join): Iterable<string> {
   const sources = sourcesOf(declared);
   const { window } = declared;
-  if (sources.some(({ topic }) => topic === declared.to))
-    yield `to: "${declared.to}" is also an input: name the topic of the results`;
+  const to = endsOfExpected(declared).at(-1)!;
+  if (to.kind === 'topic' && sources.some(({ topic }) => topic === to.name))
+    yield `to: "${to.name}" is also an input: name the topic of the results`;
   if (window && sources.some(({ time, isTable }) => !time && !isTable))
     yield 'window: it needs the event time of every input: add time';
   if (!window && sources.some(({ time }) => time))

@@ -110,7 +110,7 @@ export class Teller {
     for (const { tell } of parts.sort((a, b) => a.atUs - b.atUs)) tell();
   }
 
-  #shown({ facts, deferred, open, error }: Fate): Fact[] {
+  #shown({ facts, deferred, open, error, release }: Fate): Fact[] {
     const own = facts.filter(({ batch }) => batch === 1);
     const of = (did: Fact['did'], all = own): Fact[] => all.filter((one) => one.did === did);
     const once = (all: readonly Fact[]): Fact[] => [
@@ -122,7 +122,10 @@ export class Teller {
       error !== undefined && error.batch > 1
         ? facts.filter(({ atUs }) => atUs === error.atUs)
         : own;
-    const waits = open.filter(({ did }) => did === 'await' || did === 'promise');
+    // A commit is a step already.
+    const waits = open.filter(
+      ({ did, call }) => (did === 'await' || did === 'promise') && !(call && call === release),
+    );
     const shown = new Set([
       ...(choices.length > 0 ? choices : branches).slice(-2),
       ...once(of('promise').filter(({ isDropped }) => isDropped)).slice(-2),

@@ -25,9 +25,21 @@ describe('stream and table', () => {
     [{}, 'a2', 'missing'],
     [{}, 'a1 a2 b2', 'repeated'],
     [atLeastOnce, 'a2 a2 b2', 'duplicate-at-least-once'],
-    [atLeastOnce, 'a2 b2 b2', 'repeated'],
+    [atLeastOnce, 'a2 b2 b2', 'duplicate-at-least-once'],
+    [atLeastOnce, 'a2 b2 b3', 'unexpected'],
+    [atLeastOnce, 'a2 b1', 'table-update-race'],
   ])('%j with %s: %s', (more, outputs, expected) => {
     expect(verdict({ ...declared, ...more }, inputs, outputs.split(' '))).toBe(expected);
+  });
+
+  it('excuses an older version only if the newer one was not yet used when the record was written', () => {
+    const of = (doneUs) =>
+      verdict(
+        { ...declared, ...atLeastOnce, type: 'left' },
+        [right(1), left('a', { doneUs }), left('b')],
+        ['a1', 'b-'],
+      );
+    expect([of(1), of(9)]).toEqual(['wrong-value', 'table-update-race']);
   });
 });
 

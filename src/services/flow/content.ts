@@ -1,0 +1,55 @@
+/** Compares what the outputs of a flow say with what its `value` expects. */
+
+import type { ById, Item } from './end.ts';
+import type { Flow } from './flow.ts';
+import { called } from './items.ts';
+
+/** JSON with sorted members, so that equal values have equal text. */
+export const textOf = (value: unknown): string =>
+  JSON.stringify(value ?? null, (_, one) =>
+    typeof one === 'object' && one !== null && !Array.isArray(one)
+      ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : one,
+  );
+
+export function parsed(text: string | null): unknown {
+  try {
+    return JSON.parse(text ?? 'null');
+  } catch {
+    return text;
+  }
+}
+
+export interface WrongContent {
+  readonly id: string;
+  readonly output: Item;
+  readonly expected: string;
+  readonly actual: string;
+}
+
+/** An output may follow from any input with its id. Throws CallbackError. */
+export function compareContent(
+  { value, result }: Flow,
+  inputs: ById,
+  outputs: ById,
+): { compared: number; wrong: WrongContent[] } {
+  const found = { compared: 0, wrong: [] as WrongContent[] };
+  for (const [id, own] of value === undefined ? [] : outputs) {
+    const sources = inputs.get(id) ?? [];
+    if (sources.length === 0 || sources.some(({ spoiled }) => spoiled)) continue;
+    const expected = sources.map(({ record }) =>
+      called('value', (one) => textOf(value!(one, id)), record),
+    );
+    for (const output of own) {
+      const actual = called(
+        'result',
+        (one) => textOf(result ? result(one).value : parsed(one.value)),
+        output.record,
+      );
+      found.compared++;
+      if (!expected.includes(actual))
+        found.wrong.push({ id, output, expected: expected[0]!, actual });
+    }
+  }
+  return found;
+}
