@@ -2,6 +2,7 @@
 
 import { groupBy } from '../base/collections.ts';
 import type { TrialResult } from '../kafka-suite/run/result.ts';
+import { rounds } from '../services/faults/table.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
 
@@ -12,20 +13,34 @@ export function effectLines(records: readonly TrialResult[]): string {
     const all = runs.flatMap(({ effects = [] }) => effects);
     if (all.length === 0 || runs.some(({ verdict }) => verdict !== 'pass')) return '';
     const rows = [...groupBy(all, ({ service, operation }) => `${service}: ${operation}`)]
-      .map(([name, same]) => ({
-        name: printable(name),
-        met: [...new Set(same.flatMap(({ faults }) => faults))].sort(),
-      }))
-      .sort((a, b) => a.met.length - b.met.length || (a.name < b.name ? -1 : 1));
-    const shown = rows.slice(0, mostLines);
+      .map(([name, same]) => {
+        const met = new Set(same.flatMap(({ faults }) => faults));
+        const { applicable = [...met] } = same[0]!;
+        const missing = applicable.filter((one) => !met.has(one));
+        return { name: printable(name), cells: applicable.length, missing };
+      })
+      .sort((a, b) => b.missing.length - a.missing.length || (a.name < b.name ? -1 : 1));
+    const cells = rows.reduce((sum, row) => sum + row.cells, 0);
+    const covered = rows.reduce((sum, { missing }) => sum - missing.length, cells);
+    const open = rows.filter(({ missing }) => missing.length > 0);
+    const shown = open.slice(0, mostLines);
     const width = Math.max(...shown.map(({ name }) => name.length));
     const lines = shown.map(
-      ({ name, met }) => `${name.padEnd(width)}  ${met.join(', ') || 'none'}`,
+      (row) =>
+        `  ${row.name.padEnd(width)}  ${row.missing.length === row.cells ? 'met no fault' : `did not meet ${row.missing.join(', ')}`}\n`,
     );
-    if (rows.length > mostLines) lines.push(`and ${rows.length - mostLines} more`);
-    if (rows[0]!.met.length === 0)
-      lines.push('To reach the rest, run more seeds or `ordeal explore`.');
-    return `faults aimed at the effects of ${scenario}:\n  ${lines.join('\n  ')}\n\n`;
+    if (open.length > mostLines) lines.push(`  and ${open.length - mostLines} more\n`);
+    if (open.length > 0) lines.push(`  To cover the rest, ${adviceFor(runs)}.\n`);
+    const head = `faults aimed at the effects of ${scenario}: ${covered} of ${cells} pairs of an effect and a fault`;
+    return cells === 0 ? '' : `${head}\n${lines.join('')}\n`;
   });
   return blocks.join('');
+}
+
+function adviceFor(runs: readonly TrialResult[]): string {
+  const lacksSeeds = rounds.some((_, at) => !runs.some(({ seed }) => seed === String(at + 1)));
+  const takesTurns = runs.some(({ faults }) =>
+    faults.some(({ kind }) => kind === 'at-each-effect'),
+  );
+  return lacksSeeds && takesTurns ? `run with --runs ${rounds.length}` : 'run `ordeal explore`';
 }

@@ -135,10 +135,15 @@ const run = z.looseObject({
     ),
   effects: z
     .array(
-      z.looseObject({ service: z.string(), operation: z.string(), faults: z.array(z.string()) }),
+      z.looseObject({
+        service: z.string(),
+        operation: z.string(),
+        faults: z.array(z.string()),
+        applicable: z.array(z.string()).optional(),
+      }),
     )
     .optional()
-    .describe('the effects that services repeated, with the faults that were aimed at each'),
+    .describe('the effects of services, with the faults that were aimed at each'),
   standIns: z
     .array(z.looseObject({ name: z.string(), message: z.string() }))
     .optional()

@@ -76,7 +76,7 @@ export interface DependencyWrite {
   /** The `name` of a flow end selects by it. */
   readonly key: string;
   readonly value: string;
-  /** The `type` of a flow end selects by it. */
+  /** The `type` of a flow end selects by it. With `deleted`, the key was removed. */
   readonly type?: string | undefined;
 }
 

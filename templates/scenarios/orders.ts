@@ -21,6 +21,6 @@ export default scenario({
       order: 'per-key',
     }),
   ],
-  // Each seed injects its own crashes, pauses and partitions for this long.
+  // Seeds with random crashes, pauses and partitions inject them for this long.
   phases: { chaosMs: 30_000 },
 });

@@ -39,8 +39,13 @@ export function postgresProtocol(): Protocol {
         if (type === 'Q' || type === 'S') {
           const text = type === 'Q' ? first : sql;
           const effect = effectOf(text);
-          const fail: RequestFrame['fail'] = (...how) =>
-            failure(effect!, { text, parameters: bind ? parametersOf(bind) : [] }, ...how);
+          const fail: RequestFrame['fail'] = (isRetriable, variant) =>
+            failure(
+              effect!,
+              { text, parameters: bind ? parametersOf(bind) : [] },
+              isRetriable,
+              variant,
+            );
           return { length: at, id: sent++, effect, fail };
         }
         if (!'PBDEC'.includes(type)) return { length: at, id: null };

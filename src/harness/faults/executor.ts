@@ -14,7 +14,7 @@ import { type Subjects, whenApplicable } from './wait.ts';
 
 /** The outcome of one fault of the plan. */
 export interface BaseFaultReport {
-  /** Its index in the plan. */
+  /** Its index in the plan. The turns of one fault share it. */
   readonly id: number;
   readonly kind: string;
   /** Virtual milliseconds since the trial began; −1 if it was still waiting when chaos ended. */
@@ -142,13 +142,13 @@ export class FaultExecutor {
   }
 
   reports(): BaseFaultReport[] {
-    return this.#strikes.map(({ id, fault, atMs, struck, placed, withheld }) => {
+    return this.#strikes.flatMap(({ id, fault, atMs, struck, placed, withheld }) => {
       const effects = placed.affected.map((machine) => {
         const { active } = struck.find((one) => one.machine === machine)!;
         return { machine, effect: active.effect() };
       });
       const acted = struck[0]?.active.acted?.();
-      return {
+      const report: BaseFaultReport = {
         id,
         kind: fault.kind,
         at: atMs,
@@ -159,6 +159,15 @@ export class FaultExecutor {
         tookEffect: effects.some(({ effect }) => Object.values(effect).some((n) => n !== 0)),
         ...(this.#rules.isCustom(fault) ? { words: this.#rules.kindOf(fault).words } : {}),
       };
+      const turns = struck[0]?.active.turns?.() ?? [];
+      if (turns.length === 0) return report;
+      return turns.map(({ atUs, machine, effect, operation }) => ({
+        ...report,
+        at: microsToMs(atUs),
+        ...(operation !== undefined && { operation }),
+        struck: [{ machine, effect }],
+        tookEffect: true,
+      }));
     });
   }
 

@@ -20,6 +20,15 @@ export interface ActiveFault {
   effect(): Effect;
   /** For a fault that waits after its injection: when it acted, and at what. */
   acted?(): { readonly atUs: number; readonly operation: string } | null;
+  /** For a fault that acts several times. Each turn gets a report of its own. */
+  turns?(): readonly Turn[];
+}
+
+export interface Turn {
+  readonly atUs: number;
+  readonly machine: string;
+  readonly effect: Effect;
+  readonly operation?: string;
 }
 
 /** The argument of a kind's `inject`. */

@@ -3,10 +3,10 @@
 import type { Endpoint } from '../../dependencies/registry.ts';
 import { addressOfUrl, respondOf } from '../../dependencies/registry.ts';
 import type { Address } from '../../host/network.ts';
-import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
+import { type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
 import { addressName, parseAddress } from '../../services/machines/router.ts';
 import { dependenciesOf, instancesOf, ownMachinesOf } from '../../services/machines/schema.ts';
-import { isFlow } from '../services/results/declare.ts';
+import { endsOfExpected, isFlow } from '../services/results/declare.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The key of `addresses` that means the brokers. */
@@ -51,8 +51,7 @@ const isServed = (scenario: Scenario, { name, isInput, respond }: DeclaredEnd): 
 /** The outside HTTP services of `stubs` and of flows, by host name. Each host is a machine. */
 export function endpointsOf(scenario: Scenario): Map<string, Endpoint[]> {
   const ends = scenario.expect
-    .filter(isFlow)
-    .flatMap(allEndsOf)
+    .flatMap(endsOfExpected)
     .filter(
       (end) => end.kind === 'http' && !isLoaded(scenario, end.name) && !isServed(scenario, end),
     );

@@ -6,7 +6,7 @@ import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts
 import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
 import { recordsOfFile } from '../services/load/file.ts';
 import { fieldsOnlyFor, loadMachine } from '../services/load/load.ts';
-import { isFlow, sourcesOf } from '../services/results/declare.ts';
+import { endsOfExpected, isFlow } from '../services/results/declare.ts';
 import { resultProblems } from '../services/results/schema.ts';
 import { addressProblems } from './addresses.ts';
 import { groupsOf } from './group.ts';
@@ -19,7 +19,7 @@ export const hasServices = ({ machines, load, expect }: Scenario): boolean =>
   Object.keys(machines).length + load.length + expect.length > 0;
 
 /** Whether the cluster is only the environment of services, and has no built-in client. */
-function isForServices({ load, expect, workload }: Scenario): boolean {
+export function isForServices({ load, expect, workload }: Scenario): boolean {
   const clients = workload.producers + workload.consumers + groupsOf(workload).length;
   return clients === 0 && load.length + expect.length > 0;
 }
@@ -123,13 +123,19 @@ function loadProblems(scenario: Scenario): string[] {
     if (http === undefined) own.push(...topicProblem(scenario, `${field}.topic`, topic));
     if (http === undefined && (record === undefined) === (file === undefined))
       own.push(`${field}: give either record or file`);
+    if (entry.preload && (count ?? file) === undefined)
+      own.push(`${field}.preload: it needs an end: add count`);
     let lines = Number.POSITIVE_INFINITY;
     try {
       if (file !== undefined) lines = recordsOfFile(file).length;
     } catch (error) {
       own.push(`${field}.file: ${(error as Error).message}`);
     }
-    records += Math.min(Math.ceil(perSecond * seconds), count ?? lines, lines);
+    records += Math.min(
+      entry.preload ? Infinity : Math.ceil(perSecond * seconds),
+      count ?? lines,
+      lines,
+    );
     return own;
   });
   if (records > mostLoadRecords) {
@@ -168,9 +174,12 @@ function flowProblems(scenario: Scenario): string[] {
     const unserved =
       machines.length === 0 ? [`${field}: no service can write its outputs: add machines`] : [];
     if (!isFlow(flow)) {
-      const named = [...sourcesOf(flow).map(({ topic }) => topic), flow.to];
+      const ends = endsOfExpected(flow);
       return [
-        ...named.flatMap((topic) => topicProblem(scenario, field, topic)),
+        ...ends.flatMap(({ kind, name }) =>
+          kind === 'topic' ? topicProblem(scenario, field, name) : [],
+        ),
+        ...ends.flatMap((end) => databaseProblem(scenario, field, end)),
         ...[...resultProblems(flow)].map((problem) => `${field}.${problem}`),
         ...unserved,
       ];
@@ -185,6 +194,8 @@ function flowProblems(scenario: Scenario): string[] {
       own.push(
         `${field}: "${both.name}" is both input and output, so every input would match itself`,
       );
+    if (flow.result && !flow.value)
+      own.push(`${field}.result: it has no effect without value: add that`);
     own.push(...allEndsOf(flow).flatMap((end) => databaseProblem(scenario, field, end)));
     return [...own, ...unserved];
   });

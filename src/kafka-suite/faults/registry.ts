@@ -14,7 +14,7 @@ import {
 import * as general from '../../harness/faults/general-kinds.ts';
 import { issueInWords } from '../../harness/scenario/input-error.ts';
 import { atPoint } from '../../services/explore/at-point.ts';
-import { atEffect } from '../../services/faults/at-effect.ts';
+import { atEachEffect, atEffect } from '../../services/faults/at-effect.ts';
 import { lateStart } from '../../services/faults/late-start.ts';
 import { storedName } from './aliases.ts';
 import { commonFields } from './fields.ts';
@@ -90,6 +90,7 @@ const forServices = [
   onKafka(httpError),
   onKafka(httpTimeout),
   onKafka(atEffect),
+  onKafka(atEachEffect),
   onKafka(lateStart),
   burst,
   growTopic,

@@ -13,6 +13,7 @@ import { drawActivities } from './activities.ts';
 import { withBrokerChanges } from './broker-changes.ts';
 import { drawChurn } from './churn.ts';
 import { withCleanup } from './cleanup.ts';
+import { faultsOfRound, roundOf, smallOf } from './cover.ts';
 import { drawFaults } from './faults/draw-faults.ts';
 import { drawGroups } from './groups.ts';
 import { withLimits } from './limits.ts';
@@ -26,7 +27,9 @@ import { withDisruptions, withFailures, withTransactions } from './transactions.
 
 /** Draws all that the seed decides before the trial begins, from streams of their own. */
 export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
-  const shape = scenario.swarm ? swarmOf(scenario, random) : withSmallInternalTopics(scenario);
+  const round = roundOf(scenario, seed, random.stream('round'));
+  const sized = 'parts' in round ? scenario : smallOf(scenario);
+  const shape = scenario.swarm ? swarmOf(scenario, random) : withSmallInternalTopics(sized);
   const script = [
     ...shape.activities.script,
     ...drawActivities(shape, random.stream('activities')),
@@ -41,7 +44,9 @@ export function drawPlan(scenario: Scenario, seed: string, random: RandomSource)
   const { cluster, topics, phases, network, workload, faults } = drawn;
   const strikes = [
     ...(faults.random === undefined ? [] : drawFaults(drawn, guaranteesUnder(drawn), random)),
-    ...drawServiceFaults(drawn, castOf(drawn), random.stream('service-faults')),
+    ...('parts' in round
+      ? drawServiceFaults(drawn, castOf(drawn), random.stream('service-faults'), round.parts)
+      : faultsOfRound(scenario, round, random.stream('service-faults'))),
   ];
   const holds = hasCluster(scenario) && faults.random !== undefined && faults.points === 'drawn';
   const limp =

@@ -48,7 +48,7 @@ function brokerOutages(partitions: readonly string[], hasServices: boolean): Mix
 
 /** Not where keys must stay in their partitions: joins, aggregates and compacted topics. */
 function addedPartitions({ load, expect, topics }: Scenario, services: string[]): MixPart[] {
-  const [topic, ...others] = new Set(load.flatMap((one) => one.topic || []));
+  const [topic, ...others] = new Set(load.flatMap((one) => (one.preload ? [] : one.topic || [])));
   const policy = topics.find(({ name }) => name === topic)?.configs['cleanup.policy'];
   if (!topic || others.length > 0 || !expect.every(isFlow) || policy?.includes('compact'))
     return [];
@@ -66,6 +66,7 @@ export function drawServiceFaults(
   scenario: Scenario,
   { partitions }: Cast,
   random: RandomStream,
+  only: readonly string[] = [],
 ): Fault[] {
   const { faults, phases, machines, load } = scenario;
   if (faults.service === undefined) return [];
@@ -80,7 +81,7 @@ export function drawServiceFaults(
   const needed = load.some(({ setUp }) => setUp)
     ? [...instances.values()].flat()
     : load.flatMap(({ http }) => (http ? serversOf(scenario, http) : []));
-  const mix = { ...faults.service, chaosMs: phases.chaosMs, machines, needed, parts };
+  const mix = { ...faults.service, chaosMs: phases.chaosMs, machines, needed, parts, only };
   // With no server to lose, isolation would never take effect, and a sweep would report that.
   const hasServers = hasCluster(scenario) || dependenciesOf(scenario).size > 0;
   return generateMix(mix, random)

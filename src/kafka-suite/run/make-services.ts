@@ -8,7 +8,6 @@ import type { Address } from '../../host/network.ts';
 import { Findings } from '../../services/checks/findings.ts';
 import { waitsForEffect } from '../../services/explore/survey.ts';
 import type { Disturbance } from '../../services/faults/disturbance.ts';
-import { allEndsOf } from '../../services/flow/ends.ts';
 import { queriesOf } from '../../services/flow/watched-query.ts';
 import { Router } from '../../services/machines/router.ts';
 import {
@@ -28,7 +27,7 @@ import type { KafkaContext } from '../services/context.ts';
 import { loadMachine } from '../services/load/load.ts';
 import { kafkaMessaging } from '../services/messaging.ts';
 import { Observer } from '../services/observe/observer.ts';
-import { isFlow } from '../services/results/declare.ts';
+import { endsOfExpected } from '../services/results/declare.ts';
 import { KafkaServices } from '../services/services.ts';
 import type { Setting } from './experiment.ts';
 
@@ -80,7 +79,7 @@ export function servicesOf(
     isCompacted: (topic: string) => experiment.guarantees.topics.get(topic)?.isCompacted,
     findings: new Findings(reportOfService, machines, mayBreak),
     reports: [],
-    queries: queriesOf(flows.filter(isFlow).flatMap(allEndsOf)),
+    queries: queriesOf(flows.flatMap(endsOfExpected)),
     spoiled: [],
     dependencies: new Map(),
     now: () => world.now,

@@ -29,7 +29,7 @@ const isTimeout = ({ property, about }: ViolationReport): boolean =>
 
 /** However late anything ran, these outputs were written. */
 const isProven = ({ property }: ViolationReport): boolean =>
-  /^flow-(at-most-once|order|output-has-input)$/.test(property);
+  /^flow-(at-most-once|order|output-has-input|content)$/.test(property);
 
 /** Removes the violations that a slow host can explain. The others still fail the trial. */
 export function inRealTime(

@@ -39,7 +39,7 @@ export interface TrialResult extends BaseResult {
   readonly processes?: readonly ProcessRecord[];
   /** Anomalies of services that fail no trial, and settings that have no effect. */
   readonly warnings?: readonly Warning[];
-  /** The effects that services repeated, with the `at-effect` faults that each met. */
+  /** The effects of the services, with the faults that each met. */
   readonly effects?: readonly EffectCoverage[];
   /** What ran in place of a real part, such as a database or a native client library. */
   readonly standIns?: readonly StandIn[];

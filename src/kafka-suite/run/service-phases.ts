@@ -22,7 +22,7 @@ import { abortProgram } from '../workload/abort-transactions.ts';
 import { brokersOf, type Orders } from './clients.ts';
 import type { Experiment } from './experiment.ts';
 import { wiringOf } from './real-time.ts';
-import { startLoad } from './start-load.ts';
+import { preload, startLoad } from './start-load.ts';
 import { surroundingsOf } from './surroundings.ts';
 
 /** The load goes on for up to this long while a consumer lags, to see whether the lag grows. */
@@ -52,8 +52,9 @@ export async function startServices(experiment: Experiment, orders: Orders): Pro
   await awaitDependencies(experiment, services);
   const codec = [...services.context.dependencies.values()].find((one) => one.codec)?.codec;
   services.context.observer.codec = codec;
+  const loader = await preload(experiment, services, orders);
   await startOwnMachines(experiment, services, surroundings);
-  if (scenario.load.length > 0) await startLoad(experiment, services, orders);
+  if (scenario.load.length > 0) await startLoad(experiment, services, orders, loader);
 }
 
 /** Call it at the end of the steady state, while the load still runs. */

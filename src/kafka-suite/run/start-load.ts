@@ -2,12 +2,13 @@
 
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { HttpLoads, httpFaults, recordAttempt } from '../../dependencies/registry.ts';
+import type { Host, Program } from '../../host/host.ts';
 import { awaitCommands } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import { nodeSettings } from '../config/settings.ts';
 import { loadMachine } from '../services/load/load.ts';
-import { writeRecords } from '../services/load/program.ts';
+import { type LoadRole, writeRecords } from '../services/load/program.ts';
 import type { Spoiling } from '../services/load/spoil.ts';
 import type { KafkaServices } from '../services/services.ts';
 import type { Orders } from './clients.ts';
@@ -20,12 +21,47 @@ const setUpWithinUs = secondsToMicros(300);
 /** So that the services have work when the first fault comes. */
 const loadBeforeChaosUs = secondsToMicros(2);
 
+function roleOf(experiment: Experiment, services: KafkaServices, orders: Orders): LoadRole {
+  const { scenario, cluster, observer, plan } = experiment;
+  return {
+    mayGrow: plan.faults.some(({ kind }) => kind === 'grow-topic'),
+    loads: scenario.load,
+    topics: scenario.topics,
+    bootstrap: cluster.bootstrap,
+    state: services.load,
+    seconds: (scenario.phases.warmUpMs + scenario.phases.chaosMs) / 1000,
+    codec: observer.codec,
+    spoiling: spoilingOf(experiment, services),
+    isPaused: () => orders.producersIdle,
+  };
+}
+
+/** Writes the entries with `preload`. Returns the host of the load, if that has started it. */
+export async function preload(
+  experiment: Experiment,
+  services: KafkaServices,
+  orders: Orders,
+): Promise<Host | undefined> {
+  if (!experiment.scenario.load.some((one) => one.preload)) return undefined;
+  const { load: state } = services;
+  let started: Host | undefined;
+  experiment.world.addMachine(loadMachine).start((host) => {
+    started = host;
+    writeRecords(host, roleOf(experiment, services, orders), true);
+    return { stop: () => host.exit(0, 'asked to stop') };
+  });
+  await pollWhile(experiment, () => started === undefined || state.pending > 0, setUpWithinUs);
+  if (state.pending > 0) state.problem ??= 'load: preload did not finish within 300 s';
+  return started;
+}
+
 export async function startLoad(
   experiment: Experiment,
   services: KafkaServices,
   orders: Orders,
+  started?: Host,
 ): Promise<void> {
-  const { scenario, world, cluster, arena, observer } = experiment;
+  const { scenario, world, arena } = experiment;
   const { load: state, context } = services;
   const machines = Object.values(context.machines);
   const startUpMs = Math.max(0, ...machines.map((one) => one.startUpMs ?? 0));
@@ -34,20 +70,11 @@ export async function startLoad(
   // In real time, nobody should wait for services that all start late.
   const awaited = experiment.commands ? context.processes.all : machines;
   await pollWhile(experiment, () => awaited.length > 0 && !services.areListening, listenWithinUs);
-  const isPaused = (): boolean => orders.producersIdle;
-  const seconds = (scenario.phases.warmUpMs + scenario.phases.chaosMs) / 1000;
-  world.addMachine(loadMachine).start((host) => {
-    const client = writeRecords(host, {
-      mayGrow: experiment.plan.faults.some(({ kind }) => kind === 'grow-topic'),
-      loads: scenario.load,
-      topics: scenario.topics,
-      bootstrap: cluster.bootstrap,
-      state,
-      seconds,
-      codec: observer.codec,
-      spoiling: spoilingOf(experiment, services),
-      isPaused,
-    });
+  const role = roleOf(experiment, services, orders);
+  const { seconds, isPaused } = role;
+  state.isQuiet = () => arena.faultPoints.isQuiet;
+  const program: Program = (host) => {
+    const client = writeRecords(host, role, false);
     arena.content.load = {
       bursts: state.bursts,
       grow: (topic, by) => growTopic(experiment, services, { host, client: client!, topic, by }),
@@ -64,7 +91,9 @@ export async function startLoad(
     for (const [index, { http, ...load }] of scenario.load.entries())
       if (http !== undefined) void requests.start({ ...load, http }, index);
     return { stop: () => host.exit(0, 'asked to stop') };
-  });
+  };
+  if (started === undefined) world.addMachine(loadMachine).start(program);
+  else started.timers.after(0, () => program(started));
   await experiment.runUntil(world.now + loadBeforeChaosUs);
   await pollWhile(experiment, () => state.settingUp > 0, setUpWithinUs);
   if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';

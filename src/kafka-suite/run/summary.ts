@@ -3,12 +3,11 @@
 import { microsToMs } from '../../base/time.ts';
 import type { Summary } from '../../harness/system.ts';
 import { Warnings } from '../../services/checks/warnings.ts';
-import { allEndsOf } from '../../services/flow/ends.ts';
 import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { whyGroupIsIdle } from '../checks/groups/members/idle.ts';
 import { hasCluster } from '../config/no-cluster.ts';
 import { acknowledgedByName, type History } from '../history/history.ts';
-import { isFlow } from '../services/results/declare.ts';
+import { endsOfExpected } from '../services/results/declare.ts';
 import { probeKey } from '../workload/values.ts';
 import type { Experiment } from './experiment.ts';
 import { partitionLoadOf } from './partition-load.ts';
@@ -37,7 +36,9 @@ export function summarize(experiment: Experiment): Summary {
         : { cluster: false }),
       ...processesOf(experiment),
       ...warningsOf(experiment),
-      ...(effects.armed.length > 0 && { effects: effects.coverage }),
+      ...(effects.armed.length + effects.each.length > 0 && {
+        effects: effects.coverageWithout(experiment.scenario.faults.service?.without),
+      }),
       ...(standIns.length === 0 ? {} : { standIns }),
     },
   };
@@ -63,7 +64,7 @@ export const whyNothingWasDone = (history: History): string | null =>
 function whyIdle({ scenario, history, services }: Experiment): string | null {
   const stores = [...(services?.context.effects.writes.stores.values() ?? [])];
   if (stores.some(({ writes }) => writes[0]?.type === 'document')) return null;
-  const ends = scenario.expect.filter(isFlow).flatMap(allEndsOf);
+  const ends = scenario.expect.flatMap(endsOfExpected);
   if (ends.some(({ kind }) => ['dependency', 'file', 'collection'].includes(kind))) return null;
   if (hasCluster(scenario)) return whyNothingWasDone(history);
   return ends.length + history.observed.of('request').length > 0 || gotAnythingDone(history)

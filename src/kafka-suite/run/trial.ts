@@ -115,6 +115,12 @@ export async function runLocated(
   const lacksLines = hasCode && isOfService && outcome.survey === undefined;
   const lacksChecks = result.violations.length > 0 && !checksBrokers(scenario, options);
   if (!lacksLines && !lacksChecks) return outcome;
+  const plain = { ...options, trace: null, coverage: null, recordDigests: false, callSites: false };
+  const pruned = (told: TrialResult): Promise<TrialResult> =>
+    withoutNeedlessFaults(told, outcome.plan, (plan) =>
+      runTrial(scenario, seed, { ...plain, plan }),
+    );
+  if (options.callSites && !lacksChecks) return { ...outcome, result: await pruned(result) };
   const more = options.replayWith?.(result);
   if (more === null) return outcome;
   const { servers } = options;
@@ -154,14 +160,9 @@ export async function runLocated(
   const located = { ...result, violations, verdict, reason, ...warnings };
   // A known failure is not shown again, so its story is not worth further trials.
   const isShown = more === undefined || 'trace' in more;
-  const plain = { ...options, trace: null, coverage: null, recordDigests: false, callSites: false };
   return {
     ...outcome,
-    result: isShown
-      ? await withoutNeedlessFaults(located, outcome.plan, (plan) =>
-          runTrial(scenario, seed, { ...plain, plan }),
-        )
-      : located,
+    result: isShown ? await pruned(located) : located,
     ...(more && { replayDigest: digest }),
   };
 }

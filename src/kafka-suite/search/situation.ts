@@ -45,7 +45,7 @@ export function plansAtEffects(plan: Plan, scenario: Scenario, survey: Survey): 
   const matches = (fault: Fault, { at: { service, point }, column }: Cell): boolean => {
     const targets = [...instances.get(service)!, `a ${service}`, `every ${service}`];
     if (!targets.includes(fault.target)) return false;
-    if (fault.kind === 'at-effect')
+    if (fault.kind === 'at-effect' || fault.kind === 'at-each-effect')
       return (
         fault.actions[0] === column && (fault.operation ?? point.operation) === point.operation
       );

@@ -73,9 +73,13 @@ function requestOf(frame: Buffer, nameOf: NameOf): RequestFrame {
     id: acks === 0 ? null : id,
     effect: effect === null ? undefined : { effect, operation },
     isHeartbeat: effect === null,
-    fail(isRetriable) {
+    fail(isRetriable, _, lasts) {
+      // A broker that is not the coordinator would refuse joins too. One that cannot write its log
+      // goes on with heartbeats.
+      const error =
+        lasts && retriable === notCoordinator ? errorCode.coordinatorNotAvailable : retriable;
       const { clientId, body } = decode();
-      const response = errorAnswer(api, version, body, isRetriable ? retriable : fatal);
+      const response = errorAnswer(api, version, body, isRetriable ? error : fatal);
       if (response === null) return { request: new Uint8Array(0), response: null };
       return {
         request: encodeRequest(apiVersionsApi, 0, id, clientId, {} as never),

@@ -15,7 +15,7 @@ import type { CommandRunner } from '../../services/commands/runner.ts';
 import { FlowCheck } from '../../services/flow/check.ts';
 import type { EndSource } from '../../services/flow/end.ts';
 import type { DeclaredEnd } from '../../services/flow/ends.ts';
-import { allEndsOf, endsOf } from '../../services/flow/ends.ts';
+import { endsOf } from '../../services/flow/ends.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { Services } from '../../services/services.ts';
 import { noteRestores, withoutChangelogs } from '../checks/services/changelogs.ts';
@@ -38,7 +38,7 @@ import type { KafkaContext } from './context.ts';
 import { loadMachine } from './load/load.ts';
 import type { ObservedTransaction } from './observe/transactions.ts';
 import { ResultCheck } from './results/check.ts';
-import { type Expectation, isFlow } from './results/declare.ts';
+import { type Expectation, endsOfExpected, isFlow } from './results/declare.ts';
 import { topicEnd } from './topic-end.ts';
 
 /** A reader whose next record is older than this is lagging. */
@@ -83,7 +83,7 @@ export class KafkaServices extends Services<KafkaContext> {
       return builtInEnds[end.kind]?.(context, end) ?? this.sourceOf(end, commands);
     };
     this.flows = this.#expected.map((one) =>
-      isFlow(one) ? new FlowCheck(context, one, sourceOf) : new ResultCheck(context, one),
+      isFlow(one) ? new FlowCheck(context, one, sourceOf) : new ResultCheck(context, one, sourceOf),
     );
   }
 
@@ -184,7 +184,7 @@ export class KafkaServices extends Services<KafkaContext> {
       checkWork(context);
       checkRequests(context);
     });
-    const ends = this.#expected.filter(isFlow).flatMap(allEndsOf);
+    const ends = this.#expected.flatMap(endsOfExpected);
     const isUnloaded = context.loads.length === 0 && !ends.some((end) => 'at' in end);
     isolated(this.runs, () => this.runs.conclude(isUnloaded));
     const isBlocked = (service: string, cause: string): boolean =>

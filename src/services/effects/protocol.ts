@@ -28,8 +28,8 @@ export interface Failure {
 export interface RequestFrame extends Frame {
   readonly effect?: Effect | undefined;
   readonly isHeartbeat?: boolean;
-  /** `variant`, from 0, may select among retriable errors. */
-  fail?(isRetriable: boolean, variant?: number): Failure;
+  /** `variant`, from 0, may select among retriable errors. `lasts`: retries fail too. */
+  fail?(isRetriable: boolean, variant?: number, lasts?: boolean): Failure;
 }
 
 /** Each method reads the first frame of `bytes`, and returns null while that is incomplete. */

@@ -2,8 +2,10 @@
 import type { Micros } from '../../base/ids.ts';
 import { microsToMs, msToMicros } from '../../base/time.ts';
 import type { ActiveFault } from '../../harness/faults/kind.ts';
+import type { Machine } from '../../sim/machine.ts';
 import type { World } from '../../sim/world.ts';
 import type { Disturbance } from '../faults/disturbance.ts';
+import { EachEffect, type EachEffectFault } from '../faults/each-effect.ts';
 import { EffectFaults } from '../faults/effect-faults.ts';
 import { type Announce, ArmedFault } from './armed.ts';
 import { keyOfPoint, type PointFault, type ReachedPoint } from './point.ts';
@@ -16,6 +18,8 @@ type ArmedAtPoint = ArmedFault & { readonly fault: PointFault; readonly key: str
 
 /** Bounds the memory of a service whose operations all differ. */
 export const mostPoints = 2_000;
+
+const pollUs = 500_000;
 
 export class FaultPoints {
   /** What the faults did. Only this, not the time for which they were armed, excuses anything. */
@@ -52,6 +56,27 @@ export class FaultPoints {
       this.armed.push(Object.assign(armed, { fault, key: keyOfPoint(point) }));
     }
     return this.armed.at(-1)!.on(machine, announce);
+  }
+
+  /** Called once for each target machine. */
+  armEach(fault: EachEffectFault, machine: Machine, announce?: Announce): ActiveFault {
+    const [world, { effects }] = [this.#world, this];
+    if (effects.each.at(-1)?.fault !== fault) {
+      const each = new EachEffect(fault, this, () => world.now);
+      const poll = (): void => {
+        each.poll(Math.max(...effects.each.map(({ turnUs }) => turnUs)), effects.isBlocked(each));
+        if (!each.isOver) world.schedule(pollUs, 'next turn of a fault', poll);
+      };
+      effects.each.push(each);
+      world.schedule(pollUs, 'next turn of a fault', poll);
+    }
+    return effects.each.at(-1)!.on(machine, announce);
+  }
+
+  /** Whether the load may run slowly, because all that matters happens around a fault's turns. */
+  get isQuiet(): boolean {
+    const { each } = this.effects;
+    return each.some(({ isOver }) => !isOver) && !each.some(({ isNear }) => isNear);
   }
 
   /** Returns the fault that is due. `counts` is false during the final shutdown. */

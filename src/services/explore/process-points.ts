@@ -108,7 +108,8 @@ export class ProcessPoints {
       if (!this.#met.has(armed)) begin();
       this.#met.add(armed);
       const failure =
-        action !== 'cut' && exchange.request.fail?.(action !== 'fatal-error', armed.variant);
+        action !== 'cut' &&
+        exchange.request.fail?.(action !== 'fatal-error', armed.variant, armed.repeats);
       if (failure) exchange.fail(failure);
       else exchange.reset();
     } else if (action === 'late-request') {

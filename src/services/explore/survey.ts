@@ -15,7 +15,7 @@ export const hasPointFaults = ({ faults }: BasePlan): boolean =>
   faults.some(({ kind }) => kind === 'at-point');
 
 export const waitsForEffect = ({ kind }: { readonly kind: string }): boolean =>
-  kind === 'at-point' || kind === 'at-effect';
+  kind === 'at-point' || kind === 'at-effect' || kind === 'at-each-effect';
 
 export function pointsOf(
   trial: ServiceTrial,
@@ -50,7 +50,7 @@ export function chaosEndOf(trial: ServiceTrial): (() => boolean) | undefined {
   const { armed, effects } = arena.faultPoints;
   return () =>
     world.now >= times.chaosUs + msToMicros(Math.max(...ends)) &&
-    [...armed, ...effects.armed].filter(({ isOver }) => isOver).length === length;
+    [...armed, ...effects.armed, ...effects.each].filter(({ isOver }) => isOver).length === length;
 }
 
 export function surveyOf({ arena }: ServiceTrial, { all }: ServiceProcesses): Survey {

@@ -1,5 +1,6 @@
 import { effectActions } from '../explore/point.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
+import { eachEffectFields } from './each-effect.ts';
 import { effectFaultFields } from './effect-faults.ts';
 import { kindWith, unlessService } from './kind.ts';
 
@@ -17,4 +18,20 @@ export const atEffect = kindWith<ServiceTrial['arena']>()({
   inject: ({ fault, machine, context, announce }) =>
     context.faultPoints.effects.arm(fault, machine.name, announce),
   messages: Object.fromEntries(Object.keys(effectActions).map((one) => [one, `injected ${one}`])),
+});
+
+export const atEachEffect = kindWith<ServiceTrial['arena']>()({
+  name: 'at-each-effect',
+  description:
+    'carries out each of `actions` at each effect of a service in turn, for up to `durationMs`. Between its turns, an endless load runs at a tenth of its rate. See [the service mix](#the-service-mix)',
+  story: 'a fault acts at an effect of %',
+  harm: 'ends-process',
+  waits: true,
+  onClients: 'own',
+  notGenerated: 'it belongs to the service mix',
+  fields: eachEffectFields,
+  unsupported: unlessService,
+  inject: ({ fault, machine, context, announce }) =>
+    context.faultPoints.armEach(fault, machine, announce),
+  messages: atEffect.words,
 });

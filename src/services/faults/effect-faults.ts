@@ -11,6 +11,8 @@ import type { ActiveFault } from '../../harness/faults/kind.ts';
 import { type Announce, ArmedFault } from '../explore/armed.ts';
 import type { Effect, EffectAction } from '../explore/point.ts';
 import { appliesTo, effectActions, onlyReads, pointFaultFields } from '../explore/point.ts';
+import type { EachEffect } from './each-effect.ts';
+import { isInTable, tableActions } from './table.ts';
 
 export const effectFaultFields = {
   /** The first that applies to the effect is carried out. */
@@ -28,11 +30,13 @@ export const effectFaultFields = {
 
 export type EffectFault = z.output<z.ZodObject<typeof effectFaultFields>>;
 
-/** An effect that a process of a service repeated, and the faults that it met in one trial. */
+/** An effect of a service, and the faults that it met in one trial. */
 export interface EffectCoverage {
   readonly service: string;
   readonly operation: string;
   readonly faults: readonly string[];
+  /** The faults that the first ten seeds give it. Missing in the results of earlier releases. */
+  readonly applicable?: readonly string[];
 }
 
 interface Actor {
@@ -42,11 +46,13 @@ interface Actor {
   readonly isStartingInRealTime?: boolean;
 }
 
-interface Seen extends Effect {
+export interface Seen extends Effect {
   readonly service: string;
   /** What each process does only once belongs to its start-up. */
-  readonly by: Set<Actor>;
+  readonly by: Map<Actor, number>;
   isRepeated: boolean;
+  /** A process has had it often enough to show that the service is at work. */
+  isSteady: boolean;
 }
 
 interface ArmedAtEffect extends ArmedFault {
@@ -59,6 +65,7 @@ const patienceUs = secondsToMicros(6);
 
 export class EffectFaults {
   readonly armed: ArmedAtEffect[] = [];
+  readonly each: EachEffect[] = [];
   readonly #seen = new Map<string, Seen>();
   readonly #mostEffects: number;
 
@@ -67,12 +74,27 @@ export class EffectFaults {
   }
 
   get coverage(): EffectCoverage[] {
-    const acted = this.armed.filter(({ actedOn }) => actedOn !== null);
-    return [...this.#seen.values()].flatMap((seen) => {
-      const { service, operation, isRepeated } = seen;
-      const faults = acted.filter(({ chosen }) => chosen?.seen === seen).map((one) => one.action);
-      return isRepeated || faults.length > 0 ? [{ service, operation, faults }] : [];
-    });
+    return this.coverageWithout([]);
+  }
+
+  /** `without` names the parts of the mix that the scenario leaves out. */
+  coverageWithout(without: readonly string[] | undefined): EffectCoverage[] {
+    const acted = [
+      ...this.armed.map((armed) => ({ armed, seen: armed.chosen?.seen })),
+      ...this.each.flatMap(({ tries }) => tries),
+    ].filter(({ armed }) => armed.actedOn !== null);
+    return [...this.#seen.values()].map((seen) => ({
+      service: seen.service,
+      operation: seen.operation,
+      faults: acted.filter((one) => one.seen === seen).map(({ armed }) => armed.action),
+      applicable: tableActions(without).filter((action) => isInTable(action, seen)),
+    }));
+  }
+
+  seenOn(machines: readonly string[]): Seen[] {
+    return [...this.#seen.values()].filter(({ by }) =>
+      [...by.keys()].some(({ machine }) => machines.includes(machine)),
+    );
   }
 
   /** For a trial in which no fault has acted. */
@@ -80,7 +102,7 @@ export class EffectFaults {
     const named = this.armed.find(({ fault }) => fault.operation !== undefined)?.fault;
     if (named === undefined) return null;
     const known = this.coverage.slice(0, 20).map(({ operation }) => operation);
-    return `at-effect never injected ${named.actions[0]} at "${named.operation}". The repeated effects were: ${known.join(', ') || 'none'}`;
+    return `at-effect never injected ${named.actions[0]} at "${named.operation}". The effects were: ${known.join(', ') || 'none'}`;
   }
 
   /** Called once for each target machine. */
@@ -101,6 +123,10 @@ export class EffectFaults {
   /** Returns the fault that is due. It stays due until it has acted. */
   visit(actor: Actor, effect: Effect, nowUs: Micros): ArmedFault | undefined {
     const seen = this.#note(actor, effect);
+    for (const one of this.each) {
+      const due = one.visit(actor.machine, seen, this.isBlocked(one));
+      if (due !== undefined) return due;
+    }
     return this.armed.find((armed) => {
       if (armed.isOver || !armed.machines.has(actor.machine)) return false;
       if (armed.actedOn !== null) return armed.repeats && armed.chosen!.seen === seen;
@@ -109,14 +135,27 @@ export class EffectFaults {
     });
   }
 
+  /** Services take turns, so that a failure has one fault. */
+  isBlocked(fault: EachEffect): boolean {
+    return this.each.some((one) => one !== fault && one.current !== undefined);
+  }
+
   #note(actor: Actor, effect: Effect): Seen {
     const { service } = actor;
     const key = `${service} ${effect.effect} ${effect.operation}`;
-    const seen = this.#seen.get(key) ?? { ...effect, service, by: new Set(), isRepeated: false };
+    const seen = this.#seen.get(key) ?? {
+      ...effect,
+      service,
+      by: new Map(),
+      isRepeated: false,
+      isSteady: false,
+    };
     if (this.#seen.size < this.#mostEffects) this.#seen.set(key, seen);
     if (actor.isStartingInRealTime) return seen;
-    seen.isRepeated ||= seen.by.has(actor);
-    seen.by.add(actor);
+    const times = (seen.by.get(actor) ?? 0) + 1;
+    seen.by.set(actor, times);
+    seen.isRepeated ||= times > 1;
+    seen.isSteady ||= times > 3;
     return seen;
   }
 

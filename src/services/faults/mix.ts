@@ -18,13 +18,15 @@ export interface Mix extends HasMachines {
   readonly needed: readonly string[];
   /** What the load and the messaging system add. */
   readonly parts: readonly MixPart[];
+  /** The parts that this seed uses. If there are none, it chooses. */
+  readonly only: readonly string[];
 }
 
 /** After a crash, a group does nothing until the session has timed out, which takes up to 45 s. */
 const mostWaitMs = 50_000;
 
 export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
-  const { machines, everyMs, chaosMs, needed, without = [] } = given;
+  const { machines, everyMs, chaosMs, needed, only, without = [] } = given;
   const services = new Map([...ownMachinesOf(given)].filter(([name]) => !machines[name]!.setUp));
   const names = [...services.keys()];
   const between = (least: number, most: number): number => least + random.int(most - least + 1);
@@ -42,9 +44,11 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
   const deployed = names.filter((name) => machines[name]!.previousEntry !== undefined);
   for (const [name, instances] of deployed.length > 0 ? [] : services) {
     const uses = (part: string): boolean =>
-      atMs === 0 && !without.includes(part) && random.int(6) === 0;
-    if (instances.length > 1 && uses('scaling')) add(scaleOut, name, 0.5);
+      atMs === 0 &&
+      !without.includes(part) &&
+      (only.length > 0 ? only.includes(part) : random.int(6) === 0);
     if (!needed.includes(instances[0]!) && uses('late-start')) add(lateStart, name, 0.5);
+    if (instances.length > 1 && uses('scaling')) add(scaleOut, name, 0.5);
   }
   atMs += random.int(Math.ceil(Math.min(everyMs, chaosMs) / 2) + 1);
   for (const name of deployed) add(deploy, name, 1);
@@ -56,7 +60,7 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
     ...[...dependenciesOf(given)].flatMap(([name, one]) => delaysOf(name, one)),
   ].filter(({ name }) => !without.includes(name));
   const chosen = parts
-    .filter(({ share }) => random.next() < share)
+    .filter(({ name, share }) => (only.length > 0 ? only.includes(name) : random.next() < share))
     .flatMap((part) => Array<MixPart>(part.weight ?? 1).fill(part));
   const used: MixPart[] = [];
   // Limits are per ten intervals, which is the default length of chaos.

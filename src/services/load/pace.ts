@@ -19,6 +19,8 @@ export class LoadState {
   readonly bursts: ((order: Burst) => void)[] = [];
   /** Set by the runner: no further input is sent. */
   isFinished = false;
+  /** Set by the runner: whether an endless load sends only a share of its inputs now. */
+  isQuiet: () => boolean = () => false;
   /** Inputs that wait for their outcome. */
   pending = 0;
   /** Entries whose `setUp` still runs. */
@@ -69,6 +71,9 @@ export function pace(host: Host, given: Pace, send: (n: number) => unknown): voi
   let next = 0;
   /** Inputs that a burst sent early. The rate is halved until the load is back on schedule. */
   let ahead = 0;
+  // A service needs about one input a second to show that it is at work.
+  const quietShare = Math.max(0.1, 1 / perSecond);
+  let due = 0;
   const isOver = (): boolean => state.isFinished || state.problem !== null || next === total;
   const sendNext = (): unknown => {
     if (Number.isFinite(total)) state.unsent.set(index, total - next - 1);
@@ -76,7 +81,11 @@ export function pace(host: Host, given: Pace, send: (n: number) => unknown): voi
   };
   const step = (): void => {
     if (isOver()) return;
-    if (!given.isPaused()) sendNext();
+    due = Math.min(1, due + (total === Infinity && state.isQuiet() ? quietShare : 1));
+    if (due === 1 && !given.isPaused()) {
+      due = 0;
+      sendNext();
+    }
     if (next === total) return;
     const meanUs = ((ahead > 0 ? 2 : 1) * microsPerSecond) / perSecond;
     ahead = Math.max(0, ahead - 1);

@@ -20,7 +20,9 @@ export function explorationPlan(
   if (scenario.breaks !== undefined)
     throw new InvalidInputError('breaks: explore replaces the faults that cause it: remove it');
   const random = new SimRandom(`${scenario.name}/${seed}`, 'plan/');
-  const { points: _, limp: __, ...plan } = drawPlan(scenario, seed, random);
+  const { service: _mix, ...rest } = scenario.faults;
+  const unmixed = { ...scenario, faults: rest };
+  const { points: _, limp: __, ...plan } = drawPlan(unmixed, seed, random);
   // The fault-free trial has the whole length, so that it reaches rare points too.
   const isWhole = faults.length === 0 || plan.activities !== undefined;
   return {

@@ -82,14 +82,12 @@ export async function conduct(prepared: Prepared): Promise<number> {
   const triage = { workers, scenarios, folder, known, commit, interrupted, onTrouble, time };
   const { replayed, problems } = await replayKnown(triage, troubles.error);
   reports.replayed(replayed);
-  // A muted failure must not keep the other seeds from running.
-  const bailsEach = settings.bailsEach && known.every(({ muted }) => muted === null);
   const replays = new Replays();
   const hasTime = (): boolean =>
     time.allowsTrial(
       shrinks && sum.failures.all.some((one) => !one.record.realTime && isUnshrunk(one, known)),
     );
-  await runAll(prepared, { sum, reports, journal, bailsEach, replays, time, hasTime });
+  await runAll(prepared, { sum, reports, journal, replays, time, hasTime });
   const records = inOrder(sum.records, [...scenarios.keys()]);
   const pages = new FailurePages(prepared, { records, traces: replays.traces, reproduce, time });
   await pages.replay();
@@ -129,7 +127,7 @@ class Sum {
   readonly tally: Tally | null;
   /** Runs whose files are there. */
   readonly #kept = new Set<string>();
-  /** The scenarios that a failure has stopped. */
+  /** The scenarios that get no further seed, because they check nothing. */
   readonly bailed = new Set<string>();
   readonly reads: Record<string, string> = {};
   failed = 0;
@@ -166,7 +164,6 @@ interface Telling {
   readonly sum: Sum;
   readonly reports: Reports;
   readonly journal: Journal;
-  readonly bailsEach: boolean;
   readonly replays: Replays;
   readonly time: TimeBudget;
   hasTime(): boolean;
@@ -174,7 +171,7 @@ interface Telling {
 
 async function runAll(
   prepared: Prepared,
-  { sum, reports, journal, bailsEach, replays, time, hasTime }: Telling,
+  { sum, reports, journal, replays, time, hasTime }: Telling,
 ): Promise<void> {
   const { extents, settings, workers, repeaters, interrupted, troubles } = prepared;
   const { bail, keeps } = settings;
@@ -193,9 +190,8 @@ async function runAll(
         sum.add(result);
         replays.add(result);
         time.addTrial(result.record);
-        const { scenario, verdict } = result.record;
-        if (bailsEach && (verdict === 'fail' || sum.isFruitless(scenario)))
-          sum.bailed.add(scenario);
+        const { scenario } = result.record;
+        if (settings.bailsEach && sum.isFruitless(scenario)) sum.bailed.add(scenario);
         sum.checked.addTrial(whole.record);
         journal.add(result);
         progress.clear();
@@ -211,6 +207,7 @@ async function runAll(
         jobs: replays.advise(sweep.jobs, mostPagesUnasked),
         workers,
         repeaters,
+        cancel: (worker) => sum.failed >= bail && workers.cancel(worker),
       });
     else await handOut(await openEngine(settings.queue, interrupted), sweep, codeOf);
   } finally {

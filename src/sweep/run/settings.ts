@@ -39,7 +39,7 @@ export interface Settings {
   readonly shard: Shard | null;
   readonly workers: number;
   readonly bail: number;
-  /** A scenario gets no further seed after its first failure. */
+  /** A scenario gets no further seed if its first trials are all inconclusive. */
   readonly bailsEach: boolean;
   readonly budget: Budget;
   readonly directory: string;

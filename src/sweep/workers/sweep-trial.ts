@@ -3,13 +3,14 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { traceVersion } from '../../harness/trace/record.ts';
+import { isCovered } from '../../kafka-suite/generate/cover.ts';
 import type { TrialResult } from '../../kafka-suite/run/result.ts';
 import { breaks, failureOf, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { redactFor } from '../credentials.ts';
 import { makeFolder } from '../files/make-folder.ts';
 import { pageTraceName, runFolder } from '../results/output.ts';
 import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
-import type { AnyOptions, AnyScenario } from '../systems.ts';
+import { type AnyOptions, type AnyScenario, isKafka } from '../systems.ts';
 import type { Job, JobResult } from './job.ts';
 import { type TimedTrial, timedTrial } from './timed-trial.ts';
 
@@ -28,6 +29,9 @@ export async function sweepTrial(
   options: AnyOptions,
 ): Promise<TimedTrial & Pick<JobResult, 'replay'>> {
   if (advice === undefined) return timedTrial(scenario, seed, options, true);
+  // The first seed finds a plain bug, so it records everything and is printed without a replay.
+  if (seed === '1' && !options.plan && isKafka(scenario) && isCovered(scenario))
+    return timedTrial(scenario, seed, { ...options, callSites: true, brokerChecks: true }, true);
   const { known, callSites, traceIn } = advice;
   const folder = runFolder(traceIn ?? '', scenario.name, seed);
   let trace = null as TraceFile | null;

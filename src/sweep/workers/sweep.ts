@@ -21,20 +21,26 @@ export interface Sweep {
   onResult(result: JobResult, job: Job): void;
   /** Asked before each job: true ends the sweep with the jobs already under way. */
   stopped(): boolean;
+  /** Asked for each busy worker after a result: true if it has ended that worker's job. */
+  cancel?(worker: number): boolean;
 }
 
 /** Throws a UsageError of a job, after the jobs already under way. */
 export async function runSweep(sweep: Sweep): Promise<void> {
   const queue = sweep.jobs[Symbol.iterator]();
   let refused: UsageError | null = null;
+  const busy = new Set<number>();
   const drive = async (index: number): Promise<void> => {
     for (;;) {
       if (refused !== null || sweep.interrupted.aborted || sweep.stopped()) return;
       const { value: job, done } = queue.next();
       if (done === true) return;
       try {
+        busy.add(index);
         const result = await runOne(sweep, index, job);
-        if (!sweep.interrupted.aborted) sweep.onResult(result, job);
+        if (!busy.delete(index) || sweep.interrupted.aborted) return;
+        sweep.onResult(result, job);
+        for (const other of busy) if (sweep.cancel?.(other)) busy.delete(other);
       } catch (error) {
         if (!(error instanceof UsageError)) throw error;
         refused = error;

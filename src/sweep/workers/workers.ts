@@ -39,6 +39,13 @@ export class Workers {
     for (const worker of this.#processes.values()) worker.end();
   }
 
+  /** Ends one at once, with its task. Returns true. */
+  cancel(index: number): boolean {
+    this.#processes.get(index)?.kill();
+    this.#processes.delete(index);
+    return true;
+  }
+
   /** Ends them at once, for good. */
   kill(): void {
     this.#isOver = true;

@@ -5,6 +5,7 @@
 
 import { microsToMs } from '../../../base/time.ts';
 import type { Failing, Pass } from '../../../harness/search/shrink/attempts.ts';
+import { lengthsMs } from '../../../services/faults/each-effect.ts';
 import type { Plan } from '../../config/plan.ts';
 import { type Fault, faultSchema } from '../../faults/registry.ts';
 import type { ServiceStep } from '../../history/steps.ts';
@@ -23,13 +24,14 @@ export const fromCause =
     const steps = (violationWith(result, signature, true) ?? violationWith(result, signature))!
       .evidence as readonly ServiceStep[];
     const reports = namedFaults(result, steps);
-    const named = reports.map((report) => asItActed(plan.faults[report.id]!, report));
+    const named = [...new Set(reports.map((report) => asItActed(plan.faults[report.id]!, report)))];
     const firstMs = Math.min(...named.map(({ atMs }) => atMs));
     const earlier = named.map((fault) => ({ ...fault, atMs: fault.atMs - firstMs }));
     const lastMs = Math.max(...reports.map(({ at }) => at - chaosAtMs));
     const crash = crashInStory(result, steps, mayCrash);
     const candidates = [
       only(plan, [], 0),
+      ...narrowed(plan, reports),
       ...(crash === null ? [] : [only(plan, [crash], 0)]),
       ...(named.length === 0 ? [] : [only(plan, earlier, lastMs - firstMs)]),
       only(plan, named, brokeAtMs),
@@ -56,6 +58,29 @@ function asItActed(fault: Fault, { operation, struck }: FaultReport): Fault {
   if (fault.kind !== 'at-effect' || operation === undefined) return fault;
   const actions = fault.actions.filter((action) => action in struck[0]!.effect);
   return { ...fault, operation, actions };
+}
+
+/** The last turn of an `at-each-effect` fault that the story names, as a plan of its own. */
+function narrowed(plan: Plan, reports: readonly FaultReport[]): Plan[] {
+  const turn = reports.findLast(({ kind, operation }) => kind === 'at-each-effect' && operation);
+  const fault = turn && plan.faults[turn.id];
+  if (turn === undefined || fault?.kind !== 'at-each-effect') return [];
+  const { once: _, ...common } = fault;
+  const { operation, struck } = turn;
+  const actions = [...new Set(fault.actions)].filter((action) => action in struck[0]!.effect);
+  const forMs = lengthsMs[actions[0]!];
+  const single = {
+    ...common,
+    kind: 'at-effect',
+    operation,
+    actions,
+    hit: 3,
+    forMs,
+    durationMs: 120_000,
+  };
+  return [faultSchema.parse(single), { ...fault, operation, actions }].map((one) =>
+    only(plan, [one], 0),
+  );
 }
 
 const triggers: Partial<Record<ServiceStep['did'], string>> = {
@@ -93,5 +118,12 @@ function only(plan: Plan, faults: Fault[], lastMs: number): Plan {
   return { ...plan, faults, phases: { ...plan.phases!, chaosMs } };
 }
 
-const isSmaller = ({ faults, phases }: Plan, { plan }: Failing<Plan>): boolean =>
-  (faults.length - plan.faults.length || phases!.chaosMs - plan.phases!.chaosMs) < 0;
+/** A fault that takes turns counts as many. */
+const sizeOf = ({ faults }: Plan): number =>
+  faults.reduce(
+    (sum, one) => sum + (one.kind !== 'at-each-effect' ? 1 : one.operation ? 2 : 100),
+    0,
+  );
+
+const isSmaller = (smaller: Plan, { plan }: Failing<Plan>): boolean =>
+  (sizeOf(smaller) - sizeOf(plan) || smaller.phases!.chaosMs - plan.phases!.chaosMs) < 0;

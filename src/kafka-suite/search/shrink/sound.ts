@@ -5,6 +5,7 @@ import { type Plan, planSchema } from '../../config/plan.ts';
 import type { Scenario } from '../../config/scenario.ts';
 import { hasServices } from '../../config/service-fields.ts';
 import { survivesAll } from '../../config/survives.ts';
+import { leastCalmMs } from '../../generate/cover.ts';
 import { kafka } from '../../system.ts';
 
 /**
@@ -29,10 +30,11 @@ export function fits(scenario: Scenario, plan: Plan, survives: boolean): boolean
  * his checkers know what records are read, and that all was calm for a while when they look.
  */
 function keepsGround(scenario: Scenario, plan: Plan): boolean {
-  const { judge, phases, topics, workload } = scenario;
+  const { judge, topics, workload } = scenario;
   const hasMachines = hasServices(scenario);
   const isOwn = hasMachines || judge.checkers.length > 0;
-  if (isOwn && plan.phases !== undefined && plan.phases.calmMs < phases.calmMs) return false;
+  if (isOwn && plan.phases !== undefined && plan.phases.calmMs < leastCalmMs(scenario))
+    return false;
   if (!hasMachines) return true;
   if (plan.workload.isolation !== workload.isolation) return false;
   const left = new Map(plan.topics?.map(({ name, partitions }) => [name, partitions]));

@@ -28,6 +28,8 @@ function faultInStory(fault: BaseFault, services: readonly string[]): string {
   if (kind === 'at-point') return `${action} at ${point.operation}`;
   const { actions, operation = 'an effect' } = fault as BaseFault & Partial<EffectFault>;
   if (kind === 'at-effect') return `${actions?.[0]} at ${operation}`;
+  if (kind === 'at-each-effect')
+    return `${actions?.join(', ')} at ${operation.replace(/^an /, 'each ')}`;
   if (services.includes(target)) return `${storedName(kind)} ${target}`;
   const role = storedName(target)
     .replace(/ of \S+$/, '')

@@ -73,6 +73,8 @@ export const loadSchema = z.strictObject({
   keySchema: schemaChoice.optional(),
   /** The most records or requests to send. By default, only a `file` ends before the trial. */
   count: z.int().min(1).max(2_000_000).optional(),
+  /** Writes all records of `count` or `file` at once, before any service starts. */
+  preload: z.boolean().optional(),
   /** The URL that gets requests. Its host is the name of a service, or one of its `addresses`. */
   http: urlSchema.optional(),
   /** Makes request number `n`: `{ body, method, path, headers, key }`, each optional. */
@@ -93,7 +95,7 @@ export const loadSchema = z.strictObject({
 
 /** The fields that apply to only one kind of load. */
 export const fieldsOnlyFor = {
-  topic: ['record', 'file', 'keys', 'valueSchema', 'keySchema'],
+  topic: ['record', 'file', 'keys', 'valueSchema', 'keySchema', 'preload'],
   http: ['request', 'method', 'path', 'headers', 'setUp', 'retries', 'timeoutMs'],
 } as const;
 

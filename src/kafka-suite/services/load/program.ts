@@ -32,8 +32,10 @@ export interface LoadRole {
   isPaused(): boolean;
 }
 
-export function writeRecords(host: Host, role: LoadRole): KafkaClient | null {
-  const indexes = [...role.loads.keys()].filter((index) => role.loads[index]!.http === undefined);
+export function writeRecords(host: Host, role: LoadRole, preloads: boolean): KafkaClient | null {
+  const indexes = role.loads.flatMap(({ http, preload = false }, index) =>
+    http === undefined && preload === preloads ? index : [],
+  );
   if (indexes.length === 0) return null;
   const client = new KafkaClient({
     host,
@@ -50,7 +52,7 @@ export function writeRecords(host: Host, role: LoadRole): KafkaClient | null {
 
 function write(host: Host, producer: Producer, role: LoadRole, index: number): void {
   const { state } = role;
-  const { topic, perSecond, record, file, count, keys, valueSchema } = role.loads[index]!;
+  const { topic, perSecond, record, file, count, keys, valueSchema, preload } = role.loads[index]!;
   const withSchema = schemasOf(role.loads[index]!, role.codec);
   const lines = file === undefined ? null : recordsOfFile(file);
   const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);
@@ -77,7 +79,7 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       state.count(
         index,
         sizeOf(made) * replicationFactor,
-        Math.min(total, perSecond * role.seconds),
+        preload ? total : Math.min(total, perSecond * role.seconds),
       );
       const spoiled = spoil(role.spoiling, topic, made);
       for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
@@ -93,7 +95,8 @@ function write(host: Host, producer: Producer, role: LoadRole, index: number): v
       return fail(error);
     }
   };
-  pace(host, { state, index, perSecond, total, isPaused: role.isPaused }, send);
+  if (preload) for (let n = 0; n < total && state.problem === null; n++) send(n);
+  else pace(host, { state, index, perSecond, total, isPaused: role.isPaused }, send);
 }
 
 const sizeOf = ({ key, value, headers }: EncodedRecord): number =>

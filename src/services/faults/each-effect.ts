@@ -1,0 +1,201 @@
+/**
+ * An `at-each-effect` fault. It carries out each of its actions at each effect of one service, one
+ * after another, in the order in which the effects come. It ends when none is left.
+ */
+
+import * as z from 'zod';
+import type { Micros } from '../../base/ids.ts';
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import type { ActiveFault, Turn } from '../../harness/faults/kind.ts';
+import type { Machine } from '../../sim/machine.ts';
+import { type Announce, ArmedFault } from '../explore/armed.ts';
+import type { FaultPoints } from '../explore/fault-points.ts';
+import type { EffectAction } from '../explore/point.ts';
+import { effectFaultFields, type Seen } from './effect-faults.ts';
+import { isInTable } from './table.ts';
+
+export const eachEffectFields = {
+  /** An action that is listed again injects the next of its errors. */
+  actions: effectFaultFields.actions,
+  /** Only this effect, as reports name it. */
+  operation: effectFaultFields.operation,
+  /** Selects the errors and the moments. */
+  choice: effectFaultFields.choice,
+  /** Whether it restarts the service to reach the effects that a process has only once. */
+  once: z.boolean().default(false),
+};
+
+export type EachEffectFault = z.output<z.ZodObject<typeof eachEffectFields>>;
+
+interface Try {
+  readonly armed: ArmedFault;
+  /** Null for a restart. */
+  readonly seen: Seen | null;
+  readonly nth: number;
+  readonly sinceUs: Micros;
+}
+
+/** Longer than the usual interval of automatic commits. */
+const patienceUs = secondsToMicros(6);
+/** A service that has no effect for this long is stuck, or out of input. */
+const silenceUs = secondsToMicros(90);
+/** A longer time between two effects is not work. */
+const longestGapUs = secondsToMicros(1.5);
+const nearUs = secondsToMicros(1);
+const mostRestarts = 12;
+const mostMisses = 3;
+/** Errors must outlast the retries of most clients. What happens at once holds up no other turn. */
+export const lengthsMs: Partial<Record<EffectAction, number>> = {
+  'repeated-error': 25_000,
+  'retriable-error': 1,
+  'lost-response': 1,
+};
+
+export class EachEffect {
+  readonly fault: EachEffectFault;
+  readonly tries: Try[] = [];
+  isOver = false;
+  readonly #points: FaultPoints;
+  readonly #machines = new Map<string, { machine: Machine; announce: Announce }>();
+  readonly #now: () => Micros;
+  /** How long the service has worked: in all, and since the last turn. */
+  #workedUs = 0;
+  #calmUs = 0;
+  #visitUs: Micros;
+  readonly #startUs: Micros;
+
+  constructor(fault: EachEffectFault, points: FaultPoints, now: () => Micros) {
+    this.fault = fault;
+    this.#points = points;
+    this.#now = now;
+    this.#startUs = this.#visitUs = now();
+  }
+
+  /** Called once for each target machine. */
+  on(machine: Machine, announce: Announce): ActiveFault {
+    this.#machines.set(machine.name, { machine, announce });
+    const turns = (): Turn[] =>
+      this.tries.flatMap(({ armed: { actedOn, actedUs, action, operation }, seen }) =>
+        actedOn === null
+          ? []
+          : {
+              atUs: actedUs,
+              machine: actedOn,
+              effect: { [action]: 1 },
+              ...(seen && { operation }),
+            },
+      );
+    return { end: () => this.#end(), effect: () => ({}), turns };
+  }
+
+  /** The turn that has not ended. */
+  get current(): Try | undefined {
+    const last = this.tries.at(-1);
+    return last?.armed.isOver === false ? last : undefined;
+  }
+
+  /** When a turn last began, or else the fault. */
+  get turnUs(): Micros {
+    return this.tries.at(-1)?.sinceUs ?? this.#startUs;
+  }
+
+  /** Whether a turn has just begun or is about to, so that the load should run at its full rate. */
+  get isNear(): boolean {
+    const nowUs = this.#now();
+    if (this.isOver) return false;
+    if (nowUs - this.turnUs < nearUs) return true;
+    const isWorking = nowUs - this.#visitUs < longestGapUs && this.current === undefined;
+    return (
+      isWorking && this.#calmUs < 2 * nearUs && this.#pending().some(({ isSteady }) => isSteady)
+    );
+  }
+
+  /** Returns the fault that is due. `isBlocked`: that of another service is in effect. */
+  visit(machine: string, seen: Seen, isBlocked: boolean): ArmedFault | undefined {
+    if (this.isOver || !this.#machines.has(machine)) return undefined;
+    const [nowUs, { current, fault }] = [this.#now(), this];
+    if (seen.isSteady) {
+      const gapUs = Math.min(nowUs - this.#visitUs, longestGapUs);
+      this.#visitUs = nowUs;
+      this.#workedUs += gapUs;
+      if (current === undefined && !isBlocked) this.#calmUs += gapUs;
+    }
+    if (current !== undefined) {
+      const { armed } = current;
+      return current.seen === seen && (armed.repeats || armed.actedOn === null) ? armed : undefined;
+    }
+    const nth = this.#nextAt(seen);
+    // The retry of a request that has just failed is not the place for the next fault.
+    const isSoon = seen.isSteady && this.#calmUs < msToMicros(200 + (fault.choice % 300));
+    if (nth < 0 || isBlocked || isSoon || !(seen.isRepeated || fault.once)) return undefined;
+    const action = fault.actions[nth]!;
+    const armed = new ArmedFault(action, seen.operation, lengthsMs[action]);
+    armed.variant =
+      Math.floor(fault.choice / 1_000) +
+      fault.actions.slice(0, nth).filter((one) => one === action).length;
+    this.#begin(armed, seen, nth);
+    return armed;
+  }
+
+  /** Call it now and then. `turnUs` is when any service last had a turn. */
+  poll(turnUs: Micros, isBlocked: boolean): void {
+    const [nowUs, { current, fault, tries }] = [this.#now(), this];
+    // A request whose connection has closed gets no response to act on.
+    if (current?.armed.actedOn === null && nowUs - current.sinceUs > patienceUs)
+      current.armed.end();
+    if (this.isOver || this.current !== undefined || isBlocked) return;
+    if (nowUs - turnUs > silenceUs) this.#end();
+    const pending = this.#pending();
+    const waitUs = pending.some(({ isSteady }) => isSteady) ? patienceUs : nearUs;
+    if (this.isOver || this.#calmUs < waitUs || this.#workedUs < patienceUs) return;
+    const restarts = tries.filter(({ seen }) => seen === null).length;
+    // The first restart shows the effects of a shutdown.
+    const isWorthIt = restarts === 0 || (pending.length > 0 && tries.at(-1)!.seen !== null);
+    if (fault.once && isWorthIt && restarts < mostRestarts) this.#restart(restarts);
+    else this.#end();
+  }
+
+  #restart(nth: number): void {
+    const running = [...this.#machines.values()].filter(
+      ({ machine }) => machine.state === 'running',
+    );
+    const { machine } = running[nth % running.length] ?? {};
+    if (machine === undefined) return;
+    const armed = new ArmedFault('sigterm', 'a restart', undefined);
+    this.#begin(armed, null, 0);
+    this.#points.act(armed, 0, { kind: 'restart', machines: [machine.name] });
+    armed.end();
+    machine.stop();
+  }
+
+  #begin(armed: ArmedFault, seen: Seen | null, nth: number): void {
+    for (const [name, { announce }] of this.#machines) armed.on(name, announce);
+    this.tries.push({ armed, seen, nth, sinceUs: this.#now() });
+    this.#calmUs = 0;
+  }
+
+  /** The index of the first action that this effect has not met; -1 if there is none. */
+  #nextAt(seen: Seen): number {
+    const { actions, operation = seen.operation } = this.fault;
+    if (operation !== seen.operation) return -1;
+    return actions.findIndex((action, nth) => {
+      const own = this.tries.filter((one) => one.seen === seen && one.nth === nth);
+      return (
+        isInTable(action, seen) &&
+        own.length < mostMisses &&
+        own.every(({ armed }) => armed.actedOn === null)
+      );
+    });
+  }
+
+  #pending(): Seen[] {
+    return this.#points.effects
+      .seenOn([...this.#machines.keys()])
+      .filter((seen) => (seen.isRepeated || this.fault.once) && this.#nextAt(seen) >= 0);
+  }
+
+  #end(): void {
+    this.isOver = true;
+    this.current?.armed.end();
+  }
+}

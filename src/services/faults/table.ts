@@ -1,0 +1,49 @@
+/** The table that the first seeds cover: which faults apply to an effect, and in which seed. */
+
+import { appliesTo, type Effect, type EffectAction, onlyReads } from '../explore/point.ts';
+import type { MixPart } from './patterns.ts';
+
+type PartName = MixPart['name'];
+
+/** By action, the part of the mix that `without` names to leave it out. */
+const parts = {
+  'crash-after': 'crashes',
+  'crash-before': 'crashes',
+  'retriable-error': 'errors',
+  'lost-response': 'errors',
+  'repeated-error': 'errors',
+  cut: 'errors',
+  delay: 'delays',
+  'late-request': 'delays',
+  pause: 'pauses',
+  sigterm: 'deploys',
+} as const satisfies Partial<Record<EffectAction, PartName>>;
+
+export type TableAction = keyof typeof parts;
+
+export const tableActions = (without: readonly string[] = []): TableAction[] =>
+  (Object.keys(parts) as TableAction[]).filter((action) => !without.includes(parts[action]));
+
+/** To stop a process at a read is to stop it before its next write. */
+export const isInTable = (action: EffectAction, effect: Effect): boolean =>
+  appliesTo(action, effect.effect) && !(onlyReads(effect) && /^(crash|sigterm|pause)/.test(action));
+
+/** `once`: it restarts the service to reach the effects of start-up and shutdown too. */
+export type Round =
+  | { readonly actions: readonly TableAction[]; readonly once: boolean }
+  /** A seed of full size. It uses these parts of the mix, or its own choice if there are none. */
+  | { readonly parts: readonly PartName[] };
+
+/** Seeds 1 to 10, the likeliest bugs first. A repeated action takes the next of its errors. */
+export const rounds: readonly Round[] = [
+  { actions: ['crash-after'], once: false },
+  { actions: ['retriable-error', 'lost-response', 'retriable-error'], once: true },
+  { actions: ['crash-before', 'sigterm'], once: false },
+  { actions: ['repeated-error', 'cut'], once: true },
+  { parts: ['broker-outages', 'bursts'] },
+  { actions: ['late-request', 'delay'], once: true },
+  { actions: ['pause'], once: true },
+  { parts: ['dependency-outages', 'late-start', 'scaling', 'bursts', 'deploys', 'delays'] },
+  { actions: ['crash-after', 'crash-before', 'sigterm'], once: true },
+  { parts: [] },
+];

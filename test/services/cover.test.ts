@@ -1,0 +1,98 @@
+/** The seeds that go through the table of effects and faults. */
+import { describe, expect, it } from 'vitest';
+import { scenario, trial } from '../../src/index.ts';
+import { drawPlan } from '../../src/kafka-suite/generate/draw.ts';
+import { effectLines } from '../../src/report/effects.ts';
+import { SimRandom } from '../../src/sim/random.ts';
+import { base, billing, paid, topics } from '../kafka-suite/services/kit.ts';
+import { fixture } from '../kafka-suite/services/steps-kit.ts';
+
+const { cluster: _, faults: __, ...plain } = base;
+const given = (service, more = {}) => ({
+  ...plain,
+  phases: { chaosMs: 20_000 },
+  machines: { billing: service },
+  expect: paid(),
+  ...more,
+});
+const correct = { program: billing() };
+const planOf = (seed, more) => drawPlan(scenario(given(correct, more)), seed, new SimRandom(seed));
+
+it('finds an early commit with the first seed, and reports each turn', async () => {
+  const early = billing(async (record, { commit, send }) => {
+    await commit();
+    return send('payments', record).then(() => true);
+  });
+  const { result } = await trial(given({ program: early }), { seed: 1 });
+  expect(result.violations[0].property).toBe('flow-at-least-once');
+  expect(result.faults.map(({ operation }) => operation).sort()).toEqual([
+    'OffsetCommit',
+    'Produce payments',
+  ]);
+});
+
+it('gives each effect each fault within ten seeds, also one that a process has once', async () => {
+  const greets = billing(async (record, { api, send }) => {
+    api.greeting ??= await send('greetings', record);
+  });
+  const all = given({ program: greets }, { topics: topics('orders', 'payments', 'greetings') });
+  const results = [];
+  for (const seed of [1, 2, 3, 4, 6, 7, 9]) results.push((await trial(all, { seed })).result);
+  expect(results.map(({ verdict }) => verdict)).toEqual(Array(7).fill('pass'));
+  expect(effectLines(results)).toContain('services: 40 of 40 pairs');
+  expect(effectLines(results.slice(0, 1))).toMatch(/greetings +met no fault.*--runs 10/s);
+});
+
+it('sends less between turns, and not from a load with an end', async () => {
+  const rate = async (more) => {
+    const { result, history } = await trial(given(correct, more), { seed: 7 });
+    return (
+      history.observed.of('produce').filter(({ machine }) => machine === 'load').length /
+      (result.virtualMs / 1000)
+    );
+  };
+  const load = [{ ...base.load[0], count: 100_000 }];
+  expect(await rate({})).toBeLessThan((await rate({ load })) / 2);
+});
+
+it('fails commits for a long time without making a consumer join again and again', async () => {
+  const fault = {
+    kind: 'at-effect',
+    target: 'billing',
+    operation: 'OffsetCommit',
+    actions: ['repeated-error'],
+    durationMs: 19_000,
+  };
+  const service = { entry: fixture('hops.mjs'), args: ['orders', 'pay'] };
+  const { result, history } = await trial(given(service, { faults: { script: [fault] } }));
+  expect(result.faults[0].tookEffect).toBe(true);
+  expect(history.observed.of('join').length).toBeLessThan(20);
+});
+
+describe('the plan', () => {
+  const kindsOf = ({ faults }) => [...new Set(faults.map(({ kind }) => kind))];
+
+  it('is small only where no broker fails', () => {
+    expect(planOf('1')).toMatchObject({
+      phases: { warmUpMs: 0 },
+      topics: [{ replicationFactor: 1 }, {}],
+    });
+    expect(planOf('5')).toMatchObject({
+      phases: { chaosMs: 20_000 },
+      topics: [{ replicationFactor: 3 }, {}],
+    });
+    expect(kindsOf(planOf('5'))).not.toContain('at-each-effect');
+  });
+
+  it('keeps a cluster that the scenario configures', () => {
+    expect(planOf('1', { cluster: { brokers: 4 } }).topics[0].replicationFactor).toBe(3);
+  });
+
+  it('leaves out what without names', () => {
+    const faults = { service: { without: ['crashes', 'deploys'] } };
+    for (const seed of ['1', '2', '3', '9'])
+      expect(JSON.stringify(planOf(seed, { faults }).faults)).not.toMatch(
+        /"crash-|sigterm|"once":true/,
+      );
+  });
+});
