@@ -7,8 +7,8 @@ import shipping from '../examples/deno-shipping/shipping.ts';
 import { trial } from '../src/index.ts';
 
 it.each([
-  ['deno-shipping', shipping, journalFirst, '2'],
-  ['bun-orders', orders, respondFirst, '8'],
+  ['deno-shipping', shipping, journalFirst, '1'],
+  ['bun-orders', orders, respondFirst, '1'],
 ])(
   '%s passes, and fails with its bug at a line of the service',
   async (folder, correct, buggy, seed) => {

@@ -14,9 +14,9 @@ import { stepsOf } from '../src/report/services.ts';
 import { lanesOf } from '../src/report/text/lanes.ts';
 
 it.each([
-  ['redis-receipts', receipts, markFirst, '2', 'cache'],
+  ['redis-receipts', receipts, markFirst, '1', 'cache'],
   ['avro-shipments', shipments, skipErrors, '4', 'registry'],
-  ['confluent-invoices', invoices, noAwait, '2', 'librdkafka'],
+  ['confluent-invoices', invoices, noAwait, '1', 'librdkafka'],
 ])('%s', async (folder, correct, buggy, seed, standIn) => {
   // The name seeds the trial, so both get the same faults.
   const passing = await trial({ ...correct, name: buggy.name }, { seed });
@@ -37,10 +37,10 @@ it('nest-orders', async () => {
 });
 
 it.each([
-  ['lost-update', 1, 'sql-invariant'],
-  ['write-skew', 1, 'sql-invariant'],
-  ['swallowed-conflict', 2, 'flow-at-least-once'],
-  ['outbox-gap', 8, 'flow-at-least-once'],
+  ['lost-update', 5, 'sql-invariant'],
+  ['write-skew', 5, 'sql-invariant'],
+  ['swallowed-conflict', 5, 'flow-at-least-once'],
+  ['outbox-gap', 5, 'flow-at-least-once'],
 ])('sql-races: %s', async (name, seed, property) => {
   expect((await trial(race(name, false), { seed })).result.verdict).toBe('pass');
   const [violation] = (await trial(race(name, true), { seed })).result.violations;
