@@ -36,9 +36,9 @@ follow_example() {
     fail 'the example service passes with its bug'
   expect_no_warning
   ! grep -vxFf output.txt shown.txt || fail "the README shows those lines, but the output is: $(cat output.txt)"
-  failing=$(sed -n 's/^✗ .* orders  seed \([0-9]*\) .*/\1/p; s/^✗ orders  seed \([0-9]*\) .*/and \1/p' output.txt | xargs)
-  grep -q "found by seeds\? $failing:" "$root/README.md" || fail "the README does not name seeds $failing"
-  grep -q '1 fault: crash billing' output.txt || fail "not shrunk to one crash: $(cat output.txt)"
+  [ "$(grep -c '^✗ .* orders  seed' output.txt)" = 1 ] || fail "not one failure: $(cat output.txt)"
+  grep -q '1 fault: crash-after at OffsetCommit' output.txt || fail "not shrunk to one crash: $(cat output.txt)"
+  grep -q "^report: reports/orders/$seed/" output.txt || fail "the report is of another seed: $(cat output.txt)"
   [ -s "$(sed -n 's/^report: //p' output.txt)" ] || fail "no report: $(cat output.txt)"
   sed -i "$line{h;d};$((line + 1))G" service/billing.ts
   npx vitest run test/orders.test.ts -t "orders (> )?seed $seed\$" >output.txt 2>&1 || fail "$(cat output.txt)"

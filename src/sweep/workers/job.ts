@@ -115,7 +115,7 @@ export interface JobResult {
   readonly reached: Reached | null;
   /** What a failure is recognised by, and the plan that led to it; null where nothing failed. */
   readonly failure: Failure | null;
-  /** Set if a replay with source lines had the same digest. `trace` is the path of its trace. */
+  /** Set if the trial, or a replay with the same digest, has source lines. `trace` is a path. */
   readonly replay?: { readonly trace: string | null } | undefined;
   /** Whether its files are there. */
   readonly isKept: boolean;

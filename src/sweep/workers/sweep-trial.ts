@@ -30,8 +30,10 @@ export async function sweepTrial(
 ): Promise<TimedTrial & Pick<JobResult, 'replay'>> {
   if (advice === undefined) return timedTrial(scenario, seed, options, true);
   // The first seed finds a plain bug, so it records everything and is printed without a replay.
-  if (seed === '1' && !options.plan && isKafka(scenario) && isCovered(scenario))
-    return timedTrial(scenario, seed, { ...options, callSites: true, brokerChecks: true }, true);
+  if (seed === '1' && !options.plan && isKafka(scenario) && isCovered(scenario)) {
+    const recorded = { ...options, callSites: true, brokerChecks: true };
+    return { ...(await timedTrial(scenario, seed, recorded, true)), replay: { trace: null } };
+  }
   const { known, callSites, traceIn } = advice;
   const folder = runFolder(traceIn ?? '', scenario.name, seed);
   let trace = null as TraceFile | null;
