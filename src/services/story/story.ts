@@ -202,10 +202,12 @@ export class Story {
     return steps as unknown as BaseFinding['evidence'];
   }
 
-  /** A real process has no source lines, so the story gets what it printed around the cause. */
+  /** A real process has no source lines: adds its output around the cause, or else the arrival. */
   #outputAround(): void {
     if (this.find({ did: 'print' })) return;
-    for (const step of [this.#cause, ...this.#steps.toReversed()]) {
+    const latestFirst = this.#steps.toReversed();
+    const arrival = latestFirst.find(({ did }) => did === 'receive');
+    for (const step of [this.#cause, arrival, ...latestFirst]) {
       if (step === undefined || step.did === 'no-output') continue;
       const { machine, atUs } = step;
       const own = this.#context.processes?.on(machine).findLast((one) => one.startedUs <= atUs);
