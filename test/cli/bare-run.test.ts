@@ -15,9 +15,9 @@ const ordeal = (...words) => folder.ordeal(...words, '-j', '1', '--no-shrink');
 const ran = () =>
   JSON.parse(folder.read('reports/latest/results.json')).runs.map(({ scenario }) => scenario);
 
-it("runs the project's scenarios on ten seeds, each until it fails", async () => {
+it("runs the project's scenarios on ten seeds, also after a failure", async () => {
   const { code, stderr } = await ordeal('run');
-  expect([code, ran()]).toEqual([1, ['unhealed', ...Array(10).fill('calm')]]);
+  expect([code, ran()]).toEqual([1, [...Array(10).fill('unhealed'), ...Array(10).fill('calm')]]);
   expect(stderr).toMatch(/helper modules.*make.ts.*orders.ts.*service.js/);
 });
 

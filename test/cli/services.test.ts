@@ -71,13 +71,13 @@ describe('init --entry', () => {
     );
     expect(stdout).toMatch(/^pay +pay +1 +0 +\d+ +\d+ +\d+$/m);
     const page = read('reports/pay/1/replay/report.html');
-    expect(page).toMatch(/<mark><i>11<\/i> *await producer\.send/);
+    expect(page).toMatch(/<mark><i>10<\/i> *if \(id === /);
     expect(page).toContain('&lt;b&gt;paying');
     expect(page).toContain('<li>pay</li>');
 
     const github = await captured('run', ...words, '--reporter', 'github', '--no-shrink');
     expect(github.stdout).toMatch(
-      /^::error file=\S*src\/main\.mjs,line=11,title=flow-at-least-once/m,
+      /^::error file=\S*src\/main\.mjs,line=10,title=flow-at-least-once/m,
     );
   });
 });

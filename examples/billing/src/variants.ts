@@ -110,8 +110,8 @@ export const variants: Record<string, Variant> = {
         async eachMessage({ message }) {
           const order = orderOf(message);
           if (booked.has(order.id)) return;
-          appendFileSync(ledger, `${order.id}\n`);
-          await producer.send(await charge(order)); // bug: no-outbox
+          appendFileSync(ledger, `${order.id}\n`); // bug: no-outbox
+          await producer.send(await charge(order));
         },
       };
     },

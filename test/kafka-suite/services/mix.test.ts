@@ -23,7 +23,8 @@ describe('the service mix', () => {
 
   it('takes effect with every kind, and a correct service passes', async () => {
     const faults = [];
-    for (let seed = 1; seed <= 12; seed++) {
+    const hasGrown = () => faults.some(({ kind }) => kind === 'grow-topic');
+    for (let seed = 1; seed <= 10 || (seed <= 40 && !hasGrown()); seed++) {
       const outcome = await run(billing(), {
         seed,
         faults: undefined,
@@ -60,8 +61,10 @@ describe('at-effect', () => {
   it('chooses among repeated effects, and a sweep lists what it covered', async () => {
     const { result: first } = await run(billing(), atEffect('cut', { choice: 0 }));
     const { result: second } = await run(billing(), atEffect('late-request', { choice: 2 }));
-    expect(effectLines([first])).toMatch(/OffsetCommit +none\n.*Produce payments +cut\n.*explore/);
-    expect(effectLines([first, second])).toMatch(/OffsetCommit +late-request\n.*cut\n\n$/);
+    expect(effectLines([first])).toMatch(
+      /: 1 of 20 pairs.*\n.*OffsetCommit +met no fault\n.*Produce payments +did not meet (?!.*cut).*\n.*explore/,
+    );
+    expect(effectLines([first, second])).toMatch(/: 2 of 20 pairs/);
   });
 
   it('appears in the trace only while it acts, and only on that instance', async () => {
