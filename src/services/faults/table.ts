@@ -43,7 +43,17 @@ export const rounds: readonly Round[] = [
   { parts: ['broker-outages', 'bursts'] },
   { actions: ['late-request', 'delay'], once: true },
   { actions: ['pause'], once: true },
-  { parts: ['dependency-outages', 'late-start', 'scaling', 'bursts', 'deploys', 'delays'] },
+  {
+    parts: [
+      'dependency-outages',
+      'late-start',
+      'scaling',
+      'bursts',
+      'deploys',
+      'delays',
+      'added-partitions',
+    ],
+  },
   { actions: ['crash-after', 'crash-before', 'sigterm'], once: true },
   { parts: [] },
 ];

@@ -23,8 +23,7 @@ describe('the service mix', () => {
 
   it('takes effect with every kind, and a correct service passes', async () => {
     const faults = [];
-    const hasGrown = () => faults.some(({ kind }) => kind === 'grow-topic');
-    for (let seed = 1; seed <= 10 || (seed <= 40 && !hasGrown()); seed++) {
+    for (let seed = 1; seed <= 12; seed++) {
       const outcome = await run(billing(), {
         seed,
         faults: undefined,
@@ -62,9 +61,9 @@ describe('at-effect', () => {
     const { result: first } = await run(billing(), atEffect('cut', { choice: 0 }));
     const { result: second } = await run(billing(), atEffect('late-request', { choice: 2 }));
     expect(effectLines([first])).toMatch(
-      /: 1 of 20 pairs.*\n.*OffsetCommit +met no fault\n.*Produce payments +did not meet (?!.*cut).*\n.*explore/,
+      /: 1 of 30 pairs.*\n.*\n.*OffsetCommit +met no fault\n.*Produce payments +did not meet (?!.*cut).*\n.*explore/,
     );
-    expect(effectLines([first, second])).toMatch(/: 2 of 20 pairs/);
+    expect(effectLines([first, second])).toMatch(/: 2 of 30 pairs/);
   });
 
   it('appears in the trace only while it acts, and only on that instance', async () => {
