@@ -68,7 +68,8 @@ it.each([true, false])(
     ];
     for (const atUs of [0, 1])
       faults.visit(actor, { effect: 'transaction', operation: 'InitProducerId' }, atUs);
-    expect(faults.coverage).toHaveLength(isStartingInRealTime ? 0 : 1);
+    const repeated = faults.seenOn(['a']).filter(({ isRepeated }) => isRepeated);
+    expect(repeated).toHaveLength(isStartingInRealTime ? 0 : 1);
   },
 );
 

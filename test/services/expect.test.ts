@@ -1,4 +1,4 @@
-/** What a scenario can expect beyond ids: content, last values, results in stores, earlier records. */
+/** Expectations beyond ids: content, last values, results in stores, earlier records. */
 import { describe, expect, it } from 'vitest';
 import { aggregate, latest, scenario } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
