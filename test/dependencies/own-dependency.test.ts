@@ -56,7 +56,7 @@ it('isolates a check that throws, and runs the others', async () => {
 
 it('is cut off from its service by the default mix, also beside a cluster', async () => {
   const given = scenario({ ...welcome, cluster: {}, topics: undefined });
-  const cut = [...'123456789']
+  const cut = Array.from({ length: 100 }, (_, at) => String(at + 1))
     .flatMap((seed) => drawPlan(given, seed, new SimRandom(seed)).faults)
     .find(({ kind, target }) => kind === 'isolate' && target === 'mail');
   const script = [{ ...cut, atMs: 0, durationMs: 4_000 }];

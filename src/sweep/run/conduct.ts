@@ -89,7 +89,8 @@ export async function conduct(prepared: Prepared): Promise<number> {
     );
   await runAll(prepared, { sum, reports, journal, replays, time, hasTime });
   const records = inOrder(sum.records, [...scenarios.keys()]);
-  const pages = new FailurePages(prepared, { records, traces: replays.traces, reproduce, time });
+  const { traces, located } = replays;
+  const pages = new FailurePages(prepared, { records, traces, located, reproduce, time });
   await pages.replay();
   const [failures] = await Promise.all([
     settle(sum.failures.all, { ...triage, shrinks }),

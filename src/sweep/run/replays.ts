@@ -17,6 +17,8 @@ const leastFailingShare = 0.4;
 export class Replays {
   /** The traces that replays have left for pages. */
   readonly traces = new Map<RunRecord, string>();
+  /** The failed trials that have source lines. */
+  readonly located: RunRecord[] = [];
   readonly #scenarios = new Map<string, { trials: number; failed: number; known: Signature[] }>();
 
   add({ record, failure, replay }: Pick<JobResult, 'record' | 'failure' | 'replay'>): void {
@@ -26,6 +28,7 @@ export class Replays {
     if (replay?.trace) this.traces.set(record, replay.trace);
     if (failure === null) return;
     seen.failed++;
+    if (replay && record.verdict === 'fail') this.located.push(record);
     const { signature } = failure;
     if (replay && !seen.known.some((one) => isDeepStrictEqual(one, signature)))
       seen.known.push(signature);

@@ -25,7 +25,9 @@ export const assetsFor = async (reporters: readonly OutputOf[]) =>
 
 export interface Swept {
   readonly records: readonly RunRecord[];
-  /** The trials whose replay has left a trace, in the order in which they were printed. */
+  /** The failed trials that have source lines, in the order in which they were printed. */
+  readonly located: readonly RunRecord[];
+  /** The trials whose replay has left a trace. */
   readonly traces: ReadonlyMap<RunRecord, string>;
   readonly reproduce: Reproduce;
   readonly time: TimeBudget;
@@ -96,13 +98,13 @@ export class FailurePages {
   }
 }
 
-function chosen(reporters: readonly OutputOf[], { records, traces }: Swept): RunRecord[] {
+function chosen(reporters: readonly OutputOf[], { records, located }: Swept): RunRecord[] {
   if (isAsked(reporters)) return chosenForPages(records, mostPages);
   const failed = records.filter(
     ({ verdict, violations }) => verdict === 'fail' && violations.length,
   );
   const firsts = new Firsts();
-  return [...traces.keys(), ...failed]
+  return [...located, ...failed]
     .filter((record) => firsts.before(record) === null)
     .slice(0, mostPagesUnasked);
 }
