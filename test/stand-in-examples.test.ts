@@ -45,6 +45,7 @@ it.each([
   expect((await trial(race(name, false), { seed })).result.verdict).toBe('pass');
   const [violation] = (await trial(race(name, true), { seed })).result.violations;
   expect(violation.property).toBe(property);
+  if (name === 'outbox-gap') expect(violation.about.cause).toBe('committed-out-of-order');
   expect(lanesOf(stepsOf(violation)).length).toBeGreaterThan(1);
   expect(JSON.stringify(violation)).toContain('sql-races/handlers.mjs');
 });

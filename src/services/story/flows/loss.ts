@@ -71,7 +71,10 @@ function stopOf(journey: Journey, input: Item): Copy {
     leadsOn(given, copy) &&
     !copy.effect.item?.isOptional &&
     (!spent.has(copy) || idsOf(copy.effect).includes(id));
-  const last = copies.findLast(isOpen);
+  // A row is an input from its commit on, which is later than the other writes of its transaction.
+  const last = copies.findLast(
+    (copy) => isOpen(copy) && !copy.visits.some(({ effects }) => effects.some(isOpen)),
+  );
   return last ?? journey.copyOf(input);
 }
 
