@@ -2,6 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { scenario, trial } from '../../src/index.ts';
 import { drawPlan } from '../../src/kafka-suite/generate/draw.ts';
+import { postgres } from '../../src/postgres.ts';
+import { redis } from '../../src/redis.ts';
 import { effectLines } from '../../src/report/effects.ts';
 import { SimRandom } from '../../src/sim/random.ts';
 import { base, billing, paid, topics } from '../kafka-suite/services/kit.ts';
@@ -95,4 +97,13 @@ describe('the plan', () => {
         /"crash-|sigterm|"once":true/,
       );
   });
+});
+
+it('cuts the power of each durable dependency in seed 8, and of no other', () => {
+  const machines = { db: postgres(), cache: redis(), billing: { program: billing() } };
+  const all = scenario({ ...plain, machines, phases: { chaosMs: 30_000 } });
+  const cut = drawPlan(all, '8', new SimRandom('8')).faults.filter(
+    ({ kind }) => kind === 'power-loss',
+  );
+  expect(new Set(cut.map(({ target }) => target))).toEqual(new Set(['db']));
 });

@@ -62,6 +62,12 @@ export function generateMix(given: Mix, random: RandomStream): PatternFault[] {
   const chosen = parts
     .filter(({ name, share }) => (only.length > 0 ? only.includes(name) : random.next() < share))
     .flatMap((part) => Array<MixPart>(part.weight ?? 1).fill(part));
+  for (const { name, first, rest } of parts) {
+    if (first === undefined || !only.includes(name)) continue;
+    // The services have stored something by then.
+    atMs = Math.max(atMs, Math.floor(chaosMs / 3));
+    add(first, names[0] ?? '', rest);
+  }
   const used: MixPart[] = [];
   // Limits are per ten intervals, which is the default length of chaos.
   const isLeft = (part: MixPart): boolean =>

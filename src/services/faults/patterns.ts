@@ -44,6 +44,8 @@ export interface MixPart {
   /** How often one seed may use it. */
   readonly most?: number;
   readonly patterns: readonly Pattern[];
+  /** A seed that is set aside for this part begins with it. */
+  readonly first?: Pattern | undefined;
 }
 
 /** `mostMs`: one of them is the upper bound of its length. */
@@ -165,7 +167,10 @@ export function outagesOf(target: string, dependency: Dependency): MixPart {
   // Requests in an unknown protocol are no effects.
   const unread = protocol ? [] : [{ kind: 'lost-response', responses: 2, durationMs: 5_000 }];
   const others = [...unread, ...faults].map((fault) => () => [{ ...fault, target }]);
-  return { name: 'dependency-outages', share: 0.5, rest: 0.7, patterns: [...outages, ...others] };
+  const patterns = [...outages, ...others];
+  // No other fault shows whether acknowledged writes were on disk.
+  const first = outages[kinds.indexOf('power-loss')];
+  return { name: 'dependency-outages', share: 0.5, rest: 0.7, patterns, first };
 }
 
 export function delaysOf(target: string, { delays = [] }: Dependency): MixPart[] {
