@@ -481,7 +481,13 @@ function addFirstSteps(ordeal: Command, done: Done): void {
       single(
         '--command <line>',
         'start this command as a real process, and write the scenario for it',
-      ).conflicts(['example', 'entry', 'sql']),
+      ).conflicts(['example', 'entry']),
+    )
+    .addOption(
+      new Option(
+        '--real',
+        'start the Java, Python and Go services that it finds as real processes, without asking',
+      ).conflicts(['example', 'entry']),
     )
     .option(
       '--env <NAME=value>',

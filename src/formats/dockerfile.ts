@@ -15,6 +15,10 @@ export interface Image {
   ports: string[];
   /** What any stage copies from the build context. */
   readonly copies: { readonly from: string; readonly to: string }[];
+  /** The paths that any stage copies from another. */
+  readonly copiedFromStages: string[];
+  /** The shell text of each RUN, in any stage. */
+  readonly runs: string[];
 }
 
 export interface Build {
@@ -29,7 +33,7 @@ export interface Build {
 
 export function readDockerfile(text: string, build: Build = {}): Image {
   const empty = { base: '', workdir: '/', entrypoint: '', command: '', env: {}, lines: {} };
-  const start: Image = { ...empty, ports: [], copies: [] };
+  const start: Image = { ...empty, ports: [], copies: [], copiedFromStages: [], runs: [] };
   const stages = new Map<string, Image>();
   const file = DockerfileParser.parse(text);
   const sign = file.getEscapeCharacter();
@@ -69,9 +73,12 @@ export function readDockerfile(text: string, build: Build = {}): Image {
         break;
       case 'ADD':
       case 'COPY':
-        if (/\s--from=/.test(instruction.getTextContent())) break;
         for (const from of words.slice(0, -1))
-          image.copies.push({ from, to: posix.resolve(image.workdir, words.at(-1)!) });
+          if (/\s--from=/.test(instruction.getTextContent())) image.copiedFromStages.push(from);
+          else image.copies.push({ from, to: posix.resolve(image.workdir, words.at(-1)!) });
+        break;
+      case 'RUN':
+        image.runs.push(array ? quoted(array) : interpolate(rest, known));
         break;
       case 'ENTRYPOINT':
         image.entrypoint = array ? quoted(array) : rest;

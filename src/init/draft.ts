@@ -10,6 +10,11 @@ export interface DraftService extends ProjectService {
   problem?: string;
   /** The variables that it read, and that have no value. Set with `problem`. */
   unset?: string[];
+  /** What to do about `problem`, if there is more to say than to fix it. */
+  remedy?: string;
+  isOptional?: boolean;
+  /** False while a real process runs with its own settings alone. */
+  defaultEnv?: false;
   mayIdle?: boolean;
   startUpMs?: number;
 }
@@ -46,6 +51,14 @@ export interface DraftFlow {
   deadLetter?: string;
 }
 
+export interface DraftTopic {
+  readonly name: string;
+  /** Null if the project does not say. */
+  partitions: number | null;
+  replicationFactor?: number;
+  createdByService?: true;
+}
+
 export interface Draft {
   readonly project: Project;
   readonly services: DraftService[];
@@ -54,8 +67,7 @@ export interface Draft {
   readonly addresses: Record<string, string[]>;
   readonly stubs: string[];
   readonly createsTopics: boolean;
-  /** Null partitions: the project does not say. */
-  readonly topics: { readonly name: string; readonly partitions: number | null }[];
+  readonly topics: DraftTopic[];
   reads: string[];
   writes: string[];
   /** The statements of the set-up step. */

@@ -12,10 +12,10 @@ import { isUserFile } from '../node-runtime/source/sites.ts';
 import { UsageError } from '../sweep/exit.ts';
 import { commandWords, runtime } from '../sweep/self.ts';
 import { Workers } from '../sweep/workers/workers.ts';
-import { commandDraft, realNetworkWarning } from './command-draft.ts';
 import { addObstacle, type Draft, draftOf, isLeftOut, usableName } from './draft.ts';
 import type { Project } from './read/project.ts';
 import { readProject } from './read/read-project.ts';
+import { commandOf, prepareRealServices } from './real-services.ts';
 import { exclusions, linterComments } from './write/exclusions.ts';
 import { type Extra, extrasOf, wanted } from './write/extras.ts';
 import { obstaclesOf, summaryOf } from './write/findings.ts';
@@ -26,6 +26,7 @@ export interface InitFlags {
   readonly example?: boolean;
   readonly entry?: string;
   readonly command?: string;
+  readonly real?: boolean;
   readonly sql?: string;
   readonly scenarioOnly?: boolean;
   /** `NAME=value`. */
@@ -41,15 +42,13 @@ export async function initCommand(
   say: (text: string) => void,
 ): Promise<void> {
   const manifest = existsSync(join(folder, 'package.json')) ? manifestOf(folder) : '';
-  const first = await firstDraft(folder, flags, manifest);
-  if (first === null) {
+  const found = flags.example ? null : projectOf(folder, flags);
+  if (found === null) {
     const extras = await wanted(extrasOf(folder, manifestOf(folder), 'orders', []), flags);
     return say(init(folder, extras));
   }
-  if (flags.command)
-    say(
-      `${realNetworkWarning}\nRunning the command to find its topics. This takes about a minute.\n\n`,
-    );
+  const first = draftOf(found);
+  await prepareRealServices(first, flags, say);
   const draft = await completed(first);
   const { project, services, reads, writes, loads } = draft;
   const name = usableName(project.name);
@@ -60,21 +59,24 @@ export async function initCommand(
       isUserFile(entry) ? (packageAround(entry)?.directory ?? []) : cwd,
     )
     .map((one) => relative(project.root, one));
+  const isReal = services.some(({ command }) => command !== undefined);
   const isEmpty = reads.length + writes.length + loads.length === 0;
   const canRun =
     !isEmpty &&
     !draft.isBlocked &&
     services.every((one) => one.problem === undefined || isLeftOut(draft, one));
   say(`${summaryOf(draft)}\n`);
-  const extras = canRun ? await wanted(extrasOf(folder, manifest, name, folders), flags) : [];
+  const extras = canRun
+    ? await wanted(extrasOf(folder, manifest, name, folders, isReal), flags)
+    : [];
   const steps = canRun
     ? [
         `# read ${path}, and complete the lines that it marks`,
-        ...(flags.command ? ['# add the steps that build the service to the workflow'] : []),
+        ...(isReal ? ['# add the steps that build the service to the workflow'] : []),
         `${ordeal} run`,
       ]
     : [`# remove the obstacles and run init again, or complete ${path} by hand`];
-  steps.push(`${ordeal} docs ${flags.command ? 'real-processes' : 'simulate-your-service'}`);
+  steps.push(`${ordeal} docs ${isReal ? 'real-processes' : 'simulate-your-service'}`);
   removeUnedited(join(folder, path));
   const text = signed(linterComments(manifest) + scenarioText(name, draft));
   say(`${write(folder, manifest, [[path, text]], extras)}${obstaclesOf(draft)}${nextSteps(steps)}`);
@@ -120,17 +122,6 @@ function write(
   );
 }
 
-async function firstDraft(
-  folder: string,
-  flags: InitFlags,
-  manifest: string,
-): Promise<Draft | null> {
-  if (flags.command !== undefined)
-    return commandDraft(folder, nameOf(manifest), flags.command, variablesOf(flags.env ?? []));
-  const project = flags.example ? null : projectOf(folder, flags);
-  return project && draftOf(project);
-}
-
 /** Null for a project without any service. */
 function projectOf(folder: string, flags: InitFlags): Project | null {
   const located = (flag: 'entry' | 'sql'): string | undefined => {
@@ -142,10 +133,14 @@ function projectOf(folder: string, flags: InitFlags): Project | null {
   };
   const env = variablesOf(flags.env ?? []);
   const entry = located('entry');
-  const project = readProject(folder, entry);
+  const command =
+    flags.command === undefined ? undefined : commandOf(flags.command, resolve(folder));
+  const project = readProject(folder, entry, command);
   if (project.services.length === 0) {
     if (entry !== undefined) throw new UsageError(`--entry: ${entry} is not a file`);
     if (project.obstacles.length > 0) return project;
+    if (flags.real)
+      throw new UsageError("--real: no Java, Python or Go service was found: use --command '…'");
     if ((flags.env ?? flags.sql) === undefined) return null;
     throw new UsageError(`${flags.env ? '--env' : '--sql'}: it needs --entry, the file to run`);
   }
@@ -153,13 +148,15 @@ function projectOf(folder: string, flags: InitFlags): Project | null {
   if (flags.sql !== undefined && database === undefined)
     throw new UsageError('--sql: the service imports no PostgreSQL client: remove the option');
   const path = located('sql');
-  const name = entry === undefined ? project.name : nameOf(manifestOf(folder));
+  const isAlone = (entry ?? command) !== undefined;
+  const manifest = command && !existsSync(join(folder, 'package.json')) ? '' : undefined;
+  const name = isAlone ? nameOf(manifest ?? manifestOf(folder)) : project.name;
   return {
     ...project,
     name,
     services: project.services.map((one) => ({
       ...one,
-      name: entry === undefined || one.isSetup ? one.name : name,
+      name: !isAlone || one.isSetup ? one.name : name,
       env: { ...one.env, ...env },
       guessed: one.guessed?.filter((variable) => !(variable in env)) ?? [],
     })),

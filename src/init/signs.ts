@@ -11,6 +11,8 @@ export const signs: readonly Signs[] = [
     port: 9092,
     images:
       /(^|\/)((cp-(enterprise-)?)?kafka(-native|-kraft|-zookeeper|-docker)?|cp-server|confluent-local|redpanda|fast-data-dev)$/,
+    clients:
+      /\b(spring-|starter-|binder-|stream-|messaging-|confluent[-_]|aio|py)kafka|kafka-(clients|streams|python|go)|(import|from) (kafka|faust|faststream|quixstreams)\b|\/sarama|franz-go|watermill-kafka|\/goka/,
     packages: [
       'kafkajs',
       '@confluentinc/kafka-javascript',

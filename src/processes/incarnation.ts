@@ -3,19 +3,18 @@
 import type { Socket } from 'node:net';
 import type { Host } from '../host/host.ts';
 import type { Address, Connection } from '../host/network.ts';
-import type { ReadyCheck, RealMachine } from '../services/commands/fields.ts';
+import type { RealMachine } from '../services/commands/fields.ts';
+import type { OwnMachine } from '../services/machines/schema.ts';
 import { bridge } from './bridge.ts';
+import type { ProcessNetwork } from './network/network.ts';
 import type { Pacer } from './pacer.ts';
-import type { Ports } from './ports.ts';
 import type { ProcessGroup } from './process-group.ts';
 
 export interface IncarnationParts {
   readonly pacer: Pacer;
-  readonly ports: Ports;
+  readonly network: ProcessNetwork;
   readonly real: RealMachine;
-  /** The ports of the simulated network that lead to `real.port`. */
-  readonly served: readonly number[];
-  readonly ready: ReadyCheck | undefined;
+  readonly server: OwnMachine['server'];
   /** The commands that are still to run, in order. The last one is the machine's own. */
   readonly steps: ((onLine: (line: string) => void) => ProcessGroup)[];
 }
@@ -29,6 +28,7 @@ export class Incarnation {
   readonly #parts: IncarnationParts;
   readonly #post: (callback: () => void) => void;
   readonly #sockets = new Set<Socket>();
+  readonly #ports = new Set<number>();
   #state: 'running' | 'paused' | 'ended' = 'running';
   #isStopping = false;
 
@@ -73,14 +73,16 @@ export class Incarnation {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** The process has connected to the loopback port that stands for `address`. */
-  connect(socket: Socket, address: Address): void {
+  /** The process has connected to `address`. Without a socket, only the attempt is repeated here. */
+  connect(socket: Socket | null, address: Address): void {
     if (this.#state === 'ended' || this.group === undefined) {
-      socket.destroy();
+      socket?.destroy();
       return;
     }
     let connection: Connection;
-    const handler = bridge(this.#own(socket), this.#post, () => connection);
+    const handler = socket
+      ? bridge(this.#own(socket), this.#post, () => connection)
+      : { onOpen: () => connection.close(), onData() {}, onClose() {} };
     this.#post(() => {
       connection = this.#host.network.connect(address, handler);
     });
@@ -102,33 +104,38 @@ export class Incarnation {
   /** Many services never listen, so the interval grows. */
   #probe(attempt: number): void {
     const check = async (): Promise<void> => {
-      const isReady = await this.#isReady();
-      this.#post(() => (isReady ? this.#listen() : this.#probe(attempt + 1)));
+      const ports = await this.#readyPorts();
+      this.#post(() => {
+        for (const port of ports) if (!this.#ports.has(port)) this.#listen(port);
+        this.#probe(attempt + 1);
+      });
     };
-    this.#host.timers.after(Math.min(50_000 + attempt * 10_000, 1_000_000), () => void check());
+    this.#host.timers.after(Math.min(50_000 + attempt * 10_000, 500_000), () => void check());
   }
 
-  async #isReady(): Promise<boolean> {
-    const { ports, real, ready } = this.#parts;
-    if (!(await ports.isOpen(real.port))) return false;
+  async #readyPorts(): Promise<readonly number[]> {
+    const { network, real, server } = this.#parts;
+    const ports = await network.openPorts();
+    if (server === undefined || this.whyNotReady === null) return ports;
+    if (!ports.includes(server.port)) return [];
     try {
-      if (this.whyNotReady?.includes('{{port}}')) this.whyNotReady = 'server.ready did not succeed';
-      return (await ready?.(real)) !== false;
+      if (this.whyNotReady.includes('{{port}}')) this.whyNotReady = 'server.ready did not succeed';
+      return (await server.ready?.(real)) === false ? [] : ports;
     } catch (error) {
       this.whyNotReady = `server.ready threw ${String(error)}`;
-      return false;
+      return [];
     }
   }
 
-  #listen(): void {
-    const { ports, real, served } = this.#parts;
+  #listen(port: number): void {
+    const { network } = this.#parts;
     this.whyNotReady = null;
-    for (const port of served)
-      this.#host.network.listen(
-        port,
-        (connection) => bridge(this.#own(ports.connect(real.port)), this.#post, () => connection),
-        () => {},
-      );
+    this.#ports.add(port);
+    this.#host.network.listen(
+      port,
+      (connection) => bridge(this.#own(network.connect(port)), this.#post, () => connection),
+      () => {},
+    );
   }
 
   #own(socket: Socket): Socket {

@@ -1,10 +1,10 @@
 /** The directory, program and inherited variables of a `command`. */
 
-import { accessSync, constants, statSync } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
-import { launchOf } from '../services/commands/wiring.ts';
+import { type Launch, launchOf } from '../services/commands/wiring.ts';
 import type { HasMachines, OwnMachine } from '../services/machines/schema.ts';
 
 /** What finds a toolchain. Any other variable of the shell could lead to production. */
@@ -32,6 +32,19 @@ export function findProgram(
 ): string | undefined {
   const folders = name.includes('/') ? ['.'] : (path ?? '').split(delimiter);
   return folders.map((folder) => resolve(cwd, folder, name)).find(isExecutable);
+}
+
+/** The texts in which a launch can name a file, and where the links among its files lead. */
+export function pathsOf({ words, env }: Launch, cwd: string): string[] {
+  const upFrom = (folder: string): string[] =>
+    folder === dirname(folder) ? [] : [folder, ...upFrom(dirname(folder))];
+  const files = [
+    ...[cwd, findProgram(words[0]!, cwd, env.PATH) ?? cwd],
+    ...words.map((word) => resolve(cwd, word)),
+    ...upFrom(cwd).map((folder) => join(folder, 'node_modules')),
+  ].filter((path) => existsSync(path));
+  const texts = [...words, ...Object.values({ ...inheritedEnv(), ...env })];
+  return [...texts, ...files, ...files.map((path) => realpathSync(path))];
 }
 
 function isExecutable(path: string): boolean {

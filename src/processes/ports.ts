@@ -10,6 +10,7 @@ const [firstPort, pairs] = [11_000, 1_500];
 export class Ports {
   readonly #servers = new Set<Server>();
   readonly #sockets = new Set<Socket>();
+  readonly #reserved = new Set<number>();
 
   /** Returns the port, or null if it is taken. */
   async listen(port: number, accept = refuse, host = loopback): Promise<number | null> {
@@ -19,12 +20,12 @@ export class Ports {
     return (server.address() as AddressInfo).port;
   }
 
-  connect(port: number): Socket {
-    return this.#own(connect({ host: loopback, port }));
+  connect(port: number, host = loopback): Socket {
+    return this.#own(connect({ host, port }));
   }
 
-  isOpen(port: number): Promise<boolean> {
-    const socket = this.connect(port);
+  isOpen(port: number, host = loopback): Promise<boolean> {
+    const socket = this.connect(port, host);
     return new Promise<boolean>((resolve) => {
       socket.once('connect', () => resolve(true)).once('close', () => resolve(false));
     }).finally(() => socket.destroy());
@@ -40,9 +41,14 @@ export class Ports {
       const probe = (await this.listen(port + 1)) && (await listening(port, loopback, refuse));
       if (!probe) continue;
       await closed(probe);
+      this.#reserved.add(port);
       return port;
     }
     throw new Error(`no loopback port from ${firstPort} on is free`);
+  }
+
+  isReserved(port: number): boolean {
+    return this.#reserved.has(port);
   }
 
   async close(): Promise<void> {

@@ -1,4 +1,4 @@
-/** Runs the `command` machines of one trial. Each instance has its own loopback ports. */
+/** Runs the `command` machines of one trial, each instance in its own network if the host allows. */
 
 import type { Socket } from 'node:net';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
@@ -10,13 +10,23 @@ import type {
   RunningCommand,
   Strain,
 } from '../services/commands/runner.ts';
-import { isLoopback, type Launch, launchOf, type Wiring } from '../services/commands/wiring.ts';
+import { type Launch, launchOf, type Wiring } from '../services/commands/wiring.ts';
 import { addressName } from '../services/machines/router.ts';
 import { servicesIn } from '../services/machines/schema.ts';
 import type { World } from '../sim/world.ts';
-import { awaitTurn, canAttribute, groupOf, listenFixed } from './fixed-ports.ts';
 import { Incarnation, type IncarnationParts } from './incarnation.ts';
-import { checkCommands, cwdOf, findProgram, inheritedEnv } from './launch.ts';
+import { checkCommands, cwdOf, findProgram, inheritedEnv, pathsOf } from './launch.ts';
+import { type Isolation, isolation } from './network/availability.ts';
+import {
+  awaitTurn,
+  canAttribute,
+  groupOf,
+  listenFixed,
+  servedLocally,
+} from './network/fixed-ports.ts';
+import { IsolatedNetwork } from './network/isolated.ts';
+import type { NetworkParts, ProcessNetwork } from './network/network.ts';
+import { sharedNetwork } from './network/shared.ts';
 import { Pacer } from './pacer.ts';
 import { loopback, Ports } from './ports.ts';
 import { batched, ProcessGroup } from './process-group.ts';
@@ -27,6 +37,7 @@ const setUpMs = 60_000;
 
 export class RealProcesses implements CommandRunner {
   readonly machines: Record<string, RealMachine> = {};
+  readonly shared = new Map<string, string>();
   readonly usedFixed = new Set<string>();
   /** Grows while it waits for a fixed port, as a sign of life. */
   waits = 0;
@@ -34,7 +45,9 @@ export class RealProcesses implements CommandRunner {
   readonly #ports = new Ports();
   /** The latest one of each machine. */
   readonly #running = new Map<string, Incarnation>();
+  readonly #networks: ProcessNetwork[] = [];
   #wiring!: Wiring;
+  #isolation!: Isolation;
   #workspace: Workspace | undefined;
   #pacer: Pacer | undefined;
 
@@ -47,7 +60,18 @@ export class RealProcesses implements CommandRunner {
   async open(wiring: Wiring): Promise<void> {
     this.#wiring = wiring;
     checkCommands(wiring.layout);
-    if (wiring.fixed.length > 0) await this.#openFixed(wiring);
+    const available = await isolation();
+    this.#isolation = available;
+    let isUnprotected = false;
+    for (const [name, { command, realNetwork }] of Object.entries(wiring.layout.machines)) {
+      if (command === undefined) continue;
+      if (realNetwork) this.shared.set(name, 'the scenario sets realNetwork');
+      else if ('whyNot' in available) {
+        this.shared.set(name, available.whyNot);
+        isUnprotected = true;
+      }
+    }
+    await this.#openFixed(isUnprotected ? wiring.usualPorts : []);
     this.#workspace = new Workspace();
   }
 
@@ -59,30 +83,35 @@ export class RealProcesses implements CommandRunner {
     const real = { address: `${loopback}:${port}`, host: loopback, port, scratch };
     this.machines[machine.name] = real;
     const served = this.#wiring.portsOf(given.name);
-    const launches = launchesOf(given, served);
-    const localOf = await this.#openBridges(machine.name, launches, served);
+    const launches = launchesOf(given, this.shared.has(given.name) ? served : null);
+    const current = (): Incarnation | undefined => this.#running.get(machine.name);
+    const network = await this.#openNetwork(given, {
+      wiring: this.#wiring,
+      ports: this.#ports,
+      real,
+      served,
+      launches,
+      onConnect: (address, socket) => hand(socket, current(), address),
+    });
     const fill = await this.#placeholders(launches, real);
     const cwd = cwdOf(settings);
     const base = { ...inheritedEnv(), TMPDIR: this.#workspace!.folder(`${machine.name}.tmp`) };
     const steps = launches.map((launch) => (onLine: (line: string) => void) => {
-      const local = this.#wiring.replace(launch, (address) => localOf(address)!);
-      const { words, env } = mapTexts(local, fill);
+      const { words, env } = mapTexts(network.wired(launch), fill);
       const program = findProgram(words[0]!, cwd, env.PATH) ?? words[0]!;
-      const whole = { words: words.with(0, program), env: { ...base, ...env } };
+      const whole = { words: network.enter(words.with(0, program), cwd), env: { ...base, ...env } };
       return new ProcessGroup(whole, cwd, this.#workspace!, onLine);
     });
     this.#pacer ??= new Pacer(world.network.kernel);
     const pacer = this.#pacer;
     pacer.align();
     world.pacer = pacer;
-    const ready = settings.server?.ready;
-    const parts: IncarnationParts = { pacer, ports: this.#ports, real, served, ready, steps };
-    const current = (): Incarnation | undefined => this.#running.get(machine.name);
+    const parts: IncarnationParts = { pacer, network, real, server: settings.server, steps };
     // Not an event of the process: what it printed before a crash or a pause counts too.
     const post = pacer.queue((delayUs, run) => world.schedule(delayUs, 'output', run));
     machine.onState = (state) => current()?.become(state);
     return {
-      localOf,
+      localOf: network.localOf,
       whyNotReady: () => (current() ? current()!.whyNotReady : 'it has not started'),
       program: (host) => {
         const { incarnation } = machine;
@@ -106,26 +135,22 @@ export class RealProcesses implements CommandRunner {
     for (const one of all) one.become('ended');
     await Promise.all(all.map(({ gone }) => gone));
     this.#world.pacer = null;
+    await Promise.all(this.#networks.splice(0).map((network) => network.close()));
     await this.#ports.close();
     await this.#workspace?.close();
   }
 
-  async #openBridges(
-    machine: string,
-    launches: readonly Launch[],
-    served: readonly number[],
-  ): Promise<RunningCommand['localOf']> {
-    const wiring = this.#wiring;
-    const local = new Map<string, Address>();
-    const named = launches.flatMap((launch) => wiring.addressesIn(launch));
-    for (const address of [...wiring.layout.brokers, ...named]) {
-      if (local.has(addressName(address))) continue;
-      const isOwn = isLoopback(address) && served.includes(address.port);
-      const accept = (socket: Socket): void => hand(socket, this.#running.get(machine), address);
-      const port = isOwn ? this.machines[machine]!.port : await this.#ports.listen(0, accept);
-      local.set(addressName(address), { host: loopback, port: port! });
-    }
-    return (address) => local.get(addressName(address));
+  async #openNetwork(given: CommandMachine, parts: NetworkParts): Promise<ProcessNetwork> {
+    if (this.shared.has(given.name) || 'whyNot' in this.#isolation) return sharedNetwork(parts);
+    const network = new IsolatedNetwork(parts, {
+      workspace: this.#workspace!,
+      privilege: this.#isolation.privilege,
+      machine: given.machine.name,
+      texts: parts.launches.flatMap((launch) => pathsOf(launch, cwdOf(given.settings))),
+    });
+    this.#networks.push(network);
+    await network.start();
+    return network;
   }
 
   async #placeholders(
@@ -138,16 +163,29 @@ export class RealProcesses implements CommandRunner {
     return (text) => text.replace(placeholder, (whole, name) => values.get(name) ?? whole);
   }
 
-  async #openFixed({ fixed, layout }: Wiring): Promise<void> {
-    const services = Object.entries(servicesIn(layout)).filter(([, { command }]) => command);
-    if (!canAttribute && (services.length > 1 || services[0]![1].count > 1))
+  /** Serves the ports in the sources of processes on the host's network. `usual` must be free. */
+  async #openFixed(usual: readonly number[]): Promise<void> {
+    const services = Object.entries(servicesIn(this.#wiring.layout)).filter(([name]) =>
+      this.shared.has(name),
+    );
+    const fixed = this.#wiring.fixedOf(services.map(([name]) => name));
+    if (fixed.length > 0 && !canAttribute && (services.length > 1 || services[0]![1].count > 1))
       throw new InvalidInputError(
         `addresses: only on Linux can several real processes share ${addressName(fixed[0]!)}: run one, or pass the address in env`,
       );
+    // What responds may be another trial.
+    if (fixed.length === 0 && (await servedLocally(this.#ports, usual)) === undefined) return;
     await awaitTurn(this.#ports, () => {
       this.waits++;
       if (this.#world.failure !== null) throw this.#world.failure;
     });
+    const taken = await servedLocally(this.#ports, usual);
+    if (taken !== undefined) {
+      const [name, why] = [...this.shared].find(([, one]) => !one.includes('realNetwork'))!;
+      throw new InvalidInputError(
+        `machines.${name}: port ${taken} is taken by a server of this host, and the process could write the trial's data to it, because ${why}. Stop that server, or set realNetwork: true if the service cannot use it`,
+      );
+    }
     for (const address of fixed)
       await listenFixed(this.#ports, address.port, (socket) => {
         const owner = canAttribute ? this.#ownerOf(socket) : this.#running.get(services[0]![0]);
@@ -162,8 +200,8 @@ export class RealProcesses implements CommandRunner {
   }
 }
 
-function hand(socket: Socket, owner: Incarnation | undefined, address: Address): void {
-  if (owner === undefined) socket.destroy();
+function hand(socket: Socket | null, owner: Incarnation | undefined, address: Address): void {
+  if (owner === undefined) socket?.destroy();
   else owner.connect(socket, address);
 }
 
@@ -172,19 +210,31 @@ const mapTexts = ({ words, env }: Launch, change: (text: string) => string): Lau
   env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, change(value)])),
 });
 
-/** `server.prepare`, if there is one, and the command. Addresses are still the simulated ones. */
-function launchesOf({ settings, defaultEnv }: CommandMachine, served: number[]): Launch[] {
+/**
+ * `server.prepare`, if there is one, and the command. Addresses are still the simulated ones. A
+ * process on the host's network cannot listen on the ports in `moved`; for another it is null.
+ */
+function launchesOf(
+  { settings, defaultEnv }: CommandMachine,
+  moved: readonly number[] | null,
+): Launch[] {
   const own = launchOf(settings);
-  const env: Record<string, string> = {
+  const { MACHINE, INSTANCE } = defaultEnv;
+  const hasDefaults = moved !== null || settings.defaultEnv !== false;
+  const listening = {
     HOST: loopback,
     SERVER_ADDRESS: loopback,
+    PORT: '{{port}}',
+    SERVER_PORT: '{{port}}',
+  };
+  const env: Record<string, string> = {
     // Otherwise a crash loses the output that explains it.
     PYTHONUNBUFFERED: '1',
-    ...defaultEnv,
+    ...(hasDefaults ? { ...listening, ...defaultEnv } : { MACHINE: MACHINE!, INSTANCE: INSTANCE! }),
     ...own.env,
   };
   for (const name of ['PORT', 'SERVER_PORT'])
-    if (env[name] === undefined || served.includes(Number(env[name]))) env[name] = '{{port}}';
+    if (moved?.includes(Number(env[name]))) env[name] = '{{port}}';
   return [settings.server?.prepare, own.words]
     .filter((words) => words !== undefined)
     .map((words) =>

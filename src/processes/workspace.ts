@@ -11,18 +11,29 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = import.meta.url.endsWith('.js') ? '../../..' : '../..';
-const script = fileURLToPath(new URL(`${root}/bin/clean-up.js`, import.meta.url));
 const denoFlags = 'Deno' in globalThis ? ['run', '-A', '--no-config', '--no-lock'] : [];
+
+/** The command line that runs a script of `bin` on this runtime. */
+export const scriptCommand = (name: string): string[] => [
+  process.execPath,
+  ...denoFlags,
+  fileURLToPath(new URL(`${root}/bin/${name}`, import.meta.url)),
+];
 
 export class Workspace {
   /** Short, because the path of a Unix socket in it is limited to about 100 bytes. */
   readonly directory = join(tmpdir(), `ordeal-${randomUUID().slice(-12)}`);
-  readonly #cleaner = spawn(process.execPath, [...denoFlags, script, this.directory], {
-    detached: true,
-    env: { ...process.env, NODE_OPTIONS: '' },
-    stdio: ['pipe', 'ignore', 'inherit'],
-  });
+  readonly #cleaner = spawn(
+    process.execPath,
+    [...scriptCommand('clean-up.js').slice(1), this.directory],
+    {
+      detached: true,
+      env: { ...process.env, NODE_OPTIONS: '' },
+      stdio: ['pipe', 'ignore', 'inherit'],
+    },
+  );
   readonly #cleaned = new Promise((done) => this.#cleaner.on('exit', done).on('error', done));
+  #numbered = 0;
 
   constructor() {
     this.#cleaner.stdin.on('error', () => {});
@@ -32,6 +43,11 @@ export class Workspace {
     const path = join(this.directory, name);
     mkdirSync(path, { recursive: true, mode: 0o700 });
     return path;
+  }
+
+  /** A new folder with a short name. */
+  numberedFolder(): string {
+    return this.folder(String(++this.#numbered));
   }
 
   /** Call the result when the process group has ended, because its id can then be reused. */

@@ -14,6 +14,8 @@ export interface Signs {
   /** Matches the name of an image, without its tag. */
   readonly images: RegExp;
   readonly packages: readonly string[];
+  /** Matches the Java, Python or Go sources and manifests that use a client of it. */
+  readonly clients?: RegExp;
   /** Packages with several back ends. They count if the project names one of `packages`. */
   readonly adapters?: readonly string[];
   /** Matches the names of a service's variables that concern it. The first match decides. */

@@ -101,7 +101,7 @@ it.each([
 it('writes the scenario of a command', async () => {
   expect((await folder.ordeal('init', '--command', 'make && ./app')).stderr).toContain('no shell');
   const { stdout } = await folder.ordeal('init', '--command', `node "${node('billing.mjs')[1]}"`);
-  expect(stdout).toContain('production settings');
+  expect(stdout).toContain('Each is isolated');
   const text = folder.read('scenarios/service.ts');
   expect(text).toMatch(/command: \['node', .*topic: 'orders'.*\n +to: 'payments'/s);
   expect(text).not.toContain('9092');
@@ -112,7 +112,7 @@ it('tries localhost:9092 for a service that reaches no broker', async ({ skip })
   const ports = new Ports();
   onTestFinished(() => ports.close());
   skip((await ports.listen(9092)) === null, 'another program has port 9092');
-  const given = billing({ env: { FIXED: '9092' } });
+  const given = billing({ realNetwork: true, env: { FIXED: '9092' } });
   expect((await trial(given)).result.reason).toContain('port 9092 is taken');
   await ports.close();
   const { result } = await trial(given);

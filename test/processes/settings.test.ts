@@ -56,7 +56,9 @@ describe('addresses', () => {
     expect(replaced({ DB_HOST: 'db' })).toEqual({ DB_HOST: 'lo', DB_PORT: '5433' }));
 
   it('need their real port only if no setting has them', () =>
-    expect([{}, { A: 'localhost:9092' }].map((env) => wiringOf(env).fixed.length)).toEqual([1, 0]));
+    expect(
+      [{}, { A: 'localhost:9092' }].map((env) => wiringOf(env).fixedOf(['billing']).length),
+    ).toEqual([1, 0]));
 });
 
 it.each([true, false])(

@@ -27,18 +27,18 @@ it('crashes a process between two requests, and shows its output with the real d
   expect(text).toContain('does not replay exactly');
 });
 
-it('serves a port of the source to each instance, unless it is taken', async () => {
+it('serves a port of the source to each instance on the real network, unless it is taken', async () => {
   const ports = new Ports();
   onTestFinished(() => ports.close());
   const at = (port) =>
     billing(
-      { count: 2, env: { FIXED: `${port}` } },
+      { count: 2, realNetwork: true, env: { FIXED: `${port}` } },
       { addresses: { cluster: [`localhost:${port}`] } },
     );
   await expect(trial(at(await ports.listen(0)))).rejects.toThrow(/port \d+ is taken/);
   const given = { ...at(await ports.reserve()), phases: { ...phases, chaosMs: 5_000 } };
   const { result } = await trial(given);
-  expect(result.verdict).toBe('pass');
+  expect(result).toMatchObject({ verdict: 'pass', warnings: [{ rule: 'not-isolated' }] });
   expect(result.processes.map(({ traffic }) => traffic.delivered > 0)).toEqual([true, true]);
 });
 
@@ -94,7 +94,7 @@ it.each([
   [
     /billing connects to b1 with TLS/,
     billing({
-      command: ['node', '-e', 'tls.connect(+process.env.B_PORT, "127.0.0.1")'],
+      command: ['node', '-e', 'tls.connect(+process.env.B_PORT, process.env.B_HOST)'],
       env: { B_HOST: 'b1' },
     }),
   ],
@@ -106,7 +106,10 @@ it.each([
   [
     /billing runs, but it used none .* addresses: { cluster/,
     billing(
-      { command: ['node', '-e', 'setInterval(console.log, 500, "localhost:9092 is down")'] },
+      {
+        command: ['node', '-e', 'setInterval(console.log, 500, "localhost:9092 is down")'],
+        realNetwork: true,
+      },
       {
         addresses: { billing: ['localhost:9092'] },
         ...script({ kind: 'late-start', target: 'billing', atMs: 0 }),

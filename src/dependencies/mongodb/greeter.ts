@@ -1,4 +1,5 @@
 /** The commands that the simulated machine handles itself: discovery, logins and users. */
+import { unescape as decoded } from 'node:querystring';
 import type { Host } from '../../host/host.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
@@ -41,7 +42,9 @@ export class Greeter {
   /** Returns the handler for one connection. It returns undefined for the real server's commands. */
   accept({ peer }: Client, host: Host): (command: Document) => Document | undefined {
     const { context, originOf } = this.#trial;
-    const logIn = login(this.#keys);
+    const logIn = login(this.#keys, () =>
+      this.#passwordsOf(context.processes.of(originOf(peer))?.service ?? ''),
+    );
     return (command) => {
       const name = nameOf(command);
       const isHello = /^(hello|ismaster)$/i.test(name);
@@ -79,6 +82,18 @@ export class Greeter {
       saslSupportedMechs: ['SCRAM-SHA-1', 'SCRAM-SHA-256'],
       ok: 1,
     };
+  }
+
+  /** Those of a real process, in URLs and in variables with such a name. */
+  #passwordsOf(service: string): string[] {
+    const { command, env, envFiles = [] } = this.#trial.context.machines[service] ?? {};
+    const all = Object.entries(command ? { ...readEnvFiles(envFiles), ...env } : {}).flatMap(
+      ([name, value]) => {
+        const inUrl = /^mongodb:\/\/[^:/]*:(.*)@/.exec(value)?.[1];
+        return inUrl === undefined ? (/PASS|PWD/i.test(name) ? value : []) : decoded(inUrl);
+      },
+    );
+    return [...new Set(all)].slice(0, 8);
   }
 
   /** A driver does not send the name that it expects. */

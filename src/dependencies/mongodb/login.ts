@@ -1,9 +1,11 @@
 /**
  * Accepts any user and password. SCRAM makes a server prove that it knows the password, so this
- * takes the key that the client has just derived from it. The real server sees no credentials.
+ * takes the key that the client has just derived from it. For a real process, it tries the passwords
+ * in the scenario. The real server sees no credentials.
  */
 import { hmac } from '@noble/hashes/hmac.js';
-import { sha1 } from '@noble/hashes/legacy.js';
+import { md5, sha1 } from '@noble/hashes/legacy.js';
+import { pbkdf2 } from '@noble/hashes/pbkdf2.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { Binary } from 'bson';
 import { ServerError } from '../../services/lock-step/real-server.ts';
@@ -12,7 +14,10 @@ import type { Document } from './wire.ts';
 export const salt = Buffer.from('ordeal-mongodb-salt-00000000');
 
 /** Returns the handler of `saslStart` and `saslContinue` for one connection. */
-export function login(keys: ReadonlySet<string>): (command: Document) => Document {
+export function login(
+  keys: ReadonlySet<string>,
+  passwords: () => readonly string[],
+): (command: Document) => Document {
   let [hash, transcript] = [sha256 as typeof sha256 | typeof sha1, ''];
   const reply = (text: string, done: boolean): Document => ({
     conversationId: 1,
@@ -39,15 +44,22 @@ export function login(keys: ReadonlySet<string>): (command: Document) => Documen
     if (proof === undefined) return reply('', true);
     const sign = (key: Uint8Array, data = `${transcript},${last}`): Buffer =>
       Buffer.from(hmac(hash, key, Buffer.from(data)));
-    for (const hex of keys) {
-      const key = Buffer.from(hex, 'hex');
+    const user = /^n=([^,]*)/.exec(transcript)?.[1];
+    const derived = passwords().map((password) => {
+      const digest = Buffer.from(md5(Buffer.from(`${user}:mongo:${password}`))).toString('hex');
+      return pbkdf2(hash, hash === sha1 ? digest : password, salt, {
+        c: 4096,
+        dkLen: hash.outputLen,
+      });
+    });
+    for (const key of [...[...keys].map((hex) => Buffer.from(hex, 'hex')), ...derived]) {
       const clientKey = sign(key, 'Client Key');
       const expected = sign(hash(clientKey)).map((byte, at) => byte ^ clientKey[at]!);
       if (Buffer.from(proof, 'base64').equals(expected))
         return reply(`v=${sign(sign(key, 'Server Key')).toString('base64')}`, true);
     }
     throw new ServerError(
-      'only a simulated service can log in with a password: remove it from the URL (ORDEAL_UNSUPPORTED)',
+      'a real process must have its password in env or envFiles, or log in without one (ORDEAL_UNSUPPORTED)',
     );
   };
 }

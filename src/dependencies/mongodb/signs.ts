@@ -8,6 +8,7 @@ export const mongodbSigns: DependencySigns = {
   machine: 'mongo',
   port,
   images: /(^|\/)(mongo(db)?|example-mongodb|mongodb-(community-server|atlas-local))$/,
+  clients: /data-mongodb|mongodb-driver|pymongo|\bmotor\b|mongoengine|\bbeanie\b|mongo-driver/,
   packages: [
     'mongodb',
     'mongoose',

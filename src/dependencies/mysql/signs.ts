@@ -13,6 +13,7 @@ export const mysqlSigns: DependencySigns = {
   machine: 'db',
   port,
   images: /(^|\/)((example-)?mysql(-server)?|mariadb|percona(-server)?)$/,
+  clients: /mysql-connector|mariadb-java|pymysql|aiomysql|asyncmy|mysqlclient|driver\/mysql/i,
   packages: [
     'mysql2',
     'mysql',

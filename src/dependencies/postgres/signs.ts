@@ -11,6 +11,8 @@ export const postgresSigns: DependencySigns = {
   machine: 'db',
   port: 5432,
   images: /(^|\/)((example-)?postgres(ql)?|postgis|pgvector|timescaledb(-ha)?)$/,
+  clients:
+    /org\.postgresql|psycopg|asyncpg|pg8000|jackc\/pgx|lib\/pq\b|driver\/postgres|go-pg\/|pgdriver/,
   packages: [
     'pg',
     'postgres',

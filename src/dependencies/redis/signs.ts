@@ -8,6 +8,7 @@ export const redisSigns: DependencySigns = {
   machine: 'cache',
   port: 6379,
   images: /(^|\/)(redis|redis-stack(-server)?|valkey|keydb|dragonfly)$/,
+  clients: /data-redis|\bjedis\b|redisson|(import|from) (aio)?redis\b|go-redis|redigo/,
   packages: [
     'ioredis',
     'redis',

@@ -8,6 +8,7 @@ export const schemaRegistrySigns: DependencySigns = {
   machine: 'registry',
   port: 8081,
   images: /(schema-registry|karapace)$/,
+  clients: /Kafka(Avro|Protobuf|JsonSchema)(De)?[sS]erializer|SchemaRegistryClient|srclient/,
   packages: ['@kafkajs/confluent-schema-registry', '@confluentinc/schemaregistry'],
   variables: /SCHEMA_?REGISTRY/,
   schemes: ['http'],

@@ -7,7 +7,9 @@ import { fields } from '../read/repository.ts';
 import { valuesOf } from '../run/outputs.ts';
 import type { Session } from '../run/session.ts';
 import { errorAfterRecord } from '../run/start-up.ts';
+import { recordIn } from '../samples/handlers.ts';
 import type { Samples } from '../samples/samples.ts';
+import { typesIn } from '../samples/types.ts';
 import { valueFor } from '../samples/values.ts';
 import { filled, marked, markings, Slot, written } from '../template.ts';
 import { learn } from './learn.ts';
@@ -27,11 +29,15 @@ export async function sendRecords(
   const { watcher, experiment } = session;
   const spelling = (name: string): string => name.toLowerCase().replace(/[^a-z]|s$/g, '');
   const shape = shapes.find(({ name }) => spelling(name).startsWith(spelling(topic)));
+  const readers = session.running.filter((one) => session.topicsReadBy(one).includes(topic));
+  const sources = readers.flatMap((one) => (one.command ? session.sourcesOf(one) : []));
+  const declared = recordIn(typesIn(sources), sources, topic);
+  const { headers } = declared ?? {};
   const prefix = index === 0 ? 'o' : `o${index}-`;
   const id = new Slot(`\`${prefix}\${n}\``, (n) => `${prefix}${n}`);
   const templateOf = (body: unknown): object => {
     const value = fields(marked(body, markings[2]!, 800 + index));
-    return { key, value: fields(body).id === 'o0' ? { ...value, id } : value };
+    return { key, headers, value: fields(body).id === 'o0' ? { ...value, id } : value };
   };
   const inputOf = (record: { key: string; value: unknown }): Candidate['inputs'][number] => ({
     key: record.key,
@@ -46,7 +52,6 @@ export async function sendRecords(
       const sent = records.map((one) => producer.sendAsync({ topic, ...encodeRecord(one) }));
       return Promise.all(sent).finally(() => client.close());
     });
-  const readers = session.running.filter((one) => session.topicsReadBy(one).includes(topic));
   const latestOf = (): KafkaProcess[] => readers.map((one) => session.processesOf(one).at(-1)!);
   const waitUntil = async (isDone: (one: KafkaProcess) => boolean): Promise<void> => {
     for (let left = 45; left > 0 && !latestOf().every(isDone); left--) await session.wait(1);
@@ -58,7 +63,7 @@ export async function sendRecords(
     await session.wait(1);
     await waitUntil(({ positions, isJoining }) => positions.size > 0 && !isJoining);
   };
-  const start = { body: { id: 'o0', ...fields(shape?.body) } };
+  const start = { body: declared && !shape ? declared.body : { id: 'o0', ...fields(shape?.body) } };
   let learned: { input: InputTemplate } = { input: start };
   const latest = (): string => JSON.stringify(filled(learned.input.body, 0));
   const attempts: Candidate['inputs'][number][] = [];
@@ -67,7 +72,7 @@ export async function sendRecords(
     const sinceUs = session.now;
     if (hasFailed) await restart();
     const sentUs = session.now;
-    const record = { key: '100', value: filled(reads.input.body, 0) };
+    const record = { key: '100', headers, value: filled(reads.input.body, 0) };
     watcher.corrected.set(JSON.stringify(record.value), latest);
     await send([record]);
     await waitUntil(({ deliveredUs, end }) => deliveredUs >= sentUs || end !== null);

@@ -165,7 +165,7 @@ export class Requests {
       ...bodies,
     ].map((given) => ({
       body: mapLeaves(given, (leaf, names) => this.#known(names.at(-1) ?? '', account) ?? leaf),
-      query: {},
+      query: route.query ?? {},
       headers: this.#loginOf(path),
     }));
     const { input, outcome } = await learn(this.#session, starts, sampleFor, async ({ input }) => {

@@ -2,15 +2,18 @@
 
 import type { HttpRoute } from '../../dependencies/registry.ts';
 import { parseAddress } from '../../services/machines/router.ts';
+import type { Fields } from '../read/repository.ts';
 import type { Session } from '../run/session.ts';
 import type { Samples } from '../samples/samples.ts';
 import { introspection, mutationsIn } from './graphql.ts';
 import { traced } from './reads.ts';
+import { realRequestsOf } from './real-routes.ts';
 
 /** `path` is a whole URL. */
 export interface Route extends HttpRoute {
   /** The likeliest first. */
   readonly bodies: readonly unknown[];
+  readonly query?: Fields | undefined;
 }
 
 export const signsUp = /register|sign-?up|users?$/i;
@@ -19,6 +22,8 @@ const harmful =
   /log-?out|sign-?out|reset|clear|delete|stop|pause|shutdown|crash|fail|chaos|refresh|consum/i;
 const notForGet = /health|metrics|docs|swagger|start|subscribe|listen|seed/i;
 const mostRoutes = 40;
+/** Most are paths with a wrong prefix, which take one request each. */
+const mostRealRoutes = 300;
 
 const isUsable = ({ method, path }: HttpRoute): boolean =>
   !harmful.test(path) &&
@@ -31,6 +36,22 @@ export async function routesOf(session: Session, samples: Samples): Promise<Rout
     const service = session.running.find(({ name }) => name === parseAddress(address).host);
     if (service === undefined) continue;
     const own = samples.requests.filter((one) => (one.service ?? service.name) === service.name);
+    if (service.command) {
+      for (const { body, ...route } of (await realRequestsOf(session, service, address, own)) ??
+        []) {
+        const key = route.method + address + route.path;
+        const { bodies = [], query = route.query } = all.get(key) ?? {};
+        const path = `http://${address}${route.path}`;
+        if (isUsable(route) && all.size < mostRealRoutes)
+          all.set(key, {
+            method: route.method,
+            path,
+            query,
+            bodies: [...bodies, body].slice(0, 3),
+          });
+      }
+      continue;
+    }
     const listed = session.watcher.routesOf(server);
     const known = listed.length > 0 ? listed : guessedRoutes(session.sourceOf(service), own);
     const routes = known

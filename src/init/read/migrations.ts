@@ -17,6 +17,8 @@ const migratesItself = anyOf(
   /drizzle-orm\/[\w-]+\/migrator/,
   /\b(synchronize|migrationsRun):\s*true|\.runMigrations\(/,
   /\.migrate\.latest\(/,
+  /flyway-core|starter-flyway|liquibase-core|init(ialization-|\.|:\s+)mode[=:] *always/,
+  /"github.com\/(golang-migrate|pressly\/goose)/,
 );
 const migrationFolder = anyOf(
   /^.*\/(migrations?|drizzle|flyway)(?=\/([^/]+|[^/]+\/(migration|up)\.sql)$)/,

@@ -114,7 +114,7 @@ function checkInstalled(
 /** `containers` are those that are neither a program nor a server. */
 export function checkOthers(
   repository: Repository,
-  hasNoNode: boolean,
+  programs: readonly Program[],
   containers: readonly Container[],
 ): void {
   const remedy = "The scenario runs without it. Supply what it writes with the scenario's `load`.";
@@ -130,7 +130,12 @@ export function checkOthers(
         folder !== repository.root &&
         !/scripts|infra|android/.test(repository.relative(folder));
       const isPart = folders.some((other) => other !== folder && isInside(folder, other));
-      if (!isPart && (hasNoNode || ((isBuilt || isBeside) && !isPackage(folder))))
+      const isFound = programs.some(({ command, entry }) => command && isInside(entry, folder));
+      if (
+        !isPart &&
+        !isFound &&
+        (programs.length === 0 || ((isBuilt || isBeside) && !isPackage(folder)))
+      )
         repository.report(
           `${folder === repository.root ? 'The project' : repository.relative(folder)} is written in ${language}, which cannot be simulated.`,
           "The scenario runs without it. Add it as a machine with a `command`, or run init --command '…'.",

@@ -22,8 +22,12 @@ export interface ProjectService {
   readonly name: string;
   /** A source file, also where the project starts the built one. */
   readonly entry: string;
-  /** Set for a real process. `entry` is then empty. */
+  /** Set for a real process. */
   readonly command?: string[];
+  /** The command that builds or installs a real process, if that is still to be done. */
+  readonly build?: { readonly command: string; readonly folder: string } | undefined;
+  /** The manifest, configuration and source files of a real process. */
+  readonly files?: readonly string[];
   readonly cwd: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;

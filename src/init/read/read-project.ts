@@ -9,6 +9,7 @@ import { addMigrations, setupFor } from './migrations.ts';
 import { checkEntries, checkOthers, checkProgram } from './obstacles.ts';
 import { findPrograms, type Program, programAt } from './programs/programs.ts';
 import type { Project, ProjectService } from './project.ts';
+import { findRealPrograms, programFor } from './real/programs.ts';
 import { attempt, isInside, Repository, string, unique } from './repository.ts';
 import { serversIn } from './servers.ts';
 import { serviceOf } from './service.ts';
@@ -16,16 +17,19 @@ import { environmentOf } from './variables/environment.ts';
 import { type Reading, sqlLink, type Wired, wire } from './wiring.ts';
 
 /**
- * With `entry`, the services are that file and the programs that set up its database. A file that
- * cannot be read is an obstacle, not an exception.
+ * With `entry`, the services are that file and the programs that set up its database. With
+ * `command`, that is the only one. A file that cannot be read is an obstacle, not an exception.
  */
-export function readProject(root: string, entry?: string): Project {
+export function readProject(root: string, entry?: string, command?: string[]): Project {
   const real = (path: string): string => attempt(() => realPath(path)) ?? path;
   const repository = new Repository(real(resolve(root)));
   const containers = readContainers(repository);
   const reading = { repository, servers: serversIn(containers) };
   const others = containers.filter(({ image }) => !signs.some(({ images }) => images.test(image)));
-  const found = findPrograms(repository, others);
+  const simulated = command ? [] : findPrograms(repository, others);
+  const left = others.filter((one) => !simulated.some(({ container }) => container === one));
+  const realOnes = entry === undefined ? findRealPrograms(repository, left) : [];
+  const found = [...simulated, ...(command ? programFor(repository, realOnes, command) : realOnes)];
   const programs =
     entry === undefined ? found : only(repository, found, real(resolve(root, entry)));
   const takeName = uniqueNames();
@@ -36,12 +40,13 @@ export function readProject(root: string, entry?: string): Project {
   );
   const all = [...setups, ...running];
   addMigrations(reading, all);
-  for (const { program } of [...running, ...setups]) checkProgram(repository, program);
-  if (entry === undefined) {
+  for (const { program } of [...running, ...setups])
+    if (!program.command) checkProgram(repository, program);
+  if ((entry ?? command) === undefined) {
     checkEntries(repository, others, found);
     checkOthers(
       repository,
-      found.length === 0,
+      found,
       others.filter((one) => !found.some(({ container }) => container === one)),
     );
   }
@@ -114,7 +119,7 @@ function setupsOf(
 ): Program[] {
   const setups = programs.filter((one) => one.isSetup);
   for (const { program, links } of running) {
-    const setup = sqlLink(links) && setupFor(repository, program);
+    const setup = sqlLink(links) && !program.command && setupFor(repository, program);
     if (setup && !setups.some(({ cwd, entry }) => cwd === setup.cwd && entry === setup.entry))
       setups.unshift(setup);
   }

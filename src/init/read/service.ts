@@ -15,7 +15,7 @@ export function serviceOf(
   all: readonly Wired[],
 ): ProjectService {
   const { program, environment, links } = wired;
-  const { entry, cwd, args, isSetup, container } = program;
+  const { entry, cwd, args, isSetup, container, command, build, code } = program;
   const { secrets } = repository;
   const peers = all.map((one, at) => ({
     name: one.program.name,
@@ -47,6 +47,11 @@ export function serviceOf(
   return {
     ...service,
     entry,
+    ...(command && {
+      command: command.map((word) => secrets.hide('', word)),
+      build,
+      files: code.files,
+    }),
     cwd,
     args: args.map((arg, at) =>
       secrets.hide(/^--([\w-]+)$/.exec(args[at - 1] ?? '')?.[1] ?? '', arg),

@@ -17,10 +17,12 @@ export function conclude(session: Session): void {
   const isLoaded = ({ name }: DraftService): boolean =>
     draft.loads.some(({ target }) => target.startsWith(`http://${name}:`));
   if (
-    experiment.commands?.usedFixed.size === 0 &&
+    experiment.commands?.shared.size &&
+    experiment.commands.usedFixed.size === 0 &&
     !JSON.stringify(draft.services).includes(':9092')
   )
-    delete draft.addresses.cluster;
+    draft.addresses.cluster =
+      draft.addresses.cluster?.filter((one) => one !== 'localhost:9092') ?? [];
   for (const service of draft.services) {
     const { name } = service;
     addOtherBrokers(session, service);

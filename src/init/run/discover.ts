@@ -51,7 +51,7 @@ export async function discover(draft: Draft, watch: Watch): Promise<Draft> {
         const hasGuessed = guesses !== JSON.stringify(runnable.map(({ env }) => env));
         // After a restart for a missing topic, a group waits for its former member.
         const wasDelayed =
-          draft.topics.length > knownTopics &&
+          draft.topics.slice(knownTopics).some(({ createdByService }) => !createdByService) &&
           runnable.some(({ startUpMs, command }) => (startUpMs ?? command) !== undefined);
         mustRepeat = left > 1 && (supplyMissing(session, false) || wasDelayed || hasGuessed);
         if (layoutOf(session) !== before || mustRepeat) return;

@@ -48,8 +48,9 @@ const serviceMachine = ({
   env,
   envFiles,
   isSetup,
+  defaultEnv,
 }: DraftService): Machine => ({
-  ...(command ? { command } : { entry }),
+  ...(command ? { command, defaultEnv } : { entry }),
   cwd,
   env,
   args: [...args],
@@ -57,8 +58,7 @@ const serviceMachine = ({
   ...(isSetup ? { setUp: true } : { restart: 'on-failure' }),
 });
 
-function codeIn(root: string): string[] {
-  const repository = new Repository(root);
+function codeIn(repository: Repository): string[] {
   return repository
     .find(/^(?!\/scenarios\/).*\.[cm]?[jt]s$/)
     .slice(0, 3_000)
@@ -72,7 +72,10 @@ export class Session {
   readonly watcher: Watcher;
   /** Errors before this time come from the attempts with which an input was learned. */
   learnedUs = 0;
+  /** When each topic was first missed. */
+  readonly missedUs = new Map<string, number>();
   readonly #sources = new Map<string, string>();
+  readonly #repository: Repository;
   readonly #running: KafkaRunning;
   readonly #words: Set<string>;
   #host!: Host;
@@ -86,7 +89,7 @@ export class Session {
       cluster: { settings: { autoCreateTopicsEnable: true, offsetsTopicNumPartitions: 1 } },
       // A scenario needs a topic before any is known.
       topics: [{ name: 'ordeal.init', partitions: 1 }, ...draft.topics].map((topic) => ({
-        name: topic.name,
+        ...topic,
         partitions: topic.partitions ?? 1,
       })),
       workload: { producers: 0, consumers: 0 },
@@ -98,6 +101,7 @@ export class Session {
       mayBreak: ['service-runs'],
     });
     this.draft = draft;
+    this.#repository = new Repository(draft.project.root);
     const plain = { watch, sourceRoot: draft.project.root, servers: realServers };
     const options = hasCommands(given) ? withRealProcesses(plain) : plain;
     this.#running = new Trial(kafka, given, '1', options).running as KafkaRunning;
@@ -105,10 +109,9 @@ export class Session {
     this.services = this.experiment.services!;
     this.watcher = new Watcher(draft);
     this.#words = new Set(
-      [
-        ...this.running.map((one) => this.sourceOf(one)),
-        ...codeIn(this.draft.project.root),
-      ].flatMap((text) => text.match(/\w+/g) ?? []),
+      [...this.running.map((one) => this.sourceOf(one)), ...codeIn(this.#repository)].flatMap(
+        (text) => text.match(/\w+/g) ?? [],
+      ),
     );
     this.services.watcherOf = (machine) => this.watcher.of(machine);
   }
@@ -123,10 +126,12 @@ export class Session {
   }
 
   /** The text of the user's files that a service imports. */
-  sourceOf({ entry, command }: DraftService): string {
-    return getOrCreate(this.#sources, entry, () =>
-      command ? '' : userFiles(entry).map(codeOf).join('\n'),
-    );
+  sourceOf(service: DraftService): string {
+    return getOrCreate(this.#sources, service.entry, () => this.sourcesOf(service).join('\n'));
+  }
+
+  sourcesOf({ entry, files }: DraftService): string[] {
+    return files?.map((file) => this.#repository.text(file)) ?? userFiles(entry).map(codeOf);
   }
 
   /** Whether the project's code has this word, also in a file that is loaded by its name. */

@@ -1,5 +1,6 @@
 /** Watches the services start, and creates each topic that they ask for. */
 
+import { getOrCreate } from '../../base/collections.ts';
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
@@ -15,10 +16,12 @@ const startsWithinUs = secondsToMicros(130);
 const completesWithinUs = secondsToMicros(50);
 /** The load of a trial waits this long without being told. */
 const usualStartMs = 5_000;
+const createsWithinUs = secondsToMicros(2);
 const mostFailures = 3;
 const mostStarts = 30;
 
 export const consumes = (session: Session, service: DraftService): boolean =>
+  !service.command &&
   /eachMessage|eachBatch|@(Event|Message)Pattern|\.consume\(/.test(session.sourceOf(service));
 
 const isActive = (one: KafkaProcess): boolean =>
@@ -27,16 +30,22 @@ const isActive = (one: KafkaProcess): boolean =>
 export async function awaitStartUp(session: Session): Promise<void> {
   const { observer, cluster, history } = session.experiment;
   const consumers = session.running.filter((one) => consumes(session, one));
-  const servers = session.running.filter((one) =>
-    /\.listen\(\s*[^)\s]/.test(session.sourceOf(one)),
+  const servers = session.running.filter(
+    (one) => !one.command && /\.listen\(\s*[^)\s]/.test(session.sourceOf(one)),
   );
   /** How many topics each service had missed when it was last restarted, and when that was. */
   const restarts = new Map<DraftService, { topics: number; atUs: number }>();
+  const knownTopics = session.draft.topics.length;
   const isStarting = (service: DraftService): boolean => {
     const all = session.processesOf(service);
     const last = all.at(-1)!;
     const { topics: before = 0, atUs = 0 } = restarts.get(service) ?? {};
-    const topics = observer.unknownTopics.get(service.name)?.size ?? 0;
+    const missed = [...(observer.unknownTopics.get(service.name) ?? [])];
+    const isNew = (name: string): boolean =>
+      session.draft.topics
+        .slice(knownTopics)
+        .some((one) => one.name === name && !one.createdByService);
+    const topics = (service.command ? missed.filter(isNew) : missed).length;
     // It may have caught the error and given up.
     if (topics > before && all.length < mostStarts) {
       // A new session is quicker than a session timeout in real time.
@@ -51,6 +60,8 @@ export async function awaitStartUp(session: Session): Promise<void> {
       all.length < mostStarts &&
       supplyVariables(session, service, wordsOf(session, failed.at(-1)!))
     ) {
+      // The variables of a real process change only with the session.
+      if (service.command) return false;
       restarts.set(service, { topics, atUs: session.now });
       session.restart(service);
       return true;
@@ -68,15 +79,24 @@ export async function awaitStartUp(session: Session): Promise<void> {
     const isUp = isServing && isWorking;
     if (isUp) service.startUpMs ??= microsToMs(ageUs);
     else delete service.startUpMs;
-    if (isUp) return microsToMs(ageUs) < service.startUpMs! + (service.command ? 5_000 : 2_000);
+    const silentUs = session.now - (last.log?.at(-1)?.atUs ?? 0);
+    // A real process that still prints may be about to start more of its parts.
+    const settlesMs = service.command ? (silentUs < 4_000_000 ? 20_000 : 4_000) : 2_000;
+    if (isUp) return microsToMs(ageUs) < service.startUpMs! + settlesMs;
     return (
       ageUs <
-      ((isActive(last) || service.command) && !last.isJoining ? completesWithinUs : startsWithinUs)
+      ((service.command ? silentUs > 10_000_000 || last.ports.size > 0 : isActive(last)) &&
+      !last.isJoining
+        ? completesWithinUs
+        : startsWithinUs)
     );
   };
   do {
     await session.wait(1);
     await createTopics(session);
+    for (const service of session.running.filter(({ command }) => command))
+      for (const port of session.processesOf(service).at(-1)!.ports)
+        session.watcher.httpServers.set(`${service.name}:${port}`, {});
   } while (session.running.filter(isStarting).length > 0);
   for (const service of session.running) {
     const all = session.processesOf(service);
@@ -112,7 +132,7 @@ export async function awaitStartUp(session: Session): Promise<void> {
     const words = (loggedError ?? output.at(-1))?.text;
     session.giveUp(
       service,
-      `It neither listens nor uses a topic${isUnconnected(all.at(-1)!) ? ` (${unconnectedHint})` : ''}.${words ? ` It logged: ${words}` : ''}`,
+      `It neither listens nor uses a topic${isUnconnected(all.at(-1)!) && session.experiment.commands?.shared.has(service.name) ? ` (${unconnectedHint})` : ''}.${words ? ` It logged: ${words}` : ''}`,
     );
   }
 }
@@ -133,8 +153,13 @@ export function wordsOf({ watcher }: Session, one: KafkaProcess): string {
 export async function createTopics(session: Session): Promise<void> {
   const { draft, experiment } = session;
   const { observer, history, cluster } = experiment;
+  const isReal = draft.services.some(({ command, problem }) => command && problem === undefined);
   const add = (name: string, partitions: number | null): void => {
     const isNew = !draft.topics.some((one) => one.name === name);
+    const missedUs = getOrCreate(session.missedUs, name, () => session.now);
+    // A real process often looks for a topic just before it creates it.
+    if (isReal && !observer.requestedTopics.has(name) && session.now - missedUs < createsWithinUs)
+      return;
     if (isNew && /^(?!__)[\w.-]{1,249}$/.test(name) && draft.topics.length < mostTopics - 1)
       draft.topics.push({ name, partitions });
   };
@@ -142,8 +167,13 @@ export async function createTopics(session: Session): Promise<void> {
     if (change.does === 'create')
       add(change.topic, change.partitions > 1 ? change.partitions : null);
   for (const names of observer.unknownTopics.values()) for (const name of names) add(name, null);
-  for (const { name, partitions } of draft.topics) {
-    if (observer.topics.partitionsOf(name).length > 0) continue;
+  for (const topic of isReal ? draft.topics : []) {
+    const requested = observer.requestedTopics.get(topic.name);
+    if (requested && requested.replicationFactor <= cluster.roster.brokers.length)
+      Object.assign(topic, requested, { createdByService: true });
+  }
+  for (const { name, partitions, createdByService } of draft.topics) {
+    if (createdByService || observer.topics.partitionsOf(name).length > 0) continue;
     await session.run((host) => {
       const client = new KafkaClient({ host, clientId: 'init', bootstrap: cluster.bootstrap });
       const topic = { name, partitions: partitions ?? 1, replicationFactor: 3 };

@@ -13,7 +13,16 @@ export function supplyMissing(session: Session, hasHadInputs: boolean): boolean 
   const { draft, services, watcher } = session;
   const supplied = draft.services.filter((service) => {
     const last = session.processesOf(service).at(-1);
-    if (last === undefined || service.command) return false;
+    if (last === undefined) return false;
+    if (service.command) {
+      // Its own settings are not enough, so it gets the usual variables.
+      const lacksSettings =
+        service.defaultEnv === false &&
+        service.problem !== undefined &&
+        session.missedUs.size === 0;
+      if (lacksSettings) delete service.defaultEnv;
+      return lacksSettings;
+    }
     const topics = [
       ...session.topicsReadBy(service),
       ...(session.experiment.observer.unknownTopics.get(service.name) ?? []),

@@ -18,6 +18,7 @@ export interface Request {
   readonly method: string;
   readonly path: string;
   readonly body: unknown;
+  readonly query?: Fields;
 }
 
 /** An object that is not tied to a route, with the name of its type or file. */
@@ -57,7 +58,7 @@ export function readDocument(
   };
 }
 
-function openApiRequests(document: Fields): Request[] {
+export function openApiRequests(document: Fields): Request[] {
   const base = string(document.basePath ?? fields(list(document.servers)[0]).url).replace(
     /\/$/,
     '',
@@ -72,8 +73,18 @@ function openApiRequests(document: Fields): Request[] {
         json?.[1] ?? list(parameters).find((one) => fields(one).in === 'body'),
       );
       const named = referenced(Object.values(fields(examples))[0], document).value;
+      const query = list(parameters)
+        .map(fields)
+        .filter((one) => one.in === 'query' && one.required)
+        .map((one) => [
+          one.name,
+          fields(exampleOf({ properties: { [string(one.name)]: one.schema ?? one } }, document))[
+            string(one.name)
+          ],
+        ]);
       return {
         method,
+        query: Object.fromEntries(query),
         path: base + path,
         body: example ?? named ?? (schema && exampleOf(schema, document)),
       };

@@ -49,7 +49,7 @@ export function readSamples(project: Project): Samples {
 const hasBody = ({ body }: { body: unknown }): boolean =>
   typeof body === 'object' && Object.keys(body ?? {}).length > 0;
 
-function pathOf(url: string): string {
+export function pathOf(url: string): string {
   const path = url
     .replace(/^(\w+:\/\/)?[^/]*|[?#].*/g, '')
     .replace(/(?:\$?\{+|<)([\w-]+)(?:\}+|>)/g, ':$1');

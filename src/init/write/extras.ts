@@ -20,6 +20,7 @@ export function extrasOf(
   manifest: string,
   name: string,
   folders: readonly string[],
+  isReal = false,
 ): Extra[] {
   const test = runnerTest(manifest, name);
   const offer = (what: string, files: Files): Extra => {
@@ -32,7 +33,7 @@ export function extrasOf(
     return { files, question: isThere ? null : `Write ${what} (${paths.join('; ')})?` };
   };
   return [
-    offer('a GitHub workflow', workflowFiles(project, folders)),
+    offer('a GitHub workflow', workflowFiles(project, folders, isReal)),
     {
       ...offer(
         'a test that runs the scenario',

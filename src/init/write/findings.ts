@@ -43,7 +43,9 @@ export function obstaclesOf(draft: Draft): string {
       unset.length > 0
         ? ` It read variables that are not set: ${unset.slice(0, 12).join(', ')}. Set one with --env NAME=value.`
         : '';
-    const remedy = `Fix that and run init again${isLeftOut(draft, service) ? '. Until then, the scenario runs without it' : ', or remove it from machines'}.${variables}`;
+    const remedy =
+      service.remedy ??
+      `Fix that and run init again${isLeftOut(draft, service) ? '. Until then, the scenario runs without it' : ', or remove it from machines'}.${variables}`;
     return problem === undefined ? [] : [{ service: name, problem, remedy }];
   });
   const observed = obstacles.slice(project.obstacles.length);

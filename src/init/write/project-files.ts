@@ -12,11 +12,16 @@ export type Files = Map<string, string | Uint8Array>;
 export const template = (path: string): string =>
   readFileSync(join(packageRoot, 'templates', path), 'utf8');
 
+const allowNamespaces = [
+  '# Lets Ordeal isolate each real process.',
+  '- run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0',
+];
+
 /**
  * The workflow, by its path from `project`. GitHub reads it at the root of the repository. It also
  * installs the packages of `folders`, and needs a copy of a tarball from outside the project.
  */
-export function workflowFiles(project: string, folders: readonly string[]): Files {
+export function workflowFiles(project: string, folders: readonly string[], isReal = false): Files {
   const above = foldersAbove(resolve(project, 'package.json')).find((one) =>
     existsSync(join(one, '.git')),
   );
@@ -30,7 +35,11 @@ export function workflowFiles(project: string, folders: readonly string[]): File
     )
     .replace(/(?<=path: )\w+/g, inFolder)
     .replaceAll(', cache: npm', () => (existsSync(join(project, 'package-lock.json')) ? lock : ''))
-    .replaceAll('- run: npm ci', () => installSteps(project, folders, folder).join('\n      '));
+    .replaceAll('- run: npm ci', () =>
+      [...installSteps(project, folders, folder), ...(isReal ? allowNamespaces : [])].join(
+        '\n      ',
+      ),
+    );
   const name = ['ordeal', ...(folder.match(/\w+/g) ?? [])].join('-');
   const path = relative(project, join(root, `.github/workflows/${name}.yml`)).replaceAll('\\', '/');
   const files: Files = new Map([[path, text]]);

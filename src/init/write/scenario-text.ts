@@ -3,7 +3,6 @@
 import { relative, resolve } from 'node:path';
 import { signsOf } from '../../dependencies/registry.ts';
 import { packageAround } from '../../node-runtime/loader/resolve.ts';
-import { realNetworkWarning } from '../command-draft.ts';
 import {
   type Draft,
   type DraftFlow,
@@ -13,6 +12,7 @@ import {
   databaseOptions,
   isLeftOut,
 } from '../draft.ts';
+import { realNetworkWarning } from '../real-services.ts';
 import { keyOf, quoted, Slot, written } from '../template.ts';
 
 type FileOf = (path: string) => Slot;
@@ -115,6 +115,7 @@ function serviceLines(draft: Draft, service: DraftService, file: FileOf): string
       ...(command ? { command } : { entry: file(entry) }),
       cwd: !command && packageAround(entry)?.directory === cwd ? undefined : file(cwd),
       args,
+      defaultEnv: service.defaultEnv,
       setUp: service.isSetup || undefined,
       count: replicas ? Math.min(replicas, 3) : isLoneConsumer ? 2 : undefined,
       startUpMs,

@@ -70,6 +70,8 @@ export const topicSchema = z.strictObject({
   replicationFactor: z.int().min(1).max(9).default(3),
   /** Kafka topic settings, such as `{ 'min.insync.replicas': '2' }`. */
   configs: z.record(z.string(), z.string()).overwrite(withSmallSegments).default({}),
+  /** If true, Ordeal does not create it. The other fields must say what the service asks for. */
+  createdByService: z.boolean().optional(),
 });
 
 /** Of ours or of the scenario's own; the latter only the scenario as a whole knows. */

@@ -3,7 +3,7 @@
 import type { RandomStream } from '../../host/random.ts';
 import type { MixedFault } from '../../services/faults/disturbance.ts';
 import { type Round, rounds, tableActions } from '../../services/faults/table.ts';
-import { hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
+import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { hasCluster } from '../config/no-cluster.ts';
 import { clusterSchema, type Scenario } from '../config/scenario.ts';
 import { isForServices } from '../config/service-fields.ts';
@@ -16,10 +16,7 @@ const mostLength = 15;
 const servicesOf = (scenario: Scenario): string[] =>
   [...ownMachinesOf(scenario).keys()].filter((name) => !scenario.machines[name]!.setUp);
 
-/**
- * Whether the service mix is all that happens in the scenario. Real processes are left out,
- * because they would wait for each session timeout in real time.
- */
+/** Whether the service mix is all that happens in the scenario. */
 export function isCovered(scenario: Scenario): boolean {
   const { faults, activities, machines, load, phases, promises } = scenario;
   const others = faults.script.length + activities.script.length + promises.length;
@@ -31,7 +28,6 @@ export function isCovered(scenario: Scenario): boolean {
     isForServices(scenario) &&
     load.some(({ preload }) => !preload) &&
     servicesOf(scenario).length > 0 &&
-    !hasCommands(scenario) &&
     Object.values(machines).every(({ previousEntry }) => previousEntry === undefined)
   );
 }
@@ -100,8 +96,8 @@ export function smallOf(scenario: Scenario): Scenario {
     hasCluster(scenario) &&
     JSON.stringify(cluster) === JSON.stringify(clusterSchema.parse({})) &&
     topics.every(
-      ({ replicationFactor, configs }) =>
-        replicationFactor === 3 && !('min.insync.replicas' in configs),
+      ({ replicationFactor, configs, createdByService }) =>
+        createdByService || (replicationFactor === 3 && !('min.insync.replicas' in configs)),
     );
   if (!isDefault) return { ...scenario, phases: short };
   const settings = {

@@ -50,7 +50,7 @@ export class ForeignClients {
   }
 
   administrator(onCreated: (problem: string | null) => void): Program {
-    const { topics } = this.#experiment.scenario;
+    const topics = this.#experiment.scenario.topics.filter((one) => !one.createdByService);
     return this.#program('administrator', 'admin', this.#experiment.plan.workload, () => ({
       topics,
       created: () => onCreated(null),

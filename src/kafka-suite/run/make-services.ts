@@ -76,6 +76,8 @@ export function servicesOf(
     logs: () => logsAfter(`${world.events}`),
     whyMayBeLost: (partition: string) =>
       whyCommittedMayBeLost(partition, world.now, experiment.guarantees, model),
+    isCreatedByService: (topic: string) =>
+      experiment.scenario.topics.some((one) => one.name === topic && one.createdByService),
     isCompacted: (topic: string) => experiment.guarantees.topics.get(topic)?.isCompacted,
     findings: new Findings(reportOfService, machines, mayBreak),
     reports: [],

@@ -3,6 +3,7 @@
 import { addressOfUrl } from '../../dependencies/registry.ts';
 import type { Strain } from '../../services/commands/runner.ts';
 import { Wiring } from '../../services/commands/wiring.ts';
+import { isProvenLoss } from '../../services/story/flows/causes.ts';
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 import { endpointsOf, routesOf } from '../config/addresses.ts';
 import { brokersOf } from './clients.ts';
@@ -16,6 +17,7 @@ export function wiringOf(experiment: Experiment): Wiring {
     brokers: brokersOf(experiment).map(({ address }) => address),
     routes: routesOf(scenario),
     endpoints: [...endpointsOf(scenario).values()].flat().map(({ name }) => addressOfUrl(name)),
+    learnsAddresses: experiment.services!.context.router.fallback !== null,
     loaded: scenario.load.flatMap(({ http }) => (http === undefined ? [] : addressOfUrl(http))),
   });
 }
@@ -27,9 +29,14 @@ const isTimeout = ({ property, about }: ViolationReport): boolean =>
     String(about.cause),
   );
 
-/** However late anything ran, these outputs were written. */
-const isProven = ({ property }: ViolationReport): boolean =>
-  /^flow-(at-most-once|order|output-has-input|content)$/.test(property);
+/** However late anything ran, these outputs were written, or the record ended with its process. */
+function isProven(violation: ViolationReport): boolean {
+  const { property, about, evidence = [] } = violation;
+  if (/^flow-(at-most-once|order|output-has-input|content)$/.test(property)) return true;
+  if (property !== 'flow-at-least-once' || isTimeout(violation)) return false;
+  const hasEnded = evidence.some((one) => one.is === 'service' && /^(killed|exit)$/.test(one.did));
+  return isProvenLoss(String(about.cause)) || (about.cause === 'dropped' && hasEnded);
+}
 
 /** Removes the violations that a slow host can explain. The others still fail the trial. */
 export function inRealTime(

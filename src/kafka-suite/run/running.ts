@@ -103,9 +103,10 @@ export class KafkaRunning implements Running {
       created = problem;
     };
     const foreign = await ForeignClients.of(experiment);
+    const topics = scenario.topics.filter(({ createdByService }) => !createdByService);
     const administrator =
       foreign?.administrator(onCreated) ??
-      administratorProgram({ topics: scenario.topics, bootstrap: cluster.bootstrap, onCreated });
+      administratorProgram({ topics, bootstrap: cluster.bootstrap, onCreated });
     world.addMachine('admin').start(administrator);
     await experiment.runWhile(() => created === undefined, world.now + setUpWithinUs);
     if (created !== null)

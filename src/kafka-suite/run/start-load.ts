@@ -3,7 +3,7 @@
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { HttpLoads, httpFaults, recordAttempt } from '../../dependencies/registry.ts';
 import type { Host, Program } from '../../host/host.ts';
-import { awaitCommands } from '../../services/commands/start-up.ts';
+import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
 import { intercepted } from '../../services/effects/intercept.ts';
 import { pollWhile } from '../../services/machines/poll.ts';
 import { nodeSettings } from '../config/settings.ts';
@@ -70,6 +70,11 @@ export async function startLoad(
   // In real time, nobody should wait for services that all start late.
   const awaited = experiment.commands ? context.processes.all : machines;
   await pollWhile(experiment, () => awaited.length > 0 && !services.areListening, listenWithinUs);
+  await pollWhile(
+    experiment,
+    () => isAnyStarting(context) && !services.areListening,
+    startsWithinUs,
+  );
   const role = roleOf(experiment, services, orders);
   const { seconds, isPaused } = role;
   state.isQuiet = () => arena.faultPoints.isQuiet;

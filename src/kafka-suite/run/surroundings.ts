@@ -10,6 +10,7 @@ import { advertising } from '../services/advertise.ts';
 import type { KafkaContext } from '../services/context.ts';
 import { KafkaProcess } from '../services/observe/process-state.ts';
 import { kafkaProtocol } from '../services/protocol.ts';
+import { removeMembersProgram } from '../workload/remove-members.ts';
 import type { Orders } from './clients.ts';
 import type { Experiment } from './experiment.ts';
 
@@ -78,8 +79,31 @@ export function surroundingsOf(
     },
     onResponse: (server) => experiment.events.emit('http response', { server }),
     onExit: (machine, code, reason) => onForeignExit(experiment, machine)(code, reason),
-    onEnd: (machine) => operations.abandon(machine, world.now),
+    onEnd(machine) {
+      operations.abandon(machine, world.now);
+      removeDeadMembers(experiment, machine);
+    },
   };
+}
+
+const removedAfterUs = 2_000_000;
+
+/** While faults take turns, a trial in real time does not wait for each session timeout. */
+function removeDeadMembers(experiment: Experiment, machine: string): void {
+  const { world, cluster, observer, plan, commands, services } = experiment;
+  if (commands === null || !plan.faults.some(({ kind }) => kind === 'at-each-effect')) return;
+  const members = [...(observer.processes.on(machine).at(-1)?.groups ?? [])].flatMap(
+    ([groupId, { memberIds, leftUs }]) =>
+      leftUs === null ? [...memberIds].map((memberId) => ({ groupId, memberId })) : [],
+  );
+  if (members.length === 0) return;
+  const message = 'A process that had ended was removed from its groups after 2 s, to save time.';
+  services!.context.findings.standIn('session timeout', message);
+  world.schedule(removedAfterUs, 'removal of dead members', () => {
+    // No machine of a scenario can have an underscore in its name.
+    const remover = world.addMachine(`remove_${world.machines.length}`);
+    remover.start(removeMembersProgram(members, cluster.bootstrap));
+  });
 }
 
 const wordsOf = (why: unknown): string =>

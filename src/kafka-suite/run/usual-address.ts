@@ -1,6 +1,6 @@
 /**
- * A real service that never reaches a broker may have `localhost:9092` in its source. Serving that
- * port makes trials take turns, so it is done only after an attempt without it.
+ * A service on the host's network that never reaches a broker may have `localhost:9092` in its
+ * source. Serving that port makes trials take turns, so it needs an attempt without it first.
  */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
@@ -83,8 +83,8 @@ function cutOff({ experiment, result }: Attempt): ServiceProcess | undefined {
   if (result.verdict === 'pass' || (result.verdict === 'fail' && !hasExited && !isUnread))
     return undefined;
   return processes.all.find(
-    ({ log, service, hasFailed }) =>
-      log !== null &&
+    ({ service, hasFailed }) =>
+      experiment.commands!.shared.has(service) &&
       (hasFailed || !(hasExited || machines[service]!.setUp)) &&
       !clients.includes(service),
   );

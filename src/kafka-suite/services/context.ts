@@ -20,6 +20,7 @@ export interface KafkaContext extends ServiceContext {
   readonly observer: Observer;
   /** The setting under which the partition may have lost committed records by now, or null. */
   readonly whyMayBeLost: (partition: string) => string | null;
+  readonly isCreatedByService: (topic: string) => boolean;
   /** Undefined for a topic that the scenario does not declare. */
   readonly isCompacted: (topic: string) => boolean | undefined;
   /** What `bad-record` has done to the load so far. */

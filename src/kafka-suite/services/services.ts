@@ -118,6 +118,15 @@ export class KafkaServices extends Services<KafkaContext> {
       for (const { kind, name } of inputs) if (kind === 'topic') needed.push(name);
       for (const { subscriptions } of running) needed.push(...subscriptions);
     }
+    // A service may be about to create it.
+    if (
+      needed.some(
+        (topic) =>
+          this.context.isCreatedByService(topic) &&
+          observer.topics.partitionsOf(topic).length === 0,
+      )
+    )
+      return false;
     const partitions = needed.flatMap((topic) => observer.topics.partitionsOf(topic));
     const isFetched = (one: string): boolean => running.some(({ positions }) => positions.has(one));
     return partitions.every(isFetched) && !running.some(({ isJoining }) => isJoining);

@@ -41,6 +41,7 @@ const kinds = {
   'setting-without-effect': 'warning',
   'rejected-by-broker': 'warning',
   'unused-dependency': 'warning',
+  'not-isolated': 'warning',
   'blocking-transaction-ended': 'warning',
   'server-not-deterministic': 'warning',
   'unknown-topic': 'warning',

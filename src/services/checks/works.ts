@@ -21,7 +21,7 @@ export function checkWork(context: ServiceContext): void {
       const message = neverReached(service, address);
       if (mayNotReach(context, service, address))
         warnings.add('not-reached', service, message, 1, address);
-      else inconclusive.push(`${message}: ${remedyFor(service)}`);
+      else inconclusive.push(`${message}: ${remedyFor(context, service)}`);
     }
     for (const { message, count, operation, isDecisive } of failingOperations(context, service)) {
       if (isDecisive) inconclusive.push(message);
@@ -33,8 +33,11 @@ export function checkWork(context: ServiceContext): void {
 const neverReached = (service: string, address: string): string =>
   `${service} never reached ${address}, where nothing listens`;
 
-const remedyFor = (service: string): string =>
-  `add its machine and list it in addresses, or list it in stubs or in machines.${service}.mayNotReach`;
+function remedyFor({ machines }: ServiceContext, service: string): string {
+  const { command, realNetwork } = machines[service]!;
+  const real = command && !realNetwork ? '. For the real network, set realNetwork: true' : '';
+  return `add its machine and list it in addresses, or list it in stubs or in machines.${service}.mayNotReach${real}`;
+}
 
 const mayNotReach = ({ machines }: ServiceContext, service: string, address: string): boolean =>
   machines[service]!.mayNotReach?.some((one) => addressName(parseAddress(one)) === address) ??
@@ -60,7 +63,7 @@ export function lacksOf(context: ServiceContext, service: string, hasExited: boo
       .filter(
         (one) => !mayNotReach(context, service, one) && !machines.includes(parseAddress(one).host),
       )
-      .map((address) => `${neverReached(service, address)}: ${remedyFor(service)}`),
+      .map((address) => `${neverReached(service, address)}: ${remedyFor(context, service)}`),
     ...failingOperations(context, service).flatMap((one) => (one.isDecisive ? one.message : [])),
   ];
 }

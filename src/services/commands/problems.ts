@@ -10,7 +10,9 @@ export function* commandProblems(given: HasMachines): Iterable<string> {
   for (const [name, machine] of Object.entries(given.machines)) {
     const { command, args, env, server } = machine;
     if (command === undefined) {
-      if (server !== undefined) yield `machines.${name}.server: it needs a command: add one`;
+      for (const field of ['server', 'realNetwork', 'defaultEnv'] as const)
+        if (machine[field] !== undefined)
+          yield `machines.${name}.${field}: it needs a command: add one`;
       continue;
     }
     for (const field of ['nodeVersion', 'runtime', 'modules', 'previousEntry'] as const)

@@ -20,8 +20,8 @@ export interface CommandMachine {
 export interface RunningCommand {
   /** Starts the process, and carries its traffic. Signals follow the state of the machine. */
   readonly program: Program;
-  /** The loopback address at which this machine reaches a broker. */
-  localOf(address: Address): Address | undefined;
+  /** The loopback address at which this machine reaches a broker. Null if it is isolated. */
+  readonly localOf: ((address: Address) => Address | undefined) | null;
   /** Null while the current process accepts connections. */
   whyNotReady(): string | null;
 }
@@ -35,9 +35,11 @@ export interface Strain {
 export interface CommandRunner {
   /** By instance. */
   readonly machines: Readonly<Record<string, RealMachine>>;
-  /** The addresses of `Wiring.fixed` to which a process has connected. */
+  /** The entries of `machines` that run on the host's network, each with the reason. */
+  readonly shared: ReadonlyMap<string, string>;
+  /** The addresses of `Wiring.fixedOf` to which a process has connected. */
   readonly usedFixed: ReadonlySet<string>;
-  /** Throws InvalidInputError if a fixed port is taken. */
+  /** Throws InvalidInputError if a process could reach a server of the host at a usual port. */
   open(wiring: Wiring): Promise<void>;
   /** From the first call on, virtual time follows the wall clock. */
   add(machine: CommandMachine): Promise<RunningCommand>;

@@ -7,7 +7,8 @@ import { pollWhile } from '../machines/poll.ts';
 import type { ServiceProcess } from '../machines/processes.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 
-const startsWithinUs = secondsToMicros(60);
+export const startsWithinUs = secondsToMicros(60);
+const silentAfterUs = secondsToMicros(15);
 /** A client may log its defaults before it applies its settings. */
 const connectsWithinUs = secondsToMicros(10);
 const usualBroker = /(localhost|127\.0\.0\.1|\[::1\]):9092\b/;
@@ -17,6 +18,16 @@ export const unconnectedHint =
 
 export const isUnconnected = ({ log, peers, ports }: ServiceProcess): boolean =>
   log !== null && peers.size + ports.size === 0;
+
+/** A real process has not begun its work, and still prints. A JVM on a busy host takes minutes. */
+export const isAnyStarting = ({ processes, now }: ServiceContext): boolean =>
+  processes.all.some(
+    ({ end, log, ports, isConsumer }) =>
+      end === null &&
+      ports.size === 0 &&
+      !isConsumer &&
+      now() - (log?.at(-1)?.atUs ?? -Infinity) < silentAfterUs,
+  );
 
 /** Call it before the load, and after the last fault. Throws Inconclusive. */
 export async function awaitCommands(trial: ServiceTrial, context: ServiceContext): Promise<void> {
@@ -30,15 +41,25 @@ export async function awaitCommands(trial: ServiceTrial, context: ServiceContext
   const neverConnected = (): ServiceProcess[] =>
     starting().filter(({ machine }) => processes.on(machine).every(isUnconnected));
   const misled = (): ServiceProcess | undefined =>
-    neverConnected().find(({ log }) =>
-      log!.some(({ atUs, text }) => now() - atUs > connectsWithinUs && usualBroker.test(text)),
+    neverConnected().find(
+      ({ log, service }) =>
+        trial.commands!.shared.has(service) &&
+        log!.some(({ atUs, text }) => now() - atUs > connectsWithinUs && usualBroker.test(text)),
     );
   await trial.runUntil(now() + 1);
   await pollWhile(trial, () => starting().length > 0 && !misled(), startsWithinUs);
+  await pollWhile(
+    trial,
+    () => starting().length > 0 && !misled() && isAnyStarting(context),
+    startsWithinUs,
+  );
   const stuck = misled() ?? neverConnected()[0];
   if (stuck === undefined) return;
+  const hint = trial.commands.shared.has(stuck.service)
+    ? unconnectedHint
+    : 'it has opened no connection and no port';
   const output = stuck.output.at(-1)?.text ?? 'none';
   throw new Inconclusive(
-    `${stuck.machine} runs, but ${unconnectedHint}. If it starts slowly, set startUpMs. Its last output: ${output}`,
+    `${stuck.machine} runs, but ${hint}. If it starts slowly, set startUpMs. Its last output: ${output}`,
   );
 }

@@ -12,21 +12,25 @@ const isHandshake = (bytes: Uint8Array): boolean =>
 
 /** Ends the trial as inconclusive, before the service is blamed for doing nothing. */
 export const refusingTls = (services: Services, client: string): HostSubscriber => ({
-  connect:
-    ({ host }) =>
-    (next) => {
-      const { context } = services;
-      let writes = 0;
-      return {
-        write(bytes) {
-          if (writes++ > 0 || !isHandshake(bytes) || isReal(context, host))
-            return next.write(bytes);
-          context.findings.inconclusive.push(
-            `${client} connects to ${host} with TLS, which simulated machines do not offer to real processes: turn it off in env`,
-          );
-          services.isHopeless = true;
-          return true;
-        },
-      };
-    },
+  connect: (address) => (next) => {
+    const [{ context }, { host }] = [services, address];
+    let writes = 0;
+    return {
+      write(bytes) {
+        // An unknown host is reported by its name.
+        if (
+          writes++ > 0 ||
+          !isHandshake(bytes) ||
+          isReal(context, host) ||
+          !context.router.isReady(address, client)
+        )
+          return next.write(bytes);
+        context.findings.inconclusive.push(
+          `${client} connects to ${host} with TLS, which simulated machines do not offer to real processes: turn it off in env`,
+        );
+        services.isHopeless = true;
+        return true;
+      },
+    };
+  },
 });

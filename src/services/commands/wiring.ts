@@ -1,13 +1,14 @@
 /**
  * Which addresses of the simulated network real processes use. A scenario writes them as it does
- * for a simulated service, and each is replaced with a loopback address of the instance.
+ * for a simulated service. On the host's network, each is replaced with a loopback address.
  */
 
+import { groupBy } from '../../base/collections.ts';
 import type { Address } from '../../host/network.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import { addressName } from '../machines/router.ts';
 import type { HasMachines, OwnMachine } from '../machines/schema.ts';
-import { dependenciesOf, ownMachinesOf, servicesIn } from '../machines/schema.ts';
+import { dependenciesOf, ownMachinesOf } from '../machines/schema.ts';
 
 export interface Layout extends HasMachines {
   readonly brokers: readonly Address[];
@@ -16,6 +17,8 @@ export interface Layout extends HasMachines {
   /** Stubs and the HTTP ends of flows. */
   readonly endpoints: readonly Address[];
   readonly loaded: readonly Address[];
+  /** In `init`, a connection to an unknown address opens, so that its first bytes can be read. */
+  readonly learnsAddresses?: boolean;
 }
 
 export interface Launch {
@@ -39,7 +42,7 @@ export const launchOf = ({ command = [], args, envFiles = [], env }: OwnMachine)
 
 export class Wiring {
   readonly layout: Layout;
-  readonly #known: readonly Address[];
+  readonly known: readonly Address[];
 
   constructor(layout: Layout) {
     const { brokers, routes, endpoints } = layout;
@@ -47,16 +50,49 @@ export class Wiring {
       port === undefined ? [] : [{ host, port }],
     );
     this.layout = layout;
-    this.#known = [...brokers, ...servers, ...endpoints, ...routes.map(({ address }) => address)];
+    this.known = [...brokers, ...servers, ...endpoints, ...routes.map(({ address }) => address)];
   }
 
-  /** Loopback addresses that a service must have in its source, because its settings lack them. */
-  get fixed(): Address[] {
+  /** The ports at which a service may look for its brokers and dependencies without being told. */
+  get usualPorts(): number[] {
+    const { brokers } = this.layout;
+    const all = [...brokers, ...dependenciesOf(this.layout).values()];
+    return [...new Set(all.flatMap(({ port }) => port ?? []))];
+  }
+
+  /**
+   * Where the loopback ports of an isolated process lead: as `addresses` says, or else to the one
+   * machine, or the brokers, that its settings name with that port.
+   */
+  loopbackAliases(named: readonly Address[]): Map<number, Address[]> {
+    const { brokers } = this.layout;
+    const distinct = new Map([...brokers, ...named].map((one) => [addressName(one), one]));
+    const isBroker = (one: Address): boolean => brokers.some(({ host }) => host === one.host);
+    const byPort = [...groupBy([...distinct.values()], ({ port }) => port)].flatMap(
+      ([port, all]): [number, Address[]][] => {
+        const targets = all.some(isBroker) ? all.filter(isBroker) : all;
+        return targets.length === 1 || targets.some(isBroker) ? [[port, targets]] : [];
+      },
+    );
+    const listed = this.known.filter(isLoopback);
+    return new Map([...byPort, ...listed.map((one): [number, Address[]] => [one.port, [one]])]);
+  }
+
+  /** Whether it leads to the brokers, or to a dependency that does not speak HTTP. */
+  isServerProtocol(address: Address): boolean {
+    const { brokers, routes } = this.layout;
+    const route = routes.find((one) => addressName(one.address) === addressName(address));
+    const { host } = route?.target ?? address;
+    const isBroker = host === 'cluster' || brokers.some((one) => one.host === host);
+    return isBroker || dependenciesOf(this.layout).get(host)?.protocol !== undefined;
+  }
+
+  /** Loopback addresses that these services must have in their source: their settings lack them. */
+  fixedOf(services: readonly string[]): Address[] {
     const { routes, endpoints } = this.layout;
     const all = [...routes.map(({ address }) => address), ...endpoints].filter(isLoopback);
-    const needed = Object.entries(servicesIn(this.layout)).flatMap(([name, settings]) => {
-      if (settings.command === undefined) return [];
-      const named = this.addressesIn(launchOf(settings)).filter(isLoopback);
+    const needed = services.flatMap((name) => {
+      const named = this.addressesIn(launchOf(this.layout.machines[name]!)).filter(isLoopback);
       const ports = [...named.map(({ port }) => port), ...this.portsOf(name)];
       return all.filter(({ port }) => !ports.includes(port));
     });
@@ -85,10 +121,25 @@ export class Wiring {
     return found;
   }
 
+  /** The addresses of its `{{port:host}}`. */
+  portPlaceholdersIn(launch: Launch): Address[] {
+    const found: Address[] = [];
+    this.replace(
+      launch,
+      (address) => address,
+      (address) => found.push(address),
+    );
+    return found;
+  }
+
   /** Finds `host:port`, URLs, `{{port:host}}`, and pairs such as `DB_HOST` and `DB_PORT`. */
-  replace({ words, env }: Launch, localOf: (address: Address) => Address): Launch {
+  replace(
+    { words, env }: Launch,
+    localOf: (address: Address) => Address,
+    portOf = (address: Address): number => localOf(address).port,
+  ): Launch {
     const replaced = Object.fromEntries(
-      Object.entries(env).map(([name, value]) => [name, this.#inText(value, localOf)]),
+      Object.entries(env).map(([name, value]) => [name, this.#inText(value, localOf, portOf)]),
     );
     for (const [name, value] of Object.entries(env)) {
       const portName = name.replace(/(.)HOST(NAME)?$/, '$1PORT');
@@ -97,10 +148,14 @@ export class Wiring {
       const { host, port } = localOf(address);
       Object.assign(replaced, { [name]: host, [portName]: String(port) });
     }
-    return { words: words.map((word) => this.#inText(word, localOf)), env: replaced };
+    return { words: words.map((word) => this.#inText(word, localOf, portOf)), env: replaced };
   }
 
-  #inText(text: string, localOf: (address: Address) => Address): string {
+  #inText(
+    text: string,
+    localOf: (address: Address) => Address,
+    portOf: (address: Address) => number,
+  ): string {
     return text
       .replace(hostAndPort, (whole, scheme, host, port, at: number) => {
         const isInUrl = /:\/\/([^\s/]*@)?$/.test(text.slice(Math.max(0, at - 300), at));
@@ -113,15 +168,15 @@ export class Wiring {
       })
       .replace(/\{\{port:([\w-]+)\}\}/g, (whole, host) => {
         const address = this.#resolve(host);
-        return address === undefined ? whole : String(localOf(address).port);
+        return address === undefined ? whole : String(portOf(address));
       });
   }
 
   #resolve(host: string, port?: string): Address | undefined {
-    if (port === undefined) return this.#known.find((one) => one.host === host && !isLoopback(one));
+    if (port === undefined) return this.known.find((one) => one.host === host && !isLoopback(one));
     const address = { host, port: Number(port) };
     const names = [...ownMachinesOf(this.layout), ...dependenciesOf(this.layout).keys()].flat(2);
     if (address.port >= lowestPort && names.includes(host)) return address;
-    return this.#known.find((one) => addressName(one) === addressName(address));
+    return this.known.find((one) => addressName(one) === addressName(address));
   }
 }

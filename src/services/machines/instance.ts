@@ -175,6 +175,7 @@ export class Instance {
   async #command(instance: number): Promise<Program> {
     const { trial, services, surroundings, service, machine } = this.#parts;
     const { processes, now } = services.context;
+    const watcher = services.watcherOf?.(machine.name);
     const { program, localOf } = await trial.commands!.add({
       machine,
       name: service,
@@ -189,8 +190,10 @@ export class Instance {
       onOutput(line, incarnation) {
         trial.history.processes.said(machine.name, line);
         processes.of({ machine: machine.name, incarnation })!.printed(line, now());
+        watcher?.onOutput(line);
       },
     });
+    if (localOf === null) return program;
     return (host) => program(intercepted(host, [surroundings.advertise(localOf)]));
   }
 

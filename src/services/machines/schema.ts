@@ -41,6 +41,10 @@ export const machineSchema = z.strictObject({
   command: commandSchema.optional(),
   /** Makes the `command` a server that services depend on, such as a database. */
   server: serverSchema.optional(),
+  /** If true, the `command` is not isolated: it uses the host's network, names and /tmp. */
+  realNetwork: z.boolean().optional(),
+  /** If false, an isolated `command` gets no variables for its servers and its port. */
+  defaultEnv: z.boolean().optional(),
   /**
    * The working directory. The default is the nearest folder with a package.json above `entry`, or
    * for a `command` above the scenario.
@@ -174,7 +178,9 @@ export function machineProblems(given: HasMachines): string[] {
 function unusedFields({ machines }: HasMachines, name: string): string[] {
   const defaults: Record<string, unknown> = machineSchema.parse({});
   const { dependency, ...fields } = machines[name]!;
-  const used = dependency ? [] : ['command', 'server', 'args', 'cwd', 'env', 'envFiles'];
+  const used = dependency
+    ? []
+    : ['command', 'server', 'realNetwork', 'args', 'cwd', 'env', 'envFiles'];
   const kind = dependency ? `${dependency.kind}()` : 'a server';
   return Object.entries(fields)
     .filter(([field]) => !used.includes(field))

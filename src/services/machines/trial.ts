@@ -46,7 +46,7 @@ export interface Surroundings extends Pick<ProcessTrial, 'brokers' | 'finished'>
   /** The variables through which a real process finds the system. */
   readonly commandEnv: Readonly<Record<string, string>>;
   /** Translates the addresses that the system sends to a real process. */
-  advertise(localOf: RunningCommand['localOf']): HostSubscriber;
+  advertise(localOf: NonNullable<RunningCommand['localOf']>): HostSubscriber;
   /** Injects faults between the process and the network. */
   proxy(host: Host): HostSubscriber;
   /** For a machine that is no dependency with a protocol of its own. */

@@ -29,8 +29,9 @@ import { isUnshrunk, settle } from '../triage/settle.ts';
 import { readStore, storeFolder } from '../triage/store.ts';
 import { TimeBudget } from '../triage/time-budget.ts';
 import type { DescribedScenario } from '../workers/described.ts';
+import { HostLoad, mostRealTimeWorkers } from '../workers/host-load.ts';
 import type { JobResult } from '../workers/job.ts';
-import { runSweep } from '../workers/sweep.ts';
+import { runSweep, type Sweep } from '../workers/sweep.ts';
 import type { Workers } from '../workers/workers.ts';
 import { countsOf, shortener } from './brief.ts';
 import { identityOf } from './identity.ts';
@@ -206,7 +207,7 @@ async function runAll(
       await runSweep({
         ...sweep,
         jobs: replays.advise(sweep.jobs, mostPagesUnasked),
-        workers,
+        ...workersFor(prepared),
         repeaters,
         cancel: (worker) => sum.failed >= bail && workers.cancel(worker),
       });
@@ -214,6 +215,17 @@ async function runAll(
   } finally {
     progress.clear();
   }
+}
+
+/** Trials in real time mostly wait, so the host's load decides how many run at once. */
+function workersFor({ extents, settings, workers }: Prepared): Pick<Sweep, 'workers' | 'admit'> {
+  if (settings.namesWorkers || !extents.every(({ scenario }) => scenario.realTime))
+    return { workers };
+  const load = new HostLoad();
+  return {
+    workers: { count: mostRealTimeWorkers(), ask: workers.ask.bind(workers) },
+    admit: (running) => load.admit(running),
+  };
 }
 
 /** Where only the budget ends it, its end is no cut. */

@@ -38,6 +38,8 @@ export interface Settings {
   readonly namesSeeds: boolean;
   readonly shard: Shard | null;
   readonly workers: number;
+  /** `--workers` was given. */
+  readonly namesWorkers: boolean;
   readonly bail: number;
   /** A scenario gets no further seed if its first trials are all inconclusive. */
   readonly bailsEach: boolean;
@@ -71,6 +73,7 @@ export function settingsOf(flags: RunFlags): Settings {
     namesSeeds: flags.seed !== undefined || flags.seeds !== undefined,
     shard: shard === undefined ? null : parseShard(shard),
     workers: workers === undefined ? availableParallelism() : parseCount(workers, '--workers'),
+    namesWorkers: workers !== undefined,
     bail: bail === undefined ? Number.POSITIVE_INFINITY : parseCount(bail, '--bail'),
     bailsEach: flags.bailsEach === true,
     budget: budget === undefined ? unbounded : parseBudget(budget),

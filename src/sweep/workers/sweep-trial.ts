@@ -10,7 +10,7 @@ import { redactFor } from '../credentials.ts';
 import { makeFolder } from '../files/make-folder.ts';
 import { pageTraceName, runFolder } from '../results/output.ts';
 import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
-import { type AnyOptions, type AnyScenario, isKafka } from '../systems.ts';
+import { type AnyOptions, type AnyScenario, isKafka, isRealTime } from '../systems.ts';
 import type { Job, JobResult } from './job.ts';
 import { type TimedTrial, timedTrial } from './timed-trial.ts';
 
@@ -30,7 +30,13 @@ export async function sweepTrial(
 ): Promise<TimedTrial & Pick<JobResult, 'replay'>> {
   if (advice === undefined) return timedTrial(scenario, seed, options, true);
   // The first seed finds a plain bug, so it records everything and is printed without a replay.
-  if (seed === '1' && !options.plan && isKafka(scenario) && isCovered(scenario)) {
+  if (
+    seed === '1' &&
+    !options.plan &&
+    isKafka(scenario) &&
+    isCovered(scenario) &&
+    !isRealTime(scenario)
+  ) {
     const recorded = { ...options, callSites: true, brokerChecks: true };
     return { ...(await timedTrial(scenario, seed, recorded, true)), replay: { trace: null } };
   }

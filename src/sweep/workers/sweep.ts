@@ -23,6 +23,8 @@ export interface Sweep {
   stopped(): boolean;
   /** Asked for each busy worker after a result: true if it has ended that worker's job. */
   cancel?(worker: number): boolean;
+  /** Awaited before each job, with the number of jobs under way. */
+  admit?(running: () => number): Promise<void>;
 }
 
 /** Throws a UsageError of a job, after the jobs already under way. */
@@ -30,11 +32,14 @@ export async function runSweep(sweep: Sweep): Promise<void> {
   const queue = sweep.jobs[Symbol.iterator]();
   let refused: UsageError | null = null;
   const busy = new Set<number>();
+  const isOver = (): boolean => refused !== null || sweep.interrupted.aborted || sweep.stopped();
   const drive = async (index: number): Promise<void> => {
     for (;;) {
-      if (refused !== null || sweep.interrupted.aborted || sweep.stopped()) return;
+      if (isOver()) return;
       const { value: job, done } = queue.next();
       if (done === true) return;
+      if (sweep.admit) await sweep.admit(() => (isOver() ? 0 : busy.size));
+      if (isOver()) return;
       try {
         busy.add(index);
         const result = await runOne(sweep, index, job);

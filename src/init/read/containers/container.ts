@@ -13,7 +13,7 @@ import {
 } from '../repository.ts';
 import { parseComposeEnv } from '../variables/env-file.ts';
 
-export interface Container {
+export interface Container extends Pick<Image, 'runs' | 'copiedFromStages'> {
   readonly name: string;
   /** The folder of its compose file. */
   readonly folder: string;
@@ -84,6 +84,8 @@ export function containerOf(
         to,
       })),
     ],
+    runs: image.runs,
+    copiedFromStages: image.copiedFromStages,
     dependsOn: list(service.depends_on).map(string),
     replicas: /^\d+$/.test(replicas) ? Number(replicas) : null,
   };

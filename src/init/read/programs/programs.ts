@@ -4,6 +4,7 @@ import type { Env } from '../../../formats/shell.ts';
 import { isUserFile } from '../../../node-runtime/source/sites.ts';
 import type { Container } from '../containers/container.ts';
 import { readWorkloads } from '../containers/kubernetes.ts';
+import type { ProjectService } from '../project.ts';
 import { isInside, isPackage, type Repository, string, unique } from '../repository.ts';
 import { type Code, readCode } from './code.ts';
 import { type Launch, launchesOf, plainLaunch } from './commands.ts';
@@ -18,6 +19,9 @@ export interface Program extends Launch {
   /** From its Kubernetes manifest, if no compose file starts it. */
   readonly manifestEnv: Env;
   readonly code: Code;
+  /** Set for a real process. */
+  readonly command?: readonly string[];
+  readonly build?: ProjectService['build'];
 }
 
 export function findPrograms(repository: Repository, containers: readonly Container[]): Program[] {

@@ -44,7 +44,14 @@ function configChanges(
   });
 }
 
-export function observeAdmin(recorder: Recorder, options: AdminOptions): RequestHandlers {
+/** The topics that services have asked to create. A default replication factor counts as 1. */
+export type RequestedTopics = Map<string, { partitions: number; replicationFactor: number }>;
+
+export function observeAdmin(
+  recorder: Recorder,
+  options: AdminOptions,
+  requested: RequestedTopics,
+): RequestHandlers {
   const { view, guarantees, numPartitions } = options;
   const idOf = (topic: string): string | undefined => view.partitions.get(`${topic}-0`)?.topicId;
   const recording =
@@ -69,11 +76,14 @@ export function observeAdmin(recorder: Recorder, options: AdminOptions): Request
         })),
     ),
     CreateTopics: recording(({ topics }: CreateTopicsRequest) =>
-      topics.map(({ name: topic, numPartitions: count, assignments, configs }) => {
-        const partitions = count > 0 ? count : assignments.length || numPartitions;
-        const set = configsOf(configs.filter(({ value }) => value !== null));
-        return { does: 'create', topic, partitions, configs: set as Record<string, string> };
-      }),
+      topics.map(
+        ({ name: topic, numPartitions: count, replicationFactor, assignments, configs }) => {
+          const partitions = count > 0 ? count : assignments.length || numPartitions;
+          requested.set(topic, { partitions, replicationFactor: Math.max(1, replicationFactor) });
+          const set = configsOf(configs.filter(({ value }) => value !== null));
+          return { does: 'create', topic, partitions, configs: set as Record<string, string> };
+        },
+      ),
     ),
     DeleteTopics: recording(({ topics, topicNames }: DeleteTopicsRequest) =>
       [

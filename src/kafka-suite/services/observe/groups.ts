@@ -40,9 +40,11 @@ export function observeGroups(recorder: Recorder): RequestHandlers {
       },
     },
     onResponse: {
-      JoinGroup(request: OfGroup) {
+      JoinGroup(request: ClientRequest<JoinGroupRequest>, { memberId }: { memberId: string }) {
         const membership = membershipOf(request);
-        if (membership !== undefined) membership.isJoining = false;
+        if (membership === undefined) return;
+        membership.isJoining = false;
+        if (memberId !== '' && !request.body.groupInstanceId) membership.memberIds.add(memberId);
       },
       SyncGroup(request: ClientRequest<SyncGroupRequest>, response: SyncGroupResponse) {
         if (response.errorCode !== errorCode.none) return;
@@ -88,6 +90,7 @@ function joins(
     everTopics: new Set<string>(),
     assigned: [],
     sessionTimeoutMs: 0,
+    memberIds: new Set<string>(),
     isJoining: false,
     leftUs: null,
   };

@@ -16,7 +16,7 @@ import type { Machine } from '../../../sim/machine.ts';
 import type { World } from '../../../sim/world.ts';
 import type { History } from '../../history/history.ts';
 import type { ClusterLogs } from '../../model/partition-logs.ts';
-import { type AdminOptions, observeAdmin } from './admin.ts';
+import { type AdminOptions, observeAdmin, type RequestedTopics } from './admin.ts';
 import { observeCommits, type StartOffset } from './commits.ts';
 import { observeFetches } from './fetches.ts';
 import { observeGroups } from './groups.ts';
@@ -56,6 +56,7 @@ export class Observer {
   readonly startOffsets: StartOffset[] = [];
   /** By service, the topics that it asked for and that did not exist. */
   readonly unknownTopics = new Map<string, Set<string>>();
+  readonly requestedTopics: RequestedTopics = new Map();
   /** Decodes keys and values, once a schema registry has started. */
   codec: RecordCodec | undefined;
   readonly #options: ObserverOptions;
@@ -89,7 +90,11 @@ export class Observer {
       observeCommits(this.recorder, this.startOffsets),
       this.transactions,
       ...(keepsRecords
-        ? [this.spans, this.#otherRequests(), observeAdmin(this.recorder, this.#options)]
+        ? [
+            this.spans,
+            this.#otherRequests(),
+            observeAdmin(this.recorder, this.#options, this.requestedTopics),
+          ]
         : []),
     ];
     for (const { onRequest = {}, onResponse = {} } of all) {

@@ -14,6 +14,8 @@ export interface Membership {
   readonly everTopics: Set<string>;
   assigned: readonly string[];
   sessionTimeoutMs: number;
+  /** Of its dynamic members under the classic protocol. */
+  readonly memberIds: Set<string>;
   /** A JoinGroup request waits for its response. */
   isJoining: boolean;
   /** Null while it has not left the group, or has joined again. */

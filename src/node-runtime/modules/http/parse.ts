@@ -55,7 +55,14 @@ export class MessageParser {
       const method = HTTPParser.methods[raw.method] ?? '';
       const headers = raw.headers.slice(0, 2 * (options.maxHeadersCount ?? 1000) || undefined);
       const skip = events.onHead({ ...raw, headers, method });
-      return skip === 'upgrade' ? 2 : skip;
+      if (skip === 'upgrade') return 2;
+      // The package takes an offer to upgrade for the end of the message, also if it is ignored.
+      if (raw.upgrade && method !== 'CONNECT') {
+        const encoding = String(headersOf(raw.headers)['transfer-encoding']);
+        Object.assign(parser, { isChunked: /^chunked$/i.test(encoding) });
+        Object.assign(raw, { upgrade: false });
+      }
+      return skip;
     };
     hooks[HTTPParser.kOnBody] = (bytes: Uint8Array, offset: number, length: number) =>
       events.onBody(bytes.subarray(offset, offset + length));

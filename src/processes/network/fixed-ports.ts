@@ -1,9 +1,9 @@
-/** Loopback ports that a service has in its source, such as 9092. All instances share them. */
+/** Loopback ports that a service on the host's network has in its source, such as 9092. */
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { InvalidInputError } from '../harness/scenario/input-error.ts';
-import type { Ports } from './ports.ts';
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { Ports } from '../ports.ts';
 
 /** A trial with fixed ports holds this one, which the system frees however the trial ends. */
 const lockPort = 14_417;
@@ -24,13 +24,25 @@ export async function awaitTurn(ports: Ports, goesOn: () => void): Promise<void>
   );
 }
 
+/** The first port with a server. It connects, because macOS lets a socket bind beside a wildcard. */
+export async function servedLocally(
+  ports: Ports,
+  candidates: readonly number[],
+): Promise<number | undefined> {
+  for (const port of candidates)
+    if ((await ports.isOpen(port)) || (await ports.isOpen(port, '::1'))) return port;
+  return undefined;
+}
+
 /** Throws InvalidInputError. */
 export async function listenFixed(
   ports: Ports,
   port: number,
   accept: (socket: Socket) => void,
 ): Promise<void> {
-  const first = await ports.listen(port, accept).catch((error: Error) => error.message);
+  const first = (await servedLocally(ports, [port]))
+    ? null
+    : await ports.listen(port, accept).catch((error: Error) => error.message);
   // `localhost` can mean either address. A host need not have IPv6.
   const second = await ports.listen(port, accept, '::1').catch(() => port);
   if (first === port && second === port) return;

@@ -1,0 +1,33 @@
+/** What `init` must know of a language whose services run as real processes. */
+
+import type { Container } from '../containers/container.ts';
+import type { Repository } from '../repository.ts';
+
+/** One program of a build. */
+export interface RealLaunch {
+  /** The file that has its entry point. */
+  readonly entry: string;
+  readonly cwd: string;
+  readonly command: readonly string[];
+  /** The command that builds or installs it, if that is still to be done, and where to run it. */
+  readonly build?: { readonly command: string; readonly folder: string } | undefined;
+  /** Its manifest, configuration and source files. */
+  readonly files: readonly string[];
+  readonly name: string;
+  /** A migration, which ends before the services start. */
+  readonly isSetup?: boolean;
+  /** It may be a tool. */
+  readonly isOptional?: boolean;
+}
+
+export interface Language {
+  /** The programs of the repository, judged without containers. */
+  programs(repository: Repository): RealLaunch[];
+  /** Those that a container starts. `commands` are its simple commands, with scripts expanded. */
+  startedBy(
+    repository: Repository,
+    container: Container,
+    commands: readonly (readonly string[])[],
+    programs: readonly RealLaunch[],
+  ): RealLaunch[];
+}

@@ -1,0 +1,97 @@
+/** Decides which real processes `init` starts. It starts none without the user's consent. */
+
+import { relative } from 'node:path';
+import { createInterface } from 'node:readline/promises';
+import { commandsIn } from '../formats/shell.ts';
+import { checkCommands } from '../processes/launch.ts';
+import { isolation } from '../processes/network/availability.ts';
+import { Ports } from '../processes/ports.ts';
+import { printableLines } from '../report/printable.ts';
+import { machineSchema } from '../services/machines/schema.ts';
+import { UsageError } from '../sweep/exit.ts';
+import { addAddress, type Draft } from './draft.ts';
+
+export const realNetworkWarning =
+  'Where it cannot be isolated, a real process reaches the real network. Never give it production settings.';
+
+/** The words of `--command`. Throws a UsageError. */
+export function commandOf(line: string, cwd: string): string[] {
+  const [command] = commandsIn(line);
+  const unquoted = line.replace(/"(\\.|[^"\\])*"|'[^']*'|\\./g, '_');
+  if (command === undefined || /[;&|<>()`$*"'\n]|(^|\s)#|^\s*\w+=/.test(unquoted))
+    throw new UsageError(
+      '--command: no shell runs it: give one program with its arguments, and variables with --env',
+    );
+  const problem = whyNotStartable(command, cwd);
+  if (problem !== null) throw new UsageError(`--${problem}`);
+  return command;
+}
+
+function whyNotStartable(command: readonly string[], cwd: string): string | null {
+  try {
+    checkCommands({ machines: { it: machineSchema.parse({ command, cwd }) } });
+    return null;
+  } catch (error) {
+    return (error as Error).message.replace('machines.it.', '');
+  }
+}
+
+/** Gives a problem to each real service that is not to be started. */
+export async function prepareRealServices(
+  draft: Draft,
+  flags: { readonly real?: boolean; readonly command?: string },
+  say: (text: string) => void,
+): Promise<void> {
+  const real = draft.services.filter(({ command }) => command !== undefined);
+  const hasOthers = real.length < draft.services.length;
+  for (const service of real) {
+    const { build, command, cwd } = service;
+    const place = build && (relative(draft.project.root, build.folder) || "the project's root");
+    const problem = build
+      ? `It is not built: ${command!.join(' ')}`
+      : whyNotStartable(command!, cwd);
+    if (problem === null) continue;
+    service.problem = problem;
+    service.isOptional ||= hasOthers;
+    if (build) service.remedy = `Run \`${build.command}\` in ${place}, and then init --real.`;
+  }
+  const ready = real.filter(({ problem }) => problem === undefined);
+  if (ready.length === 0) return;
+  const available = await isolation();
+  const lines = [
+    'These run as real processes:',
+    ...ready.map(({ name, command }) => `  ${name}: ${command!.join(' ')}`),
+    'whyNot' in available
+      ? `They can reach the real network, because ${available.whyNot}. Never give them production settings.`
+      : 'Each is isolated, and reaches only the simulated network.',
+  ];
+  say(printableLines(`${lines.join('\n')}\n`));
+  if (!(flags.real || flags.command !== undefined || (await isConfirmed('Start them?')))) {
+    for (const service of ready) {
+      service.problem = 'It is a real process, and was not started.';
+      service.remedy = 'Run init --real, which starts it to find its topics, inputs and flows.';
+      service.isOptional ||= hasOthers;
+    }
+    return;
+  }
+  say('Watching them takes a few minutes.\n\n');
+  if (!('whyNot' in available)) {
+    // Their own settings then work as they are.
+    if (flags.command === undefined) for (const service of ready) service.defaultEnv = false;
+    return;
+  }
+  // It stays in the scenario only if a service uses it.
+  const ports = new Ports();
+  if (await ports.listen(9092)) addAddress(draft, 'cluster', 'localhost:9092');
+  await ports.close();
+}
+
+async function isConfirmed(question: string): Promise<boolean> {
+  if (!process.stdin.isTTY || !process.stdout.isTTY) return false;
+  const terminal = createInterface({ input: process.stdin, output: process.stdout });
+  terminal.setPrompt(`${question} [y/N] `);
+  terminal.prompt();
+  const { value = '' } = await terminal[Symbol.asyncIterator]().next();
+  terminal.close();
+  return /^y/i.test(value.trim());
+}

@@ -1,0 +1,175 @@
+/**
+ * The Linux namespaces of one instance. Its only link leads to a second network namespace, the
+ * gateway, which has every other address and no further link. With loopback alone, a service that
+ * listens on port 8080 of all addresses could not reach another on that port.
+ *
+ * In both, a port does not respond until it is allowed, not even with a reset. A connection to an
+ * unexpected port therefore waits in the socket table, where it can be seen and then served.
+ */
+
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import { join } from 'node:path';
+import type { Address } from '../../host/network.ts';
+import { findProgram } from '../launch.ts';
+import { scriptCommand, type Workspace } from '../workspace.ts';
+import { Agent } from './agent.ts';
+import { mountsOf } from './mounts.ts';
+
+const [gatewayAddress, ownAddress] = ['198.19.255.1', '198.19.255.2'];
+/** The ports from here on are for outgoing connections. */
+export const firstClientPort = 61_000;
+const headerBytes = 300;
+
+/** Root needs no user namespace, and would lose its other users in one. */
+export type Privilege = 'root' | 'user';
+
+export interface NamespaceParts {
+  readonly workspace: Workspace;
+  readonly privilege: Privilege;
+  readonly machine: string;
+  /** The paths that the process needs, and settings that may contain some. */
+  readonly texts: readonly string[];
+  onConnect(address: Address, socket: Socket): void;
+}
+
+export class Namespace {
+  gateway!: Agent;
+  /** It serves the process's loopback addresses, and connects to its ports. */
+  inner!: Agent;
+  readonly #parts: NamespaceParts;
+  readonly #folder: string;
+  readonly #server: Server = createServer((socket) => this.#accept(this.#own(socket)));
+  readonly #sockets = new Set<Socket>();
+
+  constructor(parts: NamespaceParts) {
+    this.#parts = parts;
+    this.#folder = parts.workspace.numberedFolder();
+  }
+
+  /** Throws the error of the command that failed. Call `close` in either case. */
+  async start(): Promise<void> {
+    const { workspace, privilege, machine, texts } = this.#parts;
+    const [outbound, inbound] = [join(this.#folder, 'out'), join(this.#folder, 'in')];
+    await new Promise<void>((done, fail) => this.#server.on('error', fail).listen(outbound, done));
+    const [ipPath, unshare] = [tool('ip'), tool('unshare')];
+    const ip = (words: string): string => line([ipPath, ...words.split(' ')]);
+    const agent = scriptCommand('namespace-agent.js');
+    const script = (lines: readonly string[], ...args: string[]): string[] => {
+      const text = ['set -e', ip('link set lo up'), ...lines, `exec ${line([...agent, ...args])}`];
+      return ['/bin/sh', '-c', text.join('\n')];
+    };
+    // A kernel without these rules refuses an unexpected port at once, and its name is not known.
+    const silent = (family: string, lastPort: number): string =>
+      ['add pref 100 lookup local', 'del pref 0']
+        .concat(`add pref 50 iif lo ipproto tcp sport 1-${lastPort} blackhole`)
+        .map((rule) => ip(`${family} rule ${rule}`))
+        .join(' && ');
+    const gateway = [
+      // A small socket table of its own is quicker to read.
+      optional(setting('tcp_child_ehash_entries', '1024')),
+      optional(silent('-4', 65_534)),
+    ];
+    this.gateway = new Agent([
+      unshare,
+      privilege === 'root' ? '-n' : '-rn',
+      ...script(
+        [ip(`address add ${gatewayAddress}/32 dev lo`), ...gateway],
+        ...['gateway', ipPath, outbound, gatewayAddress],
+      ),
+    ]);
+    await this.gateway.acknowledged();
+    const inGateway = (words: string): string => `${line(this.#entering('-n'))} ${ip(words)}`;
+    const [tmp, run, etc] = ['tmp', 'run', 'etc'].map((one) =>
+      workspace.folder(`${machine}.${one}`),
+    ) as [string, string, string];
+    const mounts = mountsOf({
+      folders: { tmp, run, etc },
+      machine,
+      nameServer: gatewayAddress,
+      texts: [...texts, ...agent, workspace.directory],
+    });
+    const clientPorts = setting('ip_local_port_range', `${firstClientPort} 65534`);
+    const inner = [
+      ip(`link add eth0 type veth peer name eth0 netns ${this.gateway.pid}`),
+      ip(`address add ${ownAddress}/30 dev eth0`),
+      ip('link set eth0 up'),
+      ip(`route add default via ${gatewayAddress}`),
+      inGateway('link set eth0 up'),
+      inGateway(`route add ${ownAddress}/32 dev eth0 table local`),
+      inGateway('route add local default dev lo'),
+      optional(setting('ip_unprivileged_port_start', '0')),
+      optional(setting('tcp_tw_reuse', '1')),
+      optional([clientPorts, ...['-4', '-6'].map((one) => silent(one, firstClientPort - 1))]),
+      ...mounts.map((words) => line([tool('mount'), '-n', ...words])),
+    ];
+    this.inner = new Agent([
+      ...this.#entering('-n', ...this.#user),
+      ...[unshare, '-nm'],
+      ...script(inner, 'inner', ipPath, outbound, inbound),
+    ]);
+    await this.inner.acknowledged();
+  }
+
+  /** The command line that runs `words` inside, as the present user. It forks no process. */
+  enter(words: readonly string[], cwd: string): string[] {
+    const ids = [`--map-user=${process.getuid!()}`, `--map-group=${process.getgid!()}`];
+    return [
+      ...[tool('nsenter'), '-t', String(this.inner.pid), '-n', '-m', ...this.#user],
+      ...[tool('unshare'), ...(this.#user.length > 0 ? ids : []), `--wd=${cwd}`, '--'],
+      ...words,
+    ];
+  }
+
+  /** Connects to a loopback address inside. */
+  connect({ host, port }: Address): Socket {
+    const socket = this.#own(connect(join(this.#folder, 'in')));
+    socket.write(`${host} ${port}`.padEnd(headerBytes));
+    return socket;
+  }
+
+  async close(): Promise<void> {
+    for (const socket of this.#sockets) socket.destroy();
+    this.#server.close();
+    await Promise.all([this.inner?.close(), this.gateway?.close()]);
+  }
+
+  get #user(): string[] {
+    return this.#parts.privilege === 'root' ? [] : ['-U', '--preserve-credentials'];
+  }
+
+  #entering(...flags: string[]): string[] {
+    return [tool('nsenter'), '-t', String(this.gateway.pid), ...flags];
+  }
+
+  #accept(socket: Socket): void {
+    const readHeader = (): void => {
+      const header: Buffer | null = socket.read(headerBytes);
+      if (header === null) return;
+      socket.off('readable', readHeader);
+      const [host, port] = String(header).trim().split(' ');
+      this.#parts.onConnect({ host: host!, port: Number(port) }, socket);
+    };
+    socket.on('readable', readHeader);
+  }
+
+  #own(socket: Socket): Socket {
+    this.#sockets.add(socket);
+    // `close` follows an error.
+    return socket.on('error', () => {}).on('close', () => this.#sockets.delete(socket));
+  }
+}
+
+function tool(name: string): string {
+  const path = findProgram(name, '/', `${process.env.PATH}:/usr/bin:/usr/sbin:/bin:/sbin`);
+  if (path !== undefined) return path;
+  throw new Error(`${name} is missing: install ${name === 'ip' ? 'iproute2' : 'util-linux'}`);
+}
+
+const line = (words: readonly string[]): string =>
+  words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
+
+const setting = (name: string, value: string): string =>
+  `echo '${value}' >/proc/sys/net/ipv4/${name}`;
+
+const optional = (commands: string | readonly string[]): string =>
+  `{ ${[commands].flat().join(' && ')}; } 2>/dev/null || :`;
