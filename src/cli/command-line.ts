@@ -97,7 +97,7 @@ function addTrials(ordeal: Command, done: Done): void {
     .option('--resume', 'continue an interrupted run')
     .option('--watch', 'rerun when a file in the current directory changes')
     .addOption(
-      single('-j, --workers <count>', 'number of worker processes (default: one per core)'),
+      single('-j, --workers <count>', 'number of worker processes (default: one per core, or by load for real processes)'),
     )
     .addOption(single('--bail <count>', 'stop after <count> failures'))
     .option('--verify', 'check determinism: run each seed again in another process and compare')

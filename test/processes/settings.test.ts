@@ -7,6 +7,7 @@ import { batched } from '../../src/processes/process-group.ts';
 import { Wiring } from '../../src/services/commands/wiring.ts';
 import { EffectFaults } from '../../src/services/faults/effect-faults.ts';
 import { Kernel } from '../../src/sim/kernel.ts';
+import { hasRoom } from '../../src/sweep/workers/host-load.ts';
 import { id, script } from '../kafka-suite/services/kit.ts';
 import { billing } from './kit.ts';
 
@@ -113,7 +114,7 @@ describe('a slow host', () => {
   it.each([
     [1_000, 'pass fail fail fail'],
     [3_000, 'pass inconclusive inconclusive fail'],
-    [9_000, 'inconclusive inconclusive inconclusive inconclusive'],
+    [9_000, 'inconclusive inconclusive inconclusive fail'],
   ])('with a stall of %i ms uses no virtual time, and gives: %s', (stallMs, verdicts) => {
     const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
     const [pacer, after] = [new Pacer(new Kernel(null)), vi.fn()];
@@ -123,3 +124,24 @@ describe('a slow host', () => {
     expect(results.map((one) => inRealTime(one, pacer.strain(0)).verdict).join(' ')).toBe(verdicts);
   });
 });
+
+it.each([
+  ['dropped', 'killed', 'fail'],
+  ['commit-before-output', 'commit', 'fail'],
+  ['dropped', 'commit', 'inconclusive'],
+  ['unprocessed', 'killed', 'inconclusive'],
+])('on a host that is far behind, a loss that is %s after a %s is a %s', (cause, did, verdict) => {
+  const evidence = [{ is: 'service', did }];
+  const violations = [{ property: 'flow-at-least-once', about: { cause }, evidence }];
+  const strain = { level: 'behind', reason: 'late' };
+  expect(inRealTime({ verdict: 'fail', violations }, strain).verdict).toBe(verdict);
+});
+
+it.each([
+  [0.1, 1, 4e9, true],
+  [0.4, 1, 4e9, false],
+  [0.4, 8, 4e9, true],
+  [0.1, 1, 5e8, false],
+])('at a load of %d from %d trials, with %d bytes free, starts another: %s', (...given) =>
+  expect(hasRoom(...given)).toBe(given[3]),
+);

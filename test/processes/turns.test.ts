@@ -8,7 +8,7 @@ const given = (BUG) => ({
   faults: { service: {} },
 });
 
-// The session timeout is longer than the trial, so the group goes on only if dead members are removed.
+// The session timeout outlasts the trial, so the group goes on only if dead members are removed.
 it('crashes a real process after each of its writes in the first seed', async () => {
   const [correct, buggy] = [await trial(given('')), await trial(given('1'))];
   expect(correct.result).toMatchObject({

@@ -22,6 +22,6 @@ for command in 'npx ordeal' 'deno x ordeal' 'bun run --bun ordeal'; do
   jobs+=($!)
 done
 status=0
-BUG=1 check bug 'was the last to have it, and committed the offset' npx ordeal run --runs 10 --bail 1 -j 1 || status=1
+BUG=1 check bug 'was the last to have it, and committed the offset' npx ordeal run --seed 1 || status=1
 for job in "${jobs[@]}"; do wait "$job" || status=1; done
 exit $status

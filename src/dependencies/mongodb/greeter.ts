@@ -1,5 +1,4 @@
 /** The commands that the simulated machine handles itself: discovery, logins and users. */
-import { unescape as decoded } from 'node:querystring';
 import type { Host } from '../../host/host.ts';
 import { readEnvFiles } from '../../node-runtime/process/env-files.ts';
 import type { DependencyTrial } from '../../services/dependency.ts';
@@ -90,7 +89,8 @@ export class Greeter {
     const all = Object.entries(command ? { ...readEnvFiles(envFiles), ...env } : {}).flatMap(
       ([name, value]) => {
         const inUrl = /^mongodb:\/\/[^:/]*:(.*)@/.exec(value)?.[1];
-        return inUrl === undefined ? (/PASS|PWD/i.test(name) ? value : []) : decoded(inUrl);
+        if (inUrl === undefined) return /PASS|PWD/i.test(name) ? value : [];
+        return new URLSearchParams(`p=${inUrl.replace(/[+&]/g, encodeURIComponent)}`).get('p')!;
       },
     );
     return [...new Set(all)].slice(0, 8);

@@ -1,7 +1,7 @@
 /**
  * Accepts any user and password. SCRAM makes a server prove that it knows the password, so this
- * takes the key that the client has just derived from it. For a real process, it tries the passwords
- * in the scenario. The real server sees no credentials.
+ * takes the key that the client has just derived from it. For a real process, it tries the
+ * passwords in the scenario. The real server sees no credentials.
  */
 import { hmac } from '@noble/hashes/hmac.js';
 import { md5, sha1 } from '@noble/hashes/legacy.js';

@@ -27,6 +27,9 @@ export function requestsIn(types: Types, sources: readonly string[]): Request[] 
   ]);
 }
 
+const requestParameter =
+  /@RequestParam(?:\((?:[^)"]*?(?<!Value ?= ?)"(\w+)")?[^)]*\))?\s+(?:final )?([\w<>]+)\s+(\w+)/g;
+
 function springRequests(types: Types, source: string): Request[] {
   const [head = '', ...body] = source.split(/\bclass [A-Z]/);
   const literal = (text: string): string =>
@@ -41,11 +44,10 @@ function springRequests(types: Types, source: string): Request[] {
       /@RequestBody(?:\([^)]*\))?\s+(?:@\w+\s+|final\s+)*([\w.]+(?:<.*?>)?)(?:: *(\w+))?/.exec(
         signature,
       ) ?? [];
-    const query = [
-      ...signature.matchAll(
-        /@RequestParam(?:\((?:[^)"]*?(?<!Value ?= ?)"(\w+)")?[^)]*\))?\s+(?:final\s+)?([\w<>]+)\s+(\w+)/g,
-      ),
-    ].map(([, stated, type, own]) => [stated ?? own!, sampleOf(types, type!, stated ?? own)]);
+    const query = [...signature.matchAll(requestParameter)].map(([, stated, type, own]) => [
+      stated ?? own!,
+      sampleOf(types, type!, stated ?? own),
+    ]);
     return {
       method: method.toUpperCase(),
       path: pathOf(prefix, literal(text)),

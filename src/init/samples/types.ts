@@ -1,5 +1,6 @@
 /** Sample values from the classes and structs that Java, Kotlin, Python and Go sources declare. */
 
+import { anyOf } from '../../base/patterns.ts';
 import { formats, valueFor } from './values.ts';
 
 interface Field {
@@ -52,6 +53,13 @@ const pythonFields = (body: string): Field[] =>
     type: type!,
   }));
 
+/** A local variable is indented further, and has no modifier. */
+const javaField = new RegExp(
+  String.raw`^(?: {1,4}|\t|\s*(?=private|protected)) ?(?:(?:private|protected|public|final)\s+)*` +
+    String.raw`(?!return|package|import|throw)([\w.]+(?:<.*>|\[\])?)\s+([\w-]+)\s*[;=]`,
+  'gm',
+);
+
 /** `rest` follows the name of the type. A database assigns the fields that are left out. */
 function javaFields(rest: string): Field[] {
   const text = rest
@@ -64,19 +72,16 @@ function javaFields(rest: string): Field[] {
   if (kotlin.length > 0) return kotlin.map(([, name, type]) => ({ name: name!, type: type! }));
   const declared = header
     ? `${header},`.matchAll(/([\w.]+(?:<.*?>|\[\])?)\s+([\w-]+)\s*,/g)
-    : text.matchAll(
-        /^(?: {1,4}|\t|\s*(?=private|protected)) ?(?:(?:private|protected|public|final)\s+)*(?!return|package|import|throw)([\w.]+(?:<.*>|\[\])?)\s+([\w-]+)\s*[;=]/gm,
-      );
+    : text.matchAll(javaField);
   return [...declared].map(([, type, name]) => ({ name: name!, type: type! }));
 }
 
 /** A value of `type`, for a field called `name`. */
 export function sampleOf(types: Types, type: string, name = '', depth = 0): unknown {
-  const item =
-    /^\*?\[\](.+)|^(?:Optional\[)?(?:List|list|Set|set|Collection|Sequence)[<[](.+)[>\]]|^(.+)\[\]$/
-      .exec(type.trim())
-      ?.slice(1)
-      .find(Boolean);
+  const item = /^\*?\[\](.+)|^(?:Optional\[)?(?:[Ll]ist|[Ss]et|Collection)[<[](.+)[>\]]|^(.+)\[\]$/
+    .exec(type.trim())
+    ?.slice(1)
+    .find(Boolean);
   if (item !== undefined)
     return depth < mostDepth ? [sampleOf(types, item, name.replace(/s$/, ''), depth + 1)] : [];
   if (/^(Map|map|Dict|dict)\b/.test(type)) return {};
@@ -102,11 +107,8 @@ export function sampleOf(types: Types, type: string, name = '', depth = 0): unkn
   if (has(/^(LocalDate|date)$/)) return formats.date;
   if (has(/^LocalDateTime$/)) return formats.datetime!.slice(0, 19);
   if (has(/^(Time|Instant|Date|Timestamp|\w+DateTime|datetime)$/)) return formats.datetime;
-  return has(/^str(ing)?$/i) && typeof guess === 'object'
-    ? 'sample'
-    : has(/^str(ing)?$/i)
-      ? String(guess)
-      : guess;
+  if (!has(/^str(ing)?$/i)) return guess;
+  return typeof guess === 'object' ? 'sample' : String(guess);
 }
 
 /** The values that code may parse: those of the types that it names, or one with the keys it reads. */
@@ -124,5 +126,7 @@ export function bodiesIn(types: Types, code: string): unknown[] {
   ];
 }
 
-const notData =
-  /(service|controller|handlers?|repo(sitory)?|server|config\w*|settings|producer|consumer|client|listener|response|app(lication)?|store|api|impl)$/i;
+const notData = anyOf(
+  /(service|controller|handlers?|repo(sitory)?|server|config\w*|settings|app(lication)?)$/i,
+  /(producer|consumer|client|listener|response|store|api|impl)$/i,
+);

@@ -24,7 +24,7 @@ export async function awaitTurn(ports: Ports, goesOn: () => void): Promise<void>
   );
 }
 
-/** The first port with a server. It connects, because macOS lets a socket bind beside a wildcard. */
+/** The first port with a server. It connects, because macOS can bind beside a wildcard listener. */
 export async function servedLocally(
   ports: Ports,
   candidates: readonly number[],

@@ -1,4 +1,4 @@
-/** The main packages of Go modules. Each runs from a binary that names it in its build information. */
+/** The main packages of Go modules. Each runs from a binary whose build information names it. */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix, relative } from 'node:path';

@@ -1,0 +1,215 @@
+import { chmodSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { readProject } from '../../src/init/read/read-project.ts';
+import { recordIn, requestsIn } from '../../src/init/samples/handlers.ts';
+import { typesIn } from '../../src/init/samples/types.ts';
+import { projectOf, read } from './fixture.ts';
+
+const servers = { kafka: { image: 'apache/kafka' }, db: { image: 'postgres:17' } };
+const compose = (services) => ({ 'compose.yml': { services: { ...servers, ...services } } });
+const summary = ({ services }) =>
+  services.map(({ name, cwd, command }) => `${name} in ${cwd}: ${command.join(' ')}`);
+
+describe('Java', () => {
+  const module = (name, dependencies) => ({
+    [`${name}/pom.xml`]: dependencies,
+    [`${name}/src/main/java/com/example/App.java`]: '@SpringBootApplication class App {}',
+  });
+  const files = {
+    'pom.xml': '<modules/>',
+    ...module('orders', 'spring-kafka org.postgresql flyway-core'),
+    ...module('billing', 'spring-kafka org.postgresql'),
+    ...module('gateway', 'spring-cloud-gateway'),
+    'orders/target/orders-1.jar': 'with its dependencies',
+    'orders/target/orders-1-sources.jar': 'the largest of all of these files',
+    'orders/src/main/resources/db/migration/V1__init.sql': 'create table orders (id int)',
+    'billing/schema.sql': 'create table bills (id int)',
+    'docker/Dockerfile':
+      'FROM eclipse-temurin\nCOPY orders/target/*.jar app.jar\nCMD java -Xmx1g -Dmode=docker -jar app.jar --debug',
+    ...compose({
+      api: {
+        build: { context: '.', dockerfile: 'docker/Dockerfile' },
+        environment: { KAFKA: 'kafka:9092', DB_PASSWORD: 'hunter22' },
+      },
+    }),
+  };
+
+  it('runs each module that uses a server, as its container does', () => {
+    const project = read(files);
+    expect(summary(project)).toEqual([
+      'api in orders: java -XX:TieredStopAtLevel=1 -Dmode=docker -jar target/orders-1.jar --debug',
+      'billing in billing: java -XX:TieredStopAtLevel=1 -jar target/billing.jar',
+    ]);
+    const [api, billing] = project.services;
+    expect(api.env).toEqual({ KAFKA: 'kafka:9092', DB_PASSWORD: expect.stringMatching(/^place/) });
+    expect([api.build, billing.build.command]).toEqual([undefined, 'mvn -DskipTests package']);
+    expect(project.obstacles).toEqual([]);
+  });
+
+  it("leaves Flyway's migrations to the service", () => {
+    const { migrations } = read(files).servers.find(({ kind }) => kind === 'postgres');
+    expect(migrations.map(({ path }) => path)).not.toContain(
+      'orders/src/main/resources/db/migration',
+    );
+  });
+
+  it("names Gradle's wrapper", () => {
+    const { services } = read({
+      gradlew: '',
+      'build.gradle.kts': 'spring-kafka',
+      'src/main/kotlin/App.kt': 'fun main() {}',
+    });
+    expect(services[0].build.command).toBe('./gradlew assemble');
+  });
+});
+
+describe('Python', () => {
+  it('follows the start script to the migration and the server', () => {
+    const project = read({
+      'api/requirements.txt': 'aiokafka\nasyncpg',
+      'api/.venv/bin/uvicorn': '',
+      'api/.venv/bin/alembic': '',
+      'api/alembic.ini': '',
+      'api/app/main.py': 'app = FastAPI()',
+      'api/tool.py': 'if __name__ == "__main__": pass',
+      'api/start.sh': 'alembic upgrade head\nexec uvicorn app.main:app --port $PORT --reload',
+      'api/Dockerfile':
+        'FROM python\nWORKDIR /srv\nENV PORT=80 PYTHONPATH=/srv/app\nCOPY . .\nCMD ["sh", "./start.sh"]',
+      ...compose({ api: { build: 'api' } }),
+    });
+    expect(summary(project)).toEqual([
+      'api-setup in api: .venv/bin/alembic upgrade head',
+      'api in api: .venv/bin/uvicorn app.main:app --port 80',
+    ]);
+    expect(project.services[1]).toMatchObject({
+      env: { PYTHONPATH: './app' },
+      uses: ['kafka', 'postgres'],
+    });
+  });
+
+  it('finds programs that no container starts', () => {
+    const project = read({
+      'requirements.txt': 'kafka-python',
+      'venv/bin/python3': '',
+      'venv/bin/uvicorn': '',
+      'shop/api.py': 'from shop.db import save\napp = FastAPI()',
+      'shop/db.py': 'def save(): pass',
+      'worker.py': 'for message in consumer:\n  pass',
+    });
+    expect(project.services.map(({ command }) => command.join(' '))).toEqual([
+      'venv/bin/python3 worker.py',
+      'venv/bin/uvicorn shop.api:app',
+    ]);
+  });
+});
+
+describe('Go', () => {
+  const main = (imported) => `package main\nimport "${imported}"\nfunc main() {}`;
+  const image = (name) => ({
+    build: { context: '.', args: { NAME: name } },
+    command: ['-verbose'],
+  });
+
+  it('matches containers to main packages, and binaries by their build information', () => {
+    const { root, services } = projectOf({
+      'go.mod': 'module example.com/shop',
+      'cmd/api/main.go': main('example.com/shop/events'),
+      'cmd/worker/main.go': main('github.com/jackc/pgx/v5'),
+      'events/events.go': 'package events\nimport "github.com/segmentio/kafka-go"',
+      Dockerfile:
+        'FROM golang\nARG NAME\nRUN CGO_ENABLED=0 go build -o /app ./cmd/$NAME\nFROM scratch\nENTRYPOINT ["/app"]',
+      ...compose({ front: image('api'), back: image('worker') }),
+    });
+    expect(services.map(({ name, uses, build }) => [name, uses, build.command])).toEqual([
+      ['front', ['kafka'], 'go build -o bin/api ./cmd/api'],
+      ['back', ['postgres'], 'go build -o bin/worker ./cmd/worker'],
+    ]);
+    writeFileSync(join(root, 'any-name'), '\0path\texample.com/shop/cmd/worker\n');
+    chmodSync(join(root, 'any-name'), 0o755);
+    const [front, back] = readProject(root).services;
+    expect([front.command, back.command, back.build]).toEqual([
+      ['bin/api', '-verbose'],
+      ['./any-name', '-verbose'],
+      undefined,
+    ]);
+  });
+});
+
+describe('samples from sources', () => {
+  const requests = (...sources) => requestsIn(typesIn(sources), sources);
+  const order = `package com.shop;
+@Entity public class Order {
+    @Id @GeneratedValue(strategy = IDENTITY) private Long id;
+    private static final long serialVersionUID = 1L;
+    @JsonProperty("customer_name") private String name;
+    @Size(min = 1, message = "a (b)") private List<Line> lines = new ArrayList<>();
+    private Status status;
+    public String name() {
+        String local = name;
+        return local;
+    }
+    public record Line(@NotNull UUID sku, int quantity) {}
+    enum Status { NEW, PAID }
+}`;
+  const body = {
+    customer_name: 'sample',
+    lines: [{ sku: expect.stringMatching(/^[\da-f-]{36}$/), quantity: 1 }],
+    status: 'NEW',
+  };
+
+  it("reads Spring's routes", () => {
+    const controller = `@RestController @RequestMapping("/api/orders")
+public class Orders {
+    @PostMapping(consumes = "application/json")
+    public void create(@Valid @RequestBody Order order) {
+    }
+    @PutMapping(value = "/{id}/pay")
+    public void pay(@PathVariable long id,
+        @RequestParam("amount") int cents, @RequestParam String note) {
+    }
+}`;
+    expect(requests(controller, order)).toEqual([
+      { method: 'POST', path: '/api/orders', body, query: {} },
+      { method: 'PUT', path: '/api/orders/:id/pay', query: { amount: 10, note: 'sample' } },
+    ]);
+  });
+
+  it('reads the record of a listener, with the header that Spring needs', () => {
+    const sources = [order, 'JsonDeserializer', '@KafkaListener(topics = "a") void on(Order o) {}'];
+    expect(recordIn(typesIn(sources), sources, 'a')).toEqual({
+      body,
+      headers: { __TypeId__: 'com.shop.Order' },
+    });
+  });
+
+  it('reads Go routes with each prefix', () => {
+    const source = `type newOrder struct {
+\tID    string \`json:"id"\`
+\tTotal float64 \`json:"total,omitempty"\`
+\tSeen  bool \`json:"-"\`
+}
+func routes() {
+\tr.Group("/v1").POST("/orders", h.Create)
+}
+func (h *Handler) Create(c *gin.Context) {
+\tvar given newOrder
+}`;
+    expect(requests(source)).toEqual(
+      ['/orders', '/v1/orders'].map((path) => ({
+        method: 'POST',
+        path,
+        body: { id: '1', total: 10 },
+      })),
+    );
+  });
+
+  it('reads the keys that Python code uses', () => {
+    const source = `@app.route('/pay/<int:id>', methods=['POST'])
+def pay(id):
+    send(request.json['amount'], request.json.get("email"), os.environ['topic'])`;
+    expect(requests(source)).toEqual([
+      { method: 'POST', path: '/pay/:id', body: { amount: 10, email: 'user@example.com' } },
+    ]);
+  });
+});
