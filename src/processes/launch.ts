@@ -39,7 +39,8 @@ export function pathsOf({ words, env }: Launch, cwd: string): string[] {
   const upFrom = (folder: string): string[] =>
     folder === dirname(folder) ? [] : [folder, ...upFrom(dirname(folder))];
   const files = [
-    ...[cwd, findProgram(words[0]!, cwd, env.PATH) ?? cwd],
+    ...upFrom(cwd),
+    ...upFrom(findProgram(words[0]!, cwd, env.PATH) ?? cwd),
     ...words.map((word) => resolve(cwd, word)),
     ...upFrom(cwd).map((folder) => join(folder, 'node_modules')),
   ].filter((path) => existsSync(path));

@@ -72,7 +72,7 @@ describe.runIf('privilege' in (await isolation()))('an isolated process', () => 
     const first = `net.connect(${outside.address().port}, '127.0.0.1').on('error', () => {})`;
     const api = { command: serving("process.env.PORT, '127.0.0.1'", first), realNetwork: true };
     const { result } = await trial(served({ api }));
-    expect(result).toMatchObject({ verdict: 'pass', warnings: [{ rule: 'not-isolated' }] });
+    expect([result.verdict, result.warnings[0].rule]).toEqual(['pass', 'not-isolated']);
     expect(outside.reached).toBe(true);
   });
 

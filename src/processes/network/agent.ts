@@ -13,7 +13,7 @@ export class Agent {
   constructor([program, ...args]: readonly string[]) {
     this.#child = spawn(program!, args, {
       detached: true,
-      env: { ...process.env, NODE_OPTIONS: '', LC_ALL: 'C' },
+      env: { ...process.env, NODE_OPTIONS: '', LC_ALL: 'C', DENO_NO_UPDATE_CHECK: '1' },
     });
     this.#closed = once(this.#child, 'close').catch(String);
     this.#child.stdin.on('error', () => {});
