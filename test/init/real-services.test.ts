@@ -73,7 +73,8 @@ describe('Python', () => {
       'api/alembic.ini': '',
       'api/app/main.py': 'app = FastAPI()',
       'api/tool.py': 'if __name__ == "__main__": pass',
-      'api/start.sh': 'alembic upgrade head\nexec uvicorn app.main:app --port $PORT --reload',
+      'api/start.sh':
+        'alembic upgrade head\nexec uvicorn app.main:app --port $PORT --reload --reload-dir $(pwd)/app',
       'api/Dockerfile':
         'FROM python\nWORKDIR /srv\nENV PORT=80 PYTHONPATH=/srv/app\nCOPY . .\nCMD ["sh", "./start.sh"]',
       ...compose({ api: { build: 'api' } }),
@@ -86,6 +87,17 @@ describe('Python', () => {
       env: { PYTHONPATH: './app' },
       uses: ['kafka', 'postgres'],
     });
+  });
+
+  it('reads the template of a .env file that the image copies from another folder', () => {
+    const { services } = read({
+      '.env.example': 'BROKERS=kafka:9092',
+      'worker/requirements.txt': 'aiokafka',
+      'worker/main.py': 'import aiokafka',
+      Dockerfile: 'FROM python\nWORKDIR /app\nCOPY worker .\nCOPY .env .\nCMD python main.py',
+      ...compose({ worker: { build: '.' } }),
+    });
+    expect(services[0].envFiles).toEqual(['.env.example']);
   });
 
   it('finds programs that no container starts', () => {
@@ -133,6 +145,17 @@ describe('Go', () => {
       ['./any-name', '-verbose'],
       undefined,
     ]);
+  });
+
+  it('does not read a binary as a start script', () => {
+    const { obstacles } = read({
+      'go.mod': 'module example.com/shop',
+      'main.go': main('github.com/segmentio/kafka-go'),
+      server: `\x7fELF${'\0'.repeat(3_000_000)}`,
+      Dockerfile: 'FROM golang\nCOPY . .\nRUN go build -o server .\nCMD ["./server"]',
+      ...compose({ app: { build: '.' } }),
+    });
+    expect(obstacles).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** Bounded access to the files of a project. A file that cannot be parsed becomes an obstacle. */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
 import { parseDocument, visit } from 'yaml';
@@ -79,6 +79,11 @@ export class Repository {
     return text.replace(/\p{Cs}/gu, '\ufffd');
   }
 
+  /** The text of a program. Empty if it is compiled. */
+  script(path: string): string {
+    return isFile(path) && attempt(() => isBinary(path)) ? '' : this.text(path);
+  }
+
   /** A JSON or YAML file. Empty if it is missing or invalid. */
   data(path: string): Fields {
     if (!this.#parsed.has(path)) this.#parsed.set(path, fields(this.#parse(path)));
@@ -134,6 +139,18 @@ export class Repository {
     );
     return undefined;
   }
+}
+
+/** Whether a file starts as an ELF or Mach-O program does. */
+function isBinary(path: string): boolean {
+  const start = Buffer.alloc(4);
+  const file = openSync(path, 'r');
+  try {
+    readSync(file, start);
+  } finally {
+    closeSync(file);
+  }
+  return /^(7f454c46|cffaedfe|cafebabe)$/.test(start.toString('hex'));
 }
 
 interface Parsed {

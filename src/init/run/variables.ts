@@ -6,9 +6,12 @@ import { guess, settingFor } from '../read/variables/guess.ts';
 import { token } from '../samples/values.ts';
 import type { Session } from './session.ts';
 
+/** A name without an underscore counts only in quotes or as `${NAME}`. */
+const variableName = /\b[A-Z][A-Z\d]*(_[A-Z\d]+)+\b|\bPORT\b|(?<=['"{])[A-Z]{3,}(?=['"}])/g;
+
 /** Packages read many more, such as DEBUG. Those count only if `error` names them. */
 export function unsetOf(session: Session, service: DraftService, error = ''): string[] {
-  const named: string[] = error.match(/\b[A-Z][A-Z\d]*(_[A-Z\d]+)+\b|\bPORT\b/g) ?? [];
+  const named: string[] = error.match(variableName) ?? [];
   const { unset, isSet } = session.watcher.variablesOf(service.name);
   // A validator may have read a copy of the environment.
   const inCode = [...unset, ...named].filter((name) => session.mentions(name));
@@ -34,7 +37,7 @@ export function supplyVariables(session: Session, service: DraftService, error: 
     names: new Set([...unset, ...Object.keys(service.env)]),
   };
   const known = unset.filter((name) => guess(name, guessing) !== undefined);
-  const isDemanded = /requir|missing|must|not (defined|set)|invalid/i.test(error);
+  const isDemanded = /requir|missing|must|not (defined|set|resolve)|invalid/i.test(error);
   const isHinted = (name: string): boolean =>
     name
       .split('_')

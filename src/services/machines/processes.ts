@@ -103,7 +103,7 @@ export abstract class ServiceProcess {
     // Stories have the source line, and stack frames differ between runtimes.
     const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
     const at = lines.findIndex((line) =>
-      /error(?!_?code|s?"?: ?(\[\]|null|false|0\b))|exception|fatal|fail|invalid|missing/i.test(
+      /error(?!_?code|s?"?: ?(\[\]|null|false|0\b))|exception|fatal|panic|fail|invalid|missing/i.test(
         line,
       ),
     );

@@ -160,7 +160,7 @@ function follow(words: readonly string[], shell: Shell): Launch[] {
     const program = shell.runsHosts ? installedCommand(cwd, first) : undefined;
     return launch(program, args, shell).map((one) => ({ ...one, isSetup: false }));
   }
-  const text = repository.text(pathsFor(cwd, first).find(isFile) ?? '');
+  const text = repository.script(pathsFor(cwd, first).find(isFile) ?? '');
   if (/\.[cm]?[jt]s$/.test(first) || /^#!.*node/.test(text))
     return launch(sourceOf(cwd, first), args, shell);
   const started = followText(

@@ -15,6 +15,7 @@ import { commandPath, hostPathsOf } from './places.ts';
 import { pythonLanguage } from './python.ts';
 
 const languages = [javaLanguage, pythonLanguage, goLanguage];
+const workingDirectory = /\$\(pwd\)|`pwd`|\$PWD\b|\$\{PWD\}/g;
 const mostFiles = 2_000;
 const mostLoosePrograms = 8;
 /** These describe the container's toolchain. */
@@ -162,7 +163,9 @@ function pathVariables(container: Container, cwd: string): Env {
 function commandsOf(repository: Repository, container: Container): string[][] {
   const env = repository.secrets.hideAll(containerEnv(container));
   const expand = (text: string, depth: number): string[][] =>
-    commandsIn(interpolate(text, env)).flatMap((words) => follow(words, depth));
+    commandsIn(interpolate(text.replace(workingDirectory, '.'), env)).flatMap((words) =>
+      follow(words, depth),
+    );
   const follow = (words: readonly string[], depth: number): string[][] => {
     const [program = '', ...args] = words;
     if (depth > 5 || words.length === 0) return [];

@@ -17,6 +17,7 @@ const runner = /^(python[\d.]*|uvicorn|gunicorn|hypercorn|fastapi|flask|faust|fa
 const application = /^(\w+)(?:: *\w+)? *= *(FastAPI|Flask|FastStream|faust\.App)\(/m;
 /** A loop or a call that keeps a script running, at its top level. */
 const script = /^(if __name__ ==|while |for \w+ in \w*consumer|asyncio\.run\(|try:\n +while )/m;
+const reloadOption = /^--reload-[\w-]+$/;
 const migration = /^(migrate|upgrade)$/;
 
 export const pythonLanguage: Language = {
@@ -81,7 +82,9 @@ export const pythonLanguage: Language = {
       const [place] = [...places, ...(given[0]!.startsWith('python') ? [] : fallback)];
       if (place === undefined) return [];
       const words = given
-        .filter((word) => word !== '--reload')
+        .filter(
+          (word, at) => !word.startsWith('--reload') && !reloadOption.test(given[at - 1] ?? ''),
+        )
         .map((word) =>
           word === place.word && word.endsWith('.py') ? relative(place.cwd, place.entry) : word,
         );

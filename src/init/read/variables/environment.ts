@@ -1,5 +1,5 @@
 /** The variables that a project's files give a program. */
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { type Env, interpolate } from '../../../formats/shell.ts';
 import type { Program } from '../programs/programs.ts';
 import { isInside, type Repository, unique } from '../repository.ts';
@@ -34,7 +34,11 @@ export function environmentOf(repository: Repository, program: Program): Environ
     .filter((folder) => container === null || isInside(folder, cwd))
     .flatMap((folder) => envFileFor(join(folder, '.env')) ?? []);
   const named = [...program.envFiles, ...(container?.envFiles ?? [])];
-  const local = unique([...nearest.slice(0, 1).filter((one) => !named.includes(one)), ...named]);
+  const copied = (container?.mounts ?? [])
+    .filter(({ from }) => basename(from) === '.env')
+    .flatMap(({ from }) => envFileFor(from) ?? []);
+  const own = [...copied, ...nearest].slice(0, 1);
+  const local = unique([...own.filter((one) => !named.includes(one)), ...named]);
   // A fresh checkout lacks an ignored file, so its template takes its place.
   const ignored = local.filter((file) => repository.isIgnored(file));
   const files = local.flatMap((file) =>
