@@ -74,7 +74,7 @@ describe('Python', () => {
       'api/app/main.py': 'app = FastAPI()',
       'api/tool.py': 'if __name__ == "__main__": pass',
       'api/start.sh':
-        'alembic upgrade head\nexec uvicorn app.main:app --port $PORT --reload --reload-dir $(pwd)/app',
+        'export ROOT=$(pwd)/app\nalembic upgrade head\nexec uvicorn app.main:app --port $PORT --reload --reload-dir $(pwd)/app',
       'api/Dockerfile':
         'FROM python\nWORKDIR /srv\nENV PORT=80 PYTHONPATH=/srv/app\nCOPY . .\nCMD ["sh", "./start.sh"]',
       ...compose({ api: { build: 'api' } }),
@@ -84,7 +84,7 @@ describe('Python', () => {
       'api in api: .venv/bin/uvicorn app.main:app --port 80',
     ]);
     expect(project.services[1]).toMatchObject({
-      env: { PYTHONPATH: './app' },
+      env: { PYTHONPATH: './app', ROOT: './app' },
       uses: ['kafka', 'postgres'],
     });
   });

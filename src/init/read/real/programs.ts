@@ -35,12 +35,8 @@ export function findRealPrograms(
     const loose = language.programs(repository);
     const found: Program[] = [];
     for (const container of [...containers, ...unlisted]) {
-      const launches = language.startedBy(
-        repository,
-        container,
-        commandsOf(repository, container),
-        loose,
-      );
+      const { commands, exported } = commandsOf(repository, container);
+      const launches = language.startedBy(repository, container, commands, loose);
       const isListed = containers.includes(container);
       for (const launch of launches) {
         const isRepeated = found.some(
@@ -54,7 +50,8 @@ export function findRealPrograms(
         const name = isAlone
           ? container.name
           : `${container.name}-${launch.isSetup ? 'setup' : launch.name}`;
-        if (!isRepeated) found.push(programOf(repository, { ...launch, name }, container));
+        if (!isRepeated)
+          found.push(programOf(repository, { ...launch, name }, container, exported));
       }
     }
     // Beside a container's Python or Go program, the other files are its modules and tools.
@@ -110,6 +107,7 @@ function programOf(
   repository: Repository,
   { files, ...launch }: RealLaunch,
   container: Container | null,
+  exported: Env = {},
 ): Program {
   const imageEnv = Object.entries(container?.imageEnv ?? {}).filter(
     ([name]) => !ofContainer.test(name),
@@ -118,7 +116,7 @@ function programOf(
     ...launch,
     isSetup: launch.isSetup ?? false,
     args: [],
-    env: container === null ? {} : pathVariables(container, launch.cwd),
+    env: container === null ? {} : { ...pathVariables(container, launch.cwd), ...exported },
     envFiles: [],
     container,
     imageEnv: Object.fromEntries(imageEnv),
@@ -159,8 +157,15 @@ function pathVariables(container: Container, cwd: string): Env {
   return Object.fromEntries(pairs);
 }
 
-/** The simple commands of a container, through `sh -c`, its shell scripts and wrappers that wait. */
-function commandsOf(repository: Repository, container: Container): string[][] {
+/**
+ * The simple commands of a container, through `sh -c`, its shell scripts and wrappers that wait, and
+ * the variables that those export.
+ */
+function commandsOf(
+  repository: Repository,
+  container: Container,
+): { commands: string[][]; exported: Env } {
+  const exported: Env = {};
   const env = repository.secrets.hideAll(containerEnv(container));
   const expand = (text: string, depth: number): string[][] =>
     commandsIn(interpolate(text.replace(workingDirectory, '.'), env)).flatMap((words) =>
@@ -169,6 +174,14 @@ function commandsOf(repository: Repository, container: Container): string[][] {
   const follow = (words: readonly string[], depth: number): string[][] => {
     const [program = '', ...args] = words;
     if (depth > 5 || words.length === 0) return [];
+    if (program === 'export') {
+      // A value that a command computes is not known.
+      for (const word of args) {
+        const [, name, value] = /^(\w+)=([^$`]+)$/.exec(word) ?? [];
+        if (name !== undefined) exported[name] = value!;
+      }
+      return [];
+    }
     if (/^(exec|env|then|do|else|tini|dumb-init|--|\w+=.*)$/.test(basename(program)))
       return follow(args, depth);
     if (/^(ba|a|da)?sh$/.test(basename(program)))
@@ -182,5 +195,6 @@ function commandsOf(repository: Repository, container: Container): string[][] {
     // A script usually ends by running its arguments.
     return [...expand(repository.text(file ?? ''), depth + 1), ...follow(args, depth + 1)];
   };
-  return expand(container.command, 0).filter(([program]) => !/^(fi|done|\$@|wait)$/.test(program!));
+  const all = expand(container.command, 0);
+  return { commands: all.filter(([program]) => !/^(fi|done|\$@|wait)$/.test(program!)), exported };
 }
