@@ -69,6 +69,12 @@ const reporterHelp = `output format, optionally to a file; can be repeated: ${re
 const outputDir = (): Option =>
   single('--output-dir <directory>', 'directory for results (default: reports)');
 
+const onApacheKafka = (): Option =>
+  single(
+    '--kafka <folder>',
+    'run on real Apache Kafka brokers, from this distribution or folder of jars',
+  );
+
 function addTrials(ordeal: Command, done: Done): void {
   ordeal
     .command('run')
@@ -97,7 +103,10 @@ function addTrials(ordeal: Command, done: Done): void {
     .option('--resume', 'continue an interrupted run')
     .option('--watch', 'rerun when a file in the current directory changes')
     .addOption(
-      single('-j, --workers <count>', 'number of worker processes (default: one per core, or by load for real processes)'),
+      single(
+        '-j, --workers <count>',
+        'number of worker processes (default: one per core, or by load for real processes)',
+      ),
     )
     .addOption(single('--bail <count>', 'stop after <count> failures'))
     .option('--verify', 'check determinism: run each seed again in another process and compare')
@@ -115,6 +124,7 @@ function addTrials(ordeal: Command, done: Done): void {
         'distribute trials to `ordeal worker` processes through Redis, such as redis://host:6379',
       ),
     )
+    .addOption(onApacheKafka().conflicts(['verify', 'queue', 'coverage']))
     .option('--reporter <name[=file]>', reporterHelp, collect)
     .addOption(outputDir())
     .action(async (names: string[], flags: RunFlags) => {
@@ -165,6 +175,7 @@ function addReplay(ordeal: Command, done: Done): void {
     )
     .addOption(single('--until <seconds>', 'virtual time for --inspect and --step'))
     .addOption(single('--bug <id>', 'inject a historical bug (see `ordeal bugs`)'))
+    .addOption(onApacheKafka().conflicts(['verify', 'bug', 'debug']))
     .addOption(outputDir())
     .action(async (name: string, flags: ReplayFlags) => {
       const { replay } = await import('./commands/replay.ts');

@@ -12,6 +12,7 @@ import { checkPlan, checkScenario } from './config/relations/check-plan.ts';
 import { kafkaFieldProblems } from './config/relations/needs-kafka.ts';
 import type { Scenario } from './config/scenario.ts';
 import { drawPlan } from './generate/draw.ts';
+import { ApacheRunning } from './run/apache-running.ts';
 import type { KafkaOptions } from './run/experiment.ts';
 import { checkClient } from './run/foreign-clients.ts';
 import { KafkaRunning } from './run/running.ts';
@@ -37,6 +38,7 @@ export const kafka: System<Scenario, Plan> = {
     return whole;
   },
   create(trial, options: KafkaOptions) {
+    if (options.apache) return new ApacheRunning(trial, options);
     if (hasCluster(trial.scenario)) return new KafkaRunning(trial, options);
     return new ServicesRunning(trial, options);
   },

@@ -116,8 +116,8 @@ export class Incarnation {
   async #readyPorts(): Promise<readonly number[]> {
     const { network, real, server } = this.#parts;
     const ports = await network.openPorts();
-    if (server === undefined || this.whyNotReady === null) return ports;
-    if (!ports.includes(server.port)) return [];
+    if (server === undefined || this.whyNotReady === null || !ports.includes(server.port))
+      return ports;
     try {
       if (this.whyNotReady.includes('{{port}}')) this.whyNotReady = 'server.ready did not succeed';
       return (await server.ready?.(real)) === false ? [] : ports;
@@ -128,8 +128,8 @@ export class Incarnation {
   }
 
   #listen(port: number): void {
-    const { network } = this.#parts;
-    this.whyNotReady = null;
+    const { network, server } = this.#parts;
+    if ((server?.port ?? port) === port) this.whyNotReady = null;
     this.#ports.add(port);
     this.#host.network.listen(
       port,

@@ -1,6 +1,8 @@
 /** Runs the `command` machines of one trial, each instance in its own network if the host allows. */
 
+import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { join } from 'node:path';
 import { InvalidInputError } from '../harness/scenario/input-error.ts';
 import type { Address } from '../host/network.ts';
 import { placeholder, type RealMachine } from '../services/commands/fields.ts';
@@ -58,6 +60,7 @@ export class RealProcesses implements CommandRunner {
   }
 
   async open(wiring: Wiring): Promise<void> {
+    if (this.#workspace !== undefined) return;
     this.#wiring = wiring;
     checkCommands(wiring.layout);
     const available = await isolation();
@@ -94,6 +97,8 @@ export class RealProcesses implements CommandRunner {
       onConnect: (address, socket) => hand(socket, current(), address),
     });
     const fill = await this.#placeholders(launches, real);
+    for (const [name, text] of Object.entries(given.files ?? {}))
+      writeFileSync(join(scratch, name), fill(text));
     const cwd = cwdOf(settings);
     const base = { ...inheritedEnv(), TMPDIR: this.#workspace!.folder(`${machine.name}.tmp`) };
     const steps = launches.map((launch) => (onLine: (line: string) => void) => {
@@ -219,7 +224,7 @@ function launchesOf(
   moved: readonly number[] | null,
 ): Launch[] {
   const own = launchOf(settings);
-  const { MACHINE, INSTANCE } = defaultEnv;
+  const { MACHINE = '', INSTANCE = '' } = defaultEnv;
   const hasDefaults = moved !== null || settings.defaultEnv !== false;
   const listening = {
     HOST: loopback,
@@ -230,7 +235,7 @@ function launchesOf(
   const env: Record<string, string> = {
     // Otherwise a crash loses the output that explains it.
     PYTHONUNBUFFERED: '1',
-    ...(hasDefaults ? { ...listening, ...defaultEnv } : { MACHINE: MACHINE!, INSTANCE: INSTANCE! }),
+    ...(hasDefaults ? { ...listening, ...defaultEnv } : { MACHINE, INSTANCE }),
     ...own.env,
   };
   for (const name of ['PORT', 'SERVER_PORT'])

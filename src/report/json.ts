@@ -79,6 +79,7 @@ function runOf(record: RunRecord) {
     failedChecks: record.failedChecks,
     cluster: record.cluster,
     realTime: record.realTime,
+    apacheKafka: record.apacheKafka,
     regression: record.regression,
     effects: record.effects,
     partitionLoad: record.partitionLoad,

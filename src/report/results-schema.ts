@@ -105,6 +105,14 @@ const run = z.looseObject({
     .literal(true)
     .optional()
     .describe('set if it ran real processes in real time, and does not replay exactly'),
+  apacheKafka: z
+    .looseObject({
+      version: z.string(),
+      notChecked: z.array(z.string()),
+      notInjected: z.array(z.string()),
+    })
+    .optional()
+    .describe('set by --kafka, with the properties, faults and triggers that need the simulation'),
   partitionLoad: z
     .array(z.looseObject({ topic: z.string(), skewed: z.boolean(), records: z.array(count) }))
     .optional()

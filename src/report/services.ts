@@ -129,7 +129,15 @@ export const identityOf = ({ digest, realTime }: TrialResult): string =>
 export function standInLines(records: readonly TrialResult[]): string {
   const all = records.flatMap(({ standIns = [] }) => standIns);
   const lines = all.map(({ name, message }) => printable(`stand-in: ${name}: ${message}`));
-  for (const { scenario, realTime } of records) if (realTime) lines.push(`${scenario} ${inexact}`);
+  for (const { scenario, realTime, apacheKafka } of records) {
+    if (realTime && !apacheKafka) lines.push(`${scenario} ${inexact}`);
+    if (apacheKafka === undefined) continue;
+    const { version, notChecked, notInjected } = apacheKafka;
+    lines.push(
+      `Apache Kafka ${version} ${inexact}. ${notChecked.length} properties need the simulation: results.json lists them`,
+    );
+    if (notInjected.length > 0) lines.push(`${scenario} left out: ${notInjected.join(', ')}`);
+  }
   return [...new Set(lines)].map((line) => `${line}\n`).join('');
 }
 

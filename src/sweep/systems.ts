@@ -43,7 +43,8 @@ const namesSystem = (given: unknown): boolean =>
 export const isKafka = (given: AnyScenario): given is Scenario => !namesSystem(given);
 export const isKafkaPlan = (plan: BasePlan): plan is Plan => !namesSystem(plan);
 
-export const isRealTime = (given: AnyScenario): boolean => isKafka(given) && hasCommands(given);
+export const isRealTime = (given: AnyScenario, { apache }: AnyOptions = {}): boolean =>
+  isKafka(given) && (hasCommands(given) || apache !== undefined);
 
 export const systemOf = (given: AnyScenario): System => (isKafka(given) ? kafka : given.system);
 
@@ -80,6 +81,7 @@ export interface AnyOutcome extends BaseOutcome {
   readonly history?: History;
   readonly survey?: Survey;
   readonly replayDigest?: string;
+  readonly nodeLogs?: ReadonlyMap<string, readonly string[]>;
   readonly responses?: ServerRunner['recorded'];
 }
 
@@ -94,12 +96,14 @@ export function runAnyTrial(
 ): Promise<AnyOutcome> {
   if (options.rules !== undefined && !(isKafka(given) && hasCluster(given)))
     throw new UsageError('--bug: it applies to Kafka only');
+  if (options.apache !== undefined && !(isKafka(given) && hasCluster(given)))
+    throw new UsageError(`--kafka: ${given.name} has no Kafka cluster: remove the option`);
   if (isRealTime(given) && options.recordDigests)
     throw new UsageError(
       `--verify: ${given.name} has a command, so it does not replay exactly: remove the option`,
     );
   const own = { servers: realServers, ...options } as KafkaOptions;
-  const all = isRealTime(given) ? withRealProcesses(own) : own;
+  const all = isRealTime(given, options) ? withRealProcesses(own) : own;
   if (isKafka(given)) return (locates ? runRegression : runTrial)(given, seed, all);
   return execute(new Trial(given.system, given, seed, options)) as Promise<AnyOutcome>;
 }

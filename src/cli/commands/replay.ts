@@ -11,6 +11,7 @@ import { identityOf, serviceTable, stepsOf, warningLines } from '../../report/se
 import { describeFailure, differenceLine } from '../../report/terminal.ts';
 import { faultInWords } from '../../report/text/words.ts';
 import { clusterAt } from '../../report/walk.ts';
+import { checkApacheKafka } from '../../sweep/apache-kafka.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
 import { type Interruption, interruption } from '../../sweep/interruption.ts';
@@ -49,6 +50,7 @@ export interface ReplayFlags {
   readonly plan?: string;
   readonly trace?: string;
   readonly bug?: string;
+  readonly kafka?: string;
   readonly verify?: boolean;
   readonly logs?: boolean;
   readonly inspect?: boolean;
@@ -61,6 +63,7 @@ export interface ReplayFlags {
 export async function replay(name: string, flags: ReplayFlags): Promise<number> {
   const seed = seedsOf({ seed: [flags.seed] })[0]!;
   scenarioFile(name);
+  if (flags.kafka !== undefined) await checkApacheKafka(flags.kafka);
   const ofPlan = flags.plan === undefined ? null : runOfPlan(flags.plan);
   const workers = new Workers(flags.verify === true ? 2 : 1);
   const interrupt = interruption();
@@ -86,7 +89,7 @@ async function replayIn(
   interrupt: Interruption,
 ): Promise<number> {
   const { file, name } = described;
-  const bug = flags.bug ?? null;
+  const { bug = null, kafka } = flags;
   const folder = replayFolder(flags.outputDir ?? 'reports', name, seed, bug);
   const recorded = flags.plan === undefined ? runIn(dirname(folder)) : ofPlan;
   openFolder(folder);
@@ -97,7 +100,7 @@ async function replayIn(
   if (flags.debug) await runUnderDebugger({ scenario: file, seed, plan, bug }, interrupt.signal);
   const begun = performance.now();
   const result = await workers
-    .ask(0, 'replay', { scenario: file, name, seed, plan, trace, folder, bug, digestsFile })
+    .ask(0, 'replay', { scenario: file, name, seed, plan, trace, folder, bug, digestsFile, kafka })
     .catch((error: unknown) => {
       if (error instanceof UsageError) throw error;
       return unfinished({ name, seed }, error, performance.now() - begun);
@@ -110,7 +113,7 @@ async function replayIn(
   const isKept = record.digest !== '' && unsaved === null;
   const again = flags.plan ?? (isKept ? join(folder, planName) : null);
   const outputDir = flags.outputDir ?? null;
-  const reproduce = reproduceCommand(described.asked, seed, again, outputDir, bug);
+  const reproduce = reproduceCommand(described.asked, seed, again, outputDir, bug, kafka);
   if (flags.logs === true) printLogs(described, trace);
   process.stdout.write(`${told(record, reproduce)}results in ${folder}, trace in ${trace}\n`);
   if (recorded !== null && record.digest !== '') {

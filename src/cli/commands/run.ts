@@ -2,6 +2,7 @@
 
 import { isCommit } from '../../report/format.ts';
 import { about } from '../../sweep/about.ts';
+import { checkApacheKafka } from '../../sweep/apache-kafka.ts';
 import {
   builtInScenarios,
   checkBuiltIn,
@@ -68,6 +69,7 @@ async function runOnce(
   const own = isBare ? ownScenarios() : [];
   const flags = { ...asked, ...journal?.flags, ...(own.length > 0 && firstVerdict(asked)) };
   const settings = settingsOf(flags);
+  if (settings.kafka !== undefined) await checkApacheKafka(settings.kafka);
   const last = settings.isLastFailed ? readLastFailed(directory) : null;
   const wanted =
     journal?.names ?? (names.length > 0 ? names : await defaultNames(last, own, flags));
@@ -119,6 +121,7 @@ const extentFlags = [
   'lastFailed',
   'verify',
   'coverage',
+  'kafka',
 ] as const satisfies readonly (keyof ExtentFlags)[];
 
 function extentOf(flags: RunFlags): ExtentFlags {

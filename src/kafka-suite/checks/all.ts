@@ -133,6 +133,19 @@ export function createChecks(
   ].flatMap((define) => define(context));
 }
 
+/** For real nodes, of which only responses and log files are known. */
+export const createClientChecks = (
+  context: CheckContext,
+  { checkers: custom, properties }: OwnJudging,
+): Check<KafkaEvents>[] =>
+  [
+    groups.assignments,
+    delivery.producers,
+    ...checkers.filter((one) => one !== controller.atRest && one !== quorum.bounded),
+    ...custom.map((check, at) => checker(`checks.checkers.${at}`, properties, check)),
+    delivery.survival,
+  ].flatMap((define) => define(context));
+
 /** What a checker gets when a trial ends. */
 export function caseOf(
   { logs, groups, deposed, served, deposedResponses }: ClusterModel,

@@ -4,7 +4,7 @@
  */
 
 import type { NodeId } from '../../base/ids.ts';
-import type { Channel } from '../../harness/check/channel.ts';
+import { Channel } from '../../harness/check/channel.ts';
 import { defaultTopicSettings, type TopicSettings } from '../../kafka/config.ts';
 import { CommittedSettings } from './committed-settings.ts';
 import { DeposedLeaders } from './deposed.ts';
@@ -42,6 +42,8 @@ export class ClusterModel {
     storage: Storage,
     nodes: NodeFacts,
     defaults: TopicSettings = defaultTopicSettings,
+    /** False for real nodes, whose sessions and timers cannot be followed. */
+    followsCoordinators = true,
   ) {
     this.settings = new CommittedSettings(defaults);
     this.elections = new Elections(incarnations, this.settings);
@@ -54,7 +56,11 @@ export class ClusterModel {
         loaded: (...event) => events.emit('groups loading', event),
       },
     ]);
-    this.served = new ServedGroups(events, this.groups, nodes);
+    this.served = new ServedGroups(
+      followsCoordinators ? events : new Channel(),
+      this.groups,
+      nodes,
+    );
     this.deposedResponses = new DeposedResponses(events, this.groups);
     const { logs, lives, copies, standing, deposed, groups, settings, elections } = this;
     for (const part of [logs, lives, copies, standing, deposed, groups, settings, elections])

@@ -78,7 +78,7 @@ export function clusterParts(
     history: new History(incarnations),
     directory: new TopicDirectory(scenario.topics, resultTopics(plan.workload)),
     guarantees: guaranteesOf(scenario, plan),
-    model: new ClusterModel(events, incarnations, storage, facts, topicDefaults),
+    model: new ClusterModel(events, incarnations, storage, facts, topicDefaults, !options.apache),
     impairments: new Impairments(trial, roster),
     arena: {
       ...{ ...controls, view, health, topology: roster, roster, wholeness: health },

@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../../base/ids.ts';
 import type { Check } from '../../harness/check/check.ts';
-import { caseOf, createChecks } from '../checks/all.ts';
+import { caseOf, createChecks, createClientChecks } from '../checks/all.ts';
 import type { CheckContext, Ending, NodeProbe } from '../checks/definition.ts';
 import type { Calm } from '../checks/liveness/calm.ts';
 import { whyUnhealthy } from '../checks/liveness/recovery.ts';
@@ -30,7 +30,11 @@ export function checksBrokers(scenario: Scenario, options: KafkaOptions): boolea
   return testsBrokers(scenario) || isAskedFor || brokerChecks;
 }
 
-export function checksOf(trial: Setting, calm: Calm, checksBrokers: boolean): Check<KafkaEvents>[] {
+export function checksOf(
+  trial: Setting,
+  calm: Calm,
+  checksBrokers: boolean | 'clients',
+): Check<KafkaEvents>[] {
   const { scenario, plan, cluster, nodes, model, history, guarantees, report, world } = trial;
   const settings = nodeSettings(scenario.cluster.settings);
   let ending: Ending | undefined;
@@ -53,6 +57,7 @@ export function checksOf(trial: Setting, calm: Calm, checksBrokers: boolean): Ch
     nodes: probeOf(trial),
     ending: () => (ending ??= endingOf(trial)),
   };
+  if (checksBrokers === 'clients') return createClientChecks(context, scenario.judge);
   return createChecks(context, scenario.judge, calm.checks(), checksBrokers);
 }
 

@@ -10,6 +10,7 @@ import type { CommandRunner } from '../../services/commands/runner.ts';
 import type { ServerRunner } from '../../services/lock-step/real-server.ts';
 import type { World } from '../../sim/world.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
+import type { ApacheKafka } from '../apache/distribution.ts';
 import type { Report } from '../checks/contract.ts';
 import type { ClusterPlan } from '../config/cluster.ts';
 import type { Guarantees } from '../config/guarantees.ts';
@@ -52,6 +53,8 @@ export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
   readonly commands?: (world: World) => CommandRunner;
   /** Required to run a scenario that has a real server in lock-step. */
   readonly servers?: ServerRunner;
+  /** Runs the nodes as processes of Apache Kafka. It requires `commands`. */
+  readonly apache?: ApacheKafka;
 }
 
 /** The cluster and what is known about it. */

@@ -54,10 +54,27 @@ export class Nodes {
   start(world: World): void {
     for (const { machine: name, config } of this.#cluster.nodes) {
       const machine = world.addMachine(name);
-      const program = this.#program(machine, config);
-      if (this.#cluster.spares.includes(config.nodeId)) this.#supervisor.runLater(machine, program);
-      else this.#supervisor.run(machine, program);
+      this.#supervise(machine, config, this.#program(machine, config));
     }
+  }
+
+  /** Starts other programs in place of the nodes, on machines that are there already. */
+  startReal(world: World, programs: ReadonlyMap<string, Program>): void {
+    for (const { machine, config } of this.#cluster.nodes) {
+      this.#running.set(machine, config);
+      this.#supervise(world.machine(machine), config, programs.get(machine)!);
+    }
+  }
+
+  /** Passes on what was found out about a real node. */
+  report(world: World, observation: Observation): void {
+    const { incarnation } = world.machine(this.#cluster.roster.machineOf(observation.node));
+    this.#watch.observe(observation, incarnation);
+  }
+
+  #supervise(machine: Machine, { nodeId }: NodeConfig, program: Program): void {
+    if (this.#cluster.spares.includes(nodeId)) this.#supervisor.runLater(machine, program);
+    else this.#supervisor.run(machine, program);
   }
 
   /** From its next start on the machine's node has these settings. */

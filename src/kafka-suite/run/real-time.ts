@@ -3,6 +3,7 @@
 import { addressOfUrl } from '../../dependencies/registry.ts';
 import type { Strain } from '../../services/commands/runner.ts';
 import { Wiring } from '../../services/commands/wiring.ts';
+import type { OwnMachines } from '../../services/machines/schema.ts';
 import { isProvenLoss } from '../../services/story/flows/causes.ts';
 import type { TraceEntry, TraceSink } from '../../sim/trace.ts';
 import { endpointsOf, routesOf } from '../config/addresses.ts';
@@ -10,20 +11,22 @@ import { brokersOf } from './clients.ts';
 import type { Experiment } from './experiment.ts';
 import type { TrialResult, ViolationReport } from './result.ts';
 
-export function wiringOf(experiment: Experiment): Wiring {
+/** `nodes` are the machines of a real cluster. */
+export function wiringOf(experiment: Experiment, nodes: OwnMachines = {}): Wiring {
   const { scenario } = experiment;
   return new Wiring({
-    machines: scenario.machines,
+    machines: { ...nodes, ...scenario.machines },
     brokers: brokersOf(experiment).map(({ address }) => address),
     routes: routesOf(scenario),
     endpoints: [...endpointsOf(scenario).values()].flat().map(({ name }) => addressOfUrl(name)),
-    learnsAddresses: experiment.services!.context.router.fallback !== null,
+    learnsAddresses: Boolean(experiment.services?.context.router.fallback),
     loaded: scenario.load.flatMap(({ http }) => (http === undefined ? [] : addressOfUrl(http))),
   });
 }
 
-/** Whether a service that got too little CPU could show it without having a bug. */
+/** Whether a service or a node that got too little CPU could show it without having a bug. */
 const isTimeout = ({ property, about }: ViolationReport): boolean =>
+  /^((group-)?converges|fails-over-in-time|group-keeps-consuming)$/.test(property) ||
   /^service-(stops|makes-progress|keeps-up|ends-transactions)$/.test(property) ||
   /^(unread|unprocessed|left-in-store|output-open|unexplained|crash-loop.*)$/.test(
     String(about.cause),

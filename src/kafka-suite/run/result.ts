@@ -5,6 +5,7 @@ import type { BaseResult, BaseViolationReport } from '../../harness/run/result.t
 import type { StandIn } from '../../services/checks/findings.ts';
 import type { Warning } from '../../services/checks/warnings.ts';
 import type { EffectCoverage } from '../../services/faults/effect-faults.ts';
+import type { ApacheReport } from '../apache/distribution.ts';
 import type { Evidence } from '../checks/evidence.ts';
 import type { ViolationSubject } from '../checks/property.ts';
 import type { PropertyName } from '../checks/registry.ts';
@@ -35,6 +36,8 @@ export interface TrialResult extends BaseResult {
   readonly cluster?: false;
   /** Set if it ran real processes in real time. Such a trial does not replay exactly. */
   readonly realTime?: true;
+  /** Set if its nodes were processes of Apache Kafka. */
+  readonly apacheKafka?: ApacheReport;
   /** The processes of the scenario's `machines`. */
   readonly processes?: readonly ProcessRecord[];
   /** Anomalies of services that fail no trial, and settings that have no effect. */

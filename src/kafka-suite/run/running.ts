@@ -55,13 +55,14 @@ export class KafkaRunning implements Running {
   readonly experiment: Experiment;
   readonly checks: Check<KafkaEvents>[];
   readonly faults: FaultRules;
+  protected readonly usualFaults: FaultRules;
   readonly promises: Promises;
   readonly isHopeless: Running['isHopeless'];
   readonly areFaultsOver: Running['areFaultsOver'];
   protected readonly options: KafkaOptions;
   readonly #calm: Calm;
   #hasRunOutOfMemory = false;
-  #reportBacklogs = (): void => {};
+  protected reportBacklogs = (): void => {};
   readonly #orders: Orders = {
     producersFinished: false,
     producersIdle: false,
@@ -74,8 +75,13 @@ export class KafkaRunning implements Running {
     this.experiment = experiment;
     this.options = options;
     this.#calm = new Calm(experiment);
-    this.checks = checksOf(experiment, this.#calm, checksBrokers(scenario, options));
-    this.faults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
+    this.checks = checksOf(
+      experiment,
+      this.#calm,
+      options.apache ? 'clients' : checksBrokers(scenario, options),
+    );
+    this.usualFaults = kafkaFaultRules(arena, scenario.faults.kinds, awaitedApis(experiment));
+    this.faults = this.usualFaults;
     this.promises = promisesOf(experiment.guarantees, experiment.model);
     this.areFaultsOver = chaosEndOf(experiment);
     this.isHopeless =
@@ -94,10 +100,14 @@ export class KafkaRunning implements Running {
     orders.producersFinished ||= phase === 'final-reading';
   }
 
-  async setUp(): Promise<void> {
+  setUp(): Promise<void> {
+    this.experiment.nodes.start(this.experiment.world);
+    return this.createTopics();
+  }
+
+  protected async createTopics(): Promise<void> {
     const { experiment } = this;
-    const { cluster, scenario, world, nodes } = experiment;
-    nodes.start(world);
+    const { cluster, scenario, world } = experiment;
     let created: string | null | undefined;
     const onCreated = (problem: string | null): void => {
       created = problem;
@@ -145,7 +155,7 @@ export class KafkaRunning implements Running {
   }
 
   async drain(): Promise<void> {
-    this.#reportBacklogs = await groupsCatchUp(this.experiment);
+    this.reportBacklogs = await groupsCatchUp(this.experiment);
     await watchServices(this.experiment);
   }
 
@@ -160,7 +170,7 @@ export class KafkaRunning implements Running {
     await closeMembers(experiment);
     checkClosing();
     const isRead = await readFinally(experiment);
-    this.#reportBacklogs();
+    this.reportBacklogs();
     services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
     if (!isHealthy || !isRead) return;
     if (testsBrokers(experiment.scenario)) {

@@ -13,6 +13,7 @@ import type { Scenario } from '../config/scenario.ts';
 import type { History } from '../history/history.ts';
 import { isOfFlow } from '../search/shrink/signature.ts';
 import { kafka } from '../system.ts';
+import { ApacheRunning } from './apache-running.ts';
 import { checksBrokers } from './create-checks.ts';
 import type { KafkaOptions } from './experiment.ts';
 import { outOfMemory, whyOutOfMemory } from './memory.ts';
@@ -36,6 +37,8 @@ export interface TrialOutcome extends BaseOutcome {
   readonly flowFailures?: ReadonlyMap<string, FlowFailure>;
   /** By machine, what its real server responded in lock-step. */
   readonly responses?: Readonly<Record<string, Responses>>;
+  /** By machine, the last output of its node of Apache Kafka. */
+  readonly nodeLogs?: ReadonlyMap<string, readonly string[]>;
 }
 
 /**
@@ -89,8 +92,10 @@ async function outcomeOf(trial: Trial): Promise<TrialOutcome> {
   );
   return {
     ...outcome,
+    plan: outcome.plan as TrialOutcome['plan'],
     result: { ...result, reason },
     history,
+    ...(trial.running instanceof ApacheRunning && { nodeLogs: trial.running.nodes.logs }),
     ...(flows?.size && { flowFailures: flows as TrialOutcome['flowFailures'] }),
     ...(responses.length > 0 && !commands && { responses: Object.fromEntries(responses) }),
     ...(findsPoints && { survey: surveyOf(experiment, experiment.observer.processes) }),

@@ -73,7 +73,8 @@ const usesTopics = ({ expect }: Scenario): boolean =>
 
 /** In a trial whose services did not work: a process of a real service that reached no broker. */
 function cutOff({ experiment, result }: Attempt): ServiceProcess | undefined {
-  const { context } = experiment.services!;
+  if (experiment.services === null) return undefined;
+  const { context } = experiment.services;
   const { processes, machines } = context;
   const hasExited = result.violations.some(({ property }) => property === 'service-runs');
   const clients = clientsOf(context);

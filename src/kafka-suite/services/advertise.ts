@@ -48,7 +48,7 @@ function rewritten(frame: Uint8Array, api: Api, version: number, localOf: LocalO
 }
 
 /** Frames keep their length prefix. */
-function framing(onFrame: (frame: Buffer) => void): (bytes: Uint8Array) => void {
+export function framing(onFrame: (frame: Buffer) => void): (bytes: Uint8Array) => void {
   let rest = Buffer.alloc(0);
   return (bytes) => {
     rest = Buffer.concat([rest, bytes]);

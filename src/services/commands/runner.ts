@@ -14,6 +14,8 @@ export interface CommandMachine {
   readonly settings: OwnMachine;
   /** With the addresses of the simulated network. */
   readonly defaultEnv: Readonly<Record<string, string>>;
+  /** By name, the text of files in its `{{scratch}}`. They may contain placeholders. */
+  readonly files?: Readonly<Record<string, string>>;
   onOutput(line: string, incarnation: number): void;
 }
 
@@ -39,7 +41,7 @@ export interface CommandRunner {
   readonly shared: ReadonlyMap<string, string>;
   /** The addresses of `Wiring.fixedOf` to which a process has connected. */
   readonly usedFixed: ReadonlySet<string>;
-  /** Throws InvalidInputError if a process could reach a server of the host at a usual port. */
+  /** Throws InvalidInputError if a process could reach a local server. Only the first call counts. */
   open(wiring: Wiring): Promise<void>;
   /** From the first call on, virtual time follows the wall clock. */
   add(machine: CommandMachine): Promise<RunningCommand>;

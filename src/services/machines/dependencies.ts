@@ -6,7 +6,7 @@ import { startServer } from '../commands/server.ts';
 import { recordingRequests } from '../effects/http-writes.ts';
 import { intercepted } from '../effects/intercept.ts';
 import type { Services } from '../services.ts';
-import { dependenciesOf } from './schema.ts';
+import { dependenciesOf, instancesOf } from './schema.ts';
 import type { ServiceTrial } from './trial.ts';
 
 const readyWithinUs = secondsToMicros(60);
@@ -89,11 +89,14 @@ export async function finishDependencies(trial: ServiceTrial, services: Services
   }
   if (trial.commands === null) return;
   for (const end of services.readEnds) await end.finish(trial);
-  for (const name of Object.keys(trial.commands.machines)) {
+  // The others are nodes of the cluster, which is still to be read.
+  const real = Object.keys(trial.commands.machines);
+  const own = [...instancesOf(trial.scenario).values()].flat();
+  for (const name of real.filter((one) => own.includes(one))) {
     trial.arena.supervisor.hold(trial.world.machine(name));
     trial.world.machine(name).crash();
   }
-  await trial.commands.close();
+  if (real.every((one) => own.includes(one))) await trial.commands.close();
 }
 
 /** Throws Inconclusive if one does not become ready. */

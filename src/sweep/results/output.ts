@@ -45,6 +45,8 @@ export const historyName = 'history.jsonl.gz';
 
 /** What came of a trial, and the name or path by which its scenario is found again. */
 export interface KeptRun {
+  /** By machine. Each becomes `<machine>.log`. */
+  readonly nodeLogs?: ReadonlyMap<string, readonly string[]> | undefined;
   readonly file: string;
   readonly record: RunRecord;
   readonly plan: BasePlan;
@@ -74,8 +76,13 @@ export function saveRun(
   history?: History,
   redact?: Redact,
 ): string | null {
+  const logs = [...(run.nodeLogs ?? [])].map(([name, lines]) => [
+    `${name}.log`,
+    `${lines.join('\n')}\n`,
+  ]);
   return writeAside(folder, {
     ...filesOf(run),
+    ...Object.fromEntries(logs),
     [historyName]: gzipSync(historyLines(history, redact), { level: 1 }),
   });
 }

@@ -11,10 +11,12 @@ export function reproduceCommand(
   plan: string | null,
   outputDirectory: string | null,
   bug: string | null = null,
+  kafka?: string,
 ): string {
   const words = [...commandWords[runtime], 'replay', scenario, '--seed', seed];
   if (plan !== null) words.push('--plan', plan);
   if (bug !== null) words.push('--bug', bug);
+  if (kafka !== undefined) words.push('--kafka', kafka);
   if (outputDirectory !== null) words.push('--output-dir', outputDirectory);
   return words.map(shellWord).join(' ');
 }

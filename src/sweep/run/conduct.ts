@@ -72,7 +72,9 @@ export async function conduct(prepared: Prepared): Promise<number> {
   const assets = await assetsFor(settings.reporters);
   const reports = new Reports(settings.reporters, directory, reproduce, assets);
   const folder = storeFolder(directory);
-  const known = readStore(folder, troubles.tell);
+  // The store replays its failures on the simulated cluster.
+  const isStored = settings.kafka === undefined;
+  const known = isStored ? readStore(folder, troubles.tell) : [];
   const journal = new Journal(directory, unfinished, (problem) => troubles.notKept(problem));
   const start = startOf(made, prepared);
   reports.begin(start);
@@ -94,7 +96,7 @@ export async function conduct(prepared: Prepared): Promise<number> {
   const pages = new FailurePages(prepared, { records, traces, located, reproduce, time });
   await pages.replay();
   const [failures] = await Promise.all([
-    settle(sum.failures.all, { ...triage, shrinks }),
+    settle(isStored ? sum.failures.all : [], { ...triage, shrinks }),
     pages.fromTraces().finally(() => replays.removeTraces()),
   ]);
   const found: SweepEnd = {
@@ -219,8 +221,9 @@ async function runAll(
 
 /** Trials in real time mostly wait, so the host's load decides how many run at once. */
 function workersFor({ extents, settings, workers }: Prepared): Pick<Sweep, 'workers' | 'admit'> {
-  if (settings.namesWorkers || !extents.every(({ scenario }) => scenario.realTime))
-    return { workers };
+  const areReal =
+    settings.kafka !== undefined || extents.every(({ scenario }) => scenario.realTime);
+  if (settings.namesWorkers || !areReal) return { workers };
   const load = new HostLoad();
   return {
     workers: { count: mostRealTimeWorkers(), ask: workers.ask.bind(workers) },
@@ -270,15 +273,15 @@ function untested({ extents, interrupted, settings }: Prepared, sum: Sum): Sweep
 
 function reproducer(
   scenarios: ReadonlyMap<string, DescribedScenario>,
-  { directory, outputDir }: Settings,
+  { directory, outputDir, kafka }: Settings,
   sum: Sum,
 ): Reproduce {
   return (record, anywhere = false) => {
     const { scenario, seed } = record;
     const { asked } = scenarios.get(scenario)!;
-    if (anywhere) return reproduceCommand(asked, seed, null, null);
+    if (anywhere) return reproduceCommand(asked, seed, null, null, null, kafka);
     const plan = join(runFolder(directory, scenario, seed), planName);
-    return reproduceCommand(asked, seed, sum.isKept(record) ? plan : null, outputDir);
+    return reproduceCommand(asked, seed, sum.isKept(record) ? plan : null, outputDir, null, kafka);
   };
 }
 

@@ -69,8 +69,17 @@ function* trialsOf(extents: readonly Extent[], { shard }: Settings): Generator<T
 function jobOf(
   { file, name }: DescribedScenario,
   seed: string,
-  { directory, keeps, counts, verifies }: Settings,
+  { directory, keeps, counts, verifies, kafka }: Settings,
 ): Job {
   const digestsFile = verifies ? join(directory, `.${name}-${seed}.digests`) : null;
-  return { scenario: file, name, seed, outputDirectory: directory, counts, keeps, digestsFile };
+  return {
+    scenario: file,
+    name,
+    seed,
+    outputDirectory: directory,
+    counts,
+    keeps,
+    digestsFile,
+    kafka,
+  };
 }

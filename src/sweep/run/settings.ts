@@ -12,6 +12,7 @@ export interface ExtentFlags extends SeedFlags {
   readonly lastFailed?: boolean;
   readonly verify?: boolean;
   readonly coverage?: boolean;
+  readonly kafka?: string;
 }
 
 export interface RunFlags extends ExtentFlags {
@@ -40,6 +41,8 @@ export interface Settings {
   readonly workers: number;
   /** `--workers` was given. */
   readonly namesWorkers: boolean;
+  /** The folder of `--kafka`. */
+  readonly kafka: string | undefined;
   readonly bail: number;
   /** A scenario gets no further seed if its first trials are all inconclusive. */
   readonly bailsEach: boolean;
@@ -73,6 +76,7 @@ export function settingsOf(flags: RunFlags): Settings {
     namesSeeds: flags.seed !== undefined || flags.seeds !== undefined,
     shard: shard === undefined ? null : parseShard(shard),
     workers: workers === undefined ? availableParallelism() : parseCount(workers, '--workers'),
+    kafka: flags.kafka,
     namesWorkers: workers !== undefined,
     bail: bail === undefined ? Number.POSITIVE_INFINITY : parseCount(bail, '--bail'),
     bailsEach: flags.bailsEach === true,

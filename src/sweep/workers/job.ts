@@ -15,6 +15,7 @@ import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
 import type { MixedFault } from '../../services/faults/disturbance.ts';
+import { apacheKafkaIn } from '../apache-kafka.ts';
 import { Dissent } from '../bugs/dissent.ts';
 import { type Redact, redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
@@ -27,7 +28,7 @@ import type { TraceFile } from '../results/trace-file.ts';
 import { openTraceFile } from '../results/trace-file.ts';
 import { loadScenario, nameToGive } from '../scenarios.ts';
 import { type Start, startOf } from '../shrink/attempt.ts';
-import type { AnyOutcome, AnyScenario } from '../systems.ts';
+import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { checkTrial, isKafka, systemOf } from '../systems.ts';
 import { type Advice, sweepTrial } from './sweep-trial.ts';
 import type { Load, TimedTrial, Watch } from './timed-trial.ts';
@@ -51,9 +52,11 @@ export interface Job {
   /** For a trial of an exploration: the faults that replace the scenario's. */
   readonly explores?: readonly MixedFault[];
   readonly advice?: Advice;
+  /** The folder of `--kafka`. */
+  readonly kafka?: string | undefined;
 }
 
-export interface ReplayJob {
+export interface ReplayJob extends Pick<Job, 'kafka'> {
   readonly scenario: string;
   readonly name: string;
   readonly seed: string;
@@ -137,7 +140,7 @@ export async function runJob(
   return checked(file, async () => {
     const coverage = job.counts ? systemOf(scenario).createCoverage() : null;
     const hasMachines = isKafka(scenario) && Object.keys(scenario.machines).length > 0;
-    const options = { recordDigests: job.digestsFile !== null, watch, coverage };
+    const options = { recordDigests: job.digestsFile !== null, watch, coverage, ...apacheOf(job) };
     const explores = job.explores && {
       plan: explorationPlan(scenario, job.seed, job.explores),
       findsPoints: true,
@@ -182,7 +185,15 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
     const plans = [...(job.plan === null ? [] : [job.plan]), join(job.folder, '..', planName)];
     // `--verify` is to show whether the server's responses repeat.
     const servers = { ...realServers, recorded: recordDigests ? undefined : readResponses(plans) };
-    const options = { plan, trace, watch, recordDigests, servers, ...rulesOf(job.bug) };
+    const options = {
+      plan,
+      trace,
+      watch,
+      recordDigests,
+      servers,
+      ...rulesOf(job.bug),
+      ...apacheOf(job),
+    };
     const { record, outcome } = await checked(file, () =>
       timedTrial(scenario, job.seed, options, true),
     );
@@ -203,6 +214,9 @@ export async function replayJob(job: ReplayJob, watch?: Watch): Promise<JobResul
   }
 }
 
+const apacheOf = ({ kafka }: Pick<Job, 'kafka'>): Pick<AnyOptions, 'apache'> =>
+  kafka === undefined ? {} : { apache: apacheKafkaIn(kafka) };
+
 const keptRun = (
   file: string,
   scenario: AnyScenario,
@@ -211,6 +225,7 @@ const keptRun = (
   file: nameToGive(file),
   record,
   plan: outcome.plan,
+  nodeLogs: outcome.nodeLogs,
   responses:
     record.verdict === 'fail' ? responsesText(outcome.responses, redactFor(scenario)) : undefined,
 });

@@ -35,7 +35,7 @@ export async function sweepTrial(
     !options.plan &&
     isKafka(scenario) &&
     isCovered(scenario) &&
-    !isRealTime(scenario)
+    !isRealTime(scenario, options)
   ) {
     const recorded = { ...options, callSites: true, brokerChecks: true };
     return { ...(await timedTrial(scenario, seed, recorded, true)), replay: { trace: null } };

@@ -37,7 +37,7 @@ export async function timedTrial(
   const run = (): Promise<AnyOutcome> =>
     runAnyTrial(scenario, seed, { sourceRoot, memory: memoryGauge, ...options }, locates);
   // In real time, the scenario's own functions use real drivers.
-  const raw = await (isRealTime(scenario) ? run() : guarded(run));
+  const raw = await (isRealTime(scenario, options) ? run() : guarded(run));
   const outcome = withoutCredentials(raw, redactFor(scenario));
   const wallMs = Math.round(performance.now() - begun);
   const strikes = strikesOf(outcome.result.faults);

@@ -1,0 +1,108 @@
+/** Starts the nodes of a trial as processes of Apache Kafka, on their simulated machines. */
+
+import type { NodeId } from '../../base/ids.ts';
+import { Inconclusive } from '../../harness/system.ts';
+import type { Program } from '../../host/host.ts';
+import { MalformedError } from '../../kafka/protocol/malformed.ts';
+import { intercepted } from '../../services/effects/intercept.ts';
+import type { OwnMachines } from '../../services/machines/schema.ts';
+import type { Experiment } from '../run/experiment.ts';
+import { ClusterWatcher } from './cluster-watcher.ts';
+import type { ApacheKafka } from './distribution.ts';
+import { logDirectoriesOf, nodeMachine, nodeProperties, propertiesFile } from './node-command.ts';
+import { relayingRequests } from './request-relay.ts';
+
+const pollUs = 100_000;
+const startsWithinUs = 180_000_000;
+const mostLogLines = 20_000;
+const mostExits = 3;
+
+export class ApacheNodes {
+  readonly machines: OwnMachines;
+  /** The last lines that each node has printed. */
+  readonly logs = new Map<string, string[]>();
+  /** Why the trial cannot go on; null while it can. */
+  problem: string | null = null;
+  readonly #experiment: Experiment;
+  readonly #apache: ApacheKafka;
+
+  constructor(experiment: Experiment, apache: ApacheKafka) {
+    this.#experiment = experiment;
+    this.#apache = apache;
+    const { nodes } = experiment.cluster;
+    this.machines = Object.fromEntries(
+      nodes.map((one) => [one.machine, nodeMachine(apache, one.config)]),
+    );
+  }
+
+  /** Returns when all brokers have joined. Throws Inconclusive. */
+  async start(): Promise<void> {
+    const { world, cluster, commands, nodes, model, arena, view } = this.#experiment;
+    const programs = new Map<string, Program>();
+    const directories = new Map<NodeId, string[]>();
+    for (const { machine: name, config } of cluster.nodes) {
+      const [machine, log] = [world.addMachine(name), [] as string[]];
+      this.logs.set(name, log);
+      const { program } = await commands!.add({
+        machine,
+        name,
+        settings: this.machines[name]!,
+        defaultEnv: {},
+        files: { [propertiesFile]: nodeProperties(config) },
+        onOutput(line) {
+          if (log.push(line) > 2 * mostLogLines) log.splice(0, mostLogLines);
+        },
+      });
+      const { scratch } = commands!.machines[name]!;
+      directories.set(
+        config.nodeId,
+        logDirectoriesOf(config).map((one) => `${scratch}/${one}`),
+      );
+      programs.set(name, (host) => {
+        const accept = relayingRequests({
+          host,
+          intercept: nodes.requests.interceptOf(host),
+          onResponse: (request, response) =>
+            this.#read(() => watcher.onResponse(request, response)),
+        });
+        return program(intercepted(host, [{ accept, onExit: (code) => this.#exited(name, code) }]));
+      });
+    }
+    const { files } = this.#apache;
+    const watcher = new ClusterWatcher({
+      files,
+      directories,
+      voters: cluster.voters,
+      model,
+      observe: (observation) => nodes.report(world, observation),
+    });
+    const poll = (): void => {
+      this.#read(() => watcher.poll());
+      world.schedule(pollUs, 'reading of log files', poll);
+    };
+    poll();
+    nodes.startReal(world, programs);
+    const isStarting = (): boolean => view.controller < 0 || arena.health.obstacle() !== null;
+    await this.#experiment.runWhile(isStarting, world.now + startsWithinUs);
+    if (isStarting())
+      throw new Inconclusive(`Apache Kafka did not start within 180 s: ${arena.health.obstacle()}`);
+  }
+
+  #read(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      this.problem ??= `a log of Apache Kafka ${this.#apache.version} has a newer format: ${error.message}. Use version 4.3`;
+    }
+  }
+
+  #exited(name: string, code: number): void {
+    const { world, view } = this.#experiment;
+    const hasNeverRun = view.controller < 0 && world.machine(name).incarnation >= mostExits;
+    if (code === 0 || !hasNeverRun) return;
+    const log = this.logs.get(name)!;
+    const last = log.findLast((line) => /^\S.*(Exception|Error)\b/.test(line)) ?? log.at(-1);
+    this.problem ??= `Apache Kafka does not start on ${name}: ${last}`;
+  }
+}

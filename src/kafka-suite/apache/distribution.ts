@@ -1,0 +1,26 @@
+/** What a trial needs to run on Apache Kafka. `sweep` supplies it, because it reads real files. */
+
+export interface ApacheKafka {
+  /** As in `4.3.1`. */
+  readonly version: string;
+  /** The path of the `java` program. */
+  readonly java: string;
+  readonly classPath: string;
+  readonly files: LogFiles;
+}
+
+/** A file or folder can vanish at any time. It then reads as empty. */
+export interface LogFiles {
+  list(folder: string): readonly string[];
+  /** From `position` to the end. */
+  read(path: string, position: number): Uint8Array;
+}
+
+/** What a result says about a trial on Apache Kafka. */
+export interface ApacheReport {
+  readonly version: string;
+  /** The properties that only the simulation can check, because they need a node's internal state. */
+  readonly notChecked: readonly string[];
+  /** The faults and triggers of the plan that need the simulation. */
+  readonly notInjected: readonly string[];
+}

@@ -1,0 +1,72 @@
+/** `--kafka`: finds Java and the jars of Apache Kafka, and reads the files of its nodes. */
+
+import { spawnSync } from 'node:child_process';
+import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { ApacheKafka, LogFiles } from '../kafka-suite/apache/distribution.ts';
+import { findProgram } from '../processes/launch.ts';
+import { isolation } from '../processes/network/availability.ts';
+import { UsageError } from './exit.ts';
+
+const leastJava = 17;
+
+const files: LogFiles = {
+  list: (folder) => unlessGone(() => readdirSync(folder)) ?? [],
+  read(path, position) {
+    const file = unlessGone(() => openSync(path, 'r'));
+    if (file === undefined) return new Uint8Array();
+    try {
+      const bytes = new Uint8Array(Math.max(0, fstatSync(file).size - position));
+      return bytes.subarray(0, bytes.length && readSync(file, bytes, 0, bytes.length, position));
+    } finally {
+      closeSync(file);
+    }
+  },
+};
+
+function unlessGone<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch (error) {
+    if (/^ENO(ENT|TDIR)$/.test((error as { code?: string }).code ?? '')) return undefined;
+    throw error;
+  }
+}
+
+/** `folder` is a distribution, or has its jars. Throws a UsageError. */
+export function apacheKafkaIn(folder: string): ApacheKafka {
+  const [found] = [join(folder, 'libs'), folder].flatMap((jars) =>
+    files.list(jars).flatMap((name) => {
+      const version = /^kafka_[\d.]+-(\d[\w.]*(?:-SNAPSHOT)?)\.jar$/.exec(name)?.[1];
+      return version === undefined ? [] : [{ version, classPath: join(resolve(jars), '*') }];
+    }),
+  );
+  if (found === undefined)
+    throw new UsageError(
+      `--kafka: ${resolve(folder)} has no kafka_2.13-<version>.jar, and neither has its folder libs: give the folder of a Kafka distribution`,
+    );
+  if (Number.parseInt(found.version, 10) < 4)
+    throw new UsageError(`--kafka: Apache Kafka ${found.version} is too old: use version 4.3`);
+  const { JAVA_HOME: home } = process.env;
+  const java = findProgram(home ? join(home, 'bin/java') : 'java', '.');
+  if (java === undefined)
+    throw new UsageError(
+      `--kafka: java is not ${home ? 'in JAVA_HOME' : 'on the PATH'}: install Java ${leastJava} or later`,
+    );
+  return { ...found, java, files };
+}
+
+/** Call it before any trial. Throws a UsageError. */
+export async function checkApacheKafka(folder: string): Promise<void> {
+  const { java } = apacheKafkaIn(folder);
+  const said = spawnSync(java, ['-version'], { encoding: 'utf8', timeout: 30_000 }).stderr ?? '';
+  if (!(Number(/version "(\d+)/.exec(said)?.[1]) >= leastJava))
+    throw new UsageError(
+      `--kafka: ${java} is not Java ${leastJava} or later: set JAVA_HOME to one`,
+    );
+  const available = await isolation();
+  if ('whyNot' in available)
+    throw new UsageError(
+      `--kafka: each node needs a network of its own, but ${available.whyNot}: see ordeal docs real-processes`,
+    );
+}
