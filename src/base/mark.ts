@@ -14,6 +14,7 @@ export type RiskPlace = object;
 export interface RiskCounter {
   risk(property: { readonly name: string }, place: RiskPlace | undefined): void;
   mark(name: string): void;
+  skip?(property: { readonly name: string }, excuse: string): void;
 }
 
 let count: CountReached | null = null;
@@ -31,6 +32,17 @@ export function mark(name: string): void {
  */
 export function atRisk(property: { readonly name: string }, place?: RiskPlace): void {
   if (risks !== null) risks.risk(property, place);
+}
+
+/**
+ * Records that a check could not decide one case of a property. If it can decide, it reports the
+ * anomaly with `excusedBy` instead.
+ */
+export function skipped(
+  property: { readonly name: string },
+  excuse: { readonly name: string; readonly reason: string; readonly scope: string },
+): void {
+  risks?.skip?.(property, excuse.name);
 }
 
 /** A world calls this whenever it resumes, so trials that run concurrently count separately. */

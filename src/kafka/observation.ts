@@ -342,6 +342,12 @@ export type MetadataObservation =
       readonly logDirs?: readonly Uuid[];
     }
   | {
+      readonly kind: 'broker-unregistered';
+      readonly node: NodeId;
+      readonly offset: Offset;
+      readonly broker: NodeId;
+    }
+  | {
       readonly kind: 'topic-committed';
       readonly node: NodeId;
       readonly offset: Offset;

@@ -81,13 +81,22 @@ export const reasonOf = ({ kind, rule }: Anomalies): string =>
 export const exampleOf = ({ scenario, seed, first }: AnomalySum): string =>
   `${scenario} seed ${seed}: ${first.message}`;
 
-export const exercisedHeader = ['properties exercised', 'times', 'guaranteed', 'trials guaranteed'];
+export const exercisedHeader = [
+  'properties exercised',
+  'times',
+  'guaranteed',
+  'trials guaranteed',
+  'skipped',
+];
 
 export const exercisedRows = ({ exercised }: Checked): string[][] =>
   Object.entries(exercised)
-    .map(([name, { times, guaranteed, trials }]) => [
+    .map(([name, { times, guaranteed, trials, skipped = {} }]) => [
       propertyLabel(name),
       ...[times, guaranteed, trials].map(grouped),
+      Object.entries(skipped)
+        .map(([excuse, count]) => printable(`${excuse}: ${grouped(count)}`))
+        .join(', '),
     ])
     .sort(([a], [b]) => (a! < b! ? -1 : 1));
 

@@ -47,12 +47,19 @@ export class CheckedSum {
     };
   }
 
-  #exercise(name: string, { times, guaranteed, trials }: Checked['exercised'][string]): void {
+  #exercise(name: string, one: Checked['exercised'][string]): void {
+    const { times, guaranteed, trials } = one;
     const before = this.#exercised.get(name) ?? { times: 0, guaranteed: 0, trials: 0 };
+    const excuses = Object.keys({ ...before.skipped, ...one.skipped }).sort();
+    const skips = excuses.map((key) => [
+      key,
+      (before.skipped?.[key] ?? 0) + (one.skipped?.[key] ?? 0),
+    ]);
     this.#exercised.set(name, {
       times: before.times + times,
       guaranteed: before.guaranteed + guaranteed,
       trials: before.trials + trials,
+      ...(skips.length > 0 && { skipped: Object.fromEntries(skips) }),
     });
   }
 

@@ -42,6 +42,10 @@ const violation = z.looseObject({
 const exercised = z.looseObject({
   times: count.describe('how often the property could have been violated'),
   guaranteed: count.describe('how many of those times it was also guaranteed'),
+  skipped: z
+    .record(z.string(), count)
+    .optional()
+    .describe('by excuse, the cases that a check could not decide'),
 });
 
 const anomalies = z.looseObject({

@@ -1,6 +1,7 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 
 import { microsToMs } from '../base/time.ts';
+import { witnessOf } from '../kafka-suite/checks/witness.ts';
 import type {
   RunRecord,
   Strikes,
@@ -111,6 +112,7 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
       `${mark(record)} ${record.scenario}  seed ${record.seed}\n  ${printable(record.reason)}\n`,
     );
   }
+  heads.push(witnessLine(record));
   // A client often learns only that its connection was closed.
   const rejections = record.warnings?.filter(({ rule }) => rule === 'rejected-by-broker') ?? [];
   for (const { message } of rejections.slice(0, 3))
@@ -119,6 +121,20 @@ export function describeFailure(record: TrialResult, reproduce: string): string 
   const effective = record.faults.filter((fault) => fault.tookEffect).length;
   const plan = `  plan: ${counted(faults, 'fault')}, ${effective} took effect   ${identityOf(record)}\n`;
   return `\n${heads.join('')}${record.digest === '' ? '' : plan}  reproduce: ${reproduce}\n`;
+}
+
+/** For a failure of the cluster; empty for any other result. */
+function witnessLine({ verdict, violations, expected }: TrialResult): string {
+  const unexpected = violations.filter(
+    ({ property }) => verdict === 'fail' && property !== expected,
+  );
+  const witnesses = unexpected.flatMap(({ property, brokeWith }) =>
+    [property, ...brokeWith].map(witnessOf),
+  );
+  if (witnesses.includes('clients')) return '  seen by: clients\n';
+  return witnesses.includes('internal')
+    ? '  seen by: an internal check only; no check of what clients see has failed\n'
+    : '';
 }
 
 function describeProperty(record: TrialResult, property: ViolationReport['property']): string {

@@ -1,4 +1,4 @@
-/** Counts what a trial exercised, and the anomalies that were allowed or excused. */
+/** Counts what a trial exercised and skipped, and the anomalies that were allowed or excused. */
 import type { RiskCounter, RiskPlace } from '../../base/mark.ts';
 import { microsToMs } from '../../base/time.ts';
 import type { BaseFinding } from './check.ts';
@@ -8,6 +8,8 @@ import type { About, AnyBaseProperty } from './property.ts';
 export interface Exercised {
   readonly times: number;
   readonly guaranteed: number;
+  /** By excuse, the cases that a check could not decide. They are not part of `times`. */
+  readonly skipped?: Readonly<Record<string, number>> | undefined;
 }
 
 /** Anomalies of one property that are not violations, for one reason. */
@@ -38,13 +40,14 @@ export class Ledger implements RiskCounter {
   readonly #anomalies = new Map<string, Mutable<Anomalies>>();
 
   risk(property: { readonly name: string }, place: RiskPlace | undefined): void {
-    let counts = this.#exercised.get(property.name);
-    if (counts === undefined) {
-      counts = { times: 0, guaranteed: 0 };
-      this.#exercised.set(property.name, counts);
-    }
+    const counts = this.#countsOf(property.name);
     counts.times++;
     if (this.promises?.isGuaranteed(property, place) ?? true) counts.guaranteed++;
+  }
+
+  skip(property: { readonly name: string }, excuse: string): void {
+    const counts = this.#countsOf(property.name);
+    counts.skipped = { ...counts.skipped, [excuse]: (counts.skipped?.[excuse] ?? 0) + 1 };
   }
 
   mark(name: string): void {
@@ -75,5 +78,14 @@ export class Ledger implements RiskCounter {
 
   get anomalies(): Anomalies[] {
     return [...this.#anomalies.values()].map((one) => ({ ...one }));
+  }
+
+  #countsOf(property: string): Mutable<Exercised> {
+    let counts = this.#exercised.get(property);
+    if (counts === undefined) {
+      counts = { times: 0, guaranteed: 0 };
+      this.#exercised.set(property, counts);
+    }
+    return counts;
   }
 }

@@ -41,8 +41,8 @@ export interface NodeProbe {
   /** Bounds of its wall clock within the current event. They differ while a disk call blocks. */
   wallMs(node: NodeId): { readonly min: WallMs; readonly max: WallMs };
   settings(node: NodeId): NodeSettings;
-  /** Whether a fault affected it during that time. */
-  wasStruck(node: NodeId, fromUs: Micros, toUs: Micros): boolean;
+  /** Whether a fault, of one of `kinds` if given, affected it during that time. */
+  wasStruck(node: NodeId, fromUs: Micros, toUs: Micros, kinds?: readonly string[]): boolean;
 }
 
 export interface CheckContext

@@ -17,6 +17,7 @@ export class NodeMetadata {
   readonly #brokers = new Map<NodeId, AppliedBroker[]>();
   /** By name, so the states of a recreated topic follow those of the deleted one. */
   readonly #partitions = new Map<string, AppliedPartition[]>();
+  readonly unregistered: { readonly broker: NodeId; readonly offset: Offset }[] = [];
   readonly deletedAt = new Map<Uuid, Offset>();
 
   add(state: AppliedBroker | AppliedPartition): void {
@@ -25,7 +26,11 @@ export class NodeMetadata {
   }
 
   broker(id: NodeId, below: Offset): AppliedBroker | undefined {
-    return this.#brokers.get(id)?.findLast(({ offset }) => offset < below);
+    const state = this.#brokers.get(id)?.findLast(({ offset }) => offset < below);
+    const isGone = this.unregistered.some(
+      ({ broker, offset }) => broker === id && offset > (state?.offset ?? -1) && offset < below,
+    );
+    return isGone ? undefined : state;
   }
 
   partition(name: string, below: Offset): AppliedPartition | undefined {
@@ -59,8 +64,6 @@ export class NodeMetadata {
 export class AppliedMetadata {
   readonly nodes = new Map<NodeId, NodeMetadata>();
   readonly topicNames = new Map<Uuid, string>();
-  /** Brokers named in an UnregisterBroker request. No observation reports its result. */
-  readonly maybeUnregistered = new Set<NodeId>();
 
   readonly on: EventHandlers<KafkaEvents> = {
     'metadata-image': ({ observation }) =>
@@ -76,7 +79,7 @@ export class AppliedMetadata {
       this.topicNames.set(topicId, topic);
       if (deleted) this.nodes.get(node)?.deletedAt.set(topicId, offset);
     },
-    'receive UnregisterBroker': ({ request }) =>
-      void this.maybeUnregistered.add((request as { brokerId: NodeId }).brokerId),
+    'broker-unregistered': ({ observation }) =>
+      void this.nodes.get(observation.node)?.unregistered.push(observation),
   };
 }

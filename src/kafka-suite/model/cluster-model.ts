@@ -61,6 +61,7 @@ export class ClusterModel {
       this.groups,
       nodes,
     );
+    events.subscribe({ 'receive OffsetCommit': (one) => this.served.overtaken.received(one) });
     this.deposedResponses = new DeposedResponses(events, this.groups);
     const { logs, lives, copies, standing, deposed, groups, settings, elections } = this;
     for (const part of [logs, lives, copies, standing, deposed, groups, settings, elections])

@@ -37,6 +37,8 @@ export type KafkaEvents = { readonly [Kind in Observation['kind']]: SeenOf<Kind>
   readonly 'groups loading': Parameters<Required<GroupWatch>['loaded']>;
   /** The model is about to apply a coordinator's response to a member. */
   readonly 'group response': readonly [ServedGroup, GroupResponse];
+  /** A write or a response of a coordinator belongs to a state that it has replaced by a load. */
+  readonly 'group outdated': 'write' | 'response';
   readonly 'member removed': Removal;
 };
 

@@ -40,6 +40,11 @@ export class Lives {
       if (fenced) this.#unfenced.delete(broker);
       else this.#unfenced.add(broker);
     },
+    'broker-unregistered': ({ observation: { broker, offset } }) => {
+      if (offset <= this.#offset) return;
+      this.#offset = offset;
+      this.#unfenced.delete(broker);
+    },
   };
 
   /** A process of the node starts; so ended the one before it. */
@@ -56,14 +61,9 @@ export class Lives {
     return this.#registered.get(broker);
   }
 
-  /** Brokers that are registered for certain, and not fenced. */
+  /** Brokers that are registered and not fenced. */
   get unfenced(): ReadonlySet<NodeId> {
     return this.#unfenced;
-  }
-
-  /** Somebody has asked for that; no observation tells what comes of it. */
-  mayBeUnregistered(broker: NodeId): void {
-    this.#unfenced.delete(broker);
   }
 
   /** Who is registered is the process that runs there, or that ran last. */

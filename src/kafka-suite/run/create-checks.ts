@@ -70,7 +70,7 @@ function probeOf(trial: Setting): NodeProbe {
       return { min: clock.wallAt(world.now), max: clock.wallAt(localNow) };
     },
     settings: (node) => nodes.settingsOf(nameOf(node)),
-    wasStruck: (node, fromUs, toUs) => trial.impairments.hadFault(nameOf(node), fromUs, toUs),
+    wasStruck: (node, ...span) => trial.impairments.hadFault(nameOf(node), ...span),
   };
 }
 

@@ -66,6 +66,10 @@ export function applyCommitted(
       if (broker !== undefined) observe(brokerCommitted(broker, offset, node));
       return;
     }
+    case 'unregister-broker':
+      image.apply(record, offset, delta);
+      observe({ kind: 'broker-unregistered', node, offset, broker: record.body.brokerId });
+      return;
     case 'config':
       image.apply(record, offset, delta);
       observeSetting(record.body, offset, node, observe);

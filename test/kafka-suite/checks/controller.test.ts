@@ -68,6 +68,10 @@ class Controller {
     });
   }
 
+  unregisters(broker: number): this {
+    return this.#shows({ kind: 'broker-unregistered', node: 1, offset: this.#end, broker });
+  }
+
   elsewhereUnfenced(broker: number): this {
     const who = { broker, brokerEpoch: 9, incarnationId: zeroUuid, inControlledShutdown: false };
     return this.#shows({ kind: 'broker-committed', node: 2, offset: 99, fenced: false, ...who });
@@ -125,9 +129,10 @@ describe('fenced-by-session', () => {
     expect(fenced.elsewhereUnfenced(3).goesOn(1_200, 5_000).broken).toEqual([]);
   });
 
-  it('a broker that is unregistered has no session', () => {
-    const controller = new Controller().takesUp('UnregisterBroker', { brokerId: 3 });
-    expect(controller.goesOn(0, 5_000).broken).toEqual([]);
+  it('a broker has no session once its unregistration is committed', () => {
+    const asked = () => new Controller().takesUp('UnregisterBroker', { brokerId: 3 });
+    expect(asked().unregisters(3).goesOn(0, 5_000).broken).toEqual([]);
+    expect(asked().goesOn(0, 5_000).broken).toEqual(['fenced-by-session']);
   });
 
   it('a broker is fenced that was just heard, and has not asked for it', () => {

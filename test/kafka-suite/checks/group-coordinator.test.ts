@@ -145,6 +145,23 @@ describe('evicted-in-time', () => {
     expect(new Classic().pass(60_000).beats('b').beats('b').beats('b').broken()).toEqual([]);
   });
 
+  it('does not count the time for which the coordinator was paused', () => {
+    const overdue = () => new Classic().pass(60_000).beats('b');
+    expect(overdue().pause(5_000).beats('b').outcome()).toEqual(['process-held-up']);
+    expect(overdue().pass(5_000).beats('b').outcome()).toEqual(['evicted-in-time']);
+  });
+
+  it('skips a response only if the coordinator has loaded the group since its request', () => {
+    const skips = (meanwhile) => {
+      const scene = new Classic();
+      const respond = scene.receives('Heartbeat', { memberId: 'a', generationId: 1 });
+      meanwhile(scene);
+      return scene.judge.skipsIn(respond);
+    };
+    expect(skips((scene) => scene.loads([]).loads([]).loads([]))).toEqual(['coordinator-reloaded']);
+    expect(skips(() => {})).toEqual([]);
+  });
+
   it('ignores a coordinator that accepts heartbeats while it loads', () => {
     expect(new Classic().unloads().lasts(14, ['b']).broken()).toEqual([]);
   });

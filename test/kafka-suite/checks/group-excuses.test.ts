@@ -75,15 +75,24 @@ describe('offsets-moved', () => {
 });
 
 it('abandoned-commit-arrived excuses one repetition, after a commit that had ended', () => {
-  const repeats = (late: number | null, times = 1): string[] => {
+  const repeats = (late: number | null, times = 1, connection = 'm1:2'): string[] => {
     const scene = started({ commits: 'before' });
     takesOver(scene, 2, 2, 3);
+    for (const [committedOffset, peer] of [
+      [4, 'm1:1'],
+      [late ?? 4, connection],
+    ]) {
+      const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset }] }];
+      scene.receives('OffsetCommit', { topics }, scene.node, peer);
+    }
     if (late !== null) scene.offset(late, { memberId: 'a', generation: 1 });
     for (let time = 0; time < times; time++) takesOver(scene, 3, 3);
     return scene.outcome().filter((name) => /^(processed-once|abandoned)/.test(name));
   };
   expect(repeats(2)).toEqual(['abandoned-commit-arrived']);
   expect(repeats(2, 2)).toEqual(['processed-once', 'abandoned-commit-arrived']);
+  // Requests of one connection cannot overtake each other.
+  expect(repeats(2, 1, 'm1:1')).toEqual(['processed-once']);
   // No member had committed offset 3 by then.
   expect(repeats(3)).toEqual(['processed-once']);
   expect(repeats(null)).toEqual(['processed-once']);

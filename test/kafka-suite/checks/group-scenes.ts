@@ -53,12 +53,15 @@ export class GroupScene {
   fault: string | null = null;
   leaderEpoch = 0;
   #nowUs = 0;
+  #heldUs = 0;
   #at = 0;
 
   constructor(promised: Partial<GroupGuarantees> = {}) {
     const given = { commits: 'after', reset: 'earliest', ...promised } as GroupGuarantees;
     const groups = new Map(Object.keys(promised).length > 0 ? [[group, given]] : []);
-    this.judge = new Judge([1, 2, 3], guarantees({ groups }));
+    this.judge = new Judge([1, 2, 3], guarantees({ groups }), {
+      momentOf: (_, atUs) => ({ atUs, clockUs: atUs, heldUs: this.#heldUs, slowestRate: 1 }),
+    });
   }
 
   /** The node that has loaded last. */
@@ -67,9 +70,14 @@ export class GroupScene {
   }
 
   /** A node receives a request about the group. Returns a function that sends the response. */
-  receives(api: string, fields: object, node = this.node): (answer?: object) => this {
+  receives(
+    api: string,
+    fields: object,
+    node = this.node,
+    peer = 'm1:1',
+  ): (answer?: object) => this {
     const request = { groupId: group, groupInstanceId: null, ...fields };
-    this.judge.receipts.get(api)({ atUs: this.#tick(), node, request });
+    this.judge.receipts.get(api)({ atUs: this.#tick(), node, peer, request });
     return (answer = {}) => {
       const said = { request, answer: { errorCode: 0, ...answer } };
       this.judge.statements.get(api)({ atUs: this.#tick(), node, ...said });
@@ -137,6 +145,12 @@ export class GroupScene {
 
   get nowUs(): number {
     return this.#nowUs;
+  }
+
+  /** The coordinator's process is paused. */
+  pause(ms: number): this {
+    this.#heldUs += ms * 1000;
+    return this.pass(ms);
   }
 
   pass(ms: number): this {

@@ -1,6 +1,7 @@
 /** All Kafka checks without a cluster: a test or benchmark supplies the events and the history. */
 
 import type { Micros, NodeId } from '../../../src/base/ids.ts';
+import { countRisksIn } from '../../../src/base/mark.ts';
 import { Channel } from '../../../src/harness/check/channel.ts';
 import { Judge as HarnessJudge } from '../../../src/harness/check/judge.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
@@ -73,6 +74,18 @@ export class Judge {
   /** The names of the excuses and settings that have explained an anomaly so far. */
   get rules(): string[] {
     return [...new Set(this.#judge.ledger.anomalies.map(({ rule }) => rule))];
+  }
+
+  /** The excuses of the cases that checks skip during `act`. */
+  skipsIn(act: () => unknown): string[] {
+    const { ledger } = this.#judge;
+    countRisksIn(ledger);
+    try {
+      act();
+    } finally {
+      countRisksIn(null);
+    }
+    return Object.values(ledger.exercised).flatMap(({ skipped = {} }) => Object.keys(skipped));
   }
 
   get logs() {

@@ -59,9 +59,19 @@ describe('batch-judged-by-sequence', () => {
     const retry = (compactedBelow) => {
       const stage = leader().shows(appended(1, 6, 0));
       Object.assign(stage.judge.logs.partition('orders-0', topicId), { compactedBelow });
-      return produce(stage, batchOf(5), 0, 6);
+      return [...stage.judge.skipsIn(() => produce(stage, batchOf(5), 0, 6)), ...stage.found];
     };
-    expect([retry(7), retry(6)]).toEqual([[], [wrong]]);
+    expect([retry(7), retry(6)]).toEqual([['batch-removed'], [wrong]]);
+  });
+
+  it('skips a decision only if the log was truncated while the request waited', () => {
+    const truncates = (stage) => stage.shows({ ...opened(1), kind: 'log-truncated', to: 6 });
+    const acknowledges = (stage, meanwhile) => [
+      ...stage.judge.skipsIn(() => produce(stage, batchOf(6), 0, 2, meanwhile)),
+      ...stage.found.filter((name) => name === wrong),
+    ];
+    expect(acknowledges(leader(), truncates)).toEqual(['log-replaced-meanwhile']);
+    expect(acknowledges(truncates(leader()))).toEqual([wrong]);
   });
 
   it('allows a rejection that was right when the request arrived', () => {

@@ -13,10 +13,9 @@ type Result = Altered['answer']['topics'][number]['partitions'][number];
 
 export const alterPartitionCheck = (context: RulesContext) =>
   onDecided(context, alterPartitionApi, (decided) => {
-    const { topicNames, maybeUnregistered } = context.applied;
+    const { topicNames } = context.applied;
     for (const [t, { topicId, partitions }] of decided.request.topics.entries()) {
       for (const [p, proposal] of partitions.entries()) {
-        if (membersOf(proposal).some((id) => maybeUnregistered.has(id))) continue;
         const name = `${topicNames.get(topicId)}-${proposal.partitionIndex}`;
         const result = decided.answer.topics[t]?.partitions[p];
         if (result === undefined) return `it left out ${name}`;

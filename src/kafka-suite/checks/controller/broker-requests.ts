@@ -28,7 +28,6 @@ export function brokerRequestsCheck(context: RulesContext): EventHandlers<KafkaE
     ...onDecided(context, assignReplicasToDirsApi),
     ...onDecided(context, brokerHeartbeatApi, (decided) => {
       const ofNode = getOrCreate(heard, decided.node, (): Heard => new Map());
-      for (const id of context.applied.maybeUnregistered) ofNode.delete(id);
       const broker = decided.metadata.broker(decided.request.brokerId, decided.end)!;
       const problem = heartbeatProblem(decided, broker) ?? shutdownProblem(decided, broker, ofNode);
       ofNode.set(broker.broker, decided);
@@ -77,7 +76,7 @@ function shutdownProblem(
   if (!answer.shouldShutDown || broker.fenced || !broker.inControlledShutdown) return null;
   if (metadata.broker(broker.broker, broker.offset)?.inControlledShutdown !== false) return null;
   for (const [id, last] of heard) {
-    const { fenced, inControlledShutdown } = metadata.broker(id, end)!;
+    const { fenced = true, inControlledShutdown } = metadata.broker(id, end) ?? {};
     // A heartbeat from before the record shows that this controller wrote it.
     if (!fenced && !inControlledShutdown && last.end <= broker.offset)
       return `it granted the shutdown before broker ${id} had confirmed the new leaders`;

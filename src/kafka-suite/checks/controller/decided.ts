@@ -1,7 +1,6 @@
 /**
  * Verifies the broker epoch of a request to the controller, and pairs the response with the
- * metadata on which it was decided. It does not verify a broker that somebody has asked to
- * unregister.
+ * metadata on which it was decided.
  */
 import { type Micros, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
@@ -62,7 +61,6 @@ export function onDecided<A extends Api>(
       const code = (answer as { errorCode: number }).errorCode;
       if (arrival === undefined || metadata === undefined || !decisionCodes.includes(code)) return;
       const { brokerId = -1, brokerEpoch } = request as { brokerId?: number; brokerEpoch?: number };
-      if (applied.maybeUnregistered.has(brokerId)) return;
       atRisk(controllerResponseMatchesLog);
       const { end, clockUs } = arrival;
       const isStale =

@@ -1,7 +1,6 @@
 /**
  * Verifies that the controller fences a broker when its session expires and not before, and
- * responds only after its decisions are committed. It does not verify a broker that somebody has
- * asked to unregister.
+ * responds only after its decisions are committed.
  */
 
 import {
@@ -63,7 +62,6 @@ export function controllerStatements(context: CheckContext): Invariant {
       BrokerHeartbeat: (receipt) => tenures.get(receipt.node)?.hears(receipt),
       BrokerRegistration: ({ node, request, atUs }) =>
         tenures.get(node)?.touches(request.brokerId, momentOf(node, atUs)),
-      UnregisterBroker: ({ request }) => lives.mayBeUnregistered(request.brokerId),
     },
     statements: { BrokerHeartbeat: (statement) => tenures.get(statement.node)?.answers(statement) },
   };

@@ -48,9 +48,7 @@ function checkChange(
     const before = isOfBroker ? after : metadata.partition(after.partition, after.offset);
     if (before === undefined) continue;
     atRisk(legalPartitionChange);
-    const available = after.replicas.filter(
-      (id) => metadata.isAvailable(id, after, end) && !applied.maybeUnregistered.has(id),
-    );
+    const available = after.replicas.filter((id) => metadata.isAvailable(id, after, end));
     let problem = leaderProblem(before, after, available);
     if (!isOfBroker) {
       const minIsr = settings.minInsyncReplicas(topicOf(after.partition));

@@ -40,3 +40,18 @@ export const producerMayHaveExpired: Excuse = {
   scope:
     'That producer on that replica, from the next expiry of idle producers until its next batch.',
 };
+
+export const logReplacedMeanwhile: Excuse = {
+  name: 'log-replaced-meanwhile',
+  reason:
+    'The log on which the leader decided was truncated, reopened or deleted before it responded.',
+  scope: 'That partition of a Produce request that was waiting on that replica at that moment.',
+};
+
+export const batchRemoved: Excuse = {
+  name: 'batch-removed',
+  reason:
+    'Retention or compaction has removed the batch at the acknowledged offset, so its producer is unknown.',
+  scope:
+    'That acknowledgement, if its offset is below the end of the log and no longer has a batch of a producer.',
+};

@@ -7,7 +7,7 @@
 import { getOrCreate } from '../../../base/collections.ts';
 import type { Micros, NodeId } from '../../../base/ids.ts';
 import { zeroUuid } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
 import { producerOf } from '../../../kafka/log/log-observer.ts';
 import type { ProducerHeader } from '../../../kafka/observation.ts';
@@ -25,7 +25,7 @@ import type { SeenOf } from '../../model/seen.ts';
 import type { StoredBatch } from '../../model/stored/storage.ts';
 import type { CheckContext } from '../definition.ts';
 import type { Statement } from '../requests.ts';
-import { producerMayHaveExpired } from './excuses.ts';
+import { batchRemoved, logReplacedMeanwhile, producerMayHaveExpired } from './excuses.ts';
 import { batchJudgedBySequence } from './properties.ts';
 
 interface Replica {
@@ -142,8 +142,7 @@ export class SequenceCheck {
         const records = sent?.partitionData.findLast(
           ({ index }) => index === outcome.index,
         )?.records;
-        // The log on which the leader decided is gone if it has been replaced or truncated since.
-        if (replica && replica.restoredUs < sinceUs && records && records.length >= batchHeaderSize)
+        if (replica && records && records.length >= batchHeaderSize)
           this.#judge(replica, records, outcome, said, sinceUs);
       }
     }
@@ -158,8 +157,12 @@ export class SequenceCheck {
   ): void {
     const batch = producerOf(records);
     if (batch === undefined) return;
-    atRisk(batchJudgedBySequence);
+    if (replica.restoredUs >= sinceUs)
+      return void skipped(batchJudgedBySequence, logReplacedMeanwhile);
     const { errorCode: code, baseOffset } = outcome;
+    if (code === none && isRemoved(replica, baseOffset))
+      return void skipped(batchJudgedBySequence, batchRemoved);
+    atRisk(batchJudgedBySequence);
     if (code === none && holds(replica, baseOffset, batch)) return;
     const states = replica.states.since(batch.producerId, sinceUs);
     // A leader may require the first batch of a new log to have sequence 0.
@@ -204,13 +207,19 @@ export class SequenceCheck {
   }
 }
 
-/** True also if the batch at that offset has been deleted or compacted away. */
-function holds({ log, logs }: Replica, offset: number, batch: ProducerHeader): boolean {
+/** Whether the batch at that offset has been deleted or compacted away. */
+function isRemoved({ log, logs }: Replica, offset: number): boolean {
   const found = log.batchAt(offset);
   if (found === undefined) return offset >= 0 && offset < log.end;
-  const { producerId, producerEpoch, lastSequence } = found.producer ?? (found as StoredBatch);
   // Compaction leaves a placeholder without a producer, while the leader still knows the batch.
-  if (!(producerId >= 0) && offset < logs.compactedBelow) return true;
+  const { producerId } = found.producer ?? (found as StoredBatch);
+  return !(producerId >= 0) && offset < logs.compactedBelow;
+}
+
+function holds({ log }: Replica, offset: number, batch: ProducerHeader): boolean {
+  const found = log.batchAt(offset);
+  if (found === undefined) return false;
+  const { producerId, producerEpoch, lastSequence } = found.producer ?? (found as StoredBatch);
   return (
     found.baseOffset === offset &&
     producerId === batch.producerId &&

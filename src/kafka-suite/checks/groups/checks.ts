@@ -88,8 +88,10 @@ export const processing = checker(
   [p.processedAtLeastOnce, p.processedOnce],
   checkProcessing,
 );
-export const sessions = watcher('groups/sessions', [p.noEarlyEviction, p.evictedInTime], (c) =>
-  sessionsWatch(c.report),
+export const sessions = watcher(
+  'groups/sessions',
+  [p.noEarlyEviction, p.evictedInTime],
+  sessionsWatch,
 );
 export const fencing = watcher('groups/fencing', [p.staleMemberRejected, p.noFalseFencing], (c) =>
   fencingWatch(c.report),

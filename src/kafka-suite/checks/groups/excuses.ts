@@ -13,7 +13,7 @@ export const abandonedCommitArrived: Excuse = {
   reason:
     'A commit request that its client had retried or given up reached the coordinator after later commits, and moved the offset back.',
   scope:
-    'One repetition of the records of that group and partition between the two offsets, for each request with the lower offset that got no response, if the commit had already ended for its client.',
+    'One repetition of the records of that group and partition between the two offsets, for each request with the lower offset that got no response (for other clients than the built-in one: that another connection overtook), if the commit had already ended for its client.',
 };
 
 export const offsetsExpired: Excuse = {
@@ -124,4 +124,11 @@ export const heartbeatUnanswered: Excuse = {
   name: 'heartbeat-unanswered',
   reason: "A heartbeat without a successful response may have raised the member's epoch.",
   scope: 'Requests of that KIP-848 member, until one of its heartbeats succeeds.',
+};
+
+export const coordinatorReloaded: Excuse = {
+  name: 'coordinator-reloaded',
+  reason: 'The coordinator has loaded the group again, so the state on which it decided is gone.',
+  scope:
+    'A write of an earlier leader epoch, or the response to an earlier request, that completes after the load.',
 };

@@ -164,13 +164,13 @@ export class MovedOffsets {
     const excuse = abandonedCommitArrived;
     // Only the built-in client records its requests.
     const senders = members.filter(({ stay }) => stay.group === group);
-    const copies = senders.reduce(
-      (sum, one) => sum + unansweredCommits(one, partition, offset, atUs),
-      0,
-    );
+    const copies =
+      senders.length === 0
+        ? this.#given.served.overtaken.count(group, partition, offset, atUs)
+        : senders.reduce((sum, one) => sum + unansweredCommits(one, partition, offset, atUs), 0);
     const earlier = this.#jumps.get(`${group}/${partition}`) ?? [];
     const arrived = earlier.filter((one) => one.excuse === excuse && one.low === offset).length;
-    if (senders.length > 0 && arrived >= copies) return;
+    if (arrived >= copies) return;
     this.#add(group, partition, { atUs, excuse, direction: 'repeats', low: offset, high });
   }
 

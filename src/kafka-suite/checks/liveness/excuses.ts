@@ -98,5 +98,5 @@ export const awaitsVerification: Excuse = {
   name: 'awaits-verification',
   reason:
     "A transactional write first waits for its coordinator, outside of the request's timeout.",
-  scope: 'Produce requests with a transactional id.',
+  scope: 'A transactional Produce request, until its leader appends a batch of it.',
 };

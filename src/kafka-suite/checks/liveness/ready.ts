@@ -7,6 +7,7 @@ import { errorCode } from '../../../kafka/protocol/errors.ts';
 import * as batch from '../../../kafka/records/batch.ts';
 import type { Moment } from '../../model/node-time.ts';
 import type { OffsetTimes, ReplicaTimes } from '../../model/offset-times.ts';
+import { logReplacedMeanwhile } from '../delivery/excuses.ts';
 import { replicaOf } from '../replication/responses.ts';
 import type { Statement } from '../requests.ts';
 import { fetchSizeUnknown, followerThrottled } from './excuses.ts';
@@ -84,6 +85,7 @@ export function produceReady(
   sinceUs: Micros,
 ): Ready | null {
   let ready: Ready | null = null;
+  let wasTruncated = false;
   for (const { topicId, name, partitionResponses } of answer.responses) {
     for (const { index, errorCode: code, baseOffset } of partitionResponses) {
       const replica = times.find(node, topicId, name, index);
@@ -91,12 +93,12 @@ export function produceReady(
         replica && (request.acks === 1 ? flushedAt : committedAt)(replica, node, code, baseOffset);
       if (replica === undefined || at === undefined) return null;
       // After a truncation, the log may no longer contain the records that timed out.
-      if (code !== errorCode.none && replica.truncatedUs >= sinceUs) return null;
+      wasTruncated ||= code !== errorCode.none && replica.truncatedUs >= sinceUs;
       if (ready === null || at.atUs > ready.at.atUs)
         ready = { at, partition: replica.logs.partition, isFlush: request.acks === 1 };
     }
   }
-  return ready;
+  return ready && wasTruncated ? { ...ready, excuse: logReplacedMeanwhile } : ready;
 }
 
 function committedAt(

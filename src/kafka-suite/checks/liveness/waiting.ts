@@ -3,7 +3,7 @@
  * its records are there, and otherwise at its timeout. It does not verify the time that a request
  * spends in the network or in a queue, or fetches of the metadata log.
  */
-import type { Micros, NodeId } from '../../../base/ids.ts';
+import type { Micros, NodeId, ProducerId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { Check } from '../../../harness/check/check.ts';
@@ -23,6 +23,7 @@ import { Deletions } from './deletions.ts';
 import { awaitsVerification, heldAtDelayPoint } from './excuses.ts';
 import { respondsAtTimeout, wakesWaitingRequests } from './properties.ts';
 import { fetchReady, produceReady, type Ready } from './ready.ts';
+import { transactionalProducerOf, Verifications } from './verifications.ts';
 
 interface Waiting {
   readonly node: NodeId;
@@ -30,8 +31,8 @@ interface Waiting {
   readonly correlationId: number | undefined;
   readonly since: Moment;
   readonly timeoutUs: Micros;
-  /** Why its response may be late. */
-  readonly excuse: Excuse | null;
+  /** Set for a transactional write, which first waits for its coordinator. */
+  readonly producerId: ProducerId | undefined;
 }
 
 type Parts = readonly { readonly errorCode?: number }[];
@@ -40,11 +41,20 @@ const hasTimeout = (parts: Parts): boolean =>
 
 export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'on' | 'finish'> {
   const times = new OffsetTimes(context.logs, context.momentOf);
-  const requests = new WaitingRequests(context);
+  const verifications = new Verifications(context.momentOf);
+  const requests = new WaitingRequests(context, verifications);
   const deletions = new Deletions(times, context.momentOf);
   return {
     on: {
       ...times.on,
+      'batch-appended': (seen) => {
+        times.on['batch-appended']?.(seen);
+        const { node, partition, topicId, inTransaction, leaderEpoch } = seen.observation;
+        if (inTransaction !== 'records') return;
+        if (context.logs.partition(partition, topicId).replica(node).leadsIn === leaderEpoch)
+          verifications.appended(seen);
+      },
+      'request AddPartitionsToTxn': ({ node }) => verifications.asked(node),
       'node started': ({ node }) => {
         requests.forget(node);
         deletions.forget(node);
@@ -54,9 +64,9 @@ export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'o
         if (topics[0]?.topicId !== metadataTopicId) requests.add(message, maxWaitMs);
       },
       'receive Produce': (message) => {
-        const { acks, transactionalId, timeoutMs } = message.request as ProduceRequest;
-        const excuse = transactionalId === null ? null : awaitsVerification;
-        if (acks !== 0) requests.add(message, timeoutMs, excuse);
+        const request = message.request as ProduceRequest;
+        if (request.acks !== 0)
+          requests.add(message, request.timeoutMs, transactionalProducerOf(request));
       },
       'receive DeleteRecords': (message) => {
         const request = message.request as DeleteRecordsRequest;
@@ -93,11 +103,13 @@ export function waitingCheck(context: CheckContext): Pick<Check<KafkaEvents>, 'o
 
 class WaitingRequests {
   readonly #context: CheckContext;
+  readonly #verifications: Verifications;
   /** By node and connection. A broker processes one request of a connection at a time. */
   readonly #nodes = new Map<NodeId, Map<string, Waiting>>();
 
-  constructor(context: CheckContext) {
+  constructor(context: CheckContext, verifications: Verifications) {
     this.#context = context;
+    this.#verifications = verifications;
   }
 
   forget(node: NodeId): void {
@@ -107,13 +119,13 @@ class WaitingRequests {
   add(
     { node, api, peer, correlationId, atUs }: RpcMessage,
     timeoutMs: number,
-    excuse: Excuse | null = null,
+    producerId?: ProducerId,
   ): void {
     if (node === undefined) return;
     if (!this.#nodes.has(node)) this.#nodes.set(node, new Map());
     const since = this.#context.momentOf(node, atUs);
     const timeoutUs = msToMicros(Math.max(0, timeoutMs));
-    this.#nodes.get(node)!.set(peer, { node, api, correlationId, since, timeoutUs, excuse });
+    this.#nodes.get(node)!.set(peer, { node, api, correlationId, since, timeoutUs, producerId });
   }
 
   complete(
@@ -146,7 +158,8 @@ class WaitingRequests {
   #checkTimeout(waiting: Waiting, now: Moment, timedOut: boolean): void {
     const { node, api, since, timeoutUs } = waiting;
     const waitedUs = now.atUs - since.atUs;
-    if (waiting.excuse === null && (timedOut || waitedUs >= timeoutUs)) atRisk(respondsAtTimeout);
+    if ((timedOut || waitedUs >= timeoutUs) && this.#verified(waiting) !== 'unknown')
+      atRisk(respondsAtTimeout);
     const byClockUs = now.clockUs - since.clockUs;
     const isEarly = timedOut && byClockUs < timeoutUs;
     if (!isEarly && waitedUs <= timeoutUs + graceUs) return;
@@ -158,14 +171,15 @@ class WaitingRequests {
       evidence: [{ is: 'answer', atUs: now.atUs, node, api, says: { waitedMs: ms } }],
       excusedBy: isEarly
         ? null
-        : (this.#whyLate(api, since, now, timeoutUs + graceUs) ?? waiting.excuse),
+        : (this.#whyLate(api, since, now, timeoutUs + graceUs) ??
+          this.#whyUnverified(waiting, now, timeoutUs + graceUs)),
     });
   }
 
   #checkWoken(waiting: Waiting, ready: Ready, now: Moment): void {
     const { node, api, since } = waiting;
-    const { at, partition, isFlush, excuse = waiting.excuse } = ready;
-    if (excuse === null) atRisk(wakesWaitingRequests);
+    const { at, partition, isFlush, excuse = null } = ready;
+    if (excuse === null && this.#verified(waiting) !== 'unknown') atRisk(wakesWaitingRequests);
     const from = at.atUs > since.atUs ? at : since;
     if (now.atUs - from.atUs <= graceUs) return;
     const ms = microsToMs(now.atUs - from.atUs);
@@ -174,8 +188,29 @@ class WaitingRequests {
       atUs: now.atUs,
       partition,
       evidence: [{ is: 'answer', atUs: now.atUs, node, api, says: { waitedMs: ms } }],
-      excusedBy: this.#whyLate(api, from, now, graceUs, isFlush) ?? excuse,
+      excusedBy:
+        this.#whyLate(api, from, now, graceUs, isFlush) ??
+        excuse ??
+        this.#whyUnverified(waiting, now, graceUs, isFlush),
     });
+  }
+
+  #verified({ node, producerId, since }: Waiting): Moment | 'unknown' {
+    return producerId === undefined ? since : this.#verifications.endOf(node, producerId, since);
+  }
+
+  /** The limit of a transactional write counts from the end of its verification. */
+  #whyUnverified(
+    waiting: Waiting,
+    now: Moment,
+    limitUs: Micros,
+    awaitsFlush = false,
+  ): Excuse | null {
+    const end = this.#verified(waiting);
+    if (end === waiting.since) return null;
+    const isInTime =
+      end === 'unknown' || this.#whyLate(waiting.api, end, now, limitUs, awaitsFlush);
+    return isInTime ? awaitsVerification : null;
   }
 
   #whyLate(

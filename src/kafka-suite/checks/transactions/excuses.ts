@@ -26,6 +26,14 @@ export const markerCompacted: Excuse = {
 export const coordinatorImpaired: Excuse = {
   name: 'coordinator-impaired',
   reason:
-    'The coordinator had a fault or too few in-sync replicas, so its cleanup may have failed.',
-  scope: 'One cleanup interval that overlaps the fault, or ends with too few in-sync replicas.',
+    'The coordinator had disk errors or too few in-sync replicas, so its cleanup may have failed.',
+  scope:
+    'One cleanup interval that overlaps a full or failing disk of that node, or ends with too few in-sync replicas.',
+};
+
+export const directoryFailed: Excuse = {
+  name: 'directory-failed',
+  reason: "A log directory of the coordinator's node has failed, so it may be unable to write.",
+  scope:
+    'The partitions of the transaction log that it led at that moment, in those leader epochs.',
 };

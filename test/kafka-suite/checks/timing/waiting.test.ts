@@ -133,10 +133,40 @@ describe('wakes-waiting-requests', () => {
     );
   });
 
-  it('a transactional produce may still wait for its coordinator', () => {
-    const request = { ...produce, transactionalId: 't' };
-    expect(producer(0, produced(0), 0, request)).toEqual([]);
-    expect(producer(100, produced(0), 0, request)).toEqual(['awaits-verification']);
+  describe('a transactional produce', () => {
+    const bytes = buildBatch({
+      records: [{ timestamp: 1, key: null, value: null, headers: [] }],
+      producerId: 7,
+    });
+    const topicData = [{ topicId, partitionData: [{ index: 0, records: bytes }] }];
+    const request = { ...produce, transactionalId: 't', topicData };
+    const written = { ...appended(1, 0, 0), producerId: 7, inTransaction: 'records' };
+    const verifies = () =>
+      leader().receives('Produce', request).sends('AddPartitionsToTxn', { transactions: [] });
+    const late = (stage, answer) =>
+      stage
+        .responds('Produce', request, answer)
+        .found.filter((name) => /wa[ik]|timeout/.test(name));
+
+    it('ends when its records are committed', () => {
+      const delayed = (ms) => late(verifies().shows(written, commit).wait(ms), produced(0));
+      expect([delayed(0), delayed(100)]).toEqual([[], ['wakes-waiting-requests']]);
+    });
+
+    it('times out counting from its append', () => {
+      const delayed = (ms) => late(verifies().wait(500).shows(written).wait(ms), timedOut);
+      expect([delayed(1_000), delayed(1_100)]).toEqual([
+        ['awaits-verification'],
+        ['responds-at-timeout'],
+      ]);
+    });
+
+    it('may wait for longer without an append, if its leader asks a coordinator', () => {
+      expect(late(verifies().wait(5_000), timedOut)).toEqual(['awaits-verification']);
+      expect(late(leader().receives('Produce', request).wait(5_000), timedOut)).toEqual([
+        'responds-at-timeout',
+      ]);
+    });
   });
 
   it('an acks=1 produce ends when its records are flushed', () => {

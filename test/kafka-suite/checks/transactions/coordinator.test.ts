@@ -75,14 +75,22 @@ describe('transaction-times-out-on-time', () => {
     expect(script.wait(400).found).toEqual(found);
   });
 
-  it('waits while the coordinator has a fault, or an append that is not replicated', () => {
+  it('waits while the coordinator has a full disk, or an append that is not replicated', () => {
     const [struck, writing] = [new Script().open(), new Script().open()];
-    struck.isStruck = true;
+    struck.fault = 'full-disk';
     writing.append();
     expect([struck.wait(5_000).found, writing.wait(5_000).found]).toEqual([[], []]);
     expect(struck.judge.rules).toEqual(['coordinator-impaired']);
-    struck.isStruck = false;
+    struck.fault = 'slow-network';
     expect(struck.wait(1_000).found).toEqual(found);
+  });
+
+  it('excuses a failed directory only in the leadership that it hit', () => {
+    const script = new Script().open();
+    script.observe({ kind: 'log-directory-offline' });
+    expect([script.wait(5_000).found, script.judge.rules]).toEqual([[], ['directory-failed']]);
+    script.elect();
+    expect(script.wait(1_000).found).toEqual(found);
   });
 });
 

@@ -19,12 +19,14 @@ export class Script {
   nowMs = 0;
   /** How far the wall clocks are ahead. */
   skewMs = 0;
-  isStruck = false;
+  /** The kind of fault that affects the coordinator. */
+  fault: string | null = null;
   readonly judge = new Judge([1], guarantees(), {
     nodes: {
       wallMs: () => ({ min: this.nowMs + this.skewMs, max: this.nowMs + this.skewMs }),
       settings: () => settings,
-      wasStruck: () => this.isStruck,
+      wasStruck: (_, __, ___, kinds) =>
+        this.fault !== null && kinds?.includes(this.fault) !== false,
     },
   });
   #node = 0;

@@ -78,6 +78,17 @@ describe('a member of KIP-848', () => {
     expect(lab.member.identity).toEqual({ memberId: 'id1', epoch: 1, instanceId: null });
   });
 
+  it('needs version 1 for a pattern, and fails if the coordinator lacks it', () => {
+    const lab = new Lab();
+    const errors = [];
+    lab.script.world.fail = (error) => errors.push(error.message);
+    lab.member.subscribe({ topics: [], pattern: 't.*' });
+    const [{ options, onAnswer }] = lab.script.sent;
+    expect(options.minVersion).toBe(1);
+    onAnswer(null, 'unsupported-version');
+    expect(errors).toEqual([expect.stringContaining('has no subscriptions by pattern')]);
+  });
+
   it('says what it owns once it is told, and then nothing but that it lives', () => {
     const lab = new Lab();
     lab.member.subscribe({ topics: ['t'], pattern: null });
@@ -305,7 +316,7 @@ describe('the heartbeats of KIP-848', () => {
     const lab = new Lab({ rack: 'r' }).stable(0);
     const { script } = lab;
     script.pass(6);
-    expect(script.waiting(api).options).toEqual({ timeoutUs: 15_000_000 });
+    expect(script.waiting(api).options).toEqual({ timeoutUs: 15_000_000, minVersion: 0 });
     expect(lab.body).toMatchObject({ rackId: null, subscribedTopicRegex: null });
     const answer = { errorCode: 0, memberId: 'x', memberEpoch: 7, assignment: null };
     script.answer(api, { ...answer, heartbeatIntervalMs: 0 });

@@ -1,25 +1,26 @@
+/** Decides when a timer of a group coordinator is late, by the shared model of impairments. */
 import type { Micros } from '../../../../base/ids.ts';
+import type { Excuse } from '../../../../harness/check/excuse.ts';
+import type { Moment } from '../../../model/node-time.ts';
+import { whyLate } from '../../liveness/deadline.ts';
 
-/** Longer than the 500 ms after which a coordinator retries a removal that it could not write. */
-const apartUs: Micros = 600_000;
-const sightings = 3;
+/** A coordinator retries a removal that it could not write after 500 ms. This allows two retries. */
+const retriesWithinUs: Micros = 1_200_000;
 
-/**
- * Decides when a timer is certainly late. A process that resumes after a pause handles requests
- * before or after its timers, so it must be seen at work several times past the deadline.
- */
 export class Overdue<Subject extends object> {
-  readonly #seen = new WeakMap<Subject, { dueUs: Micros; lastUs: Micros; count: number }>();
+  /** When the coordinator was first seen at work past the deadline; null once that is reported. */
+  readonly #seen = new WeakMap<Subject, { dueUs: Micros; since: Moment | null }>();
 
-  /** True once for each deadline. */
-  isCertain(subject: Subject, dueUs: Micros, nowUs: Micros): boolean {
+  /** Call it when the coordinator is at work past `dueUs`. Null if there is nothing to report. */
+  lateness(subject: Subject, dueUs: Micros, now: Moment): { excusedBy: Excuse | null } | null {
     const seen = this.#seen.get(subject);
     if (seen?.dueUs !== dueUs) {
-      this.#seen.set(subject, { dueUs, lastUs: nowUs, count: 1 });
-      return false;
+      this.#seen.set(subject, { dueUs, since: now });
+      return null;
     }
-    if (nowUs - seen.lastUs < apartUs) return false;
-    seen.lastUs = nowUs;
-    return ++seen.count === sightings;
+    if (seen.since === null || now.atUs - seen.since.atUs <= retriesWithinUs) return null;
+    const excusedBy = whyLate(seen.since, now, retriesWithinUs);
+    if (excusedBy === null) seen.since = null;
+    return { excusedBy };
   }
 }

@@ -7,6 +7,7 @@ import type { Micros } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
+import type { Excuse } from '../../../../harness/check/excuse.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
 import type { KafkaEvents } from '../../../model/events.ts';
 import type { GroupRequest, GroupResponse } from '../../../model/groups/served/exchange.ts';
@@ -23,16 +24,23 @@ const atOnceUs: Micros = 500_000;
 
 export function rebalancesWatch({
   report,
+  momentOf,
   served: { nodes },
 }: CheckContext): EventHandlers<KafkaEvents> {
   const overdue = new Overdue<GroupRequest>();
   /** For a request that repeats one that was still waiting, the first of them. */
   const firstOf = new WeakMap<GroupRequest, GroupRequest>();
-  const reportLate = (response: GroupResponse, waitedUs: Micros, what: string): void => {
+  const reportLate = (
+    response: GroupResponse,
+    waitedUs: Micros,
+    what: string,
+    excusedBy: Excuse | null = null,
+  ): void => {
     const { group, node } = response.request;
     report(rebalanceEnds, {
       about: { node, group, waitedMs: microsToMs(waitedUs), what },
       ...{ atUs: response.atUs, partition: null, evidence: [responseEvidence(response)] },
+      excusedBy,
     });
   };
   const checkWaiting = (served: ServedGroup, response: GroupResponse): void => {
@@ -43,11 +51,14 @@ export function rebalancesWatch({
     for (const one of served.waiting) {
       const waiting = firstOf.get(one) ?? one;
       const dueUs = waiting.received.localUs + msToMicros(withinMs);
-      if (localUs > dueUs && overdue.isCertain(waiting, dueUs, localUs))
+      const late =
+        localUs > dueUs && overdue.lateness(waiting, dueUs, momentOf(served.node, response.atUs));
+      if (late)
         reportLate(
           response,
           localUs - waiting.received.localUs,
           `the ${waiting.api} timeout had passed`,
+          late.excusedBy,
         );
     }
   };
@@ -63,8 +74,14 @@ export function rebalancesWatch({
       )
         continue;
       const sinceUs = one.received.localUs;
-      if (overtaken.isCertain(one, sinceUs, received.localUs))
-        reportLate(response, received.localUs - sinceUs, 'their generation was over');
+      const late = overtaken.lateness(one, sinceUs, momentOf(served.node, response.atUs));
+      if (late)
+        reportLate(
+          response,
+          received.localUs - sinceUs,
+          'their generation was over',
+          late.excusedBy,
+        );
     }
   };
   return {

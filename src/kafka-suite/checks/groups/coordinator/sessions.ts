@@ -4,7 +4,7 @@
  * clock. It does not verify the removal of a member from a group in which nobody sends requests.
  */
 import type { Micros } from '../../../../base/ids.ts';
-import { atRisk } from '../../../../base/mark.ts';
+import { atRisk, skipped } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
@@ -13,15 +13,20 @@ import { type GroupResponse, isCommit } from '../../../model/groups/served/excha
 import type { Removal } from '../../../model/groups/served/removal.ts';
 import type { ServedGroup, ServedMember } from '../../../model/groups/served/served-group.ts';
 import type { Report } from '../../contract.ts';
+import type { CheckContext } from '../../definition.ts';
 import { seenEvidence } from '../../evidence.ts';
+import { coordinatorReloaded } from '../excuses.ts';
 import { responseEvidence } from './evidence.ts';
 import { Overdue } from './overdue.ts';
-import { evictedInTime, noEarlyEviction } from './properties.ts';
+import { evictedInTime, noEarlyEviction, staleMemberRejected } from './properties.ts';
 
-export function sessionsWatch(report: Report): EventHandlers<KafkaEvents> {
+export function sessionsWatch(context: CheckContext): EventHandlers<KafkaEvents> {
+  const { report } = context;
   const overdue = new WeakMap<ServedGroup, Overdue<ServedMember>>();
   return {
     'member removed': (removal) => checkRemoval(removal, report),
+    'group outdated': (what) =>
+      skipped(what === 'write' ? noEarlyEviction : staleMemberRejected, coordinatorReloaded),
     'group response'([served, response]) {
       const { code, request } = response;
       // The coordinator may have failed to write a removal as well.
@@ -32,7 +37,7 @@ export function sessionsWatch(report: Report): EventHandlers<KafkaEvents> {
       overdue.set(served, seen);
       for (const member of served.members.values())
         if (showsPresent(served, member, response))
-          checkPresent(served, member, response, seen, report);
+          checkPresent(served, member, response, seen, context);
     },
   };
 }
@@ -67,20 +72,22 @@ function checkPresent(
   member: ServedMember,
   response: GroupResponse,
   overdue: Overdue<ServedMember>,
-  report: Report,
+  { report, momentOf }: CheckContext,
 ): void {
   const { memberId, rebalance } = member.identity;
   const sessionEndUs = member.heardUs + msToMicros(served.sessionOf(member).mostMs);
   const revokeByUs = (served.revoking.get(memberId) ?? Infinity) + msToMicros(rebalance.mostMs);
   const dueUs: Micros = Math.min(sessionEndUs, revokeByUs);
   const { localUs } = response.request.received;
-  if (localUs <= dueUs || served.isWaiting(member) || !overdue.isCertain(member, dueUs, localUs))
-    return;
+  if (localUs <= dueUs || served.isWaiting(member)) return;
   const { group, node } = served;
+  const late = overdue.lateness(member, dueUs, momentOf(node, response.atUs));
+  if (late === null) return;
   const timeout = dueUs === sessionEndUs ? 'session' : 'rebalance';
   report(evictedInTime, {
     about: { node, group, memberId, timeout, lateMs: microsToMs(localUs - dueUs) },
     ...{ atUs: response.atUs, partition: null },
     evidence: [responseEvidence(response)],
+    excusedBy: late.excusedBy,
   });
 }

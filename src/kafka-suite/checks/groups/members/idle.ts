@@ -1,8 +1,13 @@
 /** A group that gets nothing done breaks no safety property, so its trial is not a pass. */
 import type { Micros, Offset } from '../../../../base/ids.ts';
+import { skipped } from '../../../../base/mark.ts';
 import { secondsToMicros } from '../../../../base/time.ts';
+import type { Excuse } from '../../../../harness/check/excuse.ts';
+import { TopicPattern } from '../../../../kafka/client/group/topic-pattern.ts';
 import { type GroupWorkload, groupsOf } from '../../../config/group.ts';
 import type { Experiment } from '../../../run/experiment.ts';
+import { topicReplaced } from '../excuses.ts';
+import { groupKeepsConsuming } from '../properties.ts';
 
 const stepUs = secondsToMicros(1);
 /** A group that has just got its first partitions still needs time to receive records. */
@@ -15,32 +20,51 @@ export async function awaitIdleGroups(experiment: Experiment, withinUs: Micros):
   let untilUs = world.now;
   while (world.now < deadlineUs) {
     if (whyGroupIsIdle(experiment) !== null) untilUs = world.now + startUs;
-    if (world.now >= untilUs) return;
+    if (world.now >= untilUs) break;
     await experiment.runUntil(world.now + stepUs);
   }
+  countExcusedGroups(experiment);
 }
 
 /** The cause and the remedy for the first such group of the built-in client; null if none is. */
 export function whyGroupIsIdle(experiment: Experiment): string | null {
-  const { workload } = experiment.plan;
-  if (workload.client !== undefined) return null;
-  for (const group of groupsOf(workload)) {
-    const symptom = symptomOf(experiment, group.name);
-    if (symptom !== null) return `group ${group.name} ${symptom}: ${remedyFor(group)}`;
+  for (const group of ownGroupsOf(experiment)) {
+    const symptom = symptomOf(experiment, group);
+    if (typeof symptom === 'string') return `group ${group.name} ${symptom}: ${remedyFor(group)}`;
   }
   return null;
 }
 
-function symptomOf({ history, model }: Experiment, group: string): string | null {
+function countExcusedGroups(experiment: Experiment): void {
+  for (const group of ownGroupsOf(experiment))
+    if (symptomOf(experiment, group) === topicReplaced) skipped(groupKeepsConsuming, topicReplaced);
+}
+
+const ownGroupsOf = ({ plan: { workload } }: Experiment): readonly GroupWorkload[] =>
+  workload.client === undefined ? groupsOf(workload) : [];
+
+/** Whether every topic that its members subscribed to has been deleted at some time. */
+function lostItsTopics({ history, model, scenario }: Experiment, group: string): boolean {
+  const subscriptions = history.groups.stays.flatMap((one) =>
+    one.group === group ? one.subscriptions : [],
+  );
+  const all = scenario.topics.map(({ name }) => name);
+  const topics = subscriptions.flatMap(({ topics, pattern }) =>
+    pattern === null ? topics : all.filter((one) => new TopicPattern(pattern).matches(one)),
+  );
+  return topics.length > 0 && topics.every((one) => model.groups.deletedUs.has(one));
+}
+
+function symptomOf(experiment: Experiment, { name: group }: GroupWorkload): string | Excuse | null {
+  const { history, model } = experiment;
   const { commits, ownership, stays } = history.groups;
   const isOwn = ({ stay }: { stay: number | null }): boolean => stays[stay ?? -1]?.group === group;
   if (!ownership.some((one) => isOwn(one) && one.partitions.length > 0))
-    // Its topics may have been deleted before its first rebalance ended.
-    return model.groups.deletedUs.size > 0 ? null : 'was never assigned a partition';
+    return lostItsTopics(experiment, group) ? topicReplaced : 'was never assigned a partition';
   const firstRead = new Map<string, Offset>();
   for (const { partition, offsets } of history.polls.filter(isOwn))
     firstRead.set(partition, Math.min(offsets[0]!, firstRead.get(partition) ?? Infinity));
-  if ([...firstRead.keys()].every((one) => history.incarnations.isDeleted(one))) return null;
+  if (firstRead.size === 0) return null;
   const isProgress = ({ partition, offset }: { partition: string; offset: Offset }): boolean =>
     offset > (firstRead.get(partition) ?? Infinity);
   // A commit whose response came too late counts if the coordinator has stored it.
@@ -48,7 +72,9 @@ function symptomOf({ history, model }: Experiment, group: string): string | null
   const hasProgressed =
     commits.some((one) => isOwn(one) && one.outcome === 'ok' && one.offsets.some(isProgress)) ||
     stored.some(({ observation }) => isProgress(observation));
-  return hasProgressed ? null : 'received records but never committed one';
+  if (hasProgressed) return null;
+  const areDeleted = [...firstRead.keys()].every((one) => history.incarnations.isDeleted(one));
+  return areDeleted ? topicReplaced : 'received records but never committed one';
 }
 
 function remedyFor(group: GroupWorkload): string {

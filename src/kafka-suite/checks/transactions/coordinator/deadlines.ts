@@ -1,14 +1,16 @@
 /**
  * Verifies that a coordinator aborts a timed-out transaction, and removes an expired id, within
- * one cleanup interval. It does not verify that while the coordinator has a fault or too few
- * in-sync replicas: the interval starts again afterwards.
+ * one cleanup interval. An interval in which the coordinator could not write is excused, and the
+ * next one starts afterwards.
  */
 import type { Micros, NodeId } from '../../../../base/ids.ts';
 import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
+import type { Moment } from '../../../model/node-time.ts';
 import type { CheckContext } from '../../definition.ts';
 import { seenEvidence } from '../../evidence.ts';
-import { coordinatorImpaired } from '../excuses.ts';
+import { whyLate } from '../../liveness/deadline.ts';
+import { coordinatorImpaired, directoryFailed } from '../excuses.ts';
 import { expiresOnTime, timesOutOnTime } from '../properties.ts';
 import type { Leadership, Leaderships } from './leaderships.ts';
 import { isPrepared, type State } from './state.ts';
@@ -16,9 +18,12 @@ import { isPrepared, type State } from './state.ts';
 /** The least time between two samples of a node, and the time that it has to run a due timer. */
 const stepUs = msToMicros(50);
 
+/** The faults that make an append fail. One that only delays it holds up the process instead. */
+const failsWrites = ['full-disk', 'failed-sync', 'failed-directory', 'read-error'];
+
 interface Overdue {
   readonly state: State;
-  sinceUs: Micros;
+  since: Moment;
   /** Whether the previous sample was past the deadline already. */
   isLate: boolean;
 }
@@ -45,14 +50,14 @@ export class Deadlines {
     if (atUs - (this.#sampledUs.get(node) ?? 0) < stepUs) return;
     this.#sampledUs.set(node, atUs);
     for (const leadership of this.#leaderships.of(node).values()) {
-      if (leadership.states.size === 0 || this.#suspended.has(leadership)) continue;
+      if (leadership.states.size === 0) continue;
       const overdue = this.#overdue.get(leadership) ?? new Map<string, Overdue>();
       this.#overdue.set(leadership, overdue);
       for (const [id, state] of leadership.states) {
         const known = overdue.get(id);
         if (this.#overdueMs(node, state) <= 0) overdue.delete(id);
         else if (known?.state === state) this.#check(leadership, known, atUs);
-        else overdue.set(id, { state, sinceUs: atUs, isLate: false });
+        else overdue.set(id, { state, since: this.#context.momentOf(node, atUs), isLate: false });
       }
     }
   }
@@ -69,9 +74,10 @@ export class Deadlines {
   }
 
   #check(leadership: Leadership, overdue: Overdue, atUs: Micros): void {
-    const { nodes, report } = this.#context;
+    const { nodes, report, momentOf } = this.#context;
     const { node, partition, isrSinceUs, isrSize, unapplied } = leadership;
-    const { state, sinceUs } = overdue;
+    const { state, since } = overdue;
+    const sinceUs = since.atUs;
     const settings = nodes.settings(node);
     const isOpen = state.status === 'Ongoing';
     const intervalMs = isOpen
@@ -82,18 +88,23 @@ export class Deadlines {
     overdue.isLate = atUs - fromUs > msToMicros(intervalMs) + stepUs;
     // An append that is not applied yet may be the one that is due.
     if (!wasLate || !overdue.isLate || unapplied > 0) return;
-    overdue.sinceUs = atUs;
+    overdue.since = momentOf(node, atUs);
     const topic = this.#context.logs.find(partition)?.replicas.get(node)?.settings;
     const isImpaired =
-      isrSize < (topic?.minInsyncReplicas ?? 1) || nodes.wasStruck(node, sinceUs, atUs);
+      isrSize < (topic?.minInsyncReplicas ?? 1) ||
+      nodes.wasStruck(node, sinceUs, atUs, failsWrites);
+    const excusedBy =
+      whyLate(since, overdue.since, fromUs - sinceUs + msToMicros(intervalMs) + stepUs) ??
+      (this.#suspended.has(leadership) ? directoryFailed : null) ??
+      (isImpaired ? coordinatorImpaired : null);
     const property = isOpen ? timesOutOnTime : expiresOnTime;
     const { transactionalId } = state.seen.observation;
     const ms = Math.round(Math.max(this.#overdueMs(node, state), microsToMs(atUs - sinceUs)));
-    if (!isImpaired) atRisk(property, { partition });
+    if (excusedBy === null) atRisk(property, { partition });
     report(property, {
       ...{ about: { transactionalId, is: 'late', ms }, atUs, partition },
       evidence: [seenEvidence(state.seen)],
-      excusedBy: isImpaired ? coordinatorImpaired : null,
+      excusedBy,
     });
   }
 }

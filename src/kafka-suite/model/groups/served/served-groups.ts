@@ -17,6 +17,7 @@ import type { GroupLogs } from '../group-logs.ts';
 import type { GroupRequest, GroupResponse, MemberApi, Moment } from './exchange.ts';
 import { codeOf, memberApis, senderOf } from './exchange.ts';
 import { Identities, type Identity, widened } from './identities.ts';
+import { OvertakenCommits } from './overtaken-commits.ts';
 import { applyRecord } from './records.ts';
 import { type Removal, removalOf } from './removal.ts';
 import { applyRequest } from './requests.ts';
@@ -33,6 +34,7 @@ export class ServedGroups {
   readonly nodes: NodeFacts;
   /** Removals that nothing justified. */
   readonly unjustified: Removal[] = [];
+  readonly overtaken = new OvertakenCommits();
   readonly #events: Channel<KafkaEvents>;
   readonly #logs: GroupLogs;
   readonly #identities = new Map<string, Identities>();
@@ -123,7 +125,8 @@ export class ServedGroups {
     const { group, node } = request;
     const response = { request, atUs, sent: this.now(node, atUs), code: codeOf(body), body };
     // A late response says nothing about the state that the node has loaded since.
-    if (this.find(node, group) !== served) return;
+    if (this.find(node, group) !== served)
+      return void this.#events.emit('group outdated', 'response');
     if (this.#isFromLoading(response)) return;
     this.#events.emit('group response', [served, response]);
     served.waiting.delete(request);
@@ -146,7 +149,8 @@ export class ServedGroups {
       return;
     }
     // The load has already applied a write of an earlier epoch that completes late.
-    if (leaderEpoch < (this.#loadedIn.get(`${node} ${coordinator}`) ?? -1)) return;
+    if (leaderEpoch < (this.#loadedIn.get(`${node} ${coordinator}`) ?? -1))
+      return void this.#events.emit('group outdated', 'write');
     const now = this.now(node, seen.atUs);
     const served = this.#servedOf(node, group, now);
     for (const member of applyRecord(served, seen, now))

@@ -209,13 +209,16 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     const out = {};
     this.#out = out;
     const timeoutUs = this.heartbeatTimeoutUs;
-    this.world.send(consumerGroupHeartbeatApi, body, { timeoutUs }, (response, failure) => {
+    // Version 0 has no field for a pattern.
+    const options = { timeoutUs, minVersion: body.subscribedTopicRegex ? 1 : 0 };
+    this.world.send(consumerGroupHeartbeatApi, body, options, (response, failure) => {
       if (failure === 'no-answer') this.#hasStraggler = true;
       // What the coordinator knows is unclear until it has answered.
       if (this.#out !== out) return;
       this.#out = null;
       if (failure === 'unsupported-version') {
-        this.#fail('the coordinator has no groups of KIP-848', errorCode.unsupportedVersion);
+        const lacks = options.minVersion > 0 ? 'subscriptions by pattern' : 'groups';
+        this.#fail(`the coordinator has no ${lacks} of KIP-848`, errorCode.unsupportedVersion);
       } else if (response === null || response.errorCode !== errorCode.none) {
         this.#refused(response?.errorCode ?? errorCode.networkException);
       } else {
