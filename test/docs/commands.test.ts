@@ -36,6 +36,8 @@ const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 const scaled: readonly (readonly [RegExp, string])[] = [
   [/\$\{\{.*?\}\}/g, '1'],
   [/scenarios\/(regressions\/)?\*\.ts/, 'scenarios/orders.ts'],
+  // `test/runtimes/apache-kafka.sh` has the jars.
+  [/ --kafka \S+/, ''],
   [/coordinator-failover/, 'scenarios/orders.ts'],
   [/^init$/, 'init --example'],
   [/^run$/, 'run --runs 1'],

@@ -50,6 +50,7 @@ describe('the default reporter', () => {
       '    t=6.500 s  consumer 2 read value 11 at 100% "<x>" & more offset 3',
       '    also violated as a consequence: unseen',
       '    and 1 more, for example: offset 4 of orders-0 was acknowledged (acks=all) for value 10, which was never read',
+      '  seen by: clients',
       '  plan: 2 faults, 1 took effect   digest a0a1a2a3a4a5a6a7',
       '  reproduce: again chaos 7',
     ]);

@@ -111,7 +111,7 @@ export function sampleOf(types: Types, type: string, name = '', depth = 0): unkn
   return typeof guess === 'object' ? 'sample' : String(guess);
 }
 
-/** The values that code may parse: those of the types that it names, or one with the keys it reads. */
+/** The values that code may parse: of the types that it names, or one with the keys it reads. */
 export function bodiesIn(types: Types, code: string): unknown[] {
   const keys = [
     ...code.matchAll(/(?<!environ|headers|config|args)(?:\[|\.get\()['"]([a-z_]\w*)['"]/g),

@@ -63,7 +63,7 @@ export class ApacheNodes {
           host,
           intercept: nodes.requests.interceptOf(host),
           onResponse: (request, response) =>
-            this.#read(() => watcher.onResponse(request, response)),
+            this.#read(() => watcher.onResponse(config.nodeId, request, response)),
         });
         return program(intercepted(host, [{ accept, onExit: (code) => this.#exited(name, code) }]));
       });

@@ -1,12 +1,14 @@
 /**
- * Derives the events of a cluster from the log files and the responses of real nodes. A batch counts
- * as committed once every in-sync replica has stored it, and the ISR is large enough.
+ * Derives a cluster's events from the log files and the responses of real nodes. A batch counts
+ * as committed once every in-sync replica has stored it, and the ISR is large enough. A leader also
+ * waits for a replica that it has proposed to add, which no file shows. So unless all replicas have
+ * the batch, a response of the leader must show it too.
  */
 
-import { type NodeId, noNode, type Offset, zeroUuid } from '../../base/ids.ts';
+import { type NodeId, noNode, type Offset, type Uuid, zeroUuid } from '../../base/ids.ts';
 import { offsetsTopic } from '../../kafka/metadata/internal-topics.ts';
 import type { Observation, Observe } from '../../kafka/observation.ts';
-import type { ProduceRequest } from '../../kafka/protocol/apis/00-produce.ts';
+import type { ProduceRequest, ProduceResponse } from '../../kafka/protocol/apis/00-produce.ts';
 import type { FetchResponse } from '../../kafka/protocol/apis/01-fetch.ts';
 import type { offsetCommitApi } from '../../kafka/protocol/apis/08-offset-commit.ts';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/schema.ts';
@@ -35,6 +37,8 @@ interface Partition {
   readonly tails: Map<NodeId, LogTail>;
   /** The high watermark under the present leader. */
   end: Offset;
+  /** The present leader's responses have shown that the batches which begin below are committed. */
+  shown: Offset;
 }
 
 /** Their responses do not depend on what was just stored. */
@@ -63,26 +67,24 @@ export class ClusterWatcher {
     this.#coordinators = new CoordinatorLogs({ topicName, assignor: 'uniform' }, observe);
   }
 
-  poll(isWanted: (state: CommittedPartition) => boolean = () => true): void {
+  poll(): void {
     this.#metadata.poll();
-    for (const partition of this.#partitions.values())
-      if (isWanted(partition.state)) this.#pollPartition(partition);
+    for (const partition of this.#partitions.values()) this.#pollPartition(partition);
   }
 
   /** Call it before the response is passed on, so that the model knows what the client will. */
-  onResponse({ api, body }: Request, response: unknown): void {
-    if (api.name === 'Produce') {
-      const { topicData } = body as ProduceRequest;
-      const isWritten = ({ partition, topicId }: CommittedPartition): boolean =>
-        topicData.some(
-          (topic) =>
-            (topic.topicId === topicId || topic.name === topicOf(partition)) &&
-            topic.partitionData.some(({ index }) => partition.endsWith(`-${index}`)),
-        );
-      this.poll(isWritten);
-    } else if (!frequent.test(api.name)) this.poll(({ partition }) => partition.startsWith('__'));
+  onResponse(node: NodeId, { api, body }: Request, response: unknown): void {
+    if (api.name === 'Produce')
+      this.#onProduce(node, body as ProduceRequest, response as ProduceResponse);
+    else if (!frequent.test(api.name)) {
+      this.#metadata.poll();
+      // The response of a coordinator does not name the offset on which it rests.
+      for (const known of this.#partitions.values())
+        if (known.state.partition.startsWith('__'))
+          this.#pollPartition(known, known.state.leader === node);
+    }
     if (api.name === 'OffsetCommit') this.#onCommit(body as never, response as never);
-    if (api.name === 'Fetch') this.#onFetch(response as FetchResponse);
+    if (api.name === 'Fetch') this.#onFetch(node, response as FetchResponse);
     if (api.name === 'OffsetFetch')
       for (const one of fetchedOffsets({ request: body, answer: response }))
         this.#coordinators.returned(one);
@@ -108,15 +110,33 @@ export class ClusterWatcher {
     }
   }
 
-  /** The start of a log can move without a segment being deleted. */
-  #onFetch({ responses }: FetchResponse): void {
-    for (const { topic, topicId, partitions } of responses)
-      for (const { partitionIndex, logStartOffset, errorCode } of partitions) {
-        const name = topic || this.#metadata.image.topicsById.get(topicId)?.name;
-        const known = this.#partitions.get(`${name}-${partitionIndex}`);
-        if (errorCode !== 0 && known) this.#pollPartition(known);
-        known?.tails.get(known.state.leader)?.moveStart(logStartOffset);
+  #onProduce(node: NodeId, { acks }: ProduceRequest, { responses }: ProduceResponse): void {
+    this.#metadata.poll();
+    for (const { name, topicId, partitionResponses } of responses)
+      for (const { index, errorCode, baseOffset } of partitionResponses) {
+        const known = this.#find(name, topicId, index);
+        if (known === undefined) continue;
+        if (acks === -1 && errorCode === 0 && known.state.leader === node)
+          known.shown = Math.max(known.shown, baseOffset + 1);
+        this.#pollPartition(known);
       }
+  }
+
+  #onFetch(node: NodeId, { responses }: FetchResponse): void {
+    for (const { topic, topicId, partitions } of responses)
+      for (const { partitionIndex, logStartOffset, highWatermark, errorCode } of partitions) {
+        const known = this.#find(topic, topicId, partitionIndex);
+        if (known === undefined) continue;
+        if (errorCode !== 0) this.#pollPartition(known);
+        else if (known.state.leader === node) known.shown = Math.max(known.shown, highWatermark);
+        // The start of a log can move without a segment being deleted.
+        known.tails.get(known.state.leader)?.moveStart(logStartOffset);
+      }
+  }
+
+  #find(topic: string, topicId: Uuid, index: number): Partition | undefined {
+    const name = topic || this.#metadata.image.topicsById.get(topicId)?.name;
+    return this.#partitions.get(`${name}-${index}`);
   }
 
   #committed(observation: Observation): void {
@@ -130,6 +150,7 @@ export class ClusterWatcher {
       state: observation,
       tails: new Map(),
       end: 0,
+      shown: 0,
     };
     const before = known.state;
     // What the previous leader has committed comes first.
@@ -139,6 +160,7 @@ export class ClusterWatcher {
     if (leader === noNode || (before !== observation && before.leaderEpoch === leaderEpoch)) return;
     const epochStart = known.tails.get(leader)?.end ?? 0;
     known.end = Math.min(known.end, epochStart);
+    known.shown = 0;
     const replica = { partition, topicId, leaderEpoch };
     observe({
       kind: 'leader-started',
@@ -160,7 +182,7 @@ export class ClusterWatcher {
     });
   }
 
-  #pollPartition(known: Partition): void {
+  #pollPartition(known: Partition, isAllShown = false): void {
     const { model, observe } = this.#parts;
     const { partition, topicId, leader, leaderEpoch, isr, replicas } = known.state;
     // The leader comes first, because its batches are matched with the requests that wrote them.
@@ -169,10 +191,13 @@ export class ClusterWatcher {
     const own = known.tails.get(leader);
     const least = Math.min(model.settings.minInsyncReplicas(topicOf(partition)), replicas.length);
     if (own === undefined) return;
-    const stored =
-      isr.length < least
-        ? 0
-        : Math.min(...isr.map((node) => known.tails.get(node)?.commonEnd(own) ?? 0));
+    const storedBy = (nodes: readonly NodeId[]): Offset =>
+      Math.min(...nodes.map((node) => known.tails.get(node)?.commonEnd(own) ?? 0));
+    const lastShown = own.batches.findLast(
+      ({ baseOffset }) => isAllShown || baseOffset < known.shown,
+    );
+    const certain = Math.max(storedBy(replicas), (lastShown?.lastOffset ?? -1) + 1);
+    const stored = isr.length < least ? 0 : Math.min(storedBy(isr), certain);
     const [from, highWatermark] = [known.end, Math.max(known.end, stored)];
     const logs = model.logs.partition(partition, topicId);
     logs.replica(leader).highWatermark = highWatermark;

@@ -1,4 +1,4 @@
-/** Reports the groups, offsets and transactions in the replicated batches of the internal topics. */
+/** Reports the groups, offsets and transactions in the committed batches of internal topics. */
 
 import { appendTo } from '../../base/collections.ts';
 import type { ProducerId } from '../../base/ids.ts';

@@ -31,7 +31,7 @@ const mostNodes = 9;
 /** Why the scenario cannot run on Apache Kafka; null if it can. */
 export function whySimulatedOnly(scenario: Scenario): string | null {
   const { faults, cluster, topics, requires = [], judge } = scenario;
-  // The first kind of a list is what the scenario is about. A real disk loses nothing at power loss.
+  // The first kind of a list is the scenario's subject. A real disk loses nothing at power loss.
   const main = [
     ...faults.script,
     ...(faults.random?.kinds?.slice(0, 1) ?? []).map((kind) => ({ kind })),

@@ -67,7 +67,11 @@ export class LogTail {
     while (unread === null && (this.batches.at(-1)?.segment ?? -1) >= segments[0]!) {
       const last = this.batches.at(-1)!;
       const bytes = this.#read(last.segment, last.position);
-      if (isWhole(bytes, 0) && sameBatch(factOf(bytes), last)) unread = bytes;
+      // After a truncation, that place can be in the middle of another batch.
+      const isSame = last.bytes
+        .subarray(0, batch.batchHeaderSize)
+        .every((byte, at) => byte === bytes[at]);
+      if (isSame && isWhole(bytes, 0)) unread = bytes;
       else this.batches.pop();
     }
     if (this.batches.length < before) {

@@ -138,8 +138,9 @@ class Relay implements Origin {
   #forward(request: Request, original: Request, frame: Buffer): void {
     const { api, version, correlationId, body } = request;
     showTakenUp(this.#parts.host, request);
+    // A fault that wraps the request may also have changed its body in place.
     this.#next.onData(
-      body === original.body
+      request === original
         ? frame
         : encodeRequest(api, version, correlationId, this.session.clientId, body as never),
     );

@@ -55,6 +55,8 @@ export interface InitialTopic {
 export interface Guarantees {
   readonly topics: ReadonlyMap<string, TopicGuarantees>;
   readonly initial: readonly InitialTopic[];
+  /** The cluster-wide defaults that the controller sets by itself when it first starts. */
+  readonly initialDefaults?: Readonly<Record<string, string>>;
   /** Of all producers but those of `producers`. */
   readonly idempotent: boolean;
   readonly acks: 'all' | 0 | 1;

@@ -7,8 +7,9 @@ import { ApacheNodes } from '../apache/apache-nodes.ts';
 import type { ApacheReport } from '../apache/distribution.ts';
 import { simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
 import { readFinally } from '../checks/delivery/read-finally.ts';
-import { propertyNames } from '../checks/registry.ts';
+import { type PropertyName, propertyNames } from '../checks/registry.ts';
 import { transactionsFinish } from '../checks/transactions/progress.ts';
+import { witnessOf } from '../checks/witness.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import { closeMembers } from './clients.ts';
@@ -17,9 +18,12 @@ import { wiringOf } from './real-time.ts';
 import { KafkaRunning } from './running.ts';
 import { finishServices } from './service-phases.ts';
 
-/** The phases check these, beside those of the checks that run. */
-const ofPhases =
-  /^(service-|flow-|aggregate-|join-)|^(converges|unhandled-exception|fails-over-in-time|group-converges|group-keeps-consuming|prepared-completes|producer-progresses)$/;
+/** The phases check these, beside the properties of services and of the checks that run. */
+const ofPhases: readonly PropertyName[] = [
+  ...(['converges', 'unhandled-exception', 'fails-over-in-time', 'serves-without'] as const),
+  ...(['broker-change-completes', 'group-converges', 'group-keeps-consuming'] as const),
+  ...(['prepared-transaction-completes', 'transactional-producer-progresses'] as const),
+];
 
 export class ApacheRunning extends KafkaRunning {
   readonly nodes: ApacheNodes;
@@ -80,7 +84,9 @@ export class ApacheRunning extends KafkaRunning {
     );
     const apacheKafka: ApacheReport = {
       version: this.options.apache!.version,
-      notChecked: propertyNames.filter((name) => !checked.has(name) && !ofPhases.test(name)),
+      notChecked: propertyNames.filter(
+        (name) => !checked.has(name) && !ofPhases.includes(name) && witnessOf(name) !== null,
+      ),
       notInjected: [
         ...new Set(this.experiment.plan.faults.flatMap((one) => simulatedPartOf(one) ?? [])),
       ],

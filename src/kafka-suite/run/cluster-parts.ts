@@ -77,7 +77,13 @@ export function clusterParts(
     ...{ cluster, nodes, membership, view, incarnations, tap, clientRules },
     history: new History(incarnations),
     directory: new TopicDirectory(scenario.topics, resultTopics(plan.workload)),
-    guarantees: guaranteesOf(scenario, plan),
+    guarantees: {
+      ...guaranteesOf(scenario, plan),
+      // Eligible leader replicas need it in the metadata log (KIP-966).
+      ...(options.apache && {
+        initialDefaults: { 'min.insync.replicas': String(topicDefaults.minInsyncReplicas) },
+      }),
+    },
     model: new ClusterModel(events, incarnations, storage, facts, topicDefaults, !options.apache),
     impairments: new Impairments(trial, roster),
     arena: {

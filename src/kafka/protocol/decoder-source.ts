@@ -130,7 +130,9 @@ class DecoderSource extends Source {
       const presence = this.local();
       this.line(`if (p >= end) throw h.ended(p);`);
       this.line(`const ${presence} = b[p++];`);
-      this.line(`if (${presence} > 127) ${into} = null; else {`);
+      // Kafka writes null as -1, but as 0 in a tagged field.
+      const isNull = field.tag < 0 ? `${presence} > 127` : `${presence} > 127 || ${presence} === 0`;
+      this.line(`if (${isNull}) ${into} = null; else {`);
     } else {
       this.line('{');
     }

@@ -41,7 +41,7 @@ export interface CommandRunner {
   readonly shared: ReadonlyMap<string, string>;
   /** The addresses of `Wiring.fixedOf` to which a process has connected. */
   readonly usedFixed: ReadonlySet<string>;
-  /** Throws InvalidInputError if a process could reach a local server. Only the first call counts. */
+  /** Throws InvalidInputError if a process could reach a local server. The first call counts. */
   open(wiring: Wiring): Promise<void>;
   /** From the first call on, virtual time follows the wall clock. */
   add(machine: CommandMachine): Promise<RunningCommand>;

@@ -12,6 +12,8 @@ export interface ProcessEnding {
   readonly reason: string;
 }
 
+const errorWords =
+  /error(?!_?code|s?"?: ?(\[\]|null|false|0\b))|exception|fatal|panic|fail|invalid|missing/i;
 const mostLines = 5;
 const mostLogLines = 50_000;
 const mostColumns = 300;
@@ -102,11 +104,7 @@ export abstract class ServiceProcess {
   printed(output: string, atUs: Micros): void {
     // Stories have the source line, and stack frames differ between runtimes.
     const lines = output.split('\n').filter((line) => !/^\s+at |^\s*[{}]?$/.test(line));
-    const at = lines.findIndex((line) =>
-      /error(?!_?code|s?"?: ?(\[\]|null|false|0\b))|exception|fatal|panic|fail|invalid|missing/i.test(
-        line,
-      ),
-    );
+    const at = lines.findIndex((line) => errorWords.test(line));
     if (at >= 0) {
       const text = lines
         .slice(at, at + 3)

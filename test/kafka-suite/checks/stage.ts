@@ -58,8 +58,8 @@ export class Stage {
   }
 
   /** Node 1 starts to process the request. */
-  receives(api: string, request: object): this {
-    this.judge.receipts.get(api)(this.#message(api, request, null));
+  receives(api: string, request: object, peer = 'c1:1'): this {
+    this.judge.receipts.get(api)({ ...this.#message(api, request, null), peer });
     return this;
   }
 

@@ -221,8 +221,14 @@ export class Asked {
   readonly #partitions = new Map<string, Set<number>>();
   readonly #values = new Set<string>();
 
-  constructor(initial: readonly InitialTopic[], operations: readonly Operation[]) {
+  constructor(
+    initial: readonly InitialTopic[],
+    operations: readonly Operation[],
+    defaults: Readonly<Record<string, string>> = {},
+  ) {
     for (const { name, partitions, configs } of initial) this.#topic(name, partitions, configs);
+    for (const [config, value] of Object.entries(defaults))
+      this.#values.add(keyOf('broker', '', config, value));
     for (const { change } of operations) {
       if (change?.does === 'create') this.#topic(change.topic, change.partitions, change.configs);
       else if (change?.does === 'grow') this.#topic(change.topic, change.partitions, {});

@@ -25,7 +25,7 @@ export const checkAdministration: Checker = ({ history, guarantees }, report) =>
   if (views.length === 0) return;
   const operations = history.operations.withServices;
   const expected = new Expected(guarantees.initial, operations);
-  const asked = new Asked(guarantees.initial, operations);
+  const asked = new Asked(guarantees.initial, operations, guarantees.initialDefaults);
   const replicas = expectedReplicas(operations);
   const changes = operations.filter(({ change }) => change !== null);
   const isDone = changes.some(({ outcome }) => outcome === 'ok');

@@ -1,6 +1,7 @@
 /**
  * Verifies the broker epoch of a request to the controller, and pairs the response with the
- * metadata on which it was decided.
+ * metadata on which it was decided. It does not verify a response without a decision, such as
+ * NOT_CONTROLLER.
  */
 import { type Micros, type Offset, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';

@@ -1,6 +1,7 @@
 /**
  * Verifies that the controller fences a broker when its session expires and not before, and
- * responds only after its decisions are committed.
+ * responds only after its decisions are committed. It does not verify what it decides, which
+ * `broker-requests.ts` does.
  */
 
 import {

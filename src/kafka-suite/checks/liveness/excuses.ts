@@ -98,5 +98,6 @@ export const awaitsVerification: Excuse = {
   name: 'awaits-verification',
   reason:
     "A transactional write first waits for its coordinator, outside of the request's timeout.",
-  scope: 'A transactional Produce request, until its leader appends a batch of it.',
+  scope:
+    'A transactional Produce request, until its leader appends a batch of it. If two requests of one producer overlap on a node, it covers both.',
 };

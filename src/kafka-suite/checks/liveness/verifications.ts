@@ -1,4 +1,4 @@
-/** When the verification of a transactional write (KIP-890) ended, as far as its leader shows it. */
+/** When the verification of a transactional write (KIP-890) ended, as its leader shows it. */
 import type { NodeId, ProducerId } from '../../../base/ids.ts';
 import type { ProduceRequest } from '../../../kafka/protocol/apis/00-produce.ts';
 import * as batch from '../../../kafka/records/batch.ts';

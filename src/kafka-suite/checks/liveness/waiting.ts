@@ -33,6 +33,8 @@ interface Waiting {
   readonly timeoutUs: Micros;
   /** Set for a transactional write, which first waits for its coordinator. */
   readonly producerId: ProducerId | undefined;
+  /** The node had another request of that producer, so an append may be of either. */
+  hasTwin: boolean;
 }
 
 type Parts = readonly { readonly errorCode?: number }[];
@@ -125,7 +127,11 @@ class WaitingRequests {
     if (!this.#nodes.has(node)) this.#nodes.set(node, new Map());
     const since = this.#context.momentOf(node, atUs);
     const timeoutUs = msToMicros(Math.max(0, timeoutMs));
-    this.#nodes.get(node)!.set(peer, { node, api, correlationId, since, timeoutUs, producerId });
+    const ofNode = this.#nodes.get(node)!;
+    let hasTwin = false;
+    for (const other of producerId === undefined ? [] : ofNode.values())
+      if (other.producerId === producerId) other.hasTwin = hasTwin = true;
+    ofNode.set(peer, { node, api, correlationId, since, timeoutUs, producerId, hasTwin });
   }
 
   complete(
@@ -195,7 +201,8 @@ class WaitingRequests {
     });
   }
 
-  #verified({ node, producerId, since }: Waiting): Moment | 'unknown' {
+  #verified({ node, producerId, since, hasTwin }: Waiting): Moment | 'unknown' {
+    if (hasTwin) return 'unknown';
     return producerId === undefined ? since : this.#verifications.endOf(node, producerId, since);
   }
 

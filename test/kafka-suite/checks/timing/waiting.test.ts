@@ -161,6 +161,11 @@ describe('wakes-waiting-requests', () => {
       ]);
     });
 
+    it('may still be waiting if the append can be of a retry on another connection', () => {
+      const stage = verifies().receives('Produce', request, 'c1:2').shows(written).wait(5_000);
+      expect(late(stage, timedOut)).toEqual(['awaits-verification']);
+    });
+
     it('may wait for longer without an append, if its leader asks a coordinator', () => {
       expect(late(verifies().wait(5_000), timedOut)).toEqual(['awaits-verification']);
       expect(late(leader().receives('Produce', request).wait(5_000), timedOut)).toEqual([

@@ -136,3 +136,12 @@ describe('records of consumer groups', () => {
 
 const int32s = (all: readonly number[]): string =>
   all.map((each) => each.toString(16).padStart(8, '0')).join('');
+
+it("reads Apache Kafka's null in the tagged field of a classic member", () => {
+  const key = Uint8Array.of(0, 5, 0, 1, 0x67, 0, 1, 0x6d);
+  const fields = [0, 0, 1, 1, 1, 0, 0, 0, 0, 9, 0];
+  const value = Uint8Array.of(0, 0, ...fields, 1, 0, 1, 0);
+  expect(decodeConsumerRecord(key, value)?.record).toMatchObject({
+    value: { rebalanceTimeoutMs: 9, classic: null },
+  });
+});

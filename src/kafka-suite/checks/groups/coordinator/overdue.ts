@@ -4,7 +4,7 @@ import type { Excuse } from '../../../../harness/check/excuse.ts';
 import type { Moment } from '../../../model/node-time.ts';
 import { whyLate } from '../../liveness/deadline.ts';
 
-/** A coordinator retries a removal that it could not write after 500 ms. This allows two retries. */
+/** A coordinator retries a removal that it could not write after 500 ms. This allows two. */
 const retriesWithinUs: Micros = 1_200_000;
 
 export class Overdue<Subject extends object> {
