@@ -1,12 +1,15 @@
 /**
  * `npm run bench:serve -- --kafka DIR`: `serve` beside Apache Kafka, three nodes each, in turn.
  * Kafka's own ProducerPerformance writes with acks=all, kcat reads. The first round warms both up;
- * of the others the best counts. Needs Java and kcat, and 3 GB in the temporary folder a round.
+ * of the others the best counts. `latency.py` measures from producer to consumer, and `--latency`
+ * measures only that. Needs Java, kcat, Python's confluent-kafka, and 3 GB in the temporary folder a
+ * round.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { assert } from '../src/base/assert.ts';
+import { getOrCreate } from '../src/base/collections.ts';
 import { findKafka, withClusters } from '../tools/differential/side-by-side.ts';
 import { costOf } from './cost.ts';
 import { type BenchRow, print } from './row.ts';
@@ -16,7 +19,9 @@ interface Measure extends Omit<BenchRow, 'value'> {
   readonly take: (broker: string, topic: string) => Promise<number>;
 }
 
-const { values } = parseArgs({ options: { kafka: { type: 'string' } } });
+const { values } = parseArgs({
+  options: { kafka: { type: 'string' }, latency: { type: 'boolean' } },
+});
 const { jars, version } = findKafka(values.kafka);
 const run = promisify(execFile);
 const rounds = 3;
@@ -27,22 +32,22 @@ const measures: readonly Measure[] = [
     name: 'produce, 100 B',
     unit: 'records/s',
     target: 2,
-    take: async (broker, topic) => (await produce(broker, topic, small, 100)).perSecond,
+    take: (broker, topic) => produce(broker, topic, small, 100),
   },
   {
     name: 'produce, 1 KB',
     unit: 'records/s',
     target: 1.5,
-    take: async (broker, topic) => (await produce(broker, topic, large, 1000)).perSecond,
+    take: (broker, topic) => produce(broker, topic, large, 1000),
   },
   { name: 'consume both', unit: 'records/s', target: 1, take: consume },
-  {
-    name: 'p99 at 500 records/s',
+  ...(['p50', 'p99'] as const).map((percentile, at) => ({
+    name: `latency at 500 records/s, ${percentile}`,
     unit: 'ms',
     target: 1,
     atMost: true,
-    take: async (broker, topic) => (await produce(broker, topic, 4000, 100, 500)).p99Ms,
-  },
+    take: async (broker: string, topic: string) => (await latency(broker, topic))[at]!,
+  })),
 ];
 
 async function tool(name: string, flags: string): Promise<string> {
@@ -50,14 +55,27 @@ async function tool(name: string, flags: string): Promise<string> {
   return (await run('java', [...java, ...flags.split(' ')])).stdout;
 }
 
-async function produce(broker: string, topic: string, count: number, bytes: number, rate = -1) {
-  const load = `--num-records ${count} --record-size ${bytes} --throughput ${rate}`;
+async function produce(broker: string, topic: string, count: number, bytes: number) {
+  const load = `--num-records ${count} --record-size ${bytes} --throughput -1`;
   const settings = `--producer-props acks=all bootstrap.servers=${broker}`;
   const said = await tool('ProducerPerformance', `--topic ${topic} ${load} ${settings}`);
-  const [, sent, perSecond, p99Ms] = /(\d+) records sent, (\S+) .* (\d+) ms 99th/.exec(said) ?? [];
+  const [, sent, perSecond] = /(\d+) records sent, (\S+) .* ms 99th/.exec(said) ?? [];
   assert(Number(sent) === count, `all records are sent: ${said}`);
-  return { perSecond: Number(perSecond), p99Ms: Number(p99Ms) };
+  return Number(perSecond);
 }
+
+const latencies = new Map<string, Promise<number[]>>();
+
+/** The p50 and the p99, of one run for each broker and topic. */
+const latency = (broker: string, topic: string): Promise<number[]> =>
+  getOrCreate(latencies, `${broker} ${topic}`, async () => {
+    const { stdout } = await run('python3', [
+      join(import.meta.dirname, 'latency.py'),
+      broker,
+      topic,
+    ]);
+    return stdout.split(' ').map(Number);
+  });
 
 async function consume(broker: string, topic: string): Promise<number> {
   const count = small + large;
@@ -80,7 +98,8 @@ function rowsOf(measure: Measure, taken: readonly (readonly number[])[]): BenchR
 
 await withClusters({ jars, javaOptions: [] }, async (partners) => {
   const brokers = partners.map(({ cluster }) => `127.0.0.1:${cluster.ports[0]}`);
-  const all = measures.map((measure) => ({ measure, taken: brokers.map((): number[] => []) }));
+  const wanted = measures.filter(({ unit }) => !values.latency || unit === 'ms');
+  const all = wanted.map((measure) => ({ measure, taken: brokers.map((): number[] => []) }));
   for (let round = 0; round < rounds; round++) {
     const topic = `round-${round}`;
     const shape = `--topic ${topic} --partitions 6 --replication-factor 3`;
