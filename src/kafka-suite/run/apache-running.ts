@@ -29,10 +29,14 @@ export class ApacheRunning extends KafkaRunning {
   readonly nodes: ApacheNodes;
   override readonly faults: FaultRules;
   override readonly isHopeless: () => boolean;
+  readonly #whySkipped: string | null;
 
   constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
     super(trial, options);
     const { experiment } = this;
+    this.#whySkipped = whySimulatedOnly(experiment.scenario);
+    // No node starts, so there is nothing to check.
+    if (this.#whySkipped !== null) this.checks.length = 0;
     this.nodes = new ApacheNodes(experiment, options.apache!);
     this.isHopeless = () => this.nodes.problem !== null || experiment.services?.isHopeless === true;
     const usual = this.usualFaults;
@@ -49,7 +53,7 @@ export class ApacheRunning extends KafkaRunning {
 
   override async setUp(): Promise<void> {
     const { experiment, nodes } = this;
-    const why = whySimulatedOnly(experiment.scenario);
+    const why = this.#whySkipped;
     if (why !== null) throw new Inconclusive(`skipped on Apache Kafka, because ${why}`);
     await experiment.commands!.open(wiringOf(experiment, nodes.machines));
     await nodes.start();
@@ -79,6 +83,7 @@ export class ApacheRunning extends KafkaRunning {
 
   override summarize(): Summary {
     const summary = super.summarize();
+    if (this.#whySkipped !== null) return { ...summary, extra: {} };
     const checked = new Set(
       this.checks.flatMap(({ properties }) => properties.map(({ name }) => name)),
     );

@@ -8,6 +8,7 @@ import type { RunningDependency } from '../../services/dependency.ts';
 import type { Survey } from '../../services/explore/experiments.ts';
 import { surveyOf } from '../../services/explore/survey.ts';
 import { differingResponse, type Responses } from '../../services/lock-step/recording.ts';
+import { whySimulatedOnly } from '../apache/limits.ts';
 import type { Plan } from '../config/plan.ts';
 import type { Scenario } from '../config/scenario.ts';
 import type { History } from '../history/history.ts';
@@ -50,7 +51,9 @@ export async function runTrial(
   seed: string,
   options: KafkaOptions = {},
 ): Promise<TrialOutcome> {
-  if (options.commands === undefined) return outcomeOf(new Trial(kafka, scenario, seed, options));
+  const isSkipped = options.apache !== undefined && whySimulatedOnly(scenario) !== null;
+  if (options.commands === undefined || isSkipped)
+    return outcomeOf(new Trial(kafka, scenario, seed, options));
   const { outcome, result, trace } = await withUsualAddress(scenario, async (given) => {
     const trace = options.trace || options.replayWith ? new KeptTrace() : null;
     const trial = new Trial(kafka, given, seed, { ...options, trace });

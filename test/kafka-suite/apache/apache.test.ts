@@ -11,6 +11,7 @@ import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import { whySimulatedOnly } from '../../../src/kafka-suite/apache/limits.ts';
 import { LogTail } from '../../../src/kafka-suite/apache/log-tail.ts';
 import { apacheKafkaIn } from '../../../src/sweep/apache-kafka.ts';
+import { runAnyTrial } from '../../../src/sweep/systems.ts';
 
 it('skips a scenario whose point needs the simulation', () => {
   expect([leaderCrash, bitRot, powerLoss, hundredBrokers].map(whySimulatedOnly)).toEqual([
@@ -18,6 +19,19 @@ it('skips a scenario whose point needs the simulation', () => {
     'it is about bit-rot',
     'it is about power-loss',
     'it has more than 9 nodes',
+  ]);
+});
+
+it('makes a skipped scenario inconclusive, without a claim that it ran', async () => {
+  const apache = { version: '4.3.1', java: 'java', classPath: '', files: {} };
+  const { result } = await runAnyTrial(bitRot, '1', { apache });
+  expect(result).toMatchObject({
+    verdict: 'inconclusive',
+    reason: 'skipped on Apache Kafka, because it is about bit-rot',
+  });
+  expect([result.failedChecks ?? [], result.apacheKafka ?? result.realTime]).toEqual([
+    [],
+    undefined,
   ]);
 });
 
