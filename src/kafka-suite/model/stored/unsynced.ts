@@ -1,4 +1,5 @@
 /** What a power loss could take from a log at this moment, as the disk knows it. */
+import { readInt32 } from '../../../base/bytes.ts';
 import type { Offset } from '../../../base/ids.ts';
 import { parseOffsetFileName } from '../../../kafka/log/names.ts';
 import * as batch from '../../../kafka/records/batch.ts';
@@ -35,5 +36,6 @@ function hasStandIn({ durable }: Directory, name: string, file: FileContent): bo
 function offsetAt(file: FileContent, position: number | null): Offset {
   if (position === null || position + batch.batchHeaderSize > file.writtenTo) return -1;
   const header = file.read(position, batch.batchHeaderSize);
-  return header === null ? -1 : batch.baseOffset(header, 0);
+  // Damaged bytes give an offset that no log has.
+  return header === null ? -1 : readInt32(header, 0) * 2 ** 32 + (readInt32(header, 4) >>> 0);
 }
