@@ -37,5 +37,5 @@ function offsetAt(file: FileContent, position: number | null): Offset {
   if (position === null || position + batch.batchHeaderSize > file.writtenTo) return -1;
   const header = file.read(position, batch.batchHeaderSize);
   // Damaged bytes give an offset that no log has.
-  return header === null ? -1 : readInt32(header, 0) * 2 ** 32 + (readInt32(header, 4) >>> 0);
+  return header === null ? -1 : readInt32(header, 0) * 0x1_0000_0000 + (readInt32(header, 4) >>> 0);
 }
