@@ -20,6 +20,8 @@ const replicas = {
     excused:
       'the high watermark stalls below the minimum, so the produce request times out instead',
   },
+  'end-offset-not-available': { means: 'a new leader cannot tell its high watermark yet' },
+  'stable-offset-not-available': { means: 'a new leader cannot tell its last stable offset yet' },
   'produce-expired': { means: 'a produce request times out while waiting for followers' },
   'answer-of-other-epoch': {
     means: 'a follower ignores a response that it requested under another leader',
@@ -189,6 +191,10 @@ const quorum = {
   'voters-bound': { means: 'a voter’s directory id is recorded for the first time' },
   'voter-added': { means: 'the leader of the quorum appends a voter set with one more voter' },
   'voter-removed': { means: 'the leader of the quorum appends a voter set with one voter fewer' },
+  'voter-change-overlaps': {
+    means: 'a voter change is requested before the last one is committed',
+  },
+  'voter-change-truncated': { means: 'a node truncates an uncommitted voter change' },
   'snapshot-taken': { means: 'a node takes a snapshot of its metadata' },
   'snapshot-fetched': { means: 'a node replaces its metadata log with its leader’s snapshot' },
   'metadata-log-trimmed': { means: 'a node deletes its metadata log below a snapshot' },
@@ -260,6 +266,9 @@ const brokers = {
 } as const;
 
 const clients = {
+  'batch-waits-for-former-leader': {
+    means: 'a producer without idempotence keeps its order across a leader change',
+  },
   'answer-timed-out': { means: 'a request times out and its connection is closed' },
   'connecting-timed-out': { means: 'a request is abandoned before its connection is established' },
   'batch-sent-again': { means: 'a producer retries a batch that the leader may already have' },
@@ -296,6 +305,13 @@ const clients = {
 } as const;
 
 const groups = {
+  'leave-completes-join': { means: 'the last member that a rebalance waits for leaves' },
+  'subscription-changed-in-rebalance': {
+    means: 'a member gets an assignment for its previous subscription',
+  },
+  'assignment-waits-for-heartbeat': {
+    means: 'a member takes new partitions only after its pending heartbeat',
+  },
   'stale-coordinator-refused': {
     means: 'a deposed coordinator appends',
   },

@@ -37,6 +37,16 @@ function contentsOf({ activities = [], cluster, faults, workload }: Plan): Map<s
     ...groupsOf(workload).map(({ protocol, commits }) => `${protocol} group, ${commits}`),
     // The prefix gives an activity the weight of a mark.
     ...activities.map(({ kind }) => `mark ${kind}`),
+    ...activities.flatMap((one) =>
+      'during' in one ? `mark ${one.kind} during ${one.during}` : [],
+    ),
+    ...activities.flatMap((one) => ('isolation' in one ? `mark ${one.kind} read_committed` : [])),
+    ...faults.flatMap(({ kind, when }) =>
+      when?.seen === 'voter-change-appended' ? `mark ${kind} at a voter change` : [],
+    ),
+    ...(workload.each ?? []).flatMap((one) =>
+      !one.idempotent && one.acks === 'all' ? `mark ${one.maxInFlight} in flight` : [],
+    ),
   ];
   return new Map(names.map((name) => [name, 1]));
 }

@@ -17,12 +17,19 @@ export const exceptions: Readonly<Record<string, readonly string[]>> = {
   'no activity or audit sends it': ['api ListConfigResources'],
 };
 
-const quorumMarks = [
+const goalMarks = [
   'voter-added',
   'voter-removed',
   'snapshot-taken',
   'snapshot-fetched',
   'metadata-log-trimmed',
+  'voter-change-overlaps',
+  'voter-change-truncated',
+  'stable-offset-not-available',
+  'batch-waits-for-former-leader',
+  'leave-completes-join',
+  'subscription-changed-in-rebalance',
+  'assignment-waits-for-heartbeat',
 ];
 const generatedKinds = faultKindNames.filter((kind) => kindOf({ kind }).notDrawn === undefined);
 
@@ -30,5 +37,5 @@ export const goals: readonly string[] = [
   ...generatedKinds.map((kind) => `kind ${kind}`),
   ...activityKindNames.map((kind) => `activity ${kind}`),
   ...apis.map(({ name }) => `api ${name}`),
-  ...quorumMarks.map((mark) => `mark ${mark}`),
+  ...goalMarks.map((mark) => `mark ${mark}`),
 ].filter((goal) => !Object.values(exceptions).flat().includes(goal));

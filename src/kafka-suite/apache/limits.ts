@@ -12,7 +12,7 @@ const simulatedKinds: ReadonlySet<string> = new Set([
 
 /** No file and no response shows these. */
 const internalEvents: ReadonlySet<string> = new Set([
-  ...['log-opened', 'isr-expanding', 'quorum-candidate', 'vote-granted'],
+  ...['log-opened', 'isr-expanding', 'quorum-candidate', 'vote-granted', 'voter-change-appended'],
 ]);
 
 interface PlannedFault {

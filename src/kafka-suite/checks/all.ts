@@ -31,6 +31,7 @@ const invariants: readonly CheckDefinition[] = [
   replication.leaders,
   replication.logs,
   storage.retention,
+  storage.deletedRecords,
   replication.copying,
   replication.eligible,
   replication.isr,
@@ -64,6 +65,7 @@ const invariants: readonly CheckDefinition[] = [
   replication.throttles,
   controller.rules,
   controller.claims,
+  controller.lifecycle,
   quorum.responses,
   admin.forwarding,
 ];

@@ -31,6 +31,7 @@ export function guaranteesOf(
   const promisedTo = (own: Plan['workload']): ProducerGuarantees => ({
     idempotent: own.idempotent && isRemembered(own, scenario, faults),
     acks: own.acks,
+    ...(own.maxInFlight === 1 && { oneInFlight: true }),
   });
   for (const topic of coordinatorTopics(scenario.cluster, workload)) add(topic);
   const guaranteed = new Map(

@@ -31,6 +31,8 @@ export interface ProducerGuarantees {
   /** It numbers its batches, and brokers do not forget it (producer.id.expiration.ms). */
   readonly idempotent: boolean;
   readonly acks: 'all' | 0 | 1;
+  /** It has `max.in.flight.requests.per.connection=1`. */
+  readonly oneInFlight?: boolean;
 }
 
 /** What an application of a consumer group goes by, and what may become of its offsets. */
@@ -60,6 +62,7 @@ export interface Guarantees {
   /** Of all producers but those of `producers`. */
   readonly idempotent: boolean;
   readonly acks: 'all' | 0 | 1;
+  readonly oneInFlight?: boolean;
   /** By number, those that differ. */
   readonly producers: ReadonlyMap<number, ProducerGuarantees>;
   /** Consumer groups, by name. Their coordinators' topic is among the topics. */
@@ -96,6 +99,8 @@ export type Pledge =
   | 'synced-first'
   /** One producer's records stand in the order sent, each once (KIP-98): idempotent producers. */
   | 'idempotence'
+  /** Acknowledged offsets increase: idempotence, or acks=all with one request in flight. */
+  | 'send-order'
   /** A group processes every record below what it commits: it commits what it has processed. */
   | 'processes-all'
   /** Readers get committed records only: they ask for that. */
@@ -136,7 +141,7 @@ export function whyNotPromised(
     return isFlushed ? null : 'flush.messages>1';
   }
   if (faulty && topic?.cleanElections === false) return unclean;
-  const { idempotent, acks } =
+  const { idempotent, acks, oneInFlight } =
     (producer === undefined ? undefined : producers.get(producer)) ?? guarantees;
   const group = name === undefined ? undefined : groups.get(name);
   switch (pledge) {
@@ -148,6 +153,8 @@ export function whyNotPromised(
       return whyOffsetsGo(guarantees);
     case 'idempotence':
       return idempotent ? null : 'enable.idempotence=false';
+    case 'send-order':
+      return idempotent || (acks === 'all' && oneInFlight) ? null : 'enable.idempotence=false';
     case 'committed-records-only':
       return guarantees.readsCommitted ? null : 'isolation.level=read_uncommitted';
     case 'processes-all':

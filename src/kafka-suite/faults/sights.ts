@@ -15,7 +15,7 @@ export interface Answered {
 export type Moment = Observation | Answered;
 
 /** What a trial must have for a sight to come. Only those of `partitions` can be `of` one. */
-export type Field = 'partitions' | 'nodes' | 'groups' | 'transactions' | 'services';
+export type Field = 'partitions' | 'nodes' | 'voters' | 'groups' | 'transactions' | 'services';
 
 export interface Sight {
   readonly field: Field;
@@ -69,6 +69,7 @@ const sights = {
   'quorum-candidate': shown('nodes', 'quorum-state', (o) => o.role === 'candidate'),
   'vote-granted': shown('nodes', 'vote-granted'),
   'quorum-high-watermark-moved': shown('nodes', 'quorum-high-watermark'),
+  'voter-change-appended': shown('voters', 'voters-appended'),
   'fetch-response': answered('nodes', 'Fetch'),
   'produce-response': answered('nodes', 'Produce'),
   'groups-loaded': shown('groups', 'groups-loaded', (o) => o.groups > 0),

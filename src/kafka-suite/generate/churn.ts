@@ -95,6 +95,13 @@ const leaveMidway: Episode = ({ atMs, group, members: [by], random }) => {
   return [{ ...leave(by, atMs, drawOne([0, 300, 1_500], random)), during }];
 };
 
+/** A member changes its topics, and changes them back in the middle of the resulting rebalance. */
+const resubscribeMidway: Episode = (scene) => {
+  const [change, back] = resubscribe(scene) as [ActivityInput, ActivityInput];
+  const during = drawOne(rebalancePhases[scene.group.protocol], scene.random);
+  return [{ ...back, atMs: scene.atMs, during } as ActivityInput, change];
+};
+
 const episodes: readonly Episode[] = [
   ...[bounce, bounce, thenFailOver(bounce), thenFailOver(bounce)],
   ...[rollingRestart, emptyGroup, thenFailOver(emptyGroup), resubscribe, thenFailOver(resubscribe)],
@@ -129,6 +136,7 @@ export function drawChurn(scenario: Scenario, random: RandomStream): Activity[] 
       own.push(...drawOne(episodes, random)(sceneAt(atMs)));
     for (let atMs = 0; atMs < phases.chaosMs; atMs += step())
       own.push(...leaveMidway(sceneAt(atMs)));
+    own.push(...resubscribeMidway(sceneAt(step())));
     return own;
   });
   return drawn

@@ -24,6 +24,7 @@ import { withSnapshots, withVoterChanges } from './quorum.ts';
 import { drawServiceFaults } from './service-faults.ts';
 import { drawConfiguration, isFastNetwork } from './swarm.ts';
 import { withDisruptions, withFailures, withTransactions } from './transactions.ts';
+import { drawWatchedHandOvers } from './watched-hand-overs.ts';
 
 /** Draws all that the seed decides before the trial begins, from streams of their own. */
 export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
@@ -34,6 +35,7 @@ export function drawPlan(scenario: Scenario, seed: string, random: RandomSource)
     ...shape.activities.script,
     ...drawActivities(shape, random.stream('activities')),
     ...drawChurn(shape, random.stream('churn')),
+    ...drawWatchedHandOvers(shape, random.stream('watched-hand-overs')),
   ].sort((a, b) => a.atMs - b.atMs);
   const drawn = withBrokerChanges(
     { ...shape, activities: { script } },
@@ -103,7 +105,7 @@ function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
     withSnapshots(limited, random.stream('snapshots')),
     random.stream('voter-changes'),
   );
-  const { faults } = scenario;
+  const { faults } = drawn;
   if (faults.random === undefined) return drawn;
   const paced = { ...faults.random, everyMs: pace.everyMs, durationMs: [...pace.durationMs] };
   return { ...drawn, faults: { ...faults, random: paced as typeof faults.random } };

@@ -19,10 +19,13 @@ export function drawProducers(workload: Workload, random: RandomStream): Workloa
 function drawOwn({ recordBytes }: Workload, random: RandomStream): Own {
   const acks = drawOne(['all', 'all', 'all', 1, 0] as const, random);
   const smaller = Math.max(16, Math.floor(recordBytes / 10));
+  const idempotent = acks === 'all' && random.int(4) > 0;
+  // Without idempotence, only a single request in flight guarantees order.
+  const inFlight = acks === 'all' && !idempotent ? [1, 1, 5] : [1, 3, 5];
   return {
     acks,
-    idempotent: acks === 'all' && random.int(4) > 0,
-    maxInFlight: drawOne([1, 3, 5], random),
+    idempotent,
+    maxInFlight: drawOne(inFlight, random),
     lingerMs: drawOne([0, 5, 100], random),
     compression: drawOne(compressions, random),
     recordBytes: drawOne([recordBytes, recordBytes, smaller], random),

@@ -3,6 +3,8 @@ import { drawOne } from '../../base/draw.ts';
 import type { RandomStream } from '../../host/random.ts';
 import { type Activity, administratorName } from '../activities/registry.ts';
 import type { Scenario } from '../config/scenario.ts';
+import { type Fault, faultSchema } from '../faults/registry.ts';
+import { waitMs } from './faults/fit.ts';
 import { isFastNetwork } from './swarm.ts';
 
 const oneInSnapshots = 3;
@@ -41,9 +43,35 @@ export function withVoterChanges(scenario: Scenario, random: RandomStream): Scen
         change: index % 2 === 0 ? 'add' : 'remove',
       }),
     );
+  const spareControllers = 1 + random.int(2);
+  const interruptions = times.flatMap((atMs) => interruption(scenario, atMs, random));
   return {
     ...scenario,
-    cluster: { ...cluster, spareControllers: 1 + random.int(2) },
+    cluster: { ...cluster, spareControllers },
+    faults: { ...scenario.faults, script: [...scenario.faults.script, ...interruptions] },
     activities: { ...activities, script: [...activities.script, ...changes] },
   };
+}
+
+/**
+ * Keeps one voter change in two from being committed: until its request has timed out and is
+ * retried, or until another leader truncates it.
+ */
+function interruption(
+  { cluster, faults, phases }: Scenario,
+  atMs: number,
+  random: RandomStream,
+): Fault[] {
+  const timeoutMs = cluster.settings.controllerQuorumFetchTimeoutMs ?? 2_000;
+  const fault = drawOne(
+    [
+      { kind: 'late-request', api: 'Fetch', requests: 1_000, durationMs: 1.5 * timeoutMs },
+      { kind: 'isolate', from: 'nodes', durationMs: 3 * timeoutMs },
+    ] as const,
+    random,
+  );
+  const fits = atMs + fault.durationMs <= 0.9 * phases.chaosMs;
+  if (random.int(2) === 0 || !fits || !faults.random?.kinds.includes(fault.kind)) return [];
+  const when = { seen: 'voter-change-appended' };
+  return [faultSchema.parse({ ...fault, atMs, when, target: 'who was seen', waitMs })];
 }

@@ -28,7 +28,13 @@ export type KafkaEvents = { readonly [Kind in Observation['kind']]: SeenOf<Kind>
   readonly [Kind in RpcKind]: RpcMessage;
 } & {
   /** `former`: how the node's previous process ended. */
-  readonly 'node started': { readonly node: NodeId; readonly former: ProcessEnd | null };
+  readonly 'node started': {
+    readonly node: NodeId;
+    readonly former: ProcessEnd | null;
+    readonly atUs: Micros;
+  };
+  /** Its process has received SIGTERM. */
+  readonly 'node stopping': { readonly node: NodeId; readonly atUs: Micros };
   /** A service has written an HTTP response. */
   readonly 'http response': HttpResponded;
   readonly 'disk replaced': NodeId;

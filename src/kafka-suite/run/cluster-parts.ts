@@ -50,7 +50,8 @@ export function clusterParts(
       const seen: Seen = { id: observations++, atUs: world.now, boot, observation };
       events.emit(observation.kind, seen as never);
     },
-    started: (node, former) => events.emit('node started', { node, former }),
+    started: (node, former) => events.emit('node started', { node, former, atUs: world.now }),
+    stopping: (node) => events.emit('node stopping', { node, atUs: world.now }),
   };
   const nodes = new Nodes(cluster, scenario, controls.supervisor, watch, rules);
   const view = new ClusterView();

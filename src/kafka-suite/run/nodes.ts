@@ -23,6 +23,7 @@ export interface NodesWatch {
   observe(observation: Observation, boot: number): void;
   /** A process starts; `former` says how the one before it ended. */
   started(node: NodeId, former: ProcessEnd | null): void;
+  stopping(node: NodeId): void;
 }
 
 export class Nodes {
@@ -113,7 +114,13 @@ export class Nodes {
       this.#running.set(machine.name, config);
       this.#watch.started(config.nodeId, machine.lastEnd);
       const secured = { ...config, security: this.credentials.config };
-      return kafkaNode(secured, observe, this.#rules, this.requests.interceptOf(host))(host);
+      const node = kafkaNode(secured, observe, this.#rules, this.requests.interceptOf(host))(host);
+      return {
+        stop: () => {
+          this.#watch.stopping(config.nodeId);
+          node.stop();
+        },
+      };
     };
   }
 }

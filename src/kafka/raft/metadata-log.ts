@@ -6,6 +6,7 @@
  * Invariant: the log starts at offset 0 or at the end of its oldest snapshot.
  */
 import type { LeaderEpoch, Offset, WallMs } from '../../base/ids.ts';
+import { mark } from '../../base/mark.ts';
 import type { Voter } from '../config.ts';
 import type { Log } from '../log/log.ts';
 import type { EpochEnd } from '../log/rules.ts';
@@ -173,8 +174,10 @@ export class MetadataLog implements RaftLog {
   truncateTo(offset: Offset, highWatermark: Offset): void {
     this.#log.truncateTo(offset, highWatermark);
     this.#flushReaches = Math.min(this.#flushReaches, offset);
-    while (this.#votersHistory.length > 1 && this.voters.offset >= offset)
+    while (this.#votersHistory.length > 1 && this.voters.offset >= offset) {
+      mark('voter-change-truncated');
       this.#votersHistory.pop();
+    }
   }
 
   restartAt(id: SnapshotId): void {

@@ -20,7 +20,7 @@ const aliasFields = ['answers', 'when.seen', 'byHand'];
 export function faultsParts(sources: Sources): Parts {
   const input = sources.exportedType('src/kafka-suite/faults/registry.ts', 'FaultInput');
   const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
-  const subjects = ['partitions', 'nodes', 'groups', 'transactions', 'services'] as const;
+  const subjects = ['partitions', 'nodes', 'voters', 'groups', 'transactions', 'services'] as const;
   const events = subjects.map((subject) => [subject, sightsOf(subject).map(code).join(', ')]);
   return {
     fields: fieldTable(common, ({ path }) => sources.commentAt(input, path)),

@@ -13,6 +13,8 @@ const guarantees: Readonly<Record<Pledge, string>> = {
   'groups-stay': "The group's partition of `__consumer_offsets` has had no such election either.",
   'synced-first':
     'The replicas had flush.messages=1 when they appended the record. Always applies to the metadata log.',
+  'send-order':
+    'The producer is idempotent, or it has `acks=all` and at most one request in flight.',
   idempotence: 'The producer is idempotent, and brokers cannot expire its state during a retry.',
   'processes-all': 'The group commits after processing or auto-commits.',
   'committed-records-only': 'Consumers use read_committed.',

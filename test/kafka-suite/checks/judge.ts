@@ -113,8 +113,12 @@ export class Judge {
     this.#events.emit(observation.kind, seen as never);
   }
 
-  started(node: NodeId, former: ProcessEnd | null): void {
-    this.#events.emit('node started', { node, former });
+  started(node: NodeId, former: ProcessEnd | null, atUs = 0): void {
+    this.#events.emit('node started', { node, former, atUs });
+  }
+
+  stopping(node: NodeId, atUs: Micros): void {
+    this.#events.emit('node stopping', { node, atUs });
   }
 
   diskReplaced(node: NodeId): void {

@@ -11,7 +11,7 @@ const timeoutMs = 2_000;
 
 export const watchLag = activityKind({
   name: 'watch-lag',
-  does: "a consumer acts as a lag monitor: `times` times, `everyMs` apart, it reads the end offsets of `topic` (ListOffsets) and, with `group`, that group's committed offsets (OffsetFetch)",
+  does: "a consumer acts as a lag monitor: `times` times, `everyMs` apart, it reads the end offsets of `topic` (ListOffsets, with that `isolation`) and, with `group`, that group's committed offsets (OffsetFetch)",
   by: 'consumer',
   weight: 2,
   fields: {
@@ -19,6 +19,7 @@ export const watchLag = activityKind({
     group: groupName.optional(),
     times: z.int().min(1).max(1_000).default(50),
     everyMs: z.int().min(1).max(60_000).default(100),
+    isolation: z.literal('read_committed').optional(),
   },
   draw(random, { consumers, groups, topics }) {
     if (consumers === 0) return null;
@@ -34,7 +35,7 @@ export const watchLag = activityKind({
     needs: topic,
     coordinatedIn: group === undefined ? [] : [offsetsTopic],
   }),
-  async run({ topic, group, times, everyMs }, actor) {
+  async run({ topic, group, times, everyMs, isolation }, actor) {
     const untilUs = actor.now() + 1_000 * (times * everyMs + timeoutMs);
     const repeat = async (ask: () => Promise<unknown>): Promise<void> => {
       for (let round = 0; round < times && actor.now() < untilUs; round++) {
@@ -44,7 +45,7 @@ export const watchLag = activityKind({
     };
     await Promise.all([
       actor.perform({ kind: 'watch-lag', about: { topic, times, everyMs } }, () =>
-        repeat(() => askForEnds(actor, topic)),
+        repeat(() => askForEnds(actor, topic, isolation)),
       ),
       group === undefined ? null : repeat(() => askForCommits(actor, group)),
     ]);
@@ -52,13 +53,19 @@ export const watchLag = activityKind({
 });
 
 /** What leaders answer is judged where they say it; a round that fails is no more than that. */
-function askForEnds({ admin, partitions }: ConsumerActor, topic: string): Promise<unknown> {
+function askForEnds(
+  { admin, partitions }: ConsumerActor,
+  topic: string,
+  isolation: 'read_committed' | undefined,
+): Promise<unknown> {
   const queries = partitions
     .filter((each) => each.topic === topic)
     .map((each) => ({ ...each, at: 'latest' as const }));
-  return admin.listOffsets(queries, { timeoutMs }).catch((error: unknown) => {
-    if (!(error instanceof ClientError)) throw error;
-  });
+  return admin
+    .listOffsets(queries, { timeoutMs, ...(isolation && { isolation }) })
+    .catch((error: unknown) => {
+      if (!(error instanceof ClientError)) throw error;
+    });
 }
 
 function askForCommits({ client, perform }: ConsumerActor, group: string): Promise<unknown> {

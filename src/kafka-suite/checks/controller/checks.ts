@@ -7,6 +7,7 @@ import { alterPartitionCheck } from './alter-partition.ts';
 import { checkAtRest } from './at-rest.ts';
 import { brokerClaimsCheck } from './broker-claims.ts';
 import { livesStatements } from './broker-epochs.ts';
+import { brokerLifecycleCheck } from './broker-lifecycle.ts';
 import { brokerRequestsCheck } from './broker-requests.ts';
 import { controllerStatements } from './decisions.ts';
 import { electLeadersCheck } from './elect-leaders.ts';
@@ -33,6 +34,11 @@ export const atRest = checker(
   (_, report, { atRest }) => checkAtRest(atRest, report),
 );
 export const claims = watcher('controller/claims', [p.brokerReportsItsState], brokerClaimsCheck);
+export const lifecycle = watcher(
+  'controller/lifecycle',
+  [p.brokerFollowsLifecycle],
+  brokerLifecycleCheck,
+);
 
 /** These share one model, which gets each event first. */
 export const rules: CheckDefinition = (context) => {

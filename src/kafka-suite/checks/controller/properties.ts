@@ -115,3 +115,13 @@ export const brokerReportsItsState = property({
   say: (c: { node: number; field: string; value: number; fact: string }) =>
     `broker ${c.node} sent ${c.field}=${c.value}, but ${c.fact}`,
 });
+
+export const brokerFollowsLifecycle = property({
+  name: 'broker-follows-lifecycle',
+  headline: 'A broker skips a step of its start-up or shutdown',
+  sentence:
+    'a broker asked to be unfenced before it had caught up, or shut down without handing over ' +
+    'its leaderships',
+  risk: 'a broker sends a heartbeat',
+  say: (c: { node: number; what: string }) => `broker ${c.node} ${c.what}`,
+});

@@ -97,7 +97,7 @@ export const nonmonotonicSend = property({
   headline: "A producer's offsets move backward",
   sentence: "one producer's sends to a partition were acknowledged at decreasing offsets",
   risk: 'a producer has two sends to one partition in flight',
-  pledge: 'idempotence',
+  pledge: 'send-order',
   follows: [...fromLoss, 'record-order'],
   say: (c: {
     producer: number;

@@ -23,7 +23,7 @@ export const votes = invariant(
 );
 export const voterChanges = invariant(
   'quorum/voter-changes',
-  [p.oneVoterAtATime, p.voterChangeCommitted],
+  [p.oneVoterAtATime, p.voterChangeCommitted, p.votersAsLogged],
   (c) => voterChangesInvariant(c.logs, c.voters, c.report),
 );
 export const snapshots = invariant(

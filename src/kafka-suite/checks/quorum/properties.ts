@@ -130,6 +130,21 @@ export const voterChangeCommitted = property({
     `the request to ${c.change} voter ${c.voter} succeeded, but no such change is committed`,
 });
 
+export const votersAsLogged = property({
+  name: 'voters-as-logged',
+  headline: 'A node has the wrong voters',
+  sentence: "a node's committed voters differed from those in the metadata log",
+  risk: 'a node learns that a voter change is committed',
+  say: (c: {
+    node: number;
+    offset: number;
+    voters: readonly number[];
+    logged: readonly number[];
+  }) =>
+    `node ${c.node} has the voters ${c.voters.join(', ')} as of offset ${c.offset}, but the log ` +
+    `has ${c.logged.join(', ')}`,
+});
+
 export const quorumResponseMatchesState = property({
   name: 'quorum-response-matches-state',
   headline: 'A voter decides a request wrongly',

@@ -1,16 +1,18 @@
 /**
  * Verifies that the voters change by one at a time, each change after the previous one and the
- * leader's epoch are committed, and that a successful response means a committed change. It does
- * not verify elections and commits under the new set, which the other checks of the quorum do.
+ * leader's epoch are committed, that a successful response means a committed change, and that each
+ * node knows the committed voters. It does not verify elections and commits under the new set,
+ * which the other checks of the quorum do.
  */
 import { type NodeId, zeroUuid } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
+import { errorCode } from '../../../kafka/protocol/errors.ts';
 import { type ClusterLogs, metadataPartition } from '../../model/partition-logs.ts';
 import type { AppendedChange } from '../../model/voter-history.ts';
 import type { Invariant, Report } from '../contract.ts';
 import { type Evidence, seenEvidence } from '../evidence.ts';
 import { statementEvidence } from '../requests.ts';
-import { oneVoterAtATime, voterChangeCommitted } from './properties.ts';
+import { oneVoterAtATime, voterChangeCommitted, votersAsLogged } from './properties.ts';
 
 export function voterChangesInvariant(
   logs: ClusterLogs,
@@ -23,6 +25,17 @@ export function voterChangesInvariant(
     const found = { atUs, partition: null, evidence: [by] } as const;
     report(voterChangeCommitted, { about: { change, voter }, ...found });
   };
+  /** A client that retries takes DUPLICATE_VOTER and VOTER_NOT_FOUND for a success. */
+  const isRepeat = (
+    node: NodeId,
+    change: 'add' | 'remove',
+    voter: NodeId,
+    code: number,
+  ): boolean => {
+    const last = logs.voters.lastOf(node);
+    const doneBefore = change === 'add' ? errorCode.duplicateVoter : errorCode.voterNotFound;
+    return code === doneBefore && last?.change === change && last.voter === voter;
+  };
   return {
     on: {
       'voters-appended': (seen) => {
@@ -33,17 +46,29 @@ export function voterChangesInvariant(
         const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
         report(oneVoterAtATime, { about: { node, voters, problem }, ...found });
       },
+      'voters-committed': (seen) => {
+        const { node, offset, voters } = seen.observation;
+        const logged =
+          logs.voters.committed.findLast((one) => one.offset <= offset)?.voters ?? configured;
+        atRisk(votersAsLogged);
+        if (voters.length === logged.length && voters.every((id) => logged.includes(id))) return;
+        const found = { atUs: seen.atUs, partition: null, evidence: [seenEvidence(seen)] } as const;
+        report(votersAsLogged, { about: { node, offset, voters, logged }, ...found });
+      },
     },
     statements: {
       AddRaftVoter: (statement) => {
         const { voterId, ackWhenCommitted } = statement.request;
-        if (statement.answer.errorCode !== 0 || !ackWhenCommitted) return;
+        const { errorCode: code } = statement.answer;
+        if (code === 0 ? !ackWhenCommitted : !isRepeat(statement.node, 'add', voterId, code))
+          return;
         const says = statementEvidence('AddRaftVoter', statement, { voterId });
         acknowledged('add', voterId, statement.atUs, says);
       },
       RemoveRaftVoter: (statement) => {
         const { voterId } = statement.request;
-        if (statement.answer.errorCode !== 0) return;
+        const { errorCode: code } = statement.answer;
+        if (code !== 0 && !isRepeat(statement.node, 'remove', voterId, code)) return;
         const says = statementEvidence('RemoveRaftVoter', statement, { voterId });
         acknowledged('remove', voterId, statement.atUs, says);
       },

@@ -283,11 +283,13 @@ function checkListed(
     ?.partitions.find((one) => one.partitionIndex === partitionIndex);
   if (request.isolationLevel === readCommitted)
     checkDecided(logs, 'ListOffsets', statement, offset, report);
-  const isEnd = asked?.timestamp === latest && request.isolationLevel === 0;
-  const least = isEnd ? logs.committedBefore(epochs.get(node) ?? -1) : -1;
+  const least = asked?.timestamp === latest ? logs.committedBefore(epochs.get(node) ?? -1) : -1;
   if (least > 0) atRisk(listsWhatIsCommitted, logs);
   const { committed, partition } = logs;
-  if (offset >= least && offset <= committed.end) return;
+  // An open transaction holds the last stable offset back, but a stale high watermark must not.
+  const isOfStable = request.isolationLevel === readCommitted;
+  const isRecent = offset >= least || (isOfStable && logs.replica(node).highWatermark >= least);
+  if (isRecent && offset <= committed.end) return;
   report(listsWhatIsCommitted, {
     about: { partition, node, offset, committed: offset < least ? least : committed.end },
     atUs,

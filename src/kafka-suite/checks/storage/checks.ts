@@ -1,7 +1,8 @@
 /** The checks of this subject, each with the properties that it reports. */
 
-import { invariant } from '../definition.ts';
+import { invariant, watcher } from '../definition.ts';
 import { compactionInvariant } from './compaction.ts';
+import { deletedRecordsCheck } from './deleted-records.ts';
 import * as p from './properties.ts';
 import { recoveryInvariant } from './recovery.ts';
 import { retentionInvariant } from './retention.ts';
@@ -9,6 +10,11 @@ import { syncedInvariant } from './synced.ts';
 
 export const retention = invariant('storage/retention', [p.retentionSafe], (c) =>
   retentionInvariant(c.logs, c, c.report),
+);
+export const deletedRecords = watcher(
+  'storage/deleted-records',
+  [p.deletedWhenAcknowledged],
+  deletedRecordsCheck,
 );
 export const recovery = invariant(
   'storage/recovery',

@@ -195,3 +195,13 @@ export const compactionComplete = property({
   follows: fromLoss,
   say: (c: Compacted) => `node ${c.node} compacted ${c.partition}: offset ${c.offset} ${c.problem}`,
 });
+
+export const deletedWhenAcknowledged = property({
+  name: 'deleted-when-acknowledged',
+  headline: 'A deletion is acknowledged too early',
+  sentence: 'DeleteRecords succeeded while a live replica still had the records',
+  risk: 'a DeleteRecords request succeeds',
+  say: (c: { node: number; partition: string; offset: number; lowWatermark: number }) =>
+    `node ${c.node} acknowledged the deletion of ${c.partition} below offset ${c.offset}, but a ` +
+    `live replica still starts at ${c.lowWatermark}`,
+});

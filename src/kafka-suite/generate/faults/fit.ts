@@ -19,7 +19,7 @@ export const shortestWindowMs = 1_100;
 /** A machine's other connections are mostly idle. */
 const busyConnections = 4;
 /** Longer than chaos: a fault that misses its wave applies in a later one. */
-const waitMs = 120_000;
+export const waitMs = 120_000;
 const usualWaitMs = 10_000;
 const ofControllers = /^(AlterPartition|Broker.+|Vote|BeginQuorumEpoch)$/;
 /** These act on the next read, write or response only, so a longer window adds no harm. */

@@ -81,7 +81,12 @@ export class PartitionQueue {
 
   /** When the next batch may be sent: at once if not above `nowUs`. */
   dueUs(nowUs: Micros, leaderEpoch: LeaderEpoch, flushUpTo: number): Micros {
-    if (this.#settings.maxInFlight === 1 && this.requestsOut > 0) return notTimed;
+    if (this.#settings.maxInFlight === 1 && this.requestsOut > 0) {
+      const isDeposed = leaderEpoch > (this.underWay[0]?.attemptEpoch ?? leaderEpoch);
+      if (isDeposed && this.#producer === null && this.#settings.acks === -1)
+        mark('batch-waits-for-former-leader');
+      return notTimed;
+    }
     const retry = this.#firstWaiting();
     if (retry !== null) {
       if (this.#producer !== null && retry !== this.underWay[0]) return notTimed;

@@ -2,6 +2,7 @@
  * How members go: by LeaveGroup, several at once and static ones by their instance id alone
  * (KIP-345), or by silence, when a session has run out.
  */
+import { mark } from '../../../base/mark.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { LeaveAnswer, LeavingMember, LeftMember, Respond } from './contract.ts';
 import type { ClassicCore } from './core.ts';
@@ -17,6 +18,7 @@ export function leave(
     return;
   }
   const { size } = core.members;
+  const before = core.state;
   const members = leaving.map((member): LeftMember => {
     const { memberId, instanceId } = member;
     return { memberId, instanceId, errorCode: removeLeaving(core, member) };
@@ -24,6 +26,8 @@ export function leave(
   core.answer(respond, { errorCode: errorCode.none, members });
   if (core.members.size < size) rebalance(core);
   else completeIfAllJoined(core);
+  if (before === 'PreparingRebalance' && core.state === 'CompletingRebalance')
+    mark('leave-completes-join');
 }
 
 function removeLeaving(core: ClassicCore, { memberId, instanceId }: LeavingMember): number {

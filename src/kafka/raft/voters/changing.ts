@@ -31,8 +31,10 @@ export function rejectionOf(core: RaftCore, change: VoterChange, nowUs: Micros):
   const { role, voterIds } = core;
   if (role.name !== 'leader') return notLeader;
   if (role.highWatermark < 0) return timedOut('The leader has not committed its epoch yet.');
-  if (core.log.voters.offset >= role.highWatermark)
+  if (core.log.voters.offset >= role.highWatermark) {
+    mark('voter-change-overlaps');
     return timedOut('The previous voter change is not committed yet.');
+  }
   const { id, directoryId } = change.key;
   const replica = `Node ${id} with directory id ${directoryId}`;
   const voters = `The voters are ${voterIds.join(', ')}.`;

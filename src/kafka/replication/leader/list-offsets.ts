@@ -4,6 +4,7 @@
  * (KIP-207) rather than an offset that would seem to have gone back.
  */
 import type { LeaderEpoch, Offset } from '../../../base/ids.ts';
+import { mark } from '../../../base/mark.ts';
 import { errorCode } from '../../protocol/errors.ts';
 import type { EpochEndOffset, ListOffsetQuery, ListOffsetResult } from '../contract.ts';
 import {
@@ -61,6 +62,8 @@ export function listOffset(
   });
   switch (query.timestamp) {
     case latestTimestamp:
+      if (lags)
+        mark(query.readCommitted ? 'stable-offset-not-available' : 'end-offset-not-available');
       return lags
         ? failedListOffset(errorCode.offsetNotAvailable)
         : found(limit, -1, partition.leaderEpoch);

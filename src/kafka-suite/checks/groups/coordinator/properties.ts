@@ -49,7 +49,7 @@ export const rebalanceStarts = property({
   name: 'rebalance-starts',
   headline: 'A group does not rebalance',
   sentence: 'a classic group did not start a rebalance when a member left',
-  risk: 'a member sends a heartbeat after another member has left',
+  risk: 'a member sends Heartbeat or SyncGroup after another member has left',
   say: (c: OnNode & { generation: number }) =>
     `node ${c.node} reports generation ${c.generation} of group ${c.group} as stable, although ` +
     'one of its members has left',

@@ -8,9 +8,12 @@ import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../../base/time.ts';
 import type { EventHandlers } from '../../../../harness/check/channel.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
+import type { leaveGroupApi } from '../../../../kafka/protocol/apis/13-leave-group.ts';
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
+import type { ResponseInput } from '../../../../kafka/protocol/schema.ts';
 import type { KafkaEvents } from '../../../model/events.ts';
 import type { GroupRequest, GroupResponse } from '../../../model/groups/served/exchange.ts';
+import { leaving } from '../../../model/groups/served/requests.ts';
 import type { JoinResponse } from '../../../model/groups/served/responses.ts';
 import type { ServedGroup } from '../../../model/groups/served/served-group.ts';
 import type { Report } from '../../contract.ts';
@@ -84,13 +87,32 @@ export function rebalancesWatch({
         );
     }
   };
+  /** Waiting requests that a member's leave has decided, each with the time of that leave. */
+  const decidedUs = new WeakMap<GroupRequest, Micros>();
+  const noteLeave = (served: ServedGroup, { request, sent }: GroupResponse): void => {
+    const { memberId, groupGeneration } = request;
+    const leaver = leaving(request)[0]?.memberId ?? memberId;
+    if (!served.members.has(leaver) || served.generation !== groupGeneration) return;
+    const isComplete = haveAllJoined(served, sent.localUs, leaver);
+    for (const one of served.waiting) {
+      const isDecided = one.api === 'JoinGroup' ? isComplete : one.generation === groupGeneration;
+      if (isDecided && !decidedUs.has(one)) decidedUs.set(one, sent.localUs);
+    }
+  };
   return {
     'group response'([served, response]) {
-      const { code, request } = response;
+      const { code, request, sent } = response;
+      if (request.api === 'LeaveGroup' && hasLeft(response)) noteLeave(served, response);
       if (request.api === 'JoinGroup' && code === errorCode.none) {
         atRisk(rebalanceEnds);
-        const idleUs = idleAfterLastJoin(served, response);
+        const idleUs = idleAfterLastJoin(served, response, decidedUs.get(request));
         if (idleUs > atOnceUs) reportLate(response, idleUs, 'all members had joined');
+      }
+      if (request.api === 'SyncGroup') {
+        const idleUs = sent.localUs - (decidedUs.get(request) ?? sent.localUs);
+        if (idleUs > atOnceUs)
+          reportLate(response, idleUs, 'a member of their generation had left');
+        if (code === errorCode.none) checkStart(served, response, report);
       }
       if (request.api === 'JoinGroup' && code === errorCode.rebalanceInProgress) {
         const again = [...served.waiting].findLast((one) => isRepeatOf(request, one));
@@ -128,20 +150,36 @@ const isRepeatOf = ({ api, memberId, received }: GroupRequest, later: GroupReque
   later.memberId === memberId &&
   later.received.order > received.order;
 
+function hasLeft({ body, code }: GroupResponse): boolean {
+  const { members = [] } = body as ResponseInput<typeof leaveGroupApi>;
+  return code === errorCode.none && members.every((one) => !one.errorCode);
+}
+
+/** Whether nobody but `leaver` can have been missing at `sinceUs`. */
+function haveAllJoined(served: ServedGroup, sinceUs: Micros, leaver?: string): boolean {
+  const joins = [...served.waiting].filter(({ api }) => api === 'JoinGroup');
+  const joined = new Set(joins.map(({ memberId }) => memberId));
+  const members = [...served.members.keys()].filter((id) => id !== leaver);
+  if (members.length === 0 || !members.every((id) => joined.has(id))) return false;
+  const isAwaited = (id: string): boolean =>
+    id !== leaver && !joined.has(id) && !served.gone.has(id);
+  if ([...served.stored.keys()].some(isAwaited)) return false;
+  // An unused member id expires by a timer, which fires late in a paused process.
+  return [...served.pendingIds.values()].every((untilUs) => untilUs < sinceUs);
+}
+
 /**
  * How long the coordinator went on waiting although no member was missing; 0 if one may have been.
+ * `leftUs` is set if the last missing member left.
  */
-function idleAfterLastJoin(served: ServedGroup, { body, sent }: GroupResponse): Micros {
+function idleAfterLastJoin(
+  served: ServedGroup,
+  { body, sent }: GroupResponse,
+  leftUs: Micros | undefined,
+): Micros {
   const { generationId, leader } = body as JoinResponse;
   // A group that was empty waits for more members.
   if (leader === '' || served.generation < 0 || generationId !== served.generation + 1) return 0;
-  const members = [...served.members.values()];
-  const joins = [...served.waiting].filter(({ api }) => api === 'JoinGroup');
-  const joined = new Set(joins.map(({ memberId }) => memberId));
-  if (members.length === 0 || !members.every(({ identity }) => joined.has(identity.memberId)))
-    return 0;
-  if (![...served.stored.keys()].every((id) => joined.has(id) || served.gone.has(id))) return 0;
-  // An unused member id expires by a timer, which fires late in a paused process.
-  if ([...served.pendingIds.values()].some((untilUs) => untilUs >= served.changedUs)) return 0;
-  return sent.localUs - served.changedUs;
+  if (leftUs !== undefined) return sent.localUs - leftUs;
+  return haveAllJoined(served, served.changedUs) ? sent.localUs - served.changedUs : 0;
 }

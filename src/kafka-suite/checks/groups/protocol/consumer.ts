@@ -65,6 +65,7 @@ export class ConsumerConduct {
   }
 
   #response(step: ResponseStep): boolean {
+    this.#checkTaken(step);
     const code = codeIn(step);
     const isFenced = code === errorCode.fencedMemberEpoch || code === errorCode.unknownMemberId;
     this.#hasFailed = code !== errorCode.none;
@@ -78,6 +79,16 @@ export class ConsumerConduct {
     if (listed(idsOf(target)) !== listed(idsOf(this.#target))) this.#patience.reset();
     this.#target = target;
     return false;
+  }
+
+  /** The coordinator may give away any partition that the pending heartbeat does not report. */
+  #checkTaken(step: ResponseStep): void {
+    if (step.owned === step.request.owned) return;
+    const reported = this.#named(this.#reported);
+    const taken = reported === null ? undefined : step.owned.find((one) => !reported.includes(one));
+    if (taken === undefined) return;
+    const what = `took ${taken} while a heartbeat without it was in flight`;
+    this.#blame(memberReportsItsState, step, what);
   }
 
   #whyWrongLeave({ body }: RequestStep): string | null {

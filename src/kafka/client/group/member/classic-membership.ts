@@ -362,6 +362,7 @@ export class ClassicMembership extends Member<TopicPartition> implements Members
     }
     this.vigil.heard(sentUs, this.world.nowUs());
     const stable: Stable = { is: 'stable', assignedFor, rejoin: !sameItems(topics, this.#topics) };
+    if (stable.rejoin && this.#topics !== null) mark('subscription-changed-in-rebalance');
     this.#state = stable;
     this.#assignedGeneration = this.#generation;
     this.#had = { owned: assigned, generation: this.#generation };
