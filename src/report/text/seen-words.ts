@@ -79,12 +79,17 @@ const sentences: Readonly<Record<string, Sentence>> = {
     `sets the metadata high watermark to ${highWatermark} as ${role} in epoch ${epoch}`,
 };
 
-const answers: Readonly<Record<string, Sentence>> = {
+/** Undefined if the evidence is about other facts of the response. */
+type AnswerSentence = (...given: Parameters<Sentence>) => string | undefined;
+
+const answers: Readonly<Record<string, AnswerSentence>> = {
   Vote: ({ epoch, candidate, preVote }, nameOf) => {
+    if (candidate === undefined) return undefined;
     const does = preVote === true ? 'grants a pre-vote' : 'votes';
     return `${does} for ${nameOf(candidate as number)} in epoch ${epoch}`;
   },
-  Produce: ({ partition, offset }) => `acknowledges offset ${offset} of ${partition}`,
+  Produce: ({ partition, offset }) =>
+    offset === undefined ? undefined : `acknowledges offset ${offset} of ${partition}`,
   Fetch: (
     { partition, highWatermark, offset = -1, askedInEpoch, replicaId, replicaEpoch, upTo },
     nameOf,
@@ -92,6 +97,7 @@ const answers: Readonly<Record<string, Sentence>> = {
     if (replicaId !== undefined)
       return `accepts a fetch from ${nameOf(replicaId as number)} with stale broker epoch ${replicaEpoch}`;
     if (upTo !== undefined) return `reports last stable offset ${upTo} for ${partition}`;
+    if (highWatermark === undefined) return undefined;
     const mark = `high watermark ${highWatermark} for ${partition}`;
     if (askedInEpoch !== undefined)
       return `reports ${mark} to a request with leader epoch ${askedInEpoch}`;

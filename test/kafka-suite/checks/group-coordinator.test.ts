@@ -269,6 +269,29 @@ describe('rebalance-ends', () => {
     expect([endsAfter(0), endsAfter(2_000)]).toEqual([[], ['rebalance-ends']]);
   });
 
+  it('when the last missing member leaves, even if another joins later', () => {
+    const endsAfter = (ms: number): string[] => {
+      const scene = new Classic();
+      const first = scene.joins('a');
+      scene.pass(3_000).leave('b').pass(ms);
+      for (const respond of [first, scene.joins('c')]) respond(2, 'a', 'c');
+      return scene.broken();
+    };
+    expect([endsAfter(0), endsAfter(2_000)]).toEqual([[], ['rebalance-ends']]);
+  });
+
+  it('for a member that waits for an assignment, when its leader leaves', () => {
+    const endsAfter = (ms: number, code: number): string[] => {
+      const scene = new Classic();
+      for (const respond of [scene.joins('a'), scene.joins('b')]) respond(2, 'a', 'b');
+      const respond = scene.receives('SyncGroup', { memberId: 'b', generationId: 2 });
+      scene.leave('a').pass(ms);
+      return respond({ errorCode: code }).broken();
+    };
+    expect(endsAfter(0, rebalanceInProgress)).toEqual([]);
+    expect(endsAfter(2_000, rebalanceInProgress)).toEqual(['rebalance-ends']);
+  });
+
   it('but may wait for an id that was handed out and not used', () => {
     const scene = new Classic();
     const asked = {

@@ -6,6 +6,7 @@ import { MetadataImage } from '../../../src/kafka/metadata/image.ts';
 import { topicRecord } from '../../../src/kafka/metadata/records/02-topic.ts';
 import { decodeRecord } from '../../../src/kafka/metadata/records.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
+import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import type { Report } from '../../../src/kafka-suite/checks/contract.ts';
 import { checkBounded } from '../../../src/kafka-suite/checks/quorum/snapshots.ts';
@@ -126,16 +127,37 @@ describe('the checks of voter changes', () => {
     expect(judge.logs.voters.of(1, [])).toEqual([]);
   });
 
-  it('allow a successful response only after the commit', () => {
-    const responded = (...observations: Observation[]) => {
-      const judge = judgeOf(observations);
-      const request = { voterId: 4, ackWhenCommitted: true };
-      judge.statements.get('AddRaftVoter')({ atUs: 2, node: 1, request, answer: { errorCode: 0 } });
-      return propertiesOf(judge.soFar());
-    };
-    expect(responded(...four)).toEqual(['voter-change-committed']);
-    expect(responded(...four, ...written(1, 2, 4), commits(2))).toEqual([]);
+  it('require a node to know the committed voters', () => {
+    const committed = [...four, ...written(1, 2, 4), commits(2)];
+    const knows = (...voters: number[]): Observation => ({
+      kind: 'voters-committed',
+      node: 2,
+      offset: 1,
+      voters,
+    });
+    expect(broken(...committed, knows(4, 1, 2, 3))).toEqual([]);
+    expect(broken(...committed, knows(1, 2, 3, 5))).toEqual(['voters-as-logged']);
+    expect(broken(...four, knows(1, 2, 3, 4))).toEqual(['voters-as-logged']);
   });
+
+  it.each([errorCode.none, errorCode.duplicateVoter])(
+    'allow code %i only after the commit',
+    (code) => {
+      const responded = (...observations: Observation[]) => {
+        const judge = judgeOf(observations);
+        const request = { voterId: 4, ackWhenCommitted: true };
+        judge.statements.get('AddRaftVoter')({
+          atUs: 2,
+          node: 1,
+          request,
+          answer: { errorCode: code },
+        });
+        return propertiesOf(judge.soFar());
+      };
+      expect(responded(...four)).toEqual(['voter-change-committed']);
+      expect(responded(...four, ...written(1, 2, 4), commits(2))).toEqual([]);
+    },
+  );
 });
 
 describe('a view of the cluster', () => {

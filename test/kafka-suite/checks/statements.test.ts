@@ -114,6 +114,13 @@ describe('what brokers answer about partitions', () => {
     expect(judged([...again, lists(0)])).toEqual(['lists-what-is-committed']);
   });
 
+  it('lists-what-is-committed: a last stable offset at a stale high watermark', () => {
+    const stale = { ...lists(0, -1, 1), node: 2 };
+    expect(judged([...led, appended(2, 0, 4), leads(2, 5, 1), stale])).toEqual([
+      'lists-what-is-committed',
+    ]);
+  });
+
   describe('shows-what-is-decided', () => {
     const of = (offset: number, inTransaction: 'records' | 'abort') =>
       ({ ...appended(1, offset, 4), producerId: 7, inTransaction }) as Observation;

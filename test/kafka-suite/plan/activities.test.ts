@@ -136,4 +136,15 @@ describe('what a configuration that changes promises', () => {
     expect(promised('acknowledged-stays')).toEqual([true, false, true, true]);
     expect(promised('idempotence')).toEqual([true, false, true, true]);
   });
+
+  it('includes the order of sends without idempotence, with acks=all and one in flight', () => {
+    const one = { idempotent: false, maxInFlight: 1 };
+    const each = [one, { ...one, maxInFlight: 2 }, { ...one, acks: 1 as const }];
+    const { workload } = scenario({ name: 'x', description: 'Mixed clients.', workload: { each } });
+    const mixed = guaranteesOf(base, { workload, faults: [] });
+    const promised = [1, 2, 3].map((producer) =>
+      isPromised('send-order', mixed, 'orders-0', { producer }),
+    );
+    expect(promised).toEqual([true, false, false]);
+  });
 });
