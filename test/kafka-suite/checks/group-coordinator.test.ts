@@ -280,6 +280,17 @@ describe('rebalance-ends', () => {
     expect([endsAfter(0), endsAfter(2_000)]).toEqual([[], ['rebalance-ends']]);
   });
 
+  it('when the only member leaves while a new one waits', () => {
+    const endsAfter = (ms: number): string[] => {
+      const scene = new Classic().rebalances(2, 'a');
+      const respond = scene.joins('c');
+      scene.leave('a').pass(ms);
+      respond(3, 'c');
+      return scene.broken().filter((name) => name === 'rebalance-ends');
+    };
+    expect([endsAfter(0), endsAfter(10)]).toEqual([[], ['rebalance-ends']]);
+  });
+
   it('for a member that waits for an assignment, when its leader leaves', () => {
     const endsAfter = (ms: number, code: number): string[] => {
       const scene = new Classic();

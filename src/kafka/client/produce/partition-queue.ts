@@ -83,7 +83,12 @@ export class PartitionQueue {
   dueUs(nowUs: Micros, leaderEpoch: LeaderEpoch, flushUpTo: number): Micros {
     if (this.#settings.maxInFlight === 1 && this.requestsOut > 0) {
       const isDeposed = leaderEpoch > (this.underWay[0]?.attemptEpoch ?? leaderEpoch);
-      if (isDeposed && this.#producer === null && this.#settings.acks === -1)
+      if (
+        isDeposed &&
+        this.fresh.length > 0 &&
+        this.#producer === null &&
+        this.#settings.acks === -1
+      )
         mark('batch-waits-for-former-leader');
       return notTimed;
     }

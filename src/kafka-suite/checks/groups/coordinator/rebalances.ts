@@ -87,7 +87,7 @@ export function rebalancesWatch({
         );
     }
   };
-  /** Waiting requests that a member's leave has decided, each with the time of that leave. */
+  /** Waiting requests that get their response in the same event as a leave, with its time. */
   const decidedUs = new WeakMap<GroupRequest, Micros>();
   const noteLeave = (served: ServedGroup, { request, sent }: GroupResponse): void => {
     const { memberId, groupGeneration } = request;
@@ -105,13 +105,14 @@ export function rebalancesWatch({
       if (request.api === 'LeaveGroup' && hasLeft(response)) noteLeave(served, response);
       if (request.api === 'JoinGroup' && code === errorCode.none) {
         atRisk(rebalanceEnds);
-        const idleUs = idleAfterLastJoin(served, response, decidedUs.get(request));
-        if (idleUs > atOnceUs) reportLate(response, idleUs, 'all members had joined');
+        const leftUs = decidedUs.get(request);
+        const idleUs = idleAfterLastJoin(served, response, leftUs);
+        if (idleUs > (leftUs === undefined ? atOnceUs : 0))
+          reportLate(response, idleUs, 'all members had joined');
       }
       if (request.api === 'SyncGroup') {
         const idleUs = sent.localUs - (decidedUs.get(request) ?? sent.localUs);
-        if (idleUs > atOnceUs)
-          reportLate(response, idleUs, 'a member of their generation had left');
+        if (idleUs > 0) reportLate(response, idleUs, 'a member of their generation had left');
         if (code === errorCode.none) checkStart(served, response, report);
       }
       if (request.api === 'JoinGroup' && code === errorCode.rebalanceInProgress) {
@@ -159,8 +160,8 @@ function hasLeft({ body, code }: GroupResponse): boolean {
 function haveAllJoined(served: ServedGroup, sinceUs: Micros, leaver?: string): boolean {
   const joins = [...served.waiting].filter(({ api }) => api === 'JoinGroup');
   const joined = new Set(joins.map(({ memberId }) => memberId));
-  const members = [...served.members.keys()].filter((id) => id !== leaver);
-  if (members.length === 0 || !members.every((id) => joined.has(id))) return false;
+  const members = [...served.members.keys()];
+  if (members.length === 0 || !members.every((id) => id === leaver || joined.has(id))) return false;
   const isAwaited = (id: string): boolean =>
     id !== leaver && !joined.has(id) && !served.gone.has(id);
   if ([...served.stored.keys()].some(isAwaited)) return false;
