@@ -69,6 +69,11 @@ class Classic extends GroupScene {
     return this;
   }
 
+  /** The next message follows `ms` later. With 0 it belongs to the same event. */
+  after(ms: number): this {
+    return this.pass(ms - 1);
+  }
+
   leave(memberId: string): this {
     return this.receives('LeaveGroup', { members: [{ memberId }] })();
   }
@@ -273,8 +278,9 @@ describe('rebalance-ends', () => {
     const endsAfter = (ms: number): string[] => {
       const scene = new Classic();
       const first = scene.joins('a');
-      scene.pass(3_000).leave('b').pass(ms);
-      for (const respond of [first, scene.joins('c')]) respond(2, 'a', 'c');
+      scene.pass(3_000).leave('b').after(ms);
+      if (ms > 0) scene.joins('c');
+      first(2, 'a');
       return scene.broken();
     };
     expect([endsAfter(0), endsAfter(2_000)]).toEqual([[], ['rebalance-ends']]);
@@ -284,7 +290,7 @@ describe('rebalance-ends', () => {
     const endsAfter = (ms: number): string[] => {
       const scene = new Classic().rebalances(2, 'a');
       const respond = scene.joins('c');
-      scene.leave('a').pass(ms);
+      scene.leave('a').after(ms);
       respond(3, 'c');
       return scene.broken().filter((name) => name === 'rebalance-ends');
     };
@@ -296,7 +302,7 @@ describe('rebalance-ends', () => {
       const scene = new Classic();
       for (const respond of [scene.joins('a'), scene.joins('b')]) respond(2, 'a', 'b');
       const respond = scene.receives('SyncGroup', { memberId: 'b', generationId: 2 });
-      scene.leave('a').pass(ms);
+      scene.leave('a').after(ms);
       return respond({ errorCode: code }).broken();
     };
     expect(endsAfter(0, rebalanceInProgress)).toEqual([]);

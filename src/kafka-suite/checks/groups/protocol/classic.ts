@@ -80,10 +80,12 @@ export class ClassicConduct {
     atRisk(memberFollowsCoordinator);
     const assigned = assignedIn((body as SyncGroupResponse).assignment).map(keyOf);
     const isLeader = (request.body as { assignments: unknown[] }).assignments.length > 0;
+    // A count for another subscription than that of the join cannot be compared.
+    const isComparable = listed(request.subscription.topics) === this.#topics;
     this.#patience.reset();
     this.#stable = {
       assigned: listed(assigned),
-      partitionCount: isLeader ? request.partitionCount : -1,
+      partitionCount: isLeader && isComparable ? request.partitionCount : -1,
       mustRejoin: owned.every((one) => assigned.includes(one))
         ? null
         : 'it had to revoke partitions',
