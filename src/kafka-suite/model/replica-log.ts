@@ -301,6 +301,8 @@ export class ReplicaLog {
   #adopt({ batches }: StoredLog, end: Offset): void {
     const first = batches[0]?.baseOffset ?? end;
     const known = this.#batches.slice(this.indexOf(first));
+    // Opening removes the segments below the log start. Until that is durable they may come back.
+    for (const batch of this.#batches.slice(0, this.indexOf(first))) this.#cut.push(batch);
     let same = 0;
     while (same < batches.length && same < known.length && sameBatch(batches[same]!, known[same]!))
       same++;

@@ -321,6 +321,21 @@ describe('who owns a partition', () => {
     expect(busyFor(5_000, 'billing-1')).toEqual(['exclusive-ownership']);
   });
 
+  it('excuses a busy static member that hears of its assignment after the next owner', () => {
+    const busyFor = (ms: number): string[] => {
+      const scene = pair();
+      scene.records(1);
+      const busy = scene.stay('m1', 'billing-1');
+      scene.owns(busy, 'a');
+      scene.reads(busy, 0);
+      scene.owns(busy, 'a', 'revoked');
+      scene.pass(ms).owns(scene.stay('m2'), 'b', 'assigned', 'orders-0', 2);
+      scene.owns(busy, 'a');
+      return scene.broken().filter((name) => name === 'exclusive-ownership');
+    };
+    expect([busyFor(10_000), busyFor(5_000)]).toEqual([[], ['exclusive-ownership']]);
+  });
+
   it('excuses a static member that has been busy ever since it heard of the rebalance', () => {
     const hears = (when: 'before' | 'after'): string[] => {
       const scene = pair();

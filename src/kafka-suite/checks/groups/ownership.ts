@@ -27,8 +27,9 @@ export const checkOwnership: Checker = (given, report) => {
     owned.add(`${group}/${partition}`);
     const generation = given.groups.find(group)?.generation ?? null;
     for (const first of others) {
+      // A busy application hears of its assignment late, possibly after the next owner.
       const isLate =
-        missedRebalance(given.history, first, second) && isOverdue(given.history, first, atUs);
+        hasLostTo(given.history, first, second) || hasLostTo(given.history, second, first);
       report(exclusiveOwnership, {
         about: { group, partition, first: first.stay.by, second: second.stay.by },
         ...{ atUs, partition, group },
@@ -65,6 +66,9 @@ function whyOutdated(given: Case, { since, stay }: Belief, atUs: Micros): Excuse
     given.deposedResponses.has(group, { memberId }, fromUs, since.atUs);
   return isOld ? deposedCoordinator : null;
 }
+
+const hasLostTo = (history: History, owner: Belief, next: Belief): boolean =>
+  missedRebalance(history, owner, next) && isOverdue(history, owner, next.since.atUs);
 
 /** Whether it is a static classic member that did not join a generation up to the next owner's. */
 function missedRebalance({ groups }: History, { since, stay }: Belief, next: Belief): boolean {

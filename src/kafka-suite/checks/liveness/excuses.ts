@@ -90,8 +90,8 @@ export const fetchSizeUnknown: Excuse = {
   name: 'fetch-size-unknown',
   reason: 'The response does not show when `minBytes` were available.',
   scope:
-    'A fetch with `minBytes` above 1 whose response has a partition error, or records of a ' +
-    'replica that was compacted.',
+    'A fetch with `minBytes` above 1 whose response has a partition error, a preferred read ' +
+    'replica, or records of a replica that was compacted.',
 };
 
 export const awaitsVerification: Excuse = {

@@ -39,9 +39,15 @@ export function fetchReady(
   let isSizeKnown = true;
   let bytes = 0;
   for (const { topicId, topic, partitions } of answer.responses) {
-    for (const { partitionIndex, errorCode: code, records } of partitions) {
-      // Only the first batch may exceed the limits, and an error changes which one is first.
-      if (minBytes > 1 && code !== errorCode.none) isSizeKnown = false;
+    for (const {
+      partitionIndex,
+      errorCode: code,
+      records,
+      preferredReadReplica = -1,
+    } of partitions) {
+      // Only the first batch may exceed the limits. An error or a redirect changes which one it is.
+      const isWithheld = code !== errorCode.none || preferredReadReplica >= 0;
+      if (minBytes > 1 && isWithheld) isSizeKnown = false;
       if (records == null || records.length < batch.batchHeaderSize) continue;
       const replica = times.find(node, topicId, topic, partitionIndex);
       if (replica === undefined) return null;

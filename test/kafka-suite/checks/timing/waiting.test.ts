@@ -50,17 +50,26 @@ describe('wakes-waiting-requests', () => {
     expect(consumer(compacts)).toEqual(['wakes-waiting-requests']);
   });
 
-  it('a response with a partition error does not show when minBytes were available', () => {
-    const late = (minBytes: number): string[] => {
-      const answer = fetched(1);
-      const failed = { partitionIndex: 1, errorCode: 56, highWatermark: -1, records: null };
-      answer.responses[0].partitions.unshift(failed);
-      const stage = leader().receives('Fetch', fetch(-1, minBytes));
-      stage.shows(appended(1, 0, 0), commit).wait(100);
-      return stage.responds('Fetch', fetch(-1, minBytes), answer).found;
-    };
-    expect([late(10), late(1)]).toEqual([['fetch-size-unknown'], ['wakes-waiting-requests']]);
-  });
+  it.each([{ errorCode: 56 }, { preferredReadReplica: 2 }])(
+    'a partition with %j hides when minBytes were available',
+    (withheld) => {
+      const late = (minBytes: number): string[] => {
+        const answer = fetched(1);
+        const failed = {
+          partitionIndex: 1,
+          errorCode: 0,
+          highWatermark: -1,
+          records: null,
+          ...withheld,
+        };
+        answer.responses[0].partitions.unshift(failed);
+        const stage = leader().receives('Fetch', fetch(-1, minBytes));
+        stage.shows(appended(1, 0, 0), commit).wait(100);
+        return stage.responds('Fetch', fetch(-1, minBytes), answer).found;
+      };
+      expect([late(10), late(1)]).toEqual([['fetch-size-unknown'], ['wakes-waiting-requests']]);
+    },
+  );
 
   it('a pause excuses as much time as it took', () => {
     expect(consumer((stage) => stage.pause(100))).toEqual(['process-held-up']);
