@@ -309,7 +309,7 @@ const groups = {
   'subscription-changed-in-rebalance': {
     means: 'a member gets an assignment for its previous subscription',
   },
-  'assignment-waits-for-heartbeat': {
+  'partitions-wait-for-heartbeat': {
     means: 'a member takes new partitions only after its pending heartbeat',
   },
   'stale-coordinator-refused': {

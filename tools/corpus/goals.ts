@@ -29,7 +29,7 @@ const goalMarks = [
   'batch-waits-for-former-leader',
   'leave-completes-join',
   'subscription-changed-in-rebalance',
-  'assignment-waits-for-heartbeat',
+  'partitions-wait-for-heartbeat',
 ];
 const generatedKinds = faultKindNames.filter((kind) => kindOf({ kind }).notDrawn === undefined);
 

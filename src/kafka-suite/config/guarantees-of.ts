@@ -31,7 +31,8 @@ export function guaranteesOf(
   const promisedTo = (own: Plan['workload']): ProducerGuarantees => ({
     idempotent: own.idempotent && isRemembered(own, scenario, faults),
     acks: own.acks,
-    ...(own.maxInFlight === 1 && { oneInFlight: true }),
+    // Other clients apply the limit to each connection, so a retry can be overtaken.
+    ...(own.maxInFlight === 1 && own.client === undefined && { oneInFlight: true }),
   });
   for (const topic of coordinatorTopics(scenario.cluster, workload)) add(topic);
   const guaranteed = new Map(

@@ -31,7 +31,7 @@ export interface ProducerGuarantees {
   /** It numbers its batches, and brokers do not forget it (producer.id.expiration.ms). */
   readonly idempotent: boolean;
   readonly acks: 'all' | 0 | 1;
-  /** It has `max.in.flight.requests.per.connection=1`. */
+  /** It is the built-in client with `max.in.flight.requests.per.connection=1`. */
   readonly oneInFlight?: boolean;
 }
 

@@ -14,7 +14,7 @@ const guarantees: Readonly<Record<Pledge, string>> = {
   'synced-first':
     'The replicas had flush.messages=1 when they appended the record. Always applies to the metadata log.',
   'send-order':
-    'The producer is idempotent, or it has `acks=all` and at most one request in flight.',
+    'The producer is idempotent, or it is the built-in one with `acks=all` and one request in flight.',
   idempotence: 'The producer is idempotent, and brokers cannot expire its state during a retry.',
   'processes-all': 'The group commits after processing or auto-commits.',
   'committed-records-only': 'Consumers use read_committed.',

@@ -146,5 +146,10 @@ describe('what a configuration that changes promises', () => {
       isPromised('send-order', mixed, 'orders-0', { producer }),
     );
     expect(promised).toEqual([true, false, false]);
+    const foreign = guaranteesOf(base, {
+      workload: { ...workload, client: 'kafkajs' },
+      faults: [],
+    });
+    expect(isPromised('send-order', foreign, 'orders-0', { producer: 1 })).toBe(false);
   });
 });

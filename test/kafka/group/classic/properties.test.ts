@@ -20,7 +20,8 @@ describe('a classic group, whatever comes', () => {
     }
     const ofMembers = /^(group-(leader|members|waits)|static-member-(fenced|replaced))/;
     const rare = Object.keys(marks).filter(
-      (name) => ofMembers.test(name) || /^(assignment|replacement|rebalance)/.test(name),
+      (name) =>
+        ofMembers.test(name) || /^(assignment|replacement|rebalance|leave-completes)/.test(name),
     );
     expect([...reached].sort()).toEqual([...rare, 'stale-commit-refused'].sort());
   });

@@ -178,7 +178,7 @@ export class ConsumerMembership extends Member<OwnedPartition> implements Member
     const isAnswered = this.#out === null && state.told !== null;
     if (added.length === 0 && !waiting) state.target = null;
     else if (added.length > 0 && isAnswered) this.take(added);
-    else if (added.length > 0) mark('assignment-waits-for-heartbeat');
+    else if (added.length > 0) mark('partitions-wait-for-heartbeat');
   }
 
   /** What is owned keeps the name under which it was taken. */
