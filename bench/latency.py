@@ -10,7 +10,8 @@ from confluent_kafka import OFFSET_END, Consumer, Producer, TopicPartition
 
 RATE, WARM_UP, MEASURED = 500, 2500, 5000
 broker, topic = sys.argv[1:]
-producer = Producer({"bootstrap.servers": broker, "acks": "all", "linger.ms": 0})
+# Idempotence allows five requests in flight. Without a limit, a slow broker builds up a queue.
+producer = Producer({"bootstrap.servers": broker, "enable.idempotence": True, "linger.ms": 0})
 consumer = Consumer({"bootstrap.servers": broker, "group.id": "latency", "enable.auto.commit": False})
 partitions = producer.list_topics(topic).topics[topic].partitions
 consumer.assign([TopicPartition(topic, index, OFFSET_END) for index in partitions])
