@@ -1,7 +1,7 @@
 /**
  * Verifies that a successful DeleteRecords response has a low watermark at or above the requested
- * offset. It does not verify a request for several partitions, where a replica can return while the
- * response waits for another partition.
+ * offset. It does not verify the replicas themselves, a request without an offset, or one for
+ * several partitions, where a replica can return while the response waits for another partition.
  */
 import { atRisk } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
@@ -18,6 +18,7 @@ export function deletedRecordsCheck({ report }: CheckContext): EventHandlers<Kaf
       const [asked, ...others] = request.topics.flatMap(({ partitions }) => partitions);
       const told = answer.topics[0]?.partitions[0];
       if (asked === undefined || others.length > 0 || told?.errorCode !== 0) return;
+      if (asked.offset < 0) return;
       atRisk(deletedWhenAcknowledged);
       const { offset, partitionIndex } = asked;
       const { lowWatermark = -1 } = told;
