@@ -96,9 +96,13 @@ const forServices = [
   growTopic,
 ] as const;
 
-const withAliases = [...kinds, ...forServices, onKafka(general.cutLink), lostAnswer] as const;
+const aliases = [onKafka(general.cutLink), lostAnswer] as const;
 
-type Schema = (typeof withAliases)[number]['schema'];
+// The inferred type of the joined lists is too long for a declaration file.
+type ListedKind = (typeof kinds | typeof forServices | typeof aliases)[number];
+type Schema = ListedKind['schema'];
+
+const withAliases: readonly ListedKind[] = [...kinds, ...forServices, ...aliases];
 
 const stockSchema = z.discriminatedUnion(
   'kind',
@@ -106,8 +110,8 @@ const stockSchema = z.discriminatedUnion(
 );
 
 /** A fault in a plan. The fault reference lists the kinds and their parameters. */
-export type Fault = z.output<typeof stockSchema>;
-export type FaultInput = z.input<typeof stockSchema>;
+export type Fault = z.output<Schema>;
+export type FaultInput = z.input<Schema>;
 export type FaultKindName = Fault['kind'];
 
 export const faultKinds: readonly AnyFaultKind[] = kinds;
