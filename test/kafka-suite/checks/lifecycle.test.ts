@@ -50,6 +50,14 @@ describe('broker-follows-lifecycle', () => {
       expect(broker.found).toEqual(found);
     },
   );
+
+  it('counts an exit that may have followed the timeout as skipped', () => {
+    const skips = (ms: number) => {
+      const { judge, atUs } = new Broker().stops().beats({ wantShutDown: true }).wait(ms);
+      return judge.skipsIn(() => judge.started(1, 'exited', atUs));
+    };
+    expect([skips(9_000), skips(100)]).toEqual([['shutdown-may-have-timed-out'], []]);
+  });
 });
 
 it('deleted-when-acknowledged: the low watermark reaches the requested offset', () => {
@@ -67,4 +75,24 @@ it('deleted-when-acknowledged: the low watermark reaches the requested offset', 
     [],
     ['deleted-when-acknowledged'],
   ]);
+});
+
+it('deleted-when-acknowledged: counts what it cannot decide', () => {
+  const rules = (...offsets: number[]) => {
+    const stage = new Stage();
+    const topics = (fields: (offset: number) => object) => [
+      {
+        name: 'orders',
+        partitions: offsets.map((one, partitionIndex) => ({ partitionIndex, ...fields(one) })),
+      },
+    ];
+    const request = { topics: topics((offset) => ({ offset })) };
+    const response = { topics: topics(() => ({ lowWatermark: 4, errorCode: 0 })) };
+    const skips = stage.judge.skipsIn(() => stage.responds('DeleteRecords', request, response));
+    return [...new Set([...skips, ...stage.judge.rules, ...stage.found])];
+  };
+  expect(rules(-1)).toEqual(['deletion-without-offset']);
+  expect(rules(4, 5)).toEqual(['awaited-other-partition']);
+  expect(rules(4, 4)).toEqual([]);
+  expect(rules(5)).toEqual(['deleted-when-acknowledged']);
 });

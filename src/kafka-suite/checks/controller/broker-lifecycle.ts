@@ -4,7 +4,7 @@
  * exit if the next process starts after that timeout.
  */
 import type { Micros, NodeId } from '../../../base/ids.ts';
-import { atRisk } from '../../../base/mark.ts';
+import { atRisk, skipped } from '../../../base/mark.ts';
 import { microsToMs, msToMicros } from '../../../base/time.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
 import type {
@@ -13,6 +13,7 @@ import type {
 } from '../../../kafka/protocol/apis/63-broker-heartbeat.ts';
 import type { KafkaEvents, RpcMessage } from '../../model/events.ts';
 import type { CheckContext } from '../definition.ts';
+import { shutdownMayHaveTimedOut } from './excuses.ts';
 import { brokerFollowsLifecycle } from './properties.ts';
 
 interface Process {
@@ -44,8 +45,8 @@ export function brokerLifecycleCheck({
     const request = last?.request as BrokerHeartbeatRequest | undefined;
     if (!request?.wantShutDown || stopping === undefined || mayShutDown) return;
     const withinUs = momentOf(request.brokerId, atUs).clockUs - stopping.sinceUs;
-    if (withinUs >= stopping.timeoutUs) return;
-    wrong(last!, `exited within ${microsToMs(withinUs)} ms without permission`, atUs);
+    if (withinUs >= stopping.timeoutUs) skipped(brokerFollowsLifecycle, shutdownMayHaveTimedOut);
+    else wrong(last!, `exited within ${microsToMs(withinUs)} ms without permission`, atUs);
   };
   return {
     'node started': ({ node, former, atUs }) => {

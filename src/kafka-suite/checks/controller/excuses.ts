@@ -1,2 +1,8 @@
 /** The excuses of this subject's checks. */
-export {};
+import type { Excuse } from '../../../harness/check/excuse.ts';
+
+export const shutdownMayHaveTimedOut: Excuse = {
+  name: 'shutdown-may-have-timed-out',
+  reason: "The broker's next process started after the timeout of its controlled shutdown.",
+  scope: "That exit without the controller's permission.",
+};

@@ -132,3 +132,15 @@ export const coordinatorReloaded: Excuse = {
   scope:
     'A write of an earlier leader epoch, or the response to an earlier request, that completes after the load.',
 };
+
+export const subscriptionChangedInJoin: Excuse = {
+  name: 'subscription-changed-in-join',
+  reason: "The group's leader subscribed to other topics between its JoinGroup and its SyncGroup.",
+  scope: 'Whether that leader rejoins for new partitions, in that generation.',
+};
+
+export const topicNameUnknown: Excuse = {
+  name: 'topic-name-unknown',
+  reason: 'A KIP-848 member never learned the name of an assigned topic id.',
+  scope: 'Comparisons of its partitions with an assignment or a heartbeat that has this id.',
+};

@@ -19,5 +19,19 @@ export const compactionAlreadyStarted: Excuse = {
   scope: 'The first compaction of that replica after the change.',
 };
 
+export const awaitedOtherPartition: Excuse = {
+  name: 'awaited-other-partition',
+  reason:
+    'A replica with older records can return while a DeleteRecords response waits for another ' +
+    'partition.',
+  scope: 'The low watermarks in a response for several partitions.',
+};
+
+export const deletionWithoutOffset: Excuse = {
+  name: 'deletion-without-offset',
+  reason: 'The request asks for deletion up to the high watermark, which the response omits.',
+  scope: 'That partition of the DeleteRecords request.',
+};
+
 export const ifDamaged = ({ isDamaged }: { readonly isDamaged: boolean }): Excuse | null =>
   isDamaged ? damagedDisk : null;

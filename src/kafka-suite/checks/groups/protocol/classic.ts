@@ -2,7 +2,7 @@
  * Verifies that a classic member joins with its real state, applies its assignment, rejoins when it
  * must, and stops when it is fenced. It does not verify the assignments that a leader computes.
  */
-import { atRisk } from '../../../../base/mark.ts';
+import { atRisk, skipped } from '../../../../base/mark.ts';
 import { msToMicros } from '../../../../base/time.ts';
 import {
   assignedIn,
@@ -14,6 +14,7 @@ import type { SyncGroupResponse } from '../../../../kafka/protocol/apis/14-sync-
 import { errorCode } from '../../../../kafka/protocol/errors.ts';
 import type { Stay } from '../../../history/groups.ts';
 import type { MemberStep, RequestStep, ResponseStep } from '../../../history/member-steps.ts';
+import { subscriptionChangedInJoin } from '../excuses.ts';
 import { memberFollowsCoordinator, memberReportsItsState } from './properties.ts';
 import { type Blame, codeIn, isStillSigned, listed, Patience } from './steps.ts';
 
@@ -80,8 +81,8 @@ export class ClassicConduct {
     atRisk(memberFollowsCoordinator);
     const assigned = assignedIn((body as SyncGroupResponse).assignment).map(keyOf);
     const isLeader = (request.body as { assignments: unknown[] }).assignments.length > 0;
-    // A count for another subscription than that of the join cannot be compared.
     const isComparable = listed(request.subscription.topics) === this.#topics;
+    if (isLeader && !isComparable) skipped(memberFollowsCoordinator, subscriptionChangedInJoin);
     this.#patience.reset();
     this.#stable = {
       assigned: listed(assigned),

@@ -2,7 +2,7 @@
  * Verifies that a KIP-848 member reports its real state, reconciles its assignment, and stops when
  * it is fenced. It does not verify the assignment, which `assignments-watch.ts` does.
  */
-import { atRisk } from '../../../../base/mark.ts';
+import { atRisk, skipped } from '../../../../base/mark.ts';
 import { msToMicros } from '../../../../base/time.ts';
 import { keyOf } from '../../../../kafka/client/group/topic-partition.ts';
 import type {
@@ -16,6 +16,7 @@ import type {
   RequestStep,
   ResponseStep,
 } from '../../../history/member-steps.ts';
+import { topicNameUnknown } from '../excuses.ts';
 import { memberFollowsCoordinator, memberReportsItsState } from './properties.ts';
 import { type Blame, codeIn, listed, Patience } from './steps.ts';
 
@@ -84,7 +85,7 @@ export class ConsumerConduct {
   /** The coordinator may give away any partition that the pending heartbeat does not report. */
   #checkTaken(step: ResponseStep): void {
     if (step.owned === step.request.owned) return;
-    const reported = this.#named(this.#reported);
+    const reported = this.#named(this.#reported, memberReportsItsState);
     const taken = reported === null ? undefined : step.owned.find((one) => !reported.includes(one));
     if (taken === undefined) return;
     const what = `took ${taken} while a heartbeat without it was in flight`;
@@ -120,13 +121,13 @@ export class ConsumerConduct {
     if (said !== wanted) return `reported the subscription ${said} instead of ${wanted}`;
     if (!idsOf(this.#reported).every((one) => allowed.includes(one)))
       return 'reported a partition that was not assigned to it';
-    const reported = this.#named(this.#reported);
+    const reported = this.#named(this.#reported, memberReportsItsState);
     const kept = reported === null ? undefined : owned.find((one) => !reported.includes(one));
     return kept === undefined ? null : `did not report ${kept}, which its application still owned`;
   }
 
   #checkProgress(step: RequestStep): void {
-    const target = this.#named(this.#target);
+    const target = this.#named(this.#target, memberFollowsCoordinator);
     const [owned, assigned] = [listed(step.owned), listed(target ?? [])];
     const isReported = listed(idsOf(this.#reported)) === listed(idsOf(this.#target));
     // A member takes new partitions only after a successful heartbeat.
@@ -138,10 +139,13 @@ export class ConsumerConduct {
     }
   }
 
-  /** Null if the member never knew the name of one of the topics. */
-  #named(topics: Partitions): string[] | null {
+  /** Null, and `property` is skipped, if the member never knew the name of one of the topics. */
+  #named(topics: Partitions, property: { readonly name: string }): string[] | null {
     const { topicNames } = this.#log;
-    if (!topics.every(({ topicId }) => topicNames.has(topicId))) return null;
+    if (!topics.every(({ topicId }) => topicNames.has(topicId))) {
+      skipped(property, topicNameUnknown);
+      return null;
+    }
     return topics.flatMap(({ partitions, topicId }) =>
       partitions.map((partition) => keyOf({ topic: topicNames.get(topicId)!, partition })),
     );
