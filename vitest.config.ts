@@ -24,7 +24,7 @@ const testFiles = (...names: string[]): string[] => names.map((name) => `test/${
 const long = testFiles(
   'cli/{audit,codecs,control,coverage,exit-codes,groups,readiness,report,run,serve,services}',
   'cli/{bare-run,credentials,memory,read-files,serve-settings,transactions,usage}',
-  'cli/{museum/dissent,museum/shrunk,queue/*,sweep/false-pass,sweep/replays}',
+  'cli/{bugs/shadow,bugs/shrunk,queue/*,sweep/false-pass,sweep/replays}',
   'processes/{trials,commands,isolation,turns}',
   'init/trials/**/*',
   'services/{flow,flow-ends/*,hops,no-cluster/scenario,reach,runs,stories}',

@@ -56,13 +56,11 @@ const rounds = 20;
 /** From the question to the answer, without what the trial itself took. */
 async function besideTrialMs(): Promise<number> {
   const workers = new Workers(1);
-  const { file, name } = await describe(workers, 'steady');
-  const scenario = { scenario: file, name, outputDirectory: tmpdir() };
-  const job = { ...scenario, digestsFile: null, counts: false, keeps: 'none' } as const;
+  const { file } = await describe(workers, 'steady');
   let least = Infinity;
   for (let seed = 1; seed <= rounds; seed++) {
     const begun = performance.now();
-    const { record } = await workers.ask(0, 'run', { ...job, seed: String(seed) });
+    const { record } = await workers.run({ scenario: file, locates: true, seed: String(seed) });
     least = Math.min(least, performance.now() - begun - record.wallMs);
   }
   workers.end();

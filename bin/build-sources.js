@@ -18,7 +18,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const relativeImport = /(\bfrom\s*|\bimport\s*\(?\s*)(['"])(\.{1,2}\/[^'"\n]*)\.ts\2/g;
 
 export async function buildSources() {
-  const stale = ['src', 'scenarios'].flatMap(staleFiles);
+  const stale = ['src', 'scenarios', 'tools/bugs'].flatMap(staleFiles);
   if (stale.length === 0) return;
   const { transformSync } = (await import('@swc/wasm-typescript')).default;
   for (const { source, built, modified } of stale) {

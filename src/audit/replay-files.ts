@@ -7,9 +7,8 @@ import { writeAside } from '../sweep/files/write-aside.ts';
 import { planName } from '../sweep/results/output.ts';
 import { planText } from '../sweep/results/plan-file.ts';
 import { reproduceCommand } from '../sweep/results/reproduce.ts';
-import type { AuditJob } from '../sweep/workers/audit-job.ts';
 import { findingOf, type Guarantee } from './guarantees.ts';
-import type { Runner } from './runner.ts';
+import type { AuditJob, Runner } from './runner.ts';
 import { scenarioName } from './settings/model.ts';
 
 export const auditFolder = (outputDirectory: string | null): string =>

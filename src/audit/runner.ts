@@ -1,42 +1,39 @@
-/** Runs the trials of an audit on whichever worker is free. Equal jobs run once. */
+/** Runs the trials of an audit. Equal jobs run once. */
 
 import { getOrCreate } from '../base/collections.ts';
-import type { AuditJob, AuditTrial } from '../sweep/workers/audit-job.ts';
-import type { Crew } from '../sweep/workers/workers.ts';
+import type { Plan } from '../kafka-suite/config/plan.ts';
+import type { ScenarioInput } from '../kafka-suite/config/scenario.ts';
+import type { TrialResponse, TrialRunner } from '../sweep/trial/request.ts';
+
+/** The scenario has only a name and what to check. The plan has the configuration. */
+export interface AuditJob {
+  readonly scenario: ScenarioInput;
+  readonly plan: Plan;
+}
+
+type AuditTrial = TrialResponse<'chaosUs' | 'sent'>;
 
 export class Runner {
-  readonly #workers: Crew;
+  readonly #trials: TrialRunner;
   readonly #onTrial: (count: number) => void;
-  readonly #free: number[];
-  readonly #waiting: ((worker: number) => void)[] = [];
   readonly #results = new Map<string, Promise<AuditTrial>>();
   #finished = 0;
 
-  constructor(workers: Crew, onTrial: (count: number) => void = () => {}) {
-    this.#workers = workers;
+  constructor(trials: TrialRunner, onTrial: (count: number) => void = () => {}) {
+    this.#trials = trials;
     this.#onTrial = onTrial;
-    this.#free = Array.from({ length: workers.count }, (_, index) => index).reverse();
   }
 
   get finished(): number {
     return this.#finished;
   }
 
-  run(job: AuditJob): Promise<AuditTrial> {
-    const key = JSON.stringify(job);
-    return getOrCreate(this.#results, key, () => this.#start(job));
-  }
-
-  async #start(job: AuditJob): Promise<AuditTrial> {
-    const worker = this.#free.pop() ?? (await new Promise<number>((r) => this.#waiting.push(r)));
-    try {
-      const trial = await this.#workers.ask(worker, 'audit', job);
+  run({ scenario, plan }: AuditJob): Promise<AuditTrial> {
+    return getOrCreate(this.#results, JSON.stringify([scenario, plan]), async () => {
+      const { seed } = plan;
+      const trial = await this.#trials.run({ scenario, seed, plan, facts: ['chaosUs', 'sent'] });
       this.#onTrial(++this.#finished);
       return trial;
-    } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#free.push(worker);
-      else next(worker);
-    }
+    });
   }
 }

@@ -1,4 +1,5 @@
 /** Shrinks the plan that broke a guarantee. The audited configuration stays as it is. */
+import { microsToMs } from '../base/time.ts';
 import {
   type Attempts,
   each,
@@ -11,9 +12,8 @@ import { shrink } from '../harness/search/shrink/shrink.ts';
 import { timesOf } from '../harness/search/shrink/times.ts';
 import type { Plan } from '../kafka-suite/config/plan.ts';
 import { fewerRecords } from '../kafka-suite/search/shrink/records.ts';
-import type { AuditJob } from '../sweep/workers/audit-job.ts';
 import { findingOf, type Guarantee } from './guarantees.ts';
-import type { Runner } from './runner.ts';
+import type { AuditJob, Runner } from './runner.ts';
 import { tookEffect } from './trials.ts';
 
 /** The plans start with at most a few faults. `ordeal shrink` can take one further. */
@@ -43,7 +43,8 @@ export async function shrinkBreach(
   guarantee: Guarantee,
 ): Promise<Plan> {
   const failing = async (candidate: Plan): Promise<Failing<Plan> | null> => {
-    const { record, chaosAtMs, sent } = await runner.run({ scenario, plan: candidate });
+    const { record, chaosUs, sent } = await runner.run({ scenario, plan: candidate });
+    const chaosAtMs = microsToMs(chaosUs);
     const finding = findingOf(record, guarantee);
     if (finding === null || (candidate !== plan && !tookEffect(record))) return null;
     return {

@@ -4,7 +4,6 @@ import { nodeSettings } from '../kafka-suite/config/settings.ts';
 import type { FaultInput } from '../kafka-suite/faults/registry.ts';
 import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { SimRandom } from '../sim/random.ts';
-import type { AuditJob } from '../sweep/workers/audit-job.ts';
 import type { AuditedFault } from './faults.ts';
 import {
   failoverBoundMs,
@@ -13,6 +12,7 @@ import {
   guarantees,
   isConfirmed,
 } from './guarantees.ts';
+import type { AuditJob } from './runner.ts';
 import { groupName, type Model, scenarioName } from './settings/model.ts';
 import type { Situation } from './situations.ts';
 

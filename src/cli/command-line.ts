@@ -90,7 +90,7 @@ function addTrials(ordeal: Command, done: Done): void {
     )
     .option(
       '--seed <seed>',
-      'run this seed; can be repeated (default: 1; if no scenario is named, those in scenarios/ run seeds 1 to 10, each until it fails or its first three trials are inconclusive)',
+      'run this seed; can be repeated (default: 1; if no scenario is named, those in scenarios/ run seeds 1 to 10, each unless its first three trials are inconclusive)',
       collect,
     )
     .addOption(single('--seeds <first..last>', 'run a range of seeds, such as 1..100'))

@@ -6,9 +6,9 @@ import { fork } from 'node:child_process';
 import { createServer } from 'node:net';
 import { UsageError } from '../sweep/exit.ts';
 import { entryFile, type Runtime, runtime, workerFlag } from '../sweep/self.ts';
-import type { DebugJob } from '../sweep/workers/debug-trial.ts';
+import type { TrialRequest } from '../sweep/trial/request.ts';
 import { sendSignal } from '../sweep/workers/send-signal.ts';
-import type { Answer, Beat, Request } from '../sweep/workers/tasks.ts';
+import type { Heartbeat, Request, Response } from '../sweep/workers/tasks.ts';
 import { TaskFailed } from '../sweep/workers/worker-process.ts';
 
 const host = '127.0.0.1';
@@ -22,8 +22,11 @@ const howToAttach: Readonly<Record<Runtime, string>> = {
   bun: "open the debug.bun.sh address below, or attach Bun's VS Code extension",
 };
 
-/** Returns when the trial has ended, or `signal` has aborted it. */
-export async function runUnderDebugger(job: DebugJob, signal: AbortSignal): Promise<void> {
+/**
+ * Returns when the trial has ended, or `signal` has aborted it. Without a trace or `locates`, the
+ * service's code is not instrumented, so a debugger steps through it as written.
+ */
+export async function runUnderDebugger(request: TrialRequest, signal: AbortSignal): Promise<void> {
   const port = (await isFree(defaultPort)) ? defaultPort : 0;
   const where = port === 0 ? `the port below (${defaultPort} is in use)` : `${host}:${port}`;
   process.stderr.write(
@@ -42,12 +45,12 @@ export async function runUnderDebugger(job: DebugJob, signal: AbortSignal): Prom
       signal.addEventListener('abort', () => resolve());
       child.on('error', reject);
       child.on('exit', () => reject(new UsageError('--debug: the debugger ended the process')));
-      child.on('message', (message: Answer | Beat) => {
+      child.on('message', (message: Response | Heartbeat) => {
         if ('result' in message) resolve();
         else if ('usage' in message) reject(new UsageError(message.usage));
         else if ('error' in message) reject(new TaskFailed(message.error));
       });
-      child.send({ task: 'debug', input: job } satisfies Request);
+      child.send({ task: 'trial', input: request } satisfies Request);
     });
   } finally {
     // Left alone, it would wait for the debugger to disconnect.

@@ -171,7 +171,7 @@ function projectOf(folder: string, flags: InitFlags): Project | null {
 async function completed(draft: Draft): Promise<Draft> {
   const workers = new Workers(1);
   try {
-    return (await workers.ask(0, 'discover', draft)) as Draft;
+    return (await workers.request('discover', draft)) as Draft;
   } catch (error) {
     const problem = `The services could not be run: ${(error as Error).message}`;
     addObstacle(draft, null, problem, 'Complete the scenario by hand, or try one with --entry.');

@@ -19,18 +19,15 @@ import { describeFailure } from '../report/terminal.ts';
 import { timeOf } from '../report/text/words.ts';
 import { UsageError } from './exit.ts';
 import { explainFailure, hitsNodes, needsExactReplays } from './explain/explain-failure.ts';
-import { probe } from './explain/probe.ts';
 import type { Found } from './hunt/search.ts';
 import { runSearch } from './hunt/search.ts';
-import { attempt, examine } from './shrink/attempt.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import type { AnyOutcome, AnyScenario, AnyScenarioInput } from './systems.ts';
 import { anyScenario, isRealTime, ownSeedOf, schemaOfPlan } from './systems.ts';
-import { runJob, searchJob } from './workers/job.ts';
-import { runSweep } from './workers/sweep.ts';
-import type { Load } from './workers/timed-trial.ts';
-import { timedTrial } from './workers/timed-trial.ts';
-import type { Crew } from './workers/workers.ts';
+import type { TrialRunner } from './trial/request.ts';
+import { runRequest } from './trial/run-request.ts';
+import { runSweep } from './trial/sweep.ts';
+import { timedTrial } from './trial/timed-trial.ts';
 
 export interface TrialInput {
   /** Determines all random choices. Default: the seed of the plan, or 1. */
@@ -96,12 +93,17 @@ export async function hunt(
   given: AnyScenarioInput,
   { trials, seed = 1 }: HuntOptions,
 ): Promise<AnyOutcome | null> {
-  const { workers, name, interrupted } = inProcess(given);
+  const { runner, name, interrupted } = inProcess(given);
   const failed: Found[] = [];
   let hasPassed = false;
   let reason: string | null = null;
   await runSearch({
-    ...{ workers, seed, interrupted, hunts: true, stopsAtFailure: true, corpus: [] },
+    runner,
+    seed,
+    interrupted,
+    isGuided: true,
+    corpus: [],
+    allowsTrialAfter: ({ failure }) => failure === null,
     scenarios: [{ name, file: name }],
     budget: { trials, wallMs: Infinity },
     onRound(round) {
@@ -112,7 +114,7 @@ export async function hunt(
       if (failed.length === 0 && record) throw new Error(`seed ${record.seed}: ${record.reason}`);
       return failed.length > 0;
     },
-    onTrouble(_, error) {
+    onError(_, error) {
       throw error;
     },
   });
@@ -132,15 +134,16 @@ export interface RunOptions {
 
 /** Runs one trial for each seed, and returns their results in that order. */
 export async function run(given: AnyScenarioInput, { seeds }: RunOptions): Promise<TrialResult[]> {
-  const { workers, name, interrupted } = inProcess(given);
+  const { runner, name, interrupted } = inProcess(given);
   const all = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, i) => i + 1) : seeds;
   if (all.length === 0) throw new InvalidInputError('seeds: give at least one seed');
-  const job = { scenario: name, name, outputDirectory: '', digestsFile: null, counts: false };
   const results: TrialResult[] = [];
   await runSweep({
-    ...{ workers, interrupted, repeaters: null, stopped: () => false },
-    jobs: all.map((seed) => ({ ...job, seed: String(seed), keeps: 'none' })),
-    onResult: ({ record }) => results.push(record),
+    runner,
+    interrupted,
+    requests: all.map((seed) => ({ scenario: name, name, seed: String(seed), locates: true })),
+    stopped: () => false,
+    onResponse: ({ record }) => results.push(record),
   });
   return results;
 }
@@ -158,10 +161,10 @@ export async function shrink(
   given: AnyScenarioInput,
   { plan, seed: asked, runs = 1_000 }: ShrinkOptions = {},
 ): Promise<AnyOutcome | null> {
-  const { workers, name, interrupted } = inProcess(given);
+  const { runner, name, interrupted } = inProcess(given);
   const seed = seedOf(anyScenario(given), asked, plan);
   const subject = { scenario: name, seed, plan: checkedPlan(plan), bug: null };
-  const shrunk = await shrinkFailure(workers, subject, { runs, wallMs: Infinity, interrupted });
+  const shrunk = await shrinkFailure(runner, subject, { runs, wallMs: Infinity, interrupted });
   return shrunk === null ? null : anyTrial(given, { seed, plan: shrunk.plan });
 }
 
@@ -204,36 +207,47 @@ async function explainScenario(
   if (isRealTime(anyScenario(given))) throw new InvalidInputError(needsExactReplays);
   const outcome = await shrink(given, options);
   if (outcome === null) return null;
-  const { workers, name } = inProcess(given);
+  const { runner, name } = inProcess(given);
   const { plan, result } = outcome;
   const { property, evidence } = failureOf(result, anyScenario(given).mayBreak)!;
   const times = [outcome.chaosUs, ...evidence.flatMap((one) => timeOf(one) ?? [])];
   const momentsUs = [...new Set(times)].filter((atUs) => atUs >= 0).sort((a, b) => a - b);
-  const subject = { scenario: name, seed: result.seed, plan, bug: null, property };
+  const subject = {
+    scenario: name,
+    seed: result.seed,
+    plan,
+    property,
+    isExpected: result.expected !== null,
+  };
   const asked = {
     momentsUs,
     futures: options.futures ?? 0,
     hitsNodes: hitsNodes(result),
     onStep() {},
   };
-  return { ...(await explainFailure(workers, subject, asked)), outcome };
+  return { ...(await explainFailure(runner, subject, asked)), outcome };
 }
 
-/** One worker that is this process, and has the scenario in memory. */
+/** Runs every request in this process, one at a time, on the given scenario. */
 function inProcess(given: AnyScenarioInput): {
-  workers: Crew;
+  runner: TrialRunner;
   name: string;
   interrupted: AbortSignal;
 } {
   const scenario = anyScenario(given);
-  const { name } = scenario;
-  const load: Load = async () => ({ asked: name, file: name, scenario });
-  const tasks = { run: runJob, search: searchJob, examine, attempt, probe };
-  const ask = (_: number, task: keyof typeof tasks, input: never): Promise<unknown> =>
-    tasks[task](input, undefined, load).catch((error: unknown) => {
+  let previous: Promise<unknown> = Promise.resolve();
+  const run: TrialRunner['run'] = (request) => {
+    const response = previous.then(() => runRequest({ ...request, scenario }));
+    previous = response.catch(() => {});
+    return response.catch((error: unknown) => {
       throw error instanceof UsageError ? new InvalidInputError(error.message) : error;
     });
-  return { workers: { count: 1, ask } as Crew, name, interrupted: new AbortController().signal };
+  };
+  return {
+    runner: { count: 1, run },
+    name: scenario.name,
+    interrupted: new AbortController().signal,
+  };
 }
 
 /** As in the commands, a plan and a regression run under the seed with which they were found. */

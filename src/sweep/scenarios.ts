@@ -98,6 +98,15 @@ export function nameToGive(file: string): string {
   return path.startsWith('..') ? file : path;
 }
 
+/** Turns an InvalidInputError of `act` into a UsageError that names the file. */
+export async function inFile<T>(file: string, act: () => Promise<T>): Promise<T> {
+  try {
+    return await act();
+  } catch (error) {
+    throw error instanceof InvalidInputError ? new UsageError(`${file}: ${error.message}`) : error;
+  }
+}
+
 /** The first sentence of its description. */
 export function summaryOf({ description }: AnyScenario): string {
   const text = description.trim().replace(/\s+/g, ' ');

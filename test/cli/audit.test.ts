@@ -9,9 +9,8 @@ import type { AuditResult, Breach } from '../../src/audit/report/result.ts';
 import { Runner } from '../../src/audit/runner.ts';
 import { exitCodeOf, selectionOf, unmetRequirements } from '../../src/audit/selection.ts';
 import type { Situation } from '../../src/audit/situations.ts';
-import { auditJob } from '../../src/sweep/workers/audit-job.ts';
-import type { Crew } from '../../src/sweep/workers/workers.ts';
 import { captured } from './captured.ts';
+import { inThisProcess } from './in-this-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-audit-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -25,7 +24,7 @@ const safe = [
 ];
 
 describe('an audit', () => {
-  const runner = new Runner({ count: 1, ask: (_, __, job) => auditJob(job as never) } as Crew);
+  const runner = new Runner(inThisProcess());
 
   const situationOf = (fault: string, pattern: RegExp): Situation =>
     auditedFaults

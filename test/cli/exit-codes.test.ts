@@ -51,7 +51,7 @@ describe('a module that is no scenario', () => {
     ['waits', 'await new Promise(() => {});'],
   ])('is given up where it never comes to its end: %s', async (name, code) => {
     folder.writeModule(name, code);
-    const workers = new Workers(1, { patience: 3 });
+    const workers = new Workers(1, { stallSeconds: 3 });
     const described = describeScenario(workers, folder.file(`${name}.ts`));
     await expect(described).rejects.toThrow('cannot be loaded: its top-level code does not finish');
     workers.end();

@@ -5,8 +5,16 @@ import type { Workers } from '../../src/sweep/workers/workers.ts';
 
 /** None of the plans breaks anything. */
 async function runsWithin(wallMs: number): Promise<number> {
-  const workers = { count: 2, ask: async () => null } as unknown as Workers;
-  const about = { scenario: '', seed: '1', bug: null, survives: true } as never;
+  const workers = {
+    count: 2,
+    run: async () => ({ record: { violations: [] } }),
+  } as unknown as Workers;
+  const about = {
+    scenario: '',
+    seed: '1',
+    candidate: { signature: {}, survives: true },
+    options: {},
+  } as never;
   const limits = { runs: 100, wallMs, interrupted: new AbortController().signal };
   const attempts = new WorkerAttempts(workers, about, limits, () => {});
   const plans = Array.from(

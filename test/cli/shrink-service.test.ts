@@ -21,7 +21,12 @@ const paused = [step('commit', 2_999), step('fault', 3_000, { machine: 'b1' })];
 
 /** Shrinks a failure with this story. `fails` stands in for each trial. */
 async function shrunk(evidence, fails, mayCrash = false) {
-  const violation = { property: 'lost', about: { service: 'app', cause: 'dropped' }, evidence };
+  const violation = {
+    property: 'lost',
+    about: { service: 'app', cause: 'dropped' },
+    evidence,
+    at: 15_000,
+  };
   const resultOf = (plan, isFailed) => ({
     plan,
     signature: signatureOf(violation),
@@ -42,10 +47,10 @@ async function shrunk(evidence, fails, mayCrash = false) {
     },
   });
   const tasks = [];
-  async function ask(_, task, { plan, options = {} }) {
-    tasks.push(task);
-    const isFailed = fails(plan, options);
-    return isFailed || task === 'examine' ? resultOf(plan, isFailed) : null;
+  async function run({ plan, options, candidate }) {
+    tasks.push(candidate ? 'attempt' : 'examine');
+    const start = resultOf(plan, fails(plan, options));
+    return { record: start.record, start, chaosUs: 0 };
   }
   const limits = {
     runs: 50,
@@ -54,7 +59,7 @@ async function shrunk(evidence, fails, mayCrash = false) {
     onlyFaults: true,
   };
   const known = resultOf({ faults, phases: { chaosMs: 30_000 } }, true);
-  const { plan } = await shrinkFailure({ count: 1, ask }, {}, limits, undefined, known);
+  const { plan } = await shrinkFailure({ count: 1, run }, {}, limits, undefined, known);
   return { plan, tasks };
 }
 

@@ -1,8 +1,8 @@
 /** Signals to a run and to its workers, in ordinary trials and in one that never ends. */
 import { type ChildProcess, execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
+import { runSweep } from '../../src/sweep/trial/sweep.ts';
 import { sendSignal } from '../../src/sweep/workers/send-signal.ts';
-import { runSweep } from '../../src/sweep/workers/sweep.ts';
 import { Workers } from '../../src/sweep/workers/workers.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 
@@ -89,24 +89,19 @@ describe('a sweep', () => {
   });
 
   it('ends a trial that makes no progress, and goes on', async () => {
-    const workers = new Workers(1, { patience: 8 });
+    const workers = new Workers(1, { stallSeconds: 8 });
     const results: string[] = [];
     const job = (name: string) => ({
       scenario: folder.file(`${name}.ts`),
       name,
       seed: '1',
-      digestsFile: null,
-      counts: false,
-      keeps: 'none' as const,
-      outputDirectory: folder.file('patience'),
     });
     await runSweep({
-      jobs: [job('endless'), job('calm')],
-      workers,
-      repeaters: null,
+      requests: [job('endless'), job('calm')],
+      runner: workers,
       interrupted: new AbortController().signal,
       stopped: () => false,
-      onResult: ({ record }) => results.push(`${record.scenario}: ${record.reason}`),
+      onResponse: ({ record }) => results.push(`${record.scenario}: ${record.reason}`),
     });
     workers.end();
     expect(results[0]).toMatch(/^endless: no virtual progress for 8 s of wall time, /);

@@ -16,5 +16,5 @@ it('gives a task to a spare worker, which loads a file that was written after it
     workers.kill();
     folder.remove();
   });
-  expect(await workers.ask(0, 'describe', file)).toMatchObject({ summary: 'a spare worker' });
+  expect(await workers.request('describe', file)).toMatchObject({ summary: 'a spare worker' });
 });

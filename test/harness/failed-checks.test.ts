@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { Channel } from '../../src/harness/check/channel.ts';
 import { Judge } from '../../src/harness/check/judge.ts';
 import { hunt, property, trial } from '../../src/index.ts';
-import { probe } from '../../src/sweep/explain/probe.ts';
+import { outcomeOf } from '../../src/sweep/explain/explain-failure.ts';
 import { scenario } from '../../src/sweep/systems.ts';
+import { runRequest } from '../../src/sweep/trial/run-request.ts';
 
 const own = property({ name: 'own', sentence: 'it is violated', say: () => 'violated' });
 const broken = (): never => {
@@ -57,13 +58,9 @@ describe('a check that throws', () => {
     const given = scenario({ ...base, checks: { properties: [own], checkers: [broken] } });
     await expect(hunt(given, { trials: 1 })).rejects.toThrow('a bug in the check');
     const { plan } = await trial(base);
-    const asked = { scenario: '', seed: '1', plan, bug: null, property: 'own', future: null };
-    const outcomeOf = (one) =>
-      probe(asked as never, undefined, async () => ({ asked: '', file: '', scenario: one }));
-    expect([await outcomeOf(given), await outcomeOf(scenario(base))]).toEqual([
-      'impossible',
-      'holds',
-    ]);
+    const varied = (one) =>
+      outcomeOf({ count: 1, run: runRequest }, { scenario: one, seed: '1', plan, property: 'own' });
+    expect([await varied(given), await varied(scenario(base))]).toEqual(['impossible', 'holds']);
   });
 
   it('hides no violation of another check, whose subject is a typed field', async () => {

@@ -11,7 +11,7 @@ import { resultsSchema } from '../../src/report/results-schema.ts';
 import { summaryReporter } from '../../src/report/summary.ts';
 import { terminalReporter } from '../../src/report/terminal.ts';
 import { countsBatch, countsOf, shortener, withAllCounts } from '../../src/sweep/run/brief.ts';
-import type { JobResult } from '../../src/sweep/workers/job.ts';
+import type { TrialResponse } from '../../src/sweep/trial/request.ts';
 import { end, passed, reproduce, start } from './records.ts';
 
 const anomaly = (property: string, rule: string, count: number): Anomalies => ({
@@ -105,7 +105,7 @@ describe('allowed and excused anomalies', () => {
   it('leave the records of a long sweep, and have the same sum when it resumes', () => {
     const records = Array.from({ length: countsBatch + 5 }, (_, seed) => run(seed));
     const shorten = shortener(12);
-    const journal = records.map((record) => shorten({ record } as JobResult));
+    const journal = records.map((record) => shorten({ record } as TrialResponse));
     expect(journal.filter(({ record }) => record.exercised !== undefined)).toHaveLength(2);
     expect(lossNote(journal.map(({ record }) => record))).toBe(lossNote(records));
     const resumed = withAllCounts(JSON.parse(JSON.stringify(journal)));

@@ -13,8 +13,8 @@ import { bugs } from '../../examples/billing/catalogue.ts';
 import { cellsInWords } from '../../src/report/exploration.ts';
 import { runExploration } from '../../src/sweep/explore/explore.ts';
 import { loadScenario } from '../../src/sweep/scenarios.ts';
-import { runJob } from '../../src/sweep/workers/job.ts';
-import { timedTrial } from '../../src/sweep/workers/timed-trial.ts';
+import { runRequest } from '../../src/sweep/trial/run-request.ts';
+import { timedTrial } from '../../src/sweep/trial/timed-trial.ts';
 
 const { values, positionals } = parseArgs({
   options: { random: { type: 'string' } },
@@ -29,9 +29,8 @@ async function explored(name: string, file: string): Promise<string> {
     ...{ scenario: { name, file }, seed: '1', shard: { index: 1, count: 1 } },
     budget: { trials: Infinity },
     hasTime: () => true,
-    async runJobs({ jobs, stopped, onResult }) {
-      for (const job of jobs) if (!stopped()) onResult(await runJob(job), job);
-    },
+    runner: { count: 1, run: runRequest },
+    interrupted: new AbortController().signal,
     stopped: () => found !== '' || cpuS() > untilS,
     onTrial(_, { cells }, { failure }) {
       if (failure !== null)

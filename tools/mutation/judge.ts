@@ -13,7 +13,7 @@ export interface Look {
 
 /** Whether the file and what a trial needs can be loaded at all. */
 export async function loads(folder: string, file: string): Promise<boolean> {
-  const script = `await import('./${file}'); await import('./src/sweep/workers/job.ts'); process.exit(0);`;
+  const script = `await import('./${file}'); await import('./src/sweep/trial/run-request.ts'); process.exit(0);`;
   const words = ['--import', 'tsx', '--input-type=module', '--eval', script];
   const { code } = await run(words, { cwd: folder, limitMs: 60_000 });
   return code === 0;

@@ -14,7 +14,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { parseBudget } from '../../src/sweep/hunt/search.ts';
+import { parseBudget } from '../../src/sweep/budget.ts';
 import { endAll } from './child.ts';
 import { allMutants, drawn, type SetAside } from './draw.ts';
 import { Records } from './records.ts';

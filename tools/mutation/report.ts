@@ -1,5 +1,5 @@
 /** Scores and survivors of what was judged, for people and as data. */
-import type { MutationScore, Share } from '../../src/sweep/bugs/page.ts';
+import type { MutationScore, Share } from '../bugs/page.ts';
 import { roomOf } from './draw.ts';
 import type { Judged } from './records.ts';
 

@@ -8,11 +8,10 @@ import { auditText } from '../../audit/report/terminal.ts';
 import { Runner } from '../../audit/runner.ts';
 import { exitCodeOf, type SelectionFlags, selectionOf } from '../../audit/selection.ts';
 import { counted } from '../../report/format.ts';
-import { exitCode, UsageError } from '../../sweep/exit.ts';
-import { interruption } from '../../sweep/interruption.ts';
+import { UsageError } from '../../sweep/exit.ts';
 import { parseCount } from '../../sweep/seeds.ts';
+import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import { workersOf } from './hunt.ts';
 
 export interface AuditFlags extends SelectionFlags {
   readonly set?: readonly string[];
@@ -40,9 +39,7 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
   const folder = auditFolder(outputDirectory);
   saveFiles(folder, {});
   const workers = new Workers(workersOf(flags.workers), { atOnce: 0 });
-  const interrupt = interruption();
-  interrupt.signal.addEventListener('abort', () => workers.kill());
-  try {
+  return withWorkers([workers], async () => {
     const runner = new Runner(workers, (count) => showProgress(counted(count, 'trial')));
     const result = await runAudit(runner, options);
     showProgress('');
@@ -51,13 +48,7 @@ export async function audit(files: readonly string[], flags: AuditFlags): Promis
     const text = `${auditText(result)}report: ${join(folder, 'audit.html')}\n`;
     process.stdout.write(flags.json === true ? json : text);
     return exitCodeOf(result);
-  } catch (error) {
-    if (interrupt.signal.aborted) return exitCode.interrupted;
-    throw error;
-  } finally {
-    workers.kill();
-    interrupt.release();
-  }
+  }).finally(() => workers.kill());
 }
 
 function showProgress(text: string): void {

@@ -15,6 +15,7 @@ import type { Story } from '../../report/story/moment.ts';
 import { momentInWords } from '../../report/story/words.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import { headlineOf, violationInWords } from '../../report/text/words.ts';
+import { parseBudget } from '../../sweep/budget.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import {
   explainFailure,
@@ -25,8 +26,6 @@ import { ExplainProgress } from '../../sweep/explain/progress.ts';
 import { type Reduced, shrinkWithin } from '../../sweep/explain/shrink-within.ts';
 import { TimedWorkers } from '../../sweep/explain/timed-workers.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
-import { parseBudget } from '../../sweep/hunt/search.ts';
-import { interruption } from '../../sweep/interruption.ts';
 import { runFolder, smallestName } from '../../sweep/results/output.ts';
 import { pageName, storyFrom, writeFailurePage } from '../../sweep/results/pages/failure-file.ts';
 import { summaryWith } from '../../sweep/results/pages/summary.ts';
@@ -35,10 +34,11 @@ import { failureNotRepeated } from '../../sweep/results/recorded-run.ts';
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { keptTrial } from '../../sweep/results/result-folder.ts';
 import { parseCount, seedsOf } from '../../sweep/seeds.ts';
+import type { TrialRunner } from '../../sweep/trial/request.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
-import { type Crew, Workers } from '../../sweep/workers/workers.ts';
-import { workersOf } from './hunt.ts';
+import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
+import { Workers } from '../../sweep/workers/workers.ts';
 
 export interface ExplainFlags {
   readonly seed?: string;
@@ -54,7 +54,7 @@ const shrinkShare = 0.5;
 
 /** What the steps of one command share. */
 interface Session {
-  readonly workers: Crew;
+  readonly runner: TrialRunner;
   readonly progress: ExplainProgress;
   readonly budgetMs: number;
   readonly interrupted: AbortSignal;
@@ -67,57 +67,54 @@ export async function explain(asked: string, flags: ExplainFlags): Promise<numbe
   const budgetMs = budgetOf(flags.budget);
   const about = subjectOf(asked, flags);
   const workers = new Workers(workersOf(flags.workers));
-  const interrupt = interruption();
-  interrupt.signal.addEventListener('abort', () => workers.kill());
-  const progress = new ExplainProgress(budgetMs);
-  const timed = new TimedWorkers(
-    workers,
-    Math.max(0, budgetMs - performance.now()),
-    () => progress.runs++,
-  );
-  const interrupted = interrupt.signal;
-  const session: Session = {
-    workers: timed,
-    progress,
-    budgetMs,
-    interrupted,
-    known: null,
-  };
-  try {
-    progress.step('loading the scenario');
-    const described = await timed.inTime(describe(workers, about.scenario));
-    if (described.realTime) throw new UsageError(needsExactReplays);
-    const bug = flags.bug ?? null;
-    const folder =
-      about.folder ?? runFolder(flags.outputDir ?? 'reports', described.name, about.seed, bug);
-    const given = { ...about, folder, bug };
-    const reduced = await smallestPlan(session, described, given);
-    if (reduced === null) {
-      progress.clear();
-      process.stdout.write(
-        `${described.name} seed ${about.seed}: no property was violated, so there is nothing to explain\n`,
-      );
-      if (about.folder !== null) process.stdout.write(failureNotRepeated(about.folder));
-      return exitCode.ok;
-    }
-    await tell(session, described, { ...given, ...reduced, futures });
-    return exitCode.ok;
-  } catch (error) {
-    progress.clear();
-    if (interrupt.signal.aborted) return exitCode.interrupted;
-    if (!(error instanceof OutOfTime)) throw error;
-    if (session.known !== null) process.stdout.write(`${session.known}\n`);
-    process.stdout.write(
-      `The time budget of ${flags.budget} ran out before the failure was replayed. ` +
-        'Run explain with a longer --budget.\n',
+  return withWorkers([workers], async (interrupted) => {
+    const progress = new ExplainProgress(budgetMs);
+    const timed = new TimedWorkers(
+      workers,
+      Math.max(0, budgetMs - performance.now()),
+      () => progress.runs++,
     );
-    return exitCode.inconclusive;
-  } finally {
-    progress.end();
-    timed.end();
-    workers.end();
-    interrupt.release();
-  }
+    const session: Session = {
+      runner: timed,
+      progress,
+      budgetMs,
+      interrupted,
+      known: null,
+    };
+    try {
+      progress.step('loading the scenario');
+      const described = await timed.inTime(describe(workers, about.scenario));
+      if (described.realTime) throw new UsageError(needsExactReplays);
+      const bug = flags.bug ?? null;
+      const folder =
+        about.folder ?? runFolder(flags.outputDir ?? 'reports', described.name, about.seed, bug);
+      const given = { ...about, folder, bug };
+      const reduced = await smallestPlan(session, described, given);
+      if (reduced === null) {
+        progress.clear();
+        process.stdout.write(
+          `${described.name} seed ${about.seed}: no property was violated, so there is nothing to explain\n`,
+        );
+        if (about.folder !== null) process.stdout.write(failureNotRepeated(about.folder));
+        return exitCode.ok;
+      }
+      await tell(session, described, { ...given, ...reduced, futures });
+      return exitCode.ok;
+    } catch (error) {
+      progress.clear();
+      if (interrupted.aborted) return exitCode.interrupted;
+      if (!(error instanceof OutOfTime)) throw error;
+      if (session.known !== null) process.stdout.write(`${session.known}\n`);
+      process.stdout.write(
+        `The time budget of ${flags.budget} ran out before the failure was replayed. ` +
+          'Run explain with a longer --budget.\n',
+      );
+      return exitCode.inconclusive;
+    } finally {
+      progress.end();
+      timed.end();
+    }
+  });
 }
 
 function budgetOf(text: string): number {
@@ -152,14 +149,14 @@ async function smallestPlan(
   { asked, file, name }: DescribedScenario,
   { seed, plan, folder, bug }: Given,
 ): Promise<Reduced | null> {
-  const { workers, progress, budgetMs, interrupted } = session;
+  const { runner, progress, budgetMs, interrupted } = session;
   const smallest = join(folder, smallestName);
   if (existsSync(smallest)) return { plan: loadPlan(smallest, name, seed), isSmallest: true };
   const given = plan === null ? null : loadPlan(plan, name, seed);
   const subject = { scenario: file, seed, plan: given, bug };
   progress.step('shrinking the plan');
   const untilMs = budgetMs * shrinkShare;
-  const reduced = await shrinkWithin(workers, subject, untilMs, interrupted, (record) => {
+  const reduced = await shrinkWithin(runner, subject, untilMs, interrupted, (record) => {
     session.known = describeFailure(record, reproduceCommand(asked, seed, plan, null, bug));
   });
   if (reduced?.isSmallest === true) writeAside(folder, { [smallestName]: planText(reduced.plan) });
@@ -171,18 +168,18 @@ interface Told extends Omit<Given, 'plan'>, Reduced {
 }
 
 async function tell(session: Session, described: DescribedScenario, told: Told): Promise<void> {
-  const { workers, progress } = session;
+  const { runner, progress } = session;
   const { seed, plan, bug, futures } = told;
   const folder = join(told.folder, 'why');
   const trace = join(folder, 'trace.jsonl');
   const problem = writeAside(folder, { 'plan.json': planText(plan) });
   if (problem !== null) throw new UsageError(`${folder}: ${problem}`);
-  const { file: scenario, name } = described;
+  const { file: scenario } = described;
   const summary = summaryWith(described.summary, bug);
   const planFile = join(folder, 'plan.json');
-  const job = { scenario, name, seed, plan: planFile, trace, folder, bug, digestsFile: null };
+  const files = { folder, keeps: 'all', trace } as const;
   progress.step('replaying the failure');
-  const { record } = await workers.ask(0, 'replay', job);
+  const { record } = await runner.run({ scenario, seed, planFile, bug, locates: true, files });
   const [violation] = record.violations;
   if (violation === undefined)
     throw new UsageError(
@@ -192,8 +189,15 @@ async function tell(session: Session, described: DescribedScenario, told: Told):
   progress.clear();
   process.stdout.write(storyInWords(violation, story));
   const found = await explainFailure(
-    workers,
-    { scenario, seed, plan, bug, property: violation.property },
+    runner,
+    {
+      scenario,
+      seed,
+      plan,
+      bug,
+      property: violation.property,
+      isExpected: record.expected !== null,
+    },
     {
       momentsUs: [...new Set(story.moments.map(({ atUs }) => atUs))],
       futures,

@@ -4,6 +4,7 @@ import { cellsInWords, explorationTable } from '../../report/exploration.ts';
 import { explorationPage } from '../../report/html/exploration-page.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import type { Experiment } from '../../services/explore/experiments.ts';
+import { parseBudget } from '../../sweep/budget.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { runExploration } from '../../sweep/explore/explore.ts';
 import {
@@ -14,11 +15,9 @@ import {
 } from '../../sweep/explore/stored.ts';
 import { readLimited } from '../../sweep/files/read-limited.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
-import { parseBudget } from '../../sweep/hunt/search.ts';
-import { interruption } from '../../sweep/interruption.ts';
 import { progressLine } from '../../sweep/progress.ts';
 import { openEngine } from '../../sweep/queue/engine.ts';
-import { handOut } from '../../sweep/queue/hand-out.ts';
+import { QueueRunner } from '../../sweep/queue/queue-runner.ts';
 import { filesOf, planName, runFolder } from '../../sweep/results/output.ts';
 import { pageAssets } from '../../sweep/results/pages/assets.ts';
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
@@ -26,12 +25,12 @@ import { parseCount, parseShard, seedsOf } from '../../sweep/seeds.ts';
 import { Failures } from '../../sweep/triage/failures.ts';
 import { readStore, storeFolder } from '../../sweep/triage/store.ts';
 import { TimeBudget } from '../../sweep/triage/time-budget.ts';
+import type { TrialResponse } from '../../sweep/trial/request.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
-import type { JobResult } from '../../sweep/workers/job.ts';
-import { runSweep } from '../../sweep/workers/sweep.ts';
+import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import { distinct, workersOf } from './hunt.ts';
+import { distinct } from './hunt.ts';
 
 export interface ExploreFlags {
   readonly budget?: string;
@@ -52,20 +51,12 @@ export async function explore(name: string, flags: ExploreFlags): Promise<number
   const shards = flags.merge?.map(readExploration);
   readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
   const workers = new Workers(shards ? 1 : workersOf(flags.workers));
-  const interrupt = interruption();
-  interrupt.signal.addEventListener('abort', () => workers.kill());
-  try {
+  return withWorkers([workers], async (interrupted) => {
     const session = new Session(await describe(workers, name), flags);
     if (shards) return await session.conclude(mergeExplorations(shards, session.scenario.code));
-    const code = await session.run(workers, interrupt.signal);
-    return interrupt.signal.aborted ? exitCode.interrupted : code;
-  } catch (error) {
-    if (interrupt.signal.aborted) return exitCode.interrupted;
-    throw error;
-  } finally {
-    workers.end();
-    interrupt.release();
-  }
+    const code = await session.run(workers, interrupted);
+    return interrupted.aborted ? exitCode.interrupted : code;
+  });
 }
 
 class Session {
@@ -88,16 +79,15 @@ class Session {
     const shard = parseShard(flags.shard ?? '1/1');
     const bail = flags.bail === undefined ? Infinity : parseCount(flags.bail, '--bail');
     const engine = flags.queue === undefined ? null : await openEngine(flags.queue, interrupted);
+    const queue = engine && new QueueRunner(engine, interrupted, () => scenario.code);
     const runs = Number.isFinite(budget.trials) ? budget.trials : null;
     const progress = progressLine({ runs, wallMs: budget.wallMs });
     const time = new TimeBudget(budget.wallMs);
     let failed = 0;
     const explored = await runExploration({
       ...{ scenario, seed, budget, shard },
-      runJobs: (sweep) =>
-        engine === null
-          ? runSweep({ ...sweep, interrupted, workers, repeaters: null })
-          : handOut(engine, { ...sweep, interrupted }, () => scenario.code),
+      runner: queue ?? workers,
+      interrupted,
       hasTime: () => time.allowsTrial(false),
       stopped: () =>
         interrupted.aborted ||
@@ -110,7 +100,9 @@ class Session {
         this.#take(number, experiment, result);
         progress.add(result.record, failed);
       },
-    }).finally(progress.clear);
+    })
+      .finally(progress.clear)
+      .finally(() => queue?.close());
     const problems = [...explored.problems, ...(interrupted.aborted ? ['it was interrupted'] : [])];
     const about = { version: explorationVersion, scenario: scenario.name, code: scenario.code };
     const code = await this.conclude({
@@ -140,7 +132,7 @@ class Session {
     return result.problems.length > 0 ? exitCode.inconclusive : exitCode.ok;
   }
 
-  #take(number: number, { cells }: Experiment, result: JobResult): void {
+  #take(number: number, { cells }: Experiment, result: TrialResponse): void {
     const { record, failure, internal } = result;
     if (internal !== null) this.#trouble(`trial ${number}: ${internal}`);
     for (const { name, message } of number === 1 ? (record.standIns ?? []) : [])

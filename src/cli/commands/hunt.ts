@@ -1,6 +1,5 @@
 /** `ordeal hunt`: searches for plans that fail, and keeps one of each distinct failure. */
 
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
@@ -13,31 +12,25 @@ import { counted } from '../../report/format.ts';
 import { lcovFile } from '../../report/lcov.ts';
 import { describeFailure, failureTable } from '../../report/terminal.ts';
 import { about } from '../../sweep/about.ts';
+import { type Budget, parseBudget } from '../../sweep/budget.ts';
 import { checkBuiltIn, ownScenarios } from '../../sweep/default-scenarios.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
 import { readCorpus, stockCorpus, writeCorpus } from '../../sweep/hunt/corpus.ts';
-import {
-  type Budget,
-  type Found,
-  parseBudget,
-  runSearch,
-  usualSearch,
-} from '../../sweep/hunt/search.ts';
+import { type Found, runSearch, usualSearch } from '../../sweep/hunt/search.ts';
 import { Stability } from '../../sweep/hunt/stability.ts';
-import { interruption } from '../../sweep/interruption.ts';
 import { progressLine } from '../../sweep/progress.ts';
 import { filesOf, planName, runFolder } from '../../sweep/results/output.ts';
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
-import { parseCount, seedsOf } from '../../sweep/seeds.ts';
+import { seedsOf } from '../../sweep/seeds.ts';
 import { type Alike, Failures } from '../../sweep/triage/failures.ts';
-import { isUnshrunk, type Settling, settle } from '../../sweep/triage/settle.ts';
+import { isUnshrunk, type Settling, triageFailures } from '../../sweep/triage/settle.ts';
 import { type Known, readStore, storeFolder } from '../../sweep/triage/store.ts';
 import { TimeBudget } from '../../sweep/triage/time-budget.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
-import type { SearchResult } from '../../sweep/workers/job.ts';
+import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 
 export interface HuntFlags {
@@ -60,10 +53,8 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
   const known = readStore(storeFolder(flags.outputDir ?? 'reports'), () => {});
   if (flags.corpus !== undefined) openCorpus(flags.corpus);
   const workers = new Workers(workersOf(flags.workers));
-  const interrupt = interruption();
-  interrupt.signal.addEventListener('abort', () => workers.kill());
-  const quarry = new Quarry(flags.outputDir);
-  try {
+  const findings = new Findings(flags.outputDir);
+  return withWorkers([workers], async (interrupted) => {
     const own = names.length > 0 || flags.builtIn ? names : ownScenarios();
     const asked = own.length > 0 ? own : usualSearch;
     const scenarios: DescribedScenario[] = [];
@@ -71,53 +62,48 @@ export async function hunt(names: readonly string[], flags: HuntFlags): Promise<
     const tally = flags.coverage === true ? tallyFor(scenarios) : null;
     const checked = new CheckedSum();
     const byName = new Map(scenarios.map((one) => [one.name, one]));
-    quarry.known = new Map(scenarios.map(({ name, asked }) => [name, asked]));
+    findings.known = new Map(scenarios.map(({ name, asked }) => [name, asked]));
     const { trials: most, wallMs } = budget;
     const progress = progressLine({ runs: Number.isFinite(most) ? most : null, wallMs });
     const time = new TimeBudget(wallMs);
     const trials = await runSearch({
-      workers,
+      runner: workers,
       scenarios,
       seed,
       budget,
-      hunts: true,
-      corpus: readCorpus(flags.corpus ?? stockCorpus, [...quarry.known.keys()]),
-      interrupted: interrupt.signal,
+      isGuided: true,
+      corpus: readCorpus(flags.corpus ?? stockCorpus, [...findings.known.keys()]),
+      interrupted,
       allowsTrialAfter: withinTime(time, known, flags),
       onRound(round, search) {
         for (const found of round) {
           tally?.add(found.reached);
           checked.addTrial(found.record);
           progress.clear();
-          quarry.take(found, search);
-          progress.add(found.record, quarry.failures);
+          findings.take(found, search);
+          progress.add(found.record, findings.failures);
         }
-        return flags.untilStable === true && quarry.stability.isStable;
+        return flags.untilStable === true && findings.stability.isStable;
       },
-      onTrouble: ({ scenario, seed: of }, { message }) => {
-        quarry.hadTrouble = true;
+      onError: ({ scenario, seed: of }, { message }) => {
+        findings.hadError = true;
         process.stderr.write(`ordeal: ${scenario} seed ${of}: ${message}\n`);
       },
     });
     progress.clear();
-    process.stdout.write(quarry.sum(trials, budget));
-    if (flags.untilStable === true) process.stdout.write(stabilityLine(quarry.stability));
-    const settling = { workers, scenarios: byName, interrupted: interrupt.signal, time };
-    process.stdout.write(await distinct(quarry, settling, flags));
-    if (flags.corpus !== undefined) keepCorpus(flags.corpus, quarry);
-    if (tally !== null) reportCoverage(tally.sum(), checked, quarry, flags);
-  } catch (error) {
-    if (!interrupt.signal.aborted) throw error;
-  } finally {
-    workers.end();
-    interrupt.release();
-  }
-  if (interrupt.signal.aborted) return exitCode.interrupted;
-  if (quarry.failures > 0) return exitCode.violated;
-  if (quarry.hadTrouble) return exitCode.internal;
-  const unchecked = quarry.unchecked();
-  process.stdout.write(unchecked);
-  return unchecked === '' ? exitCode.ok : exitCode.inconclusive;
+    process.stdout.write(findings.sum(trials, budget));
+    if (flags.untilStable === true) process.stdout.write(stabilityLine(findings.stability));
+    const settling = { workers, scenarios: byName, interrupted, time };
+    process.stdout.write(await distinct(findings, settling, flags));
+    if (flags.corpus !== undefined) keepCorpus(flags.corpus, findings);
+    if (tally !== null) reportCoverage(tally.sum(), checked, findings, flags);
+    if (interrupted.aborted) return exitCode.interrupted;
+    if (findings.failures > 0) return exitCode.violated;
+    if (findings.hadError) return exitCode.internal;
+    const unchecked = findings.unchecked();
+    process.stdout.write(unchecked);
+    return unchecked === '' ? exitCode.ok : exitCode.inconclusive;
+  });
 }
 
 /** Leaves time to shrink the failures that the store has no shrunk plan of. */
@@ -125,7 +111,7 @@ function withinTime(
   time: TimeBudget,
   known: readonly Known[],
   { shrink }: HuntFlags,
-): (result: SearchResult) => boolean {
+): (found: Found) => boolean {
   let hasUnshrunk = false;
   return ({ record, failure }) => {
     time.addTrial(record);
@@ -143,7 +129,7 @@ const stabilityLine = ({ isStable, quietTrials }: Stability): string =>
 function reportCoverage(
   sum: CoverageSum,
   checked: CheckedSum,
-  quarry: Quarry,
+  findings: Findings,
   { outputDir = 'reports' }: HuntFlags,
 ): void {
   process.stdout.write(`\n${coverageTables(sum, checked.total)}`);
@@ -151,7 +137,7 @@ function reportCoverage(
   if (Object.keys(files).length === 0) return;
   const problem = writeAside(join(outputDir, 'latest'), files);
   if (problem === null) return;
-  quarry.hadTrouble = true;
+  findings.hadError = true;
   process.stderr.write(`ordeal: could not save the coverage: ${problem}\n`);
 }
 
@@ -162,13 +148,13 @@ export async function distinct(
   { outputDir = 'reports', shrink }: Pick<HuntFlags, 'outputDir' | 'shrink'>,
 ): Promise<string> {
   if (found.length === 0 || settling.interrupted.aborted) return '';
-  const onTrouble = (problem: string): void => void process.stderr.write(`ordeal: ${problem}\n`);
+  const onWarning = (problem: string): void => void process.stderr.write(`ordeal: ${problem}\n`);
   const folder = storeFolder(outputDir);
-  const known = readStore(folder, onTrouble);
+  const known = readStore(folder, onWarning);
   const { commit } = about();
   const shrinks = shrink !== false;
-  const rest = { folder, known, commit, shrinks, onTrouble };
-  const failures = await settle(found, { ...settling, ...rest });
+  const rest = { folder, known, commit, shrinks, onWarning };
+  const failures = await triageFailures(found, { ...settling, ...rest });
   return failures.length === 0 ? '' : `\n${failureTable(failures)}\n`;
 }
 
@@ -184,10 +170,10 @@ function openCorpus(folder: string): void {
   }
 }
 
-function keepCorpus(folder: string, quarry: Quarry): void {
-  const problem = writeCorpus(folder, quarry.corpus);
+function keepCorpus(folder: string, findings: Findings): void {
+  const problem = writeCorpus(folder, findings.corpus);
   if (problem === null) return;
-  quarry.hadTrouble = true;
+  findings.hadError = true;
   process.stderr.write(`ordeal: could not save the corpus: ${problem}\n`);
 }
 
@@ -198,17 +184,14 @@ export function huntSeed(text: string | undefined): number {
   return seed;
 }
 
-export const workersOf = (text: string | undefined): number =>
-  text === undefined ? availableParallelism() : parseCount(text, '--workers');
-
 const cutShort =
   '  (hunt stops a trial at its first failure; a replay runs to the end, so its digest ' +
   'differs)\n';
 
 /** What a hunt has found: one of each distinct failure, and how coverage grew. */
-class Quarry {
+class Findings {
   known: ReadonlyMap<string, string> = new Map();
-  hadTrouble = false;
+  hadError = false;
   readonly stability = new Stability();
   #hunt: Hunt | null = null;
   readonly #outputDir: string | undefined;

@@ -8,13 +8,13 @@ import { exitCodeOf, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
 import { checkCompleteness } from '../../sweep/merge/completeness.ts';
 import { readBlobs } from '../../sweep/merge/read-blobs.ts';
-import { assetsFor } from '../../sweep/results/pages/tell-why.ts';
+import { assetsFor } from '../../sweep/results/pages/failure-pages.ts';
 import { chosenReporters, Reports } from '../../sweep/results/reports.ts';
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
-import { inOrder } from '../../sweep/run/conduct.ts';
 import { idleKinds } from '../../sweep/run/idle.ts';
 import { lastFailedFile } from '../../sweep/run/last-failed.ts';
-import { Troubles } from '../../sweep/run/troubles.ts';
+import { Problems } from '../../sweep/run/problems.ts';
+import { inOrder } from '../../sweep/run/totals.ts';
 import { readStore, storeFolder } from '../../sweep/triage/store.ts';
 
 export interface MergeFlags {
@@ -40,12 +40,12 @@ export async function merge(
   // A store of a later release is refused before anything is written.
   readStore(storeFolder(directory), () => {});
   const { start, end: whole } = merged(blobs, inOrder, idleKinds);
-  const troubles = new Troubles(null);
+  const troubles = new Problems();
   const failures = whole.failures.map((one) => keptHere(one, blobs, directory, troubles));
   const problems = [
     ...[...gaps, ...unreadable].map((message) => ({ kind: 'incomplete', message }) as const),
     ...(whole.problems ?? []),
-    ...troubles.problems,
+    ...troubles.errors,
   ];
   const end = { ...whole, failures, problems, outputDirectory: directory };
   const commands = Object.assign({}, ...blobs.map(({ reproduce }) => reproduce));
@@ -55,7 +55,7 @@ export async function merge(
   reports.replayed(end.replayed);
   for (const record of end.records) reports.record(record);
   const reported = reports.end(end, lastFailedFile(start, end, []));
-  troubles.notKept(reported.problem);
+  troubles.notSaved(reported.problem);
   return exitCodeOf[outcomeOf(reported.end)];
 }
 
@@ -64,13 +64,13 @@ function keptHere(
   failure: DistinctFailure,
   blobs: readonly Blob[],
   directory: string,
-  troubles: Troubles,
+  troubles: Problems,
 ): DistinctFailure {
   const folder = storeFolder(directory);
   const { id } = failure;
   const files = Object.assign({}, ...blobs.map(({ store }) => store[id] ?? {}));
-  troubles.notKept(writeAside(join(folder, id), files));
-  const known = readStore(folder, troubles.tell).find((one) => one.id === id);
+  troubles.notSaved(writeAside(join(folder, id), files));
+  const known = readStore(folder, troubles.warn).find((one) => one.id === id);
   if (known === undefined) return failure;
   const { file, seed, plan } = known.smallest;
   return { ...failure, reproduce: reproduceCommand(file, seed, join(folder, id, plan), null) };

@@ -29,11 +29,11 @@ export async function play(asked: string, flags: PlayFlags): Promise<number> {
   try {
     const { file, name } = await describe(workers, asked);
     const folder = join(runFolder(flags.outputDir ?? 'reports', name, seed), 'play');
-    const begun = await workers.ask(0, 'play', { begin: { scenario: file, seed } });
+    const begun = await workers.request('play', { begin: { scenario: file, seed } });
     // A page that is opened again, or by a second one who watches, begins with all of it.
     const records = [...begun.records];
     const ask = async (next: PlayMove): Promise<PlayNews> => {
-      const news = await workers.ask(0, 'play', next);
+      const news = await workers.request('play', next);
       for (const record of news.records) records.push(record);
       return news;
     };

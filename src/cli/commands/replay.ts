@@ -1,6 +1,5 @@
 /** `ordeal replay`: one seed again, with its plan if one is given, and with the full trace. */
 
-import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TraceRecord } from '../../harness/trace/record.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
@@ -14,7 +13,6 @@ import { clusterAt } from '../../report/walk.ts';
 import { checkApacheKafka } from '../../sweep/apache-kafka.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { makeFolder } from '../../sweep/files/make-folder.ts';
-import { type Interruption, interruption } from '../../sweep/interruption.ts';
 import { planName, replayFolder } from '../../sweep/results/output.ts';
 import {
   pageName,
@@ -34,11 +32,12 @@ import {
 import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { scenarioFile } from '../../sweep/scenarios.ts';
 import { seedsOf } from '../../sweep/seeds.ts';
+import { inconclusiveResponse } from '../../sweep/trial/inconclusive.ts';
+import type { TrialResponse } from '../../sweep/trial/request.ts';
+import { verify } from '../../sweep/trial/verify.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
-import type { JobResult } from '../../sweep/workers/job.ts';
-import { unfinished } from '../../sweep/workers/sweep.ts';
-import type { Repetition } from '../../sweep/workers/verify.ts';
+import { withWorkers } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 import { runUnderDebugger } from '../debug-session.ts';
 import { serviceLogs } from '../service-logs.ts';
@@ -65,28 +64,19 @@ export async function replay(name: string, flags: ReplayFlags): Promise<number> 
   scenarioFile(name);
   if (flags.kafka !== undefined) await checkApacheKafka(flags.kafka);
   const ofPlan = flags.plan === undefined ? null : runOfPlan(flags.plan);
-  const workers = new Workers(flags.verify === true ? 2 : 1);
-  const interrupt = interruption();
-  interrupt.signal.addEventListener('abort', () => workers.kill());
-  try {
-    const described = await describe(workers, name, true);
-    return await replayIn(workers, described, seed, flags, ofPlan, interrupt);
-  } catch (error) {
-    if (interrupt.signal.aborted) return exitCode.interrupted;
-    throw error;
-  } finally {
-    workers.end();
-    interrupt.release();
-  }
+  const pools = [new Workers(1), new Workers(1, { atOnce: flags.verify ? 1 : 0 })] as const;
+  return withWorkers(pools, async (interrupted) =>
+    replayIn(pools, await describe(pools[0], name, true), seed, flags, ofPlan, interrupted),
+  );
 }
 
 async function replayIn(
-  workers: Workers,
+  [workers, verifier]: readonly [Workers, Workers],
   described: DescribedScenario,
   seed: string,
   flags: ReplayFlags,
   ofPlan: RecordedRun | null,
-  interrupt: Interruption,
+  interrupted: AbortSignal,
 ): Promise<number> {
   const { file, name } = described;
   const { bug = null, kafka } = flags;
@@ -96,16 +86,16 @@ async function replayIn(
   const trace = flags.trace ?? join(folder, 'trace.jsonl');
   const untilUs = traceTimeOf(flags.until, '--until', Number.POSITIVE_INFINITY);
   const plan = flags.plan ?? null;
-  const digestsFile = flags.verify === true ? join(folder, '.digests') : null;
-  if (flags.debug) await runUnderDebugger({ scenario: file, seed, plan, bug }, interrupt.signal);
-  const begun = performance.now();
+  const digests = flags.verify === true ? join(folder, '.digests') : undefined;
+  const trial = { scenario: file, seed, planFile: plan, bug };
+  if (flags.debug) await runUnderDebugger(trial, interrupted);
+  const files = { folder, keeps: 'all', trace, digests } as const;
+  const request = { ...trial, kafka, locates: true, files };
+  const startedMs = performance.now();
   const result = await workers
-    .ask(0, 'replay', { scenario: file, name, seed, plan, trace, folder, bug, digestsFile, kafka })
-    .catch((error: unknown) => {
-      if (error instanceof UsageError) throw error;
-      return unfinished({ name, seed }, error, performance.now() - begun);
-    });
-  if (interrupt.signal.aborted) return exitCode.interrupted;
+    .run(request)
+    .catch((error) => inconclusiveResponse({ name, seed }, error, performance.now() - startedMs));
+  if (interrupted.aborted) return exitCode.interrupted;
   const { record, unsaved, internal, thrown } = result;
   if (internal !== null) process.stderr.write(`ordeal: internal error: ${internal}\n`);
   if (thrown !== null) process.stderr.write(`ordeal: ${thrown}\n`);
@@ -135,26 +125,19 @@ async function replayIn(
       ...{ record, folder, trace, reproduce },
       summary: summaryWith(described.summary, bug),
     });
-  if (digestsFile !== null && record.digest !== '') {
-    const repetition = { scenario: file, first: record, digestsFile, plan, bug };
-    if (!(await isTheSame(workers, repetition))) return exitCode.notDeterministic;
+  if (digests !== undefined && record.digest !== '') {
+    const difference = await verify(verifier, request, record);
+    process.stdout.write(
+      difference === null
+        ? 'verified: a run without tracing had the same events\n'
+        : differenceLine(difference),
+    );
+    if (difference !== null) return exitCode.notDeterministic;
   }
   if (flags.inspect === true) process.stdout.write(inspected(trace, untilUs));
   if (flags.step === true)
     await walkTrace(recordsOf(trace), Number.isFinite(untilUs) ? untilUs : 0);
   return codeFor(result);
-}
-
-/** Runs it a second time, in another process and without a trace. */
-async function isTheSame(workers: Workers, repetition: Repetition): Promise<boolean> {
-  const difference = await workers.ask(1, 'repeat', { ...repetition, brokerChecks: true });
-  rmSync(repetition.digestsFile, { force: true });
-  process.stdout.write(
-    difference === null
-      ? 'verified: a run without tracing had the same events\n'
-      : differenceLine(difference),
-  );
-  return difference === null;
 }
 
 function printLogs({ machines }: DescribedScenario, trace: string): void {
@@ -203,7 +186,7 @@ function told(record: RunRecord, reproduce: string): string {
   return `${isOfService ? '' : faults.join('')}${failure}${services}${anomalies}${scenario} seed ${seed}: ${verdictInWords(record)}${sum}\n`;
 }
 
-function codeFor({ record: { verdict }, unsaved, internal }: JobResult): number {
+function codeFor({ record: { verdict }, unsaved, internal }: TrialResponse): number {
   if (verdict === 'fail') return exitCode.violated;
   if (unsaved !== null || internal !== null) return exitCode.internal;
   return verdict === 'pass' ? exitCode.ok : exitCode.inconclusive;

@@ -9,7 +9,6 @@ import { describeFailure } from '../../report/terminal.ts';
 import { packageVersion } from '../../sweep/about.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
-import { interruption } from '../../sweep/interruption.ts';
 import { latest, planName, runFolder } from '../../sweep/results/output.ts';
 import { pageAssets } from '../../sweep/results/pages/assets.ts';
 import { indexName, pagesFrom } from '../../sweep/results/pages/failure-file.ts';
@@ -22,6 +21,7 @@ import { reproduceCommand } from '../../sweep/results/reproduce.ts';
 import { readSweepResults } from '../../sweep/results/result-file.ts';
 import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folder.ts';
 import { parseCount } from '../../sweep/seeds.ts';
+import { withWorkers } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
 import { replay } from './replay.ts';
 
@@ -52,10 +52,8 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
   const problem = writeAside(folder, { [indexName]: reporter.end(sweep.end) });
   if (problem !== null) throw new UsageError(`${folder}: ${problem}`);
   const workers = new Workers(1);
-  const interrupt = interruption();
-  interrupt.signal.addEventListener('abort', () => workers.kill());
   let isWhole = true;
-  try {
+  return withWorkers([workers], async (interrupted) => {
     const { version } = sweep.start;
     const withoutPage = (record: RunRecord, why: string): void => {
       const failure = describeFailure(record, reproduce(record));
@@ -69,7 +67,7 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
       else withoutPage(record, `${record.scenario}.ts is neither here nor in scenarios/`);
     }
     for await (const written of writePages(workers, { directory, records, most, reproduce })) {
-      if (interrupt.signal.aborted) return exitCode.interrupted;
+      if (interrupted.aborted) return exitCode.interrupted;
       if (written.problem === replayDiffered && version !== packageVersion()) {
         const versions = `Ordeal ${packageVersion()} runs this seed differently than ${printable(version)}`;
         withoutPage(written.record, versions);
@@ -81,10 +79,7 @@ export async function report(directory: string, flags: ReportFlags): Promise<num
     }
     process.stdout.write(`${join(folder, indexName)}\n`);
     return isWhole ? exitCode.ok : exitCode.internal;
-  } finally {
-    workers.end();
-    interrupt.release();
-  }
+  });
 }
 
 /** Null if the results are of format 1 and the scenario's file cannot be found. */

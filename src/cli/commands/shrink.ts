@@ -4,10 +4,9 @@ import { join } from 'node:path';
 import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
 import { counted, duration, grouped } from '../../report/format.ts';
 import { describeFailure } from '../../report/terminal.ts';
+import { parseBudget } from '../../sweep/budget.ts';
 import { exitCode, UsageError } from '../../sweep/exit.ts';
 import { writeAside } from '../../sweep/files/write-aside.ts';
-import { parseBudget } from '../../sweep/hunt/search.ts';
-import { interruption } from '../../sweep/interruption.ts';
 import { runFolder, smallestName } from '../../sweep/results/output.ts';
 import { loadPlan, planText } from '../../sweep/results/plan-file.ts';
 import { failureNotRepeated } from '../../sweep/results/recorded-run.ts';
@@ -21,8 +20,8 @@ import { regressionFile } from '../../sweep/shrink/regression-file.ts';
 import { type Shrunk, shrinkFailure } from '../../sweep/shrink/shrink-failure.ts';
 import { isKafkaPlan } from '../../sweep/systems.ts';
 import { describe } from '../../sweep/workers/describe.ts';
+import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
-import { workersOf } from './hunt.ts';
 
 export interface ShrinkFlags {
   readonly seed?: string;
@@ -41,15 +40,13 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
   const { wallMs } = parseBudget(flags.budget);
   scenarioFile(scenario);
   const workers = new Workers(workersOf(flags.workers));
-  const interrupt = interruption();
-  interrupt.signal.addEventListener('abort', () => workers.kill());
   const progress = shrinkingLine();
-  try {
+  return withWorkers([workers], async (interrupted) => {
     const { file, name, bringsCode } = await describe(workers, scenario);
     const plan = planFile === null ? null : loadPlan(planFile, name, seed);
     const bug = flags.bug ?? null;
     const subject = { scenario: file, seed, plan, bug, locates: true, counts: false };
-    const limits = { runs, wallMs, endMs: wallMs, interrupted: interrupt.signal };
+    const limits = { runs, wallMs, endMs: wallMs, interrupted };
     const shrunk = await shrinkFailure(workers, subject, limits, progress.tell);
     progress.clear();
     if (shrunk === null) {
@@ -74,14 +71,7 @@ export async function shrink(asked: string, flags: ShrinkFlags): Promise<number>
     if (problem === null && flags.bug === undefined)
       process.stdout.write(keeping(join(folder, `${regression.name}.ts`)));
     return problem === null ? exitCode.ok : exitCode.internal;
-  } catch (error) {
-    if (interrupt.signal.aborted) return exitCode.interrupted;
-    throw error;
-  } finally {
-    progress.clear();
-    workers.end();
-    interrupt.release();
-  }
+  }).finally(progress.clear);
 }
 
 function named(

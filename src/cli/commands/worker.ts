@@ -4,7 +4,7 @@ import { exitCode } from '../../sweep/exit.ts';
 import { interruption } from '../../sweep/interruption.ts';
 import { openEngine } from '../../sweep/queue/engine.ts';
 import { takeChunks } from '../../sweep/queue/take-chunks.ts';
-import { workersOf } from './hunt.ts';
+import { workersOf } from '../../sweep/workers/with-workers.ts';
 
 export interface WorkerFlags {
   readonly queue: string;

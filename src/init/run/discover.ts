@@ -8,7 +8,7 @@ import { checkImports } from '../../node-runtime/loader/check-imports.ts';
 import { findProgram, whyMissing } from '../../processes/lock-step/find-program.ts';
 import { printableLines } from '../../report/printable.ts';
 import { type Redact, redactFor } from '../../sweep/credentials.ts';
-import { guarded, type Watch } from '../../sweep/workers/timed-trial.ts';
+import { guarded, type Watch } from '../../sweep/trial/timed-trial.ts';
 import { addObstacle, type Draft } from '../draft.ts';
 import { proposeInputs } from '../inputs/inputs.ts';
 import { readSamples } from '../samples/samples.ts';

@@ -27,7 +27,7 @@ import { realServers } from '../../processes/lock-step/servers.ts';
 import type { HttpCall } from '../../services/flow/calls.ts';
 import { hasCommands } from '../../services/machines/schema.ts';
 import { withRealProcesses } from '../../sweep/real-time.ts';
-import type { Watch } from '../../sweep/workers/timed-trial.ts';
+import type { Watch } from '../../sweep/trial/timed-trial.ts';
 import { type Draft, type DraftServer, type DraftService, databaseOptions } from '../draft.ts';
 import { Repository } from '../read/repository.ts';
 import { Watcher } from './watcher.ts';

@@ -1,4 +1,6 @@
-/** Explains one failure over the workers: what it needs, and since when it could not be helped. */
+/** Finds which faults and settings a failure depends on, and when it became inevitable. */
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Explanation, Futures, Part } from '../../harness/search/explain/explanation.ts';
 import {
   inTime,
@@ -8,11 +10,17 @@ import {
   type Try,
 } from '../../harness/search/explain/needs.ts';
 import type { TrialResult } from '../../kafka-suite/run/result.ts';
+import { UsageError } from '../exit.ts';
 import { searchRulesOf } from '../systems.ts';
-import type { Crew } from '../workers/workers.ts';
-import type { Probe } from './probe.ts';
+import type { TrialRequest, TrialRunner } from '../trial/request.ts';
 
-export type Subject = Omit<Probe, 'future'>;
+export interface Subject extends Pick<TrialRequest, 'scenario' | 'seed' | 'bug' | 'options'> {
+  readonly plan: BasePlan;
+  /** The property that the failure violates. */
+  readonly property: string;
+  /** Whether the scenario has `breaks`. */
+  readonly isExpected: boolean;
+}
 
 export interface Asked {
   /** From which moments futures are tried, and how many from each. */
@@ -25,22 +33,27 @@ export interface Asked {
 
 /** Returns what is known when the workers run out of time. */
 export async function explainFailure(
-  workers: Crew,
+  runner: TrialRunner,
   subject: Subject,
   { momentsUs, futures, hitsNodes, onStep }: Asked,
 ): Promise<Required<Explanation>> {
-  const queue = new Queue(workers);
+  let runs = 0;
+  const vary = async (change: Partial<Subject>): Promise<Outcome> => {
+    const outcome = await outcomeOf(runner, { ...subject, ...change });
+    runs++;
+    return outcome;
+  };
   const unfinished = new Set<Part>();
   const cutShort = (part: Part): void => void unfinished.add(part);
-  const run: Try = (plan) => queue.try({ ...subject, plan, future: null });
+  const run: Try = (plan) => vary({ plan });
   onStep('varying faults and settings');
   const [faults, settings] = await Promise.all([
     needsOf(subject.plan, run, cutShort),
     settingsOf(searchRulesOf(subject.plan).saferSettings(subject.plan, hitsNodes), run, cutShort),
   ]);
   const from = (atUs: number): Promise<Futures | null> =>
-    inTime(futuresFrom(queue, subject, atUs, futures), 'futures', cutShort);
-  // Where no fault struck, none can end earlier.
+    inTime(futuresFrom(vary, atUs, futures), 'futures', cutShort);
+  // Without faults, none can end earlier.
   const isAsked = futures > 0 && subject.plan.faults.length > 0;
   if (isAsked && unfinished.size === 0) onStep('finding when the failure became inevitable');
   const tried = isAsked ? await Promise.all(momentsUs.map(from)) : [];
@@ -52,7 +65,7 @@ export async function explainFailure(
     curve.push(middle);
     curve.sort((a, b) => a.atUs - b.atUs);
   }
-  return { faults, settings, futures: curve, runs: queue.runs, unfinished: [...unfinished] };
+  return { faults, settings, futures: curve, runs, unfinished: [...unfinished] };
 }
 
 /** The step of the curve is looked at more closely so many times, unless it is this short. */
@@ -69,42 +82,39 @@ export function middleOfStep(curve: readonly Futures[]): number | null {
 }
 
 async function futuresFrom(
-  queue: Queue,
-  subject: Subject,
+  vary: (change: Partial<Subject>) => Promise<Outcome>,
   atUs: number,
   count: number,
 ): Promise<Futures> {
   const outcomes = await Promise.all(
     Array.from({ length: count }, (_, at) =>
-      queue.try({ ...subject, future: { fromUs: atUs, seed: `future ${at + 1}` } }),
+      vary({ options: { future: { fromUs: atUs, seed: `future ${at + 1}` } } }),
     ),
   );
   return { atUs, broke: outcomes.filter((one) => one === 'breaks').length, of: count };
 }
 
-/** Each worker does one thing at a time; the others wait. */
-class Queue {
-  runs = 0;
-  readonly #workers: Crew;
-  readonly #free: number[];
-  readonly #waiting: ((worker: number) => void)[] = [];
+/** A lost write violates either of these, depending on what was read after it. */
+const losses = ['lost-write', 'acked-not-lost'];
 
-  constructor(workers: Crew) {
-    this.#workers = workers;
-    this.#free = Array.from({ length: workers.count }, (_, index) => index);
-  }
-
-  async try(probe: Probe): Promise<Outcome> {
-    const worker = this.#free.pop() ?? (await new Promise<number>((go) => this.#waiting.push(go)));
-    try {
-      const outcome = await this.#workers.ask(worker, 'probe', probe);
-      this.runs++;
-      return outcome;
-    } finally {
-      const next = this.#waiting.shift();
-      if (next === undefined) this.#free.push(worker);
-      else next(worker);
+/** Whether the property is still violated. */
+export async function outcomeOf(
+  runner: TrialRunner,
+  { property, isExpected, ...request }: Subject,
+): Promise<Outcome> {
+  const alike = losses.includes(property) ? losses : [property];
+  try {
+    // Without a guarantee, only the property in `breaks` is checked, so each gets a trial.
+    for (const breaks of isExpected ? alike : [undefined]) {
+      const { record } = await runner.run({ ...request, breaks });
+      if (record.violations.some((one) => alike.includes(one.property))) return 'breaks';
+      // The check that would have reported it may be the one that threw.
+      if (record.failedChecks !== undefined) return 'impossible';
     }
+    return 'holds';
+  } catch (error) {
+    if (error instanceof UsageError || error instanceof InvalidInputError) return 'impossible';
+    throw error;
   }
 }
 

@@ -1,9 +1,9 @@
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import type { Examined, Subject } from '../shrink/attempt.ts';
+import { examine, type Subject } from '../shrink/examine.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
-import type { Crew } from '../workers/workers.ts';
+import type { TrialRunner } from '../trial/request.ts';
 
 const mostRuns = 1_000;
 
@@ -19,31 +19,24 @@ export interface Reduced {
  * with the result of that trial.
  */
 export async function shrinkWithin(
-  workers: Crew,
+  runner: TrialRunner,
   subject: Subject,
   untilMs: number,
   interrupted: AbortSignal,
   onFailure: (record: RunRecord) => void,
 ): Promise<Reduced | null> {
-  const isLate = (): boolean => performance.now() >= untilMs;
-  let isFirst = true;
+  const first = await examine(runner, { ...subject, locates: true, counts: false });
+  if (first.signature !== null) onFailure(first.record);
   let best: BasePlan | null = null;
-  const ask: Crew['ask'] = (index, task, input) => {
+  const run: TrialRunner['run'] = (request) => {
     // A shrink ends by running its result again. The replay that follows checks it too.
-    if (task === 'examine' && !isFirst) best = (input as Subject).plan;
-    if (!isFirst && isLate()) return Promise.reject(new OutOfTime());
-    const asked = workers.ask(index, task, input);
-    if (!isFirst) return asked;
-    isFirst = false;
-    return asked.then((output) => {
-      const { record, signature } = output as Examined;
-      if (signature !== null) onFailure(record);
-      return output;
-    });
+    if (request.candidate === undefined) best = request.plan!;
+    return performance.now() < untilMs ? runner.run(request) : Promise.reject(new OutOfTime());
   };
   const limits = { runs: mostRuns, wallMs: untilMs - performance.now(), interrupted };
   try {
-    const shrunk = await shrinkFailure({ count: workers.count, ask }, subject, limits);
+    const { count } = runner;
+    const shrunk = await shrinkFailure({ count, run }, subject, limits, undefined, first);
     return shrunk === null ? null : { plan: shrunk.plan, isSmallest: true };
   } catch (error) {
     if (!(error instanceof OutOfTime) || best === null) throw error;

@@ -1,11 +1,10 @@
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
-import type { Crew, Workers } from '../workers/workers.ts';
-
-/** The longest delay that a timer accepts. */
-export const longestDelayMs = 2_147_483_647;
+import { longestDelayMs } from '../budget.ts';
+import type { TrialRunner } from '../trial/request.ts';
+import type { Workers } from '../workers/workers.ts';
 
 /** Workers that are killed when the time budget is used up. Every task then throws OutOfTime. */
-export class TimedWorkers implements Crew {
+export class TimedWorkers implements TrialRunner {
   readonly count: number;
   readonly #workers: Workers;
   readonly #onRun: () => void;
@@ -23,8 +22,8 @@ export class TimedWorkers implements Crew {
     this.#timer = setTimeout(expire, Math.min(budgetMs, longestDelayMs));
   }
 
-  readonly ask: Crew['ask'] = (index, task, input) =>
-    this.inTime(this.#workers.ask(index, task, input)).then((output) => {
+  readonly run: TrialRunner['run'] = (request) =>
+    this.inTime(this.#workers.run(request)).then((output) => {
       this.#onRun();
       return output;
     });

@@ -1,81 +1,58 @@
 /**
- * A search: rounds of trials, given out over the workers, until something is found or the budget is
- * spent. By hunting, each round learns from the one before; by plain drawing, each trial is another
- * seed. For a seed and a number of trials it is the same with any number of workers.
+ * Runs rounds of trials until the caller stops or the budget ends. A guided search chooses each
+ * round from the coverage of the earlier ones; otherwise each trial is a new seed. The trials do
+ * not depend on the number of workers.
  */
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { type Candidate, Hunt, roundSize } from '../../harness/search/hunt/hunt.ts';
-import { UsageError } from '../exit.ts';
+import type { Budget } from '../budget.ts';
 import { Replays } from '../run/replays.ts';
 import { searchRulesOf } from '../systems.ts';
+import type { NamedRequest, TrialResponse, TrialRunner } from '../trial/request.ts';
+import { runSweep } from '../trial/sweep.ts';
 import type { DescribedScenario } from '../workers/described.ts';
-import type { SearchJob, SearchResult } from '../workers/job.ts';
-import type { Crew } from '../workers/workers.ts';
-import { share } from '../workers/workers.ts';
 
-/** `10m`, `90s` or `500t`: a time or a number of trials. */
-export interface Budget {
-  readonly trials: number;
-  readonly wallMs: number;
-}
-
-export function parseBudget(text: string): Budget {
-  const [, digits, unit] = /^(\d{1,6})([tsmh])$/.exec(text) ?? [];
-  const amount = Number(digits);
-  if (unit === undefined || amount < 1)
-    throw new UsageError(`--budget: "${text}" is not a budget: use 10m, 90s, 2h or 500t (trials)`);
-  if (unit === 't') return { trials: amount, wallMs: Number.POSITIVE_INFINITY };
-  const ms = { s: 1_000, m: 60_000, h: 3_600_000 }[unit]!;
-  return { trials: Number.POSITIVE_INFINITY, wallMs: amount * ms };
-}
-
-/** Of a hunt that names no scenario. */
+/** The scenarios of a hunt that names none. */
 export const usualSearch = ['swarm'];
 
-export interface Found extends SearchResult {
-  readonly candidate: Candidate;
-}
+const facts = ['plan', 'features', 'reached', 'decidingBugs'] as const;
+
+export type Found = TrialResponse<(typeof facts)[number]> & { readonly candidate: Candidate };
 
 export interface Search {
-  readonly workers: Crew;
+  readonly runner: TrialRunner;
   readonly scenarios: readonly Pick<DescribedScenario, 'name' | 'file'>[];
   readonly seed: number;
   readonly budget: Budget;
-  /** Whether rounds learn from each other; then the plans to begin with. */
-  readonly hunts: boolean;
+  readonly isGuided: boolean;
+  /** The plans with which a guided search begins. */
   readonly corpus: readonly BasePlan[];
-  /** Exhibits of which each trial tells whether they would have decided otherwise. */
-  readonly beside?: ReadonlySet<string>;
-  /** If true, the rest of a round is skipped after a failure. */
-  readonly stopsAtFailure?: boolean;
+  /** Read again for each round. */
+  readonly shadowBugs?: ReadonlySet<string>;
   readonly interrupted: AbortSignal;
   /** Called after each trial. False ends the search, even in the middle of a round. */
-  allowsTrialAfter?(result: SearchResult): boolean;
-  /** Told of the trials of each round, in order of their numbers; true ends the search. */
+  allowsTrialAfter?(found: Found): boolean;
+  /** Receives the trials of each round in order. True ends the search. */
   onRound(round: readonly Found[], search: Hunt): boolean | Promise<boolean>;
-  /** A trial that threw or whose process was lost. */
-  onTrouble(candidate: Candidate, error: Error): void;
+  /** Called for a trial that threw or lost its worker. */
+  onError(candidate: Candidate, error: Error): void;
 }
 
 /** Returns how many trials ran. */
 export async function runSearch(search: Search): Promise<number> {
-  const { budget, hunts, interrupted, scenarios, seed } = search;
-  const hunt = new Hunt(
-    searchRulesOf,
-    scenarios.map(({ name }) => name),
-    seed,
-    search.corpus,
-  );
-  const begun = performance.now();
+  const { budget, isGuided, interrupted, scenarios, seed } = search;
+  const names = scenarios.map(({ name }) => name);
+  const hunt = new Hunt(searchRulesOf, names, seed, search.corpus);
+  const startedMs = performance.now();
   const replays = new Replays();
   let done = 0;
-  while (done < budget.trials && performance.now() - begun < budget.wallMs) {
+  while (done < budget.trials && performance.now() - startedMs < budget.wallMs) {
     const size = Math.min(roundSize, budget.trials - done);
-    const round = (hunts ? hunt.round() : hunt.seeds(roundSize)).slice(0, size);
+    const round = (isGuided ? hunt.round() : hunt.seeds(roundSize)).slice(0, size);
     const { results, isLast } = await runRound(search, round, replays);
     if (interrupted.aborted) return done;
-    if (hunts) {
+    if (isGuided) {
       hunt.learn(
         results.map(({ candidate, plan, features, record: { events } }) => {
           return { candidate, plan, features: new Map(features), events };
@@ -88,33 +65,30 @@ export async function runSearch(search: Search): Promise<number> {
   return done;
 }
 
-/** In the order of their numbers, whichever is ready first. */
 async function runRound(
   search: Search,
   round: readonly Candidate[],
   replays: Replays,
 ): Promise<{ results: Found[]; isLast: boolean }> {
-  const { workers, interrupted } = search;
-  const beside = [...(search.beside ?? [])];
-  const files = new Map(search.scenarios.map(({ name, file }) => [name, file]));
-  const results = new Map<number, Found>();
-  let isLast = false;
-  await share(workers, round, async (candidate, worker) => {
-    if (interrupted.aborted || isLast) return;
-    if (search.stopsAtFailure && [...results.values()].some(({ failure }) => failure)) return;
-    const { number, scenario: name, seed, plan } = candidate;
-    const job: SearchJob = { scenario: files.get(name)!, name, seed, plan, bug: null, beside };
-    try {
-      const result = await workers.ask(worker, 'search', {
-        ...job,
-        advice: replays.adviceFor(name),
-      });
-      replays.add(result);
-      results.set(number, { ...result, candidate });
-      isLast ||= search.allowsTrialAfter?.(result) === false;
-    } catch (error) {
-      if (!interrupted.aborted) search.onTrouble(candidate, error as Error);
-    }
+  const { runner, interrupted, scenarios, shadowBugs } = search;
+  const common = { facts, ...(shadowBugs && { shadowBugs: [...shadowBugs] }) };
+  const requests = round.map(({ scenario: name, seed, plan }): NamedRequest => {
+    const { file } = scenarios.find((one) => one.name === name)!;
+    return { ...common, scenario: file, name, seed, plan, options: { until: 'anything' } };
   });
-  return { results: round.flatMap(({ number }) => results.get(number) ?? []), isLast };
+  const results: Found[] = [];
+  let isLast = false;
+  await runSweep({
+    runner,
+    interrupted,
+    requests: replays.advise(requests, 0),
+    stopped: () => isLast,
+    onResponse(response, index) {
+      replays.add(response);
+      results[index] = { ...response, candidate: round[index]! } as Found;
+      isLast ||= search.allowsTrialAfter?.(results[index]) === false;
+    },
+    onError: (error, index) => search.onError(round[index]!, error),
+  });
+  return { results: results.filter((one) => one !== undefined), isLast };
 }

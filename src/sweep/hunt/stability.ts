@@ -1,5 +1,5 @@
 /** Decides when the coverage of a hunt has stopped growing. */
-import type { SearchResult } from '../workers/job.ts';
+import type { Facts } from '../trial/facts.ts';
 
 const leastQuietTrials = 32;
 
@@ -9,7 +9,7 @@ export class Stability {
   #grewAt = 0;
 
   /** If a trial has branches of the user's code, the cluster's features do not count. */
-  add(features: SearchResult['features']): void {
+  add(features: Facts['features']): void {
     const before = this.#seen.size;
     const reached = features.flatMap(([name, count]) => (count > 0 ? [name] : []));
     const own = reached.filter((name) => /^(branch|recovery|sometimes) /.test(name));

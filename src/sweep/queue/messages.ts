@@ -2,9 +2,15 @@
 import * as z from 'zod';
 import { changedOf } from '../read-files.ts';
 import { recordSchema } from '../run/record-schema.ts';
-import type { Job, JobResult } from '../workers/job.ts';
+import type { NamedRequest, TrialResponse } from '../trial/request.ts';
 
-export const chunkVersion = 1;
+export const chunkVersion = 2;
+
+/** The fields that a queue carries. None of them makes a worker write a file. */
+export const portable = (request: NamedRequest): NamedRequest => {
+  const { scenario, name, seed, explores, locates = false, facts = [] } = request;
+  return { scenario, name, seed, locates, facts, ...(explores && { explores }) };
+};
 
 export interface Chunk {
   readonly version: number;
@@ -13,7 +19,7 @@ export interface Chunk {
   /** The digest of Ordeal's own code. */
   readonly ordeal: string;
   /** `code` is the digest of the scenario, its imports and its services. */
-  readonly jobs: readonly (Job & { readonly code: string })[];
+  readonly jobs: readonly (NamedRequest & { readonly code: string })[];
 }
 
 export type Reply =
@@ -21,7 +27,7 @@ export type Reply =
       readonly id: string;
       readonly ordeal: string;
       /** `code` is the digest that the process which ran the trial has computed. */
-      readonly results: readonly (JobResult & { readonly code: string })[];
+      readonly results: readonly (TrialResponse & { readonly code: string })[];
     }
   | Rejection;
 
@@ -39,7 +45,7 @@ const resultsSchema = z.object({
 });
 
 /** Returns the results only if they are those of this chunk, these seeds and this code. */
-export function checkReply(chunk: Chunk, reply: unknown): readonly JobResult[] | Rejection {
+export function checkReply(chunk: Chunk, reply: unknown): readonly TrialResponse[] | Rejection {
   const rejection = rejectionSchema.safeParse(reply);
   if (rejection.success) return rejection.data;
   const { data } = resultsSchema.safeParse(reply);
@@ -53,7 +59,7 @@ export function checkReply(chunk: Chunk, reply: unknown): readonly JobResult[] |
     });
   if (!isOwn)
     return { worker: 'unknown', rejected: 'its results are not those of this sweep and this code' };
-  const { results } = reply as { results: readonly JobResult[] };
+  const { results } = reply as { results: readonly TrialResponse[] };
   const changed = changedOf(results.at(-1)?.reads);
   return changed === undefined
     ? results

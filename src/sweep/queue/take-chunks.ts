@@ -3,12 +3,12 @@ import { hostname } from 'node:os';
 import type { Job as QueuedJob } from 'bullmq';
 import { UsageError } from '../exit.ts';
 import { ordealDigest } from '../run/identity.ts';
+import { inconclusiveResponse } from '../trial/inconclusive.ts';
+import type { NamedRequest, TrialResponse } from '../trial/request.ts';
 import { describe } from '../workers/describe.ts';
-import type { Job, JobResult } from '../workers/job.ts';
-import { unfinished } from '../workers/sweep.ts';
 import { Workers } from '../workers/workers.ts';
 import { type Engine, lostAfterMs, troubleTeller } from './engine.ts';
-import { type Chunk, chunkVersion, type Reply } from './messages.ts';
+import { type Chunk, chunkVersion, portable, type Reply } from './messages.ts';
 
 /** A chunk that has cost so many workers their lives is told as failed. */
 const mostLost = 3;
@@ -86,12 +86,12 @@ class Slot {
   }
 
   /** Writes no file, whatever the job asks for. */
-  async run(job: Job): Promise<JobResult> {
+  async run(job: NamedRequest): Promise<TrialResponse> {
     const begun = performance.now();
     try {
-      return await this.#workers.ask(0, 'run', { ...job, keeps: 'none', digestsFile: null });
+      return await this.#workers.run(portable(job));
     } catch (error) {
-      return unfinished(job, error, performance.now() - begun);
+      return inconclusiveResponse(job, error, performance.now() - begun);
     }
   }
 

@@ -21,7 +21,7 @@ import { planText } from './plan-file.ts';
 import { responsesFile } from './responses-file.ts';
 import { resultText } from './result-file.ts';
 
-/** A seed that decides as an exhibit of the museum does is another trial. */
+/** A trial with an injected bug has a folder of its own. */
 export const runFolder = (
   directory: string,
   scenario: string,

@@ -1,6 +1,6 @@
 import { isAllowedLoss } from '../../report/anomalies.ts';
 import { CheckedSum } from '../../report/checked.ts';
-import type { JobResult } from '../workers/job.ts';
+import type { TrialResponse } from '../trial/request.ts';
 
 /** Faults and violations of passing runs that a sweep keeps in memory, and as many counts. */
 const mostEntries = 100_000;
@@ -9,7 +9,7 @@ const mostEntries = 100_000;
  * Returns a function that gives what a sweep keeps of each result. Past `most` entries, a passing
  * run keeps only its totals, its allowed losses and one case of each expected violation.
  */
-export function shortener(most = mostEntries): (result: JobResult) => JobResult {
+export function shortener(most = mostEntries): (result: TrialResponse) => TrialResponse {
   let entries = 0;
   let counts = 0;
   let partitions = 0;
@@ -29,7 +29,7 @@ export function shortener(most = mostEntries): (result: JobResult) => JobResult 
 /** One result in so many carries the counts of all of them, which keeps the journal small. */
 export const countsBatch = 100;
 
-function countsRemover(): (result: JobResult) => JobResult {
+function countsRemover(): (result: TrialResponse) => TrialResponse {
   let sum = new CheckedSum();
   let trials = 0;
   return (result) => {
@@ -42,13 +42,13 @@ function countsRemover(): (result: JobResult) => JobResult {
 }
 
 /** The results of a journal without those whose counts it lacks. These run again. */
-export function withAllCounts(results: readonly JobResult[]): JobResult[] {
+export function withAllCounts(results: readonly TrialResponse[]): TrialResponse[] {
   const last = results.findLastIndex(({ counts }) => counts != null);
   return results.filter(({ counts }, at) => counts !== null || at < last);
 }
 
 /** The sum over results that `withAllCounts` has returned. */
-export function countsOf(results: readonly JobResult[]): CheckedSum {
+export function countsOf(results: readonly TrialResponse[]): CheckedSum {
   const sum = new CheckedSum();
   for (const { record, counts } of results) {
     if (counts === undefined) sum.addTrial(record);
@@ -57,12 +57,12 @@ export function countsOf(results: readonly JobResult[]): CheckedSum {
   return sum;
 }
 
-function withoutLoad(result: JobResult): JobResult {
+function withoutLoad(result: TrialResponse): TrialResponse {
   const { partitionLoad: _, ...record } = result.record;
   return { ...result, record };
 }
 
-function brief(result: JobResult): JobResult {
+function brief(result: TrialResponse): TrialResponse {
   const { record } = result;
   const cases = new Map(record.violations.toReversed().map((one) => [one.property, one]));
   return {

@@ -11,10 +11,10 @@ import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited, readStart } from '../files/read-limited.ts';
-import type { JobResult } from '../workers/job.ts';
+import type { TrialResponse } from '../trial/request.ts';
 import { withAllCounts } from './brief.ts';
 import { recordSchema } from './record-schema.ts';
-import type { ExtentFlags } from './settings.ts';
+import type { SelectionFlags } from './settings.ts';
 
 /** Stored as `formatVersion`, because `version` is that of Ordeal. Version 1 added `code`. */
 const formatVersion = 1;
@@ -35,13 +35,13 @@ export interface Header {
   readonly commit: string;
   /** Scenarios as the user named them. */
   readonly names: readonly string[];
-  readonly flags: ExtentFlags;
+  readonly flags: SelectionFlags;
   /** By scenario name, the digest of the code that produced the results. */
   readonly code: Readonly<Record<string, string>>;
 }
 
 export interface Unfinished extends Header {
-  readonly results: readonly JobResult[];
+  readonly results: readonly TrialResponse[];
 }
 
 const fileIn = (directory: string): string => join(directory, '.unfinished.jsonl');
@@ -70,9 +70,9 @@ export function readJournal(directory: string): Unfinished {
   return {
     commit,
     names,
-    flags: flags as ExtentFlags,
+    flags: flags as SelectionFlags,
     code,
-    results: withAllCounts(results as JobResult[]),
+    results: withAllCounts(results as TrialResponse[]),
   };
 }
 
@@ -86,22 +86,22 @@ function parsed(line: string): unknown {
 
 export class Journal {
   readonly #file: string;
-  readonly #onTrouble: (problem: string) => void;
+  readonly #onWarning: (problem: string) => void;
 
   /** `results`: those of the sweep that is resumed. */
   constructor(
     directory: string,
     { results, ...header }: Unfinished,
-    onTrouble: (problem: string) => void,
+    onWarning: (problem: string) => void,
   ) {
     this.#file = fileIn(directory);
-    this.#onTrouble = onTrouble;
+    this.#onWarning = onWarning;
     const first = { is: 'sweep', formatVersion, version: packageVersion(), ...header };
     const lines = [first, ...results].map((one) => `${JSON.stringify(one)}\n`);
     this.#write(() => writeFileSync(this.#file, lines.join('')));
   }
 
-  add(result: JobResult): void {
+  add(result: TrialResponse): void {
     this.#write(() => appendFileSync(this.#file, `${JSON.stringify(result)}\n`));
   }
 
@@ -114,7 +114,7 @@ export class Journal {
     try {
       act();
     } catch (error) {
-      this.#onTrouble(problemOf(error));
+      this.#onWarning(problemOf(error));
     }
   }
 }

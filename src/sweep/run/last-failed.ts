@@ -14,8 +14,8 @@ import { latest, resultName, runFolder } from '../results/output.ts';
 import { stockScenarioNames } from '../scenarios.ts';
 import { isOfShard, type Shard } from '../seeds.ts';
 import type { DescribedScenario } from '../workers/described.ts';
-import type { Extent } from './jobs.ts';
 import { nameSchema, seedSchema } from './record-schema.ts';
+import type { Selection } from './requests.ts';
 
 const fileName = 'last-failed.json';
 const version = 1;
@@ -126,12 +126,12 @@ export function filesOfFailed({ failed }: LastFailed): string[] {
   });
 }
 
-/** The failed seeds of these scenarios. An extent without seeds replays known failures only. */
-export function failedExtents(
+/** The failed seeds of these scenarios. A selection without seeds replays known failures only. */
+export function failedSelections(
   { failed }: LastFailed,
   scenarios: readonly DescribedScenario[],
   shard: Shard | null,
-): Extent[] {
+): Selection[] {
   return scenarios.flatMap((scenario) => {
     const own = failed.filter((run) => run.scenario === scenario.name);
     const all = [...new Set(own.flatMap(({ seed }) => seed ?? []))];

@@ -8,8 +8,7 @@ import { rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
-import type { Job, JobResult } from '../workers/job.ts';
-import type { Advice } from '../workers/sweep-trial.ts';
+import type { NamedRequest, TrialResponse } from '../trial/request.ts';
 
 /** Recording source lines costs about this share of a trial. */
 const leastFailingShare = 0.4;
@@ -21,7 +20,7 @@ export class Replays {
   readonly located: RunRecord[] = [];
   readonly #scenarios = new Map<string, { trials: number; failed: number; known: Signature[] }>();
 
-  add({ record, failure, replay }: Pick<JobResult, 'record' | 'failure' | 'replay'>): void {
+  add({ record, failure, replay }: Pick<TrialResponse, 'record' | 'failure' | 'replay'>): void {
     const seen = this.#scenarios.get(record.scenario) ?? { trials: 0, failed: 0, known: [] };
     this.#scenarios.set(record.scenario, seen);
     seen.trials++;
@@ -34,20 +33,15 @@ export class Replays {
       seen.known.push(signature);
   }
 
-  adviceFor(scenario: string): Advice {
-    const { trials = 0, failed = 0, known = [] } = this.#scenarios.get(scenario) ?? {};
-    const callSites = known.length > 0 && failed >= trials * leastFailingShare;
-    return { known, callSites, traceIn: null };
-  }
-
   /** A trial of `--verify` gets no advice, because its two runs must be equal in every respect. */
-  *advise(jobs: Iterable<Job>, mostTraces: number): Generator<Job> {
-    for (const job of jobs) {
+  *advise(requests: Iterable<NamedRequest>, mostTraces: number): Generator<NamedRequest> {
+    for (const request of requests) {
+      const { name, files } = request;
+      const { trials = 0, failed = 0, known = [] } = this.#scenarios.get(name) ?? {};
+      const callSites = known.length > 0 && failed >= trials * leastFailingShare;
       const traceIn =
-        job.keeps !== 'none' && this.traces.size < mostTraces ? job.outputDirectory : null;
-      yield job.digestsFile === null
-        ? { ...job, advice: { ...this.adviceFor(job.name), traceIn } }
-        : job;
+        files && files.keeps !== 'none' && this.traces.size < mostTraces ? files.folder : null;
+      yield files?.digests ? request : { ...request, advice: { known, callSites, traceIn } };
     }
   }
 

@@ -1,13 +1,14 @@
 /** The flags of `ordeal run`, checked and with their defaults. */
-import { availableParallelism } from 'node:os';
+
+import { type Budget, parseBudget } from '../budget.ts';
 import { UsageError } from '../exit.ts';
-import { type Budget, parseBudget } from '../hunt/search.ts';
 import { chosenReporters, type OutputOf } from '../results/reports.ts';
 import { parseCount, parseShard, type SeedFlags, type Shard, seedsOf } from '../seeds.ts';
-import type { Keeps } from '../workers/job.ts';
+import type { Keeps } from '../trial/request.ts';
+import { workersOf } from '../workers/with-workers.ts';
 
 /** What decides which trials a sweep has: the same when it is resumed. */
-export interface ExtentFlags extends SeedFlags {
+export interface SelectionFlags extends SeedFlags {
   readonly shard?: string;
   readonly lastFailed?: boolean;
   readonly verify?: boolean;
@@ -15,7 +16,7 @@ export interface ExtentFlags extends SeedFlags {
   readonly kafka?: string;
 }
 
-export interface RunFlags extends ExtentFlags {
+export interface RunFlags extends SelectionFlags {
   readonly workers?: string;
   readonly builtIn?: boolean;
   readonly bail?: string;
@@ -75,7 +76,7 @@ export function settingsOf(flags: RunFlags): Settings {
     seeds: budget !== undefined && !isBounded ? null : seedsOf(flags),
     namesSeeds: flags.seed !== undefined || flags.seeds !== undefined,
     shard: shard === undefined ? null : parseShard(shard),
-    workers: workers === undefined ? availableParallelism() : parseCount(workers, '--workers'),
+    workers: workersOf(workers),
     kafka: flags.kafka,
     namesWorkers: workers !== undefined,
     bail: bail === undefined ? Number.POSITIVE_INFINITY : parseCount(bail, '--bail'),

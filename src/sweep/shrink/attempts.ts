@@ -1,9 +1,31 @@
-/** Plans tried over the workers of a shrink, each once, within a number of runs and a time. */
+/** Tries the candidates of a shrink, each once, within a number of runs and a time. */
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Attempts, Failing } from '../../harness/search/shrink/attempts.ts';
-import type { Crew } from '../workers/workers.ts';
-import type { Attempt, Attempted } from './attempt.ts';
+import { breaks } from '../../kafka-suite/search/shrink/signature.ts';
+import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
+import type { TrialRequest, TrialRunner } from '../trial/request.ts';
+import { share } from '../trial/sweep.ts';
+import { timingOf } from './start.ts';
+
+/** The request of each candidate, without its plan. */
+export type Attempt = Pick<TrialRequest, 'scenario' | 'seed' | 'bug'> &
+  Required<Pick<TrialRequest, 'candidate' | 'options'>>;
+
+/** Resolves to null unless the plan fails in the same way. */
+export async function attempt(
+  runner: TrialRunner,
+  request: Attempt,
+  plan: BasePlan,
+): Promise<Failing | null> {
+  const { signature } = request.candidate;
+  // A plan that lists its records does not need them again.
+  const facts =
+    scriptedRecordsOf(plan) === null ? (['chaosUs', 'sent'] as const) : (['chaosUs'] as const);
+  const { record, chaosUs, sent = [] } = await runner.run({ ...request, plan, facts });
+  if (!breaks(record, signature, request.options.callSites)) return null;
+  return { plan, result: record, sent, ...timingOf(record, chaosUs, signature.property) };
+}
 
 export interface Limits {
   readonly runs: number;
@@ -12,33 +34,33 @@ export interface Limits {
 }
 
 export class WorkerAttempts implements Attempts {
-  readonly #workers: Crew;
-  readonly #about: Omit<Attempt, 'plan'>;
+  readonly #runner: TrialRunner;
+  readonly #request: Attempt;
   readonly #limits: Limits;
   readonly #onRun: (runs: number) => void;
   readonly #beganMs = performance.now();
-  /** What came of each plan, by its text; some were tried ahead, and never needed. */
-  readonly #tried = new Map<string, Promise<Attempted | null>>();
+  /** By the text of its plan, each result. Some were tried ahead and never needed. */
+  readonly #tried = new Map<string, Promise<Failing | null>>();
   readonly #needed = new Set<string>();
 
   constructor(
-    workers: Crew,
-    about: Omit<Attempt, 'plan'>,
+    runner: TrialRunner,
+    request: Attempt,
     limits: Limits,
     onRun: (runs: number) => void,
   ) {
-    this.#workers = workers;
-    this.#about = about;
+    this.#runner = runner;
+    this.#request = request;
     this.#limits = limits;
     this.#onRun = onRun;
   }
 
-  /** Plans that had to be tried: the same with any number of workers. */
+  /** The plans that had to be tried, which does not depend on the number of workers. */
   get runs(): number {
     return this.#needed.size;
   }
 
-  /** No run or no time is left: what is smallest by now is what there is. */
+  /** Whether no run or no time is left. */
   get isOver(): boolean {
     return this.runs >= this.#limits.runs || this.#isLate;
   }
@@ -48,27 +70,23 @@ export class WorkerAttempts implements Attempts {
     return interrupted.aborted || performance.now() - this.#beganMs > wallMs;
   }
 
-  /** All workers try what is next; which plan is taken does not depend on how many they are. */
+  /** The first failing candidate in order, with any number of workers. */
   async first(candidates: readonly BasePlan[]): Promise<Failing | null> {
     const texts = this.#affordable(candidates.map((plan) => JSON.stringify(plan)));
-    let next = 0;
+    let started = 0;
     let found = texts.length;
-    const results: (Attempted | null)[] = [];
-    const drive = async (worker: number): Promise<void> => {
-      while (next < found && !this.#isLate) {
-        const at = next++;
-        const tried = this.#tried.get(texts[at]!) ?? this.#try(worker, candidates[at]!);
-        this.#tried.set(texts[at]!, tried);
-        results[at] = await tried;
-        if (results[at] !== null) found = Math.min(found, at);
-      }
-    };
-    await Promise.all(Array.from({ length: this.#workers.count }, (_, index) => drive(index)));
-    // Where time was over, those behind `next` were not tried.
-    for (const text of texts.slice(0, Math.min(found + 1, next))) this.#needed.add(text);
+    const results: (Failing | null)[] = [];
+    const stopped = (): boolean => started >= found || this.#isLate;
+    await share(this.#runner, texts, stopped, async (text, at) => {
+      started++;
+      const tried = this.#tried.get(text) ?? this.#try(candidates[at]!);
+      this.#tried.set(text, tried);
+      results[at] = await tried;
+      if (results[at] !== null) found = Math.min(found, at);
+    });
+    for (const text of texts.slice(0, Math.min(found + 1, started))) this.#needed.add(text);
     const result = results[found];
-    if (result === undefined || result === null) return null;
-    return { plan: candidates[found]!, result: result.record, sent: result.sent, ...result.timing };
+    return result ? { ...result, plan: candidates[found]! } : null;
   }
 
   /** As many as there are runs left for. */
@@ -78,10 +96,10 @@ export class WorkerAttempts implements Attempts {
     return end < 0 ? texts : texts.slice(0, end);
   }
 
-  /** A plan whose trial throws or is lost breaks something else, if anything. */
-  async #try(worker: number, plan: BasePlan): Promise<Attempted | null> {
+  /** A plan that is rejected, throws or loses its worker does not show the same failure. */
+  async #try(plan: BasePlan): Promise<Failing | null> {
     try {
-      return await this.#workers.ask(worker, 'attempt', { ...this.#about, plan });
+      return await attempt(this.#runner, this.#request, plan);
     } catch {
       return null;
     } finally {

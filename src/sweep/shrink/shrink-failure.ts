@@ -14,9 +14,10 @@ import {
 } from '../../kafka-suite/search/shrink/signature.ts';
 import { UsageError } from '../exit.ts';
 import { searchRulesOf } from '../systems.ts';
-import type { Crew } from '../workers/workers.ts';
-import type { Examined, Start, Subject } from './attempt.ts';
+import type { TrialRunner } from '../trial/request.ts';
 import { type Limits, WorkerAttempts } from './attempts.ts';
+import { type Examined, examine, type Subject } from './examine.ts';
+import type { Start } from './start.ts';
 
 export interface Shrunk {
   readonly signature: Signature;
@@ -55,15 +56,15 @@ export const closingRuns = 2;
  * for a plan that does not fit, and the reason of `limits.interrupted`.
  */
 export async function shrinkFailure(
-  workers: Crew,
+  runner: TrialRunner,
   subject: Subject,
   limits: ShrinkLimits,
   onRun: OnShrink = () => {},
-  known?: Start,
+  known?: Start & { readonly record: RunRecord },
 ): Promise<Shrunk | null> {
   const begun = performance.now();
-  const first =
-    known ?? (await workers.ask(0, 'examine', { ...subject, locates: true, counts: false }));
+  const { scenario, seed, bug = null } = subject;
+  const first = known ?? (await examine(runner, { ...subject, locates: true, counts: false }));
   const { signature, survives, sent } = first;
   if (signature === null) return null;
   const { endMs = Infinity, onlyFaults = false, interrupted } = limits;
@@ -86,8 +87,8 @@ export async function shrinkFailure(
     };
     let now = { about: '', best: first.plan };
     const attempts = new WorkerAttempts(
-      workers,
-      { ...subject, signature, survives, options },
+      runner,
+      { scenario, seed, bug, candidate: { signature, survives }, options },
       { runs: limits.runs - runs, wallMs: untilMs - performance.now(), interrupted },
       (more) => onRun(now.about, runs + more, now.best),
     );
@@ -99,8 +100,8 @@ export async function shrinkFailure(
     const cut = attempts.isOver;
     const last = { ...subject, plan };
     const { record, atRisk, marks, responses } = await (hasStory || first.record.realTime
-      ? workers.ask(0, 'examine', last)
-      : proven(workers, last, signature));
+      ? examine(runner, last)
+      : proven(runner, last, signature));
     if (!breaks(record, signature)) continue;
     return {
       signature,
@@ -123,19 +124,19 @@ export async function shrinkFailure(
 }
 
 /** Runs it twice to its end, with the same digest, and once to the violation for its marks. */
-async function proven(workers: Crew, subject: Subject, signature: Signature): Promise<Examined> {
-  const last = workers.count - 1;
-  const both = [workers.ask(0, 'examine', subject)];
-  if (last > 0) both.push(workers.ask(last, 'examine', subject));
-  else both.push(both[0]!.then(() => workers.ask(0, 'examine', subject)));
-  const [one, other] = await Promise.all(both);
-  const { record } = one!;
-  if (record.digest !== other!.record.digest)
+async function proven(
+  runner: TrialRunner,
+  subject: Subject,
+  signature: Signature,
+): Promise<Examined> {
+  const [one, other] = await Promise.all([examine(runner, subject), examine(runner, subject)]);
+  const { record } = one;
+  if (record.digest !== other.record.digest)
     throw new Error(
       `the smallest plan is not deterministic: digest ${record.digest}, then ` +
-        `${other!.record.digest}`,
+        `${other.record.digest}`,
     );
   const until = signature.property;
-  const { marks } = await workers.ask(0, 'examine', { ...subject, locates: false, until });
-  return { ...one!, marks };
+  const { marks } = await examine(runner, { ...subject, locates: false }, { until });
+  return { ...one, marks };
 }

@@ -3,7 +3,8 @@
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { compareSeeds } from '../seeds.ts';
-import type { Failure, JobResult } from '../workers/job.ts';
+import type { Failure } from '../trial/facts.ts';
+import type { TrialResponse } from '../trial/request.ts';
 
 interface FailedSeed {
   readonly seed: string;
@@ -25,7 +26,7 @@ export class Failures {
   readonly #kinds = new Map<string, Alike & { readonly seeds: FailedSeed[] }>();
 
   /** True where it is the first of its kind. */
-  add({ record, failure }: Pick<JobResult, 'record' | 'failure'>): boolean {
+  add({ record, failure }: Pick<TrialResponse, 'record' | 'failure'>): boolean {
     if (failure === null) return false;
     const { scenario, seed } = record;
     const key = keyOf(scenario, failure.signature);

@@ -7,7 +7,8 @@ import type { Replayed, SweepProblem } from '../../report/reporter.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
-import type { Examined } from '../shrink/attempt.ts';
+import { type Examined, examine } from '../shrink/examine.ts';
+import { share } from '../trial/sweep.ts';
 import type { Settling } from './settle.ts';
 import { addNote, hasOldShape, mostPlanMiB, type Outcome, type Seen } from './store.ts';
 
@@ -18,47 +19,46 @@ export async function replayKnown(
   settling: Omit<Settling, 'shrinks'>,
   onError: (problem: string) => void,
 ): Promise<{ replayed: Replayed[]; problems: SweepProblem[] }> {
-  const { workers, scenarios, folder, known, commit, interrupted, onTrouble, time } = settling;
+  const { workers, scenarios, folder, known, commit, interrupted, onWarning, time } = settling;
   const due = known.filter(({ smallest }) => scenarios.has(smallest.scenario)).slice(-mostReplayed);
   const results: Replayed[] = [];
-  const queue = [...due.entries()];
-  const drive = async (worker: number): Promise<void> => {
-    while (queue.length > 0 && time.leftMs > 0) {
-      const [index, stored] = queue.shift()!;
-      const { id, smallest, outcome: before, muted } = stored;
-      const { seed, scenario, property, file } = smallest;
-      const path = join(folder, id, smallest.plan);
-      try {
-        const { file: scenarioFile, configuration } = scenarios.get(scenario)!;
-        // The plan holds the configuration of its time: where that was changed, its seed runs.
-        const isOther = ![null, configuration].includes(smallest.configuration);
-        const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
-        const subject = { scenario: scenarioFile, seed, plan, bug: null, isRegression: true };
-        const replay = await workers.ask(worker, 'examine', subject);
-        const outcome = outcomeOf(replay, smallest);
-        // Its own plan shows which shape this release gives it.
-        const same = hasOldShape(stored) && violationWith(replay.record, smallest);
-        if (same) stored.sightings.push({ ...smallest, ...signatureOf(same) });
-        const reproduce = reproduceCommand(file, seed, isOther ? null : path, null);
-        results[index] = { id, scenario, property, outcome, muted, reproduce };
-        const note = { is: 'replayed', at: new Date().toISOString(), commit, outcome } as const;
-        const problem = outcome === before ? null : addNote(folder, id, note);
-        if (problem !== null) onTrouble(problem);
-      } catch (error) {
-        if (interrupted.aborted) return;
-        // A plan that no longer fits its scenario is obsolete. Other errors may hide the failure.
-        const isHarmless = muted !== null || error instanceof UsageError;
-        const remedy = `To forget this failure, delete ${join(folder, id)}`;
-        const report = isHarmless ? onTrouble : onError;
-        report(`could not replay ${id}: ${(error as Error).message}. ${remedy}`);
-      }
+  let started = 0;
+  const stopped = (): boolean => interrupted.aborted || time.leftMs <= 0;
+  await share(workers, due, stopped, async (stored, index) => {
+    started++;
+    const { id, smallest, outcome: before, muted } = stored;
+    const { seed, scenario, property, file } = smallest;
+    const path = join(folder, id, smallest.plan);
+    try {
+      const { file: scenarioFile, configuration } = scenarios.get(scenario)!;
+      // The plan holds the configuration of its time: where that was changed, its seed runs.
+      const isOther = ![null, configuration].includes(smallest.configuration);
+      const plan = isOther ? null : parsePlan(readLimited(path, mostPlanMiB), path);
+      const subject = { scenario: scenarioFile, seed, plan, locates: true };
+      const replay = await examine(workers, subject, { isRegression: true });
+      const outcome = outcomeOf(replay, smallest);
+      // Its own plan shows which shape this release gives it.
+      const same = hasOldShape(stored) && violationWith(replay.record, smallest);
+      if (same) stored.sightings.push({ ...smallest, ...signatureOf(same) });
+      const reproduce = reproduceCommand(file, seed, isOther ? null : path, null);
+      results[index] = { id, scenario, property, outcome, muted, reproduce };
+      const note = { is: 'replayed', at: new Date().toISOString(), commit, outcome } as const;
+      const problem = outcome === before ? null : addNote(folder, id, note);
+      if (problem !== null) onWarning(problem);
+    } catch (error) {
+      if (interrupted.aborted) return;
+      // A plan that no longer fits its scenario is obsolete. Other errors may hide the failure.
+      const isHarmless = muted !== null || error instanceof UsageError;
+      const remedy = `To forget this failure, delete ${join(folder, id)}`;
+      const report = isHarmless ? onWarning : onError;
+      report(`could not replay ${id}: ${(error as Error).message}. ${remedy}`);
     }
-  };
-  await Promise.all(Array.from({ length: workers.count }, (_, index) => drive(index)));
-  const problems = queue
-    .filter(([, { muted }]) => muted === null && !interrupted.aborted)
+  });
+  const problems = due
+    .slice(started)
+    .filter(({ muted }) => muted === null && !interrupted.aborted)
     .map(
-      ([, { id }]): SweepProblem => ({
+      ({ id }): SweepProblem => ({
         kind: 'incomplete',
         message: `the known failure ${id} was not replayed within the budget. Raise --budget`,
       }),

@@ -32,7 +32,7 @@ export interface Settling {
   readonly shrinks: boolean;
   readonly time: TimeBudget;
   readonly interrupted: AbortSignal;
-  onTrouble(problem: string): void;
+  onWarning(problem: string): void;
 }
 
 const mostRuns = 400;
@@ -55,7 +55,7 @@ function storedAs({ scenario, signature }: Identity, known: readonly Known[]): K
 }
 
 /** Those of most seeds first; none where it is interrupted. */
-export async function settle(
+export async function triageFailures(
   failures: readonly Alike[],
   settling: Settling,
 ): Promise<DistinctFailure[]> {
@@ -76,7 +76,7 @@ export async function settle(
 function withMutedRuns(
   line: DistinctFailure,
   { scenario, signature, seeds }: Alike,
-  { known, scenarios, onTrouble }: Settling,
+  { known, scenarios, onWarning }: Settling,
 ): DistinctFailure {
   const { mutedWith } = known.find(({ id }) => id === line.id)!;
   const { allowed } = scenarios.get(scenario)!;
@@ -87,7 +87,7 @@ function withMutedRuns(
     .map(({ seed }) => runKey({ scenario, seed }));
   const other = seeds.find(({ violated }) => violated.some(isNew));
   if (other === undefined) return { ...line, mutedRuns };
-  onTrouble(
+  onWarning(
     `${line.id} is muted, but ${scenario} seed ${other.seed} also violates ` +
       `${other.violated.filter(isNew).map(propertyLabel).join(', ')}. To accept that, mute it again`,
   );
@@ -119,7 +119,7 @@ async function settleOne(
   const { bringsCode } = settling.scenarios.get(scenario)!;
   const id = before?.id ?? idOf(signature, bringsCode ? scenario : (story ?? scenario));
   const { name, problem } = addPlan(folder, id, plan, how.responses);
-  if (problem !== null) settling.onTrouble(problem);
+  if (problem !== null) settling.onWarning(problem);
   const seen: Seen = {
     is: 'seen',
     ...now,
@@ -141,9 +141,9 @@ async function settleOne(
   return lineOf(id, seen, same, settling, alike.first);
 }
 
-function keep({ folder, onTrouble }: Settling, id: string, seen: Seen): void {
+function keep({ folder, onWarning }: Settling, id: string, seen: Seen): void {
   const problem = addNote(folder, id, seen);
-  if (problem !== null) onTrouble(problem);
+  if (problem !== null) onWarning(problem);
 }
 
 interface Smallest {
@@ -158,7 +158,7 @@ interface Smallest {
 /** As it failed, where there is no time to shrink it or that cannot be. */
 async function smallestOf(
   { scenario, plan, record, signature, start }: Alike,
-  { workers, scenarios, shrinks, time, interrupted, onTrouble }: Settling,
+  { workers, scenarios, shrinks, time, interrupted, onWarning }: Settling,
   shareMs: number,
 ): Promise<Smallest> {
   const wallMs = Math.min(shareMs, time.leftMs - (closingRuns + (start ? 0 : 1)) * record.wallMs);
@@ -180,7 +180,7 @@ async function smallestOf(
     return shrunk === null ? whole : { ...shrunk, isShrunk: true };
   } catch (error) {
     if (!interrupted.aborted && time.leftMs > 0) {
-      onTrouble(`could not shrink ${scenario} seed ${record.seed}: ${(error as Error).message}`);
+      onWarning(`could not shrink ${scenario} seed ${record.seed}: ${(error as Error).message}`);
     }
     return whole;
   } finally {

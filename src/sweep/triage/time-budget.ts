@@ -3,7 +3,7 @@
  * stopped, because it may be the one that fails. It starts only if it is expected to end in time.
  */
 
-import { longestDelayMs } from '../explain/timed-workers.ts';
+import { longestDelayMs } from '../budget.ts';
 import type { Workers } from '../workers/workers.ts';
 
 /** Shrinking gets this for all failures together, or a tenth of the trials' time if that is more. */

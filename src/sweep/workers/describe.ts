@@ -14,7 +14,7 @@ export async function describe(
   isReplay = false,
 ): Promise<DescribedScenario> {
   try {
-    const described = await workers.ask(0, 'describe', asked);
+    const described = await workers.request('describe', asked);
     if (described.missingServer && !isReplay)
       throw new UsageError(`${asked}: ${described.missingServer}`);
     return described;

@@ -4,10 +4,9 @@ import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
 import { scenarioDigest } from '../code-digest.ts';
-import { loadScenario, summaryOf } from '../scenarios.ts';
+import { inFile, loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';
 import { checkTrial, isKafka, isRealTime, ownSeedOf } from '../systems.ts';
-import { checked } from './job.ts';
 
 export interface DescribedScenario {
   /** The name or path that the user gave. */
@@ -42,7 +41,7 @@ export interface DescribedScenario {
 /** Throws a UsageError for a scenario that cannot be loaded, or asks for what cannot be. */
 export async function describeScenario(asked: string): Promise<DescribedScenario> {
   const { file, scenario } = await loadScenario(asked);
-  await checked(file, async () => checkTrial(scenario, '0'));
+  await inFile(file, async () => checkTrial(scenario, '0'));
   const seed = ownSeedOf(scenario);
   const { name, breaks = null } = scenario;
   const summary = summaryOf(scenario);

@@ -18,7 +18,7 @@ import { writeAside } from '../files/write-aside.ts';
 import { filesOf } from '../results/output.ts';
 import { loadScenario, nameToGive } from '../scenarios.ts';
 import { isKafka } from '../systems.ts';
-import { timedTrial } from './timed-trial.ts';
+import { timedTrial } from '../trial/timed-trial.ts';
 
 export type PlayMove =
   | { readonly begin: { readonly scenario: string; readonly seed: string } }

@@ -1,39 +1,18 @@
-/** What a parent asks its workers for, and what the two say to each other. */
+/** The tasks of a worker process, and the messages between it and its parent. */
 
-import type { Outcome } from '../../harness/search/explain/needs.ts';
-import type { Difference } from '../../report/reporter.ts';
-import type { Probe } from '../explain/probe.ts';
-import type { Attempt, Attempted, Examined, Subject } from '../shrink/attempt.ts';
-import type { AuditJob, AuditTrial } from './audit-job.ts';
-import type { DebugJob } from './debug-trial.ts';
+import type { TrialRequest, TrialResponse } from '../trial/request.ts';
+import type { Watch } from '../trial/timed-trial.ts';
 import type { DescribedScenario } from './described.ts';
-import type { Job, JobResult, ReplayJob, SearchJob, SearchResult } from './job.ts';
 import type { PlayMove, PlayNews } from './play-session.ts';
-import type { Watch } from './timed-trial.ts';
-import type { Repetition } from './verify.ts';
 
 export interface Tasks {
-  /** Loads a scenario and checks all that can be checked before anything runs. */
-  describe(asked: string, watch: Watch): Promise<DescribedScenario>;
-  run(job: Job, watch: Watch): Promise<JobResult>;
-  replay(job: ReplayJob, watch: Watch): Promise<JobResult>;
-  /** One trial of a hunt. */
-  search(job: SearchJob, watch: Watch): Promise<SearchResult>;
-  /** A trial that is to be shrunk. */
-  examine(subject: Subject, watch: Watch): Promise<Examined>;
-  attempt(attempt: Attempt, watch: Watch): Promise<Attempted | null>;
-  /** A changed plan, or another future, of a failure that is explained. */
-  probe(probe: Probe, watch: Watch): Promise<Outcome>;
-  /** One trial of an audit. */
-  audit(job: AuditJob, watch: Watch): Promise<AuditTrial>;
-  /** Goes on with the trial that somebody plays. */
+  /** Loads and validates a scenario. */
+  describe(nameOrPath: string): Promise<DescribedScenario>;
+  trial(request: TrialRequest, watch: Watch): Promise<TrialResponse>;
+  /** Advances the interactive trial of `ordeal play`. */
   play(move: PlayMove): Promise<PlayNews>;
   /** Runs the services of a project for `init`, which knows the shape of a draft. */
   discover(draft: object, watch: Watch): Promise<object>;
-  /** The second run of `--verify`. */
-  repeat(repetition: Repetition, watch: Watch): Promise<Difference | null>;
-  /** The run of `replay --debug`. */
-  debug(job: DebugJob): Promise<null>;
 }
 
 export type TaskName = keyof Tasks;
@@ -45,14 +24,14 @@ export interface Request {
   readonly input: unknown;
 }
 
-export type Answer =
+export type Response =
   | { readonly result: unknown }
-  /** Wrong input from the user. */
+  /** The message of a UsageError. */
   | { readonly usage: string }
-  /** The stack of what the task threw. */
+  /** The stack of any other exception. */
   | { readonly error: string };
 
-/** Said about once a second while a task is under way: virtual time, −1 before a trial begins. */
-export interface Beat {
+/** Sent once a second during a task. Virtual time is −1 before a trial begins. */
+export interface Heartbeat {
   readonly virtualUs: number;
 }

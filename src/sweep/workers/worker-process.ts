@@ -1,7 +1,6 @@
 /**
- * The parent's side of a worker: a process of this very command that does one task at a time. The
- * parent itself never loads a user's module nor runs a trial, so that it always hears signals, and
- * can end a worker whatever that does.
+ * The parent's side of one worker process. The parent loads no user module and runs no trial, so it
+ * can always handle signals and kill a worker that hangs.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { UsageError } from '../exit.ts';
@@ -9,10 +8,7 @@ import { entryFile, workerFlag } from '../self.ts';
 import { engineFlags } from './engine-flags.ts';
 import { Idleness } from './idleness.ts';
 import { sendSignal } from './send-signal.ts';
-import type { Answer, Beat, Input, Output, TaskName } from './tasks.ts';
-
-/** So many seconds of wall time a task may go without any progress of virtual time. */
-export const patienceSeconds = 30;
+import type { Heartbeat, Input, Output, Response, TaskName } from './tasks.ts';
 
 /** The worker's process ended before its task did. */
 export class WorkerLost extends Error {
@@ -31,7 +27,7 @@ export class WorkerStalled extends Error {
   }
 }
 
-/** What a task threw, told with the stack it had there. */
+/** An exception of a task, with its stack in the worker. */
 export class TaskFailed extends Error {
   override readonly name = 'TaskFailed';
 
@@ -46,7 +42,7 @@ export class WorkerProcess {
   #ended: string | null = null;
 
   constructor() {
-    // What a scenario's module says goes to standard error: results have the other for themselves.
+    // A scenario's output goes to standard error, because standard output has the results.
     this.#child = fork(entryFile, [workerFlag, String(process.pid)], {
       ...engineFlags(),
       stdio: ['ignore', 2, 2, 'ipc'],
@@ -63,11 +59,11 @@ export class WorkerProcess {
     return this.#ended === null;
   }
 
-  /** Throws a UsageError or TaskFailed, or a WorkerLost or WorkerStalled: then it is dead. */
-  ask<Name extends TaskName>(
+  /** Throws a UsageError or TaskFailed. After a WorkerLost or WorkerStalled, it has exited. */
+  request<Name extends TaskName>(
     task: Name,
     input: Input<Name>,
-    patience: number,
+    stallSeconds: number,
   ): Promise<Output<Name>> {
     const child = this.#child;
     return new Promise((resolve, reject) => {
@@ -82,17 +78,17 @@ export class WorkerProcess {
         settle(() =>
           reject(new WorkerLost(`the worker process exited (${how}) before it finished`)),
         );
-      // Seconds are counted, not measured: while a computer sleeps, nobody is idle.
+      // Seconds are counted, not measured, so a suspended computer causes no stall.
       const seconds = setInterval(() => {
         idle.passSecond();
-        if (idle.seconds < patience) return;
+        if (idle.seconds < stallSeconds) return;
         this.kill();
-        settle(() => reject(new WorkerStalled(virtualUs, patience)));
+        settle(() => reject(new WorkerStalled(virtualUs, stallSeconds)));
       }, 1000);
       const listeners = {
         exit: (code: number | null, signal: string | null) => lose(signal ?? `code ${code}`),
         error: (error: Error) => lose(error.message),
-        message(message: Answer | Beat) {
+        message(message: Response | Heartbeat) {
           if ('virtualUs' in message) {
             idle.heard(message.virtualUs !== virtualUs);
             virtualUs = message.virtualUs;
@@ -105,7 +101,7 @@ export class WorkerProcess {
     });
   }
 
-  /** Lets it go; it ends when it is done with what it does. */
+  /** The worker exits when it is idle. */
   end(): void {
     if (this.#child.connected) this.#child.disconnect();
   }
@@ -117,10 +113,11 @@ export class WorkerProcess {
 }
 
 function settleBy(
-  answer: Answer,
+  response: Response,
   resolve: (result: unknown) => void,
   reject: (error: Error) => void,
 ): void {
-  if ('result' in answer) resolve(answer.result);
-  else reject('usage' in answer ? new UsageError(answer.usage) : new TaskFailed(answer.error));
+  if ('result' in response) resolve(response.result);
+  else
+    reject('usage' in response ? new UsageError(response.usage) : new TaskFailed(response.error));
 }

@@ -1,73 +1,76 @@
+/** A pool of worker processes. Each runs one task at a time, and further tasks wait. */
+
+import type { TrialRunner } from '../trial/request.ts';
 import { takeWorker } from './spare-workers.ts';
 import type { Input, Output, TaskName } from './tasks.ts';
-import { patienceSeconds, WorkerLost, type WorkerProcess } from './worker-process.ts';
+import { WorkerLost, type WorkerProcess } from './worker-process.ts';
 
-/** All workers or some, for who only asks them. */
-export type Crew = Pick<Workers, 'count' | 'ask'>;
-
-/** A number of workers. One that was lost is replaced when it is needed again. */
-export class Workers {
+export class Workers implements TrialRunner {
   readonly count: number;
-  readonly #patience: number;
-  readonly #processes = new Map<number, WorkerProcess>();
-  #isOver = false;
+  readonly #stallSeconds: number;
+  #processes: WorkerProcess[];
+  readonly #busy = new Set<WorkerProcess>();
+  readonly #waiting: (() => void)[] = [];
+  #running = 0;
+  #isClosed = false;
 
-  /** `atOnce`: how many are surely needed and begin now; others begin when they are first asked. */
-  constructor(count: number, { atOnce = count, patience = patienceSeconds } = {}) {
+  /**
+   * `atOnce` workers start now, and the others when they are needed. A worker is killed if its
+   * virtual time does not advance for `stallSeconds` of wall time.
+   */
+  constructor(count: number, { atOnce = count, stallSeconds = 30 } = {}) {
     this.count = count;
-    this.#patience = patience;
-    for (let index = 0; index < Math.min(count, atOnce); index++) this.#begin(index);
+    this.#stallSeconds = stallSeconds;
+    this.#processes = Array.from({ length: Math.min(count, atOnce) }, takeWorker);
   }
 
-  /** Throws what `WorkerProcess.ask` throws. */
-  async ask<Name extends TaskName>(
-    index: number,
-    task: Name,
-    input: Input<Name>,
-  ): Promise<Output<Name>> {
-    if (this.#isOver) throw new WorkerLost('cancelled before it started');
-    const begun = this.#processes.get(index);
-    return (begun?.isAlive === true ? begun : this.#begin(index)).ask(task, input, this.#patience);
+  readonly run = ((request) => this.request('trial', request)) as TrialRunner['run'];
+
+  /** Throws what `WorkerProcess.request` throws. */
+  async request<Name extends TaskName>(task: Name, input: Input<Name>): Promise<Output<Name>> {
+    if (this.#running < this.count) this.#running++;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await this.#send(task, input);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#running--;
+      else next();
+    }
   }
 
-  only(worker: number): Crew {
-    return { count: 1, ask: (_, task, input) => this.ask(worker, task, input) };
+  /** For trials that mostly wait: the pool grows to as many trials as the caller runs at once. */
+  growingTo(count: number): TrialRunner {
+    return { count, run: ((request) => this.#send('trial', request)) as TrialRunner['run'] };
   }
 
-  /** Lets them go, each when it is done with what it does. */
+  /** Kills the workers that have a task. Later tasks get new ones. */
+  cancel(): void {
+    for (const worker of this.#busy) worker.kill();
+  }
+
+  /** Each worker exits when it is idle. */
   end(): void {
-    for (const worker of this.#processes.values()) worker.end();
+    this.#isClosed = true;
+    for (const worker of this.#processes) worker.end();
   }
 
-  /** Ends one at once, with its task. Returns true. */
-  cancel(index: number): boolean {
-    this.#processes.get(index)?.kill();
-    this.#processes.delete(index);
-    return true;
-  }
-
-  /** Ends them at once, for good. */
   kill(): void {
-    this.#isOver = true;
-    for (const worker of this.#processes.values()) worker.kill();
+    this.#isClosed = true;
+    for (const worker of this.#processes) worker.kill();
   }
 
-  #begin(index: number): WorkerProcess {
-    const worker = takeWorker();
-    this.#processes.set(index, worker);
-    return worker;
+  /** Prefers the oldest idle worker, whose code the JIT has optimized most. */
+  async #send<Name extends TaskName>(task: Name, input: Input<Name>): Promise<Output<Name>> {
+    if (this.#isClosed) throw new WorkerLost('cancelled before it started');
+    this.#processes = this.#processes.filter(({ isAlive }) => isAlive);
+    const worker = this.#processes.find((one) => !this.#busy.has(one)) ?? takeWorker();
+    if (!this.#processes.includes(worker)) this.#processes.push(worker);
+    this.#busy.add(worker);
+    try {
+      return await worker.request(task, input, this.#stallSeconds);
+    } finally {
+      this.#busy.delete(worker);
+    }
   }
-}
-
-/** Calls `act` for each item in order, on whichever worker is free. */
-export async function share<T>(
-  { count }: Crew,
-  items: readonly T[],
-  act: (item: T, worker: number) => Promise<void>,
-): Promise<void> {
-  const left = items.values();
-  const drive = async (worker: number): Promise<void> => {
-    for (const item of left) await act(item, worker);
-  };
-  await Promise.all(Array.from({ length: count }, (_, worker) => drive(worker)));
 }

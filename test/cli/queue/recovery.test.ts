@@ -4,10 +4,11 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { openEngine } from '../../../src/sweep/queue/engine.ts';
-import { handOut } from '../../../src/sweep/queue/hand-out.ts';
-import { type Chunk, checkReply } from '../../../src/sweep/queue/messages.ts';
+import { type Chunk, checkReply, portable } from '../../../src/sweep/queue/messages.ts';
+import { QueueRunner } from '../../../src/sweep/queue/queue-runner.ts';
 import { Rejections } from '../../../src/sweep/queue/rejections.ts';
-import type { Job, JobResult } from '../../../src/sweep/workers/job.ts';
+import type { NamedRequest, TrialResponse } from '../../../src/sweep/trial/request.ts';
+import { runSweep } from '../../../src/sweep/trial/sweep.ts';
 import { passed } from '../../report/records.ts';
 import { captured } from '../captured.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
@@ -43,14 +44,21 @@ afterAll(() => {
   redis?.kill();
 });
 
-const jobOf = (seed: number): Job => ({
-  ...{ scenario: 'steady.ts', name: 'steady', seed: String(seed), outputDirectory: here.path },
-  ...{ digestsFile: null, counts: false, keeps: 'none' },
+const jobOf = (seed: number): NamedRequest => ({
+  scenario: 'steady.ts',
+  name: 'steady',
+  seed: String(seed),
 });
 const replyTo = ({ id, ordeal, jobs }: Chunk) => ({
   id,
   ordeal,
   results: jobs.map(({ seed, code }) => ({ code, record: { ...passed, seed }, failure: null })),
+});
+
+it('carries no field that makes a worker write a file or start a program', () => {
+  const files = { folder: 'a', keeps: 'all', trace: 'b' };
+  const request = { ...jobOf(1), files, kafka: 'c', advice: { traceIn: 'd' } };
+  expect(portable(request)).toEqual({ ...jobOf(1), locates: false, facts: [] });
 });
 
 describe('a reply', () => {
@@ -97,11 +105,12 @@ describe.skipIf(!isThere && process.env.CI === undefined)('a queue', () => {
     const stop = new AbortController();
     const engine = await openEngine(address(), stop.signal);
     const { bullmq, name, connection } = engine;
-    const results: JobResult[] = [];
+    const results: TrialResponse[] = [];
     const jobs = Array.from({ length: 48 }, (_, index) => jobOf(index + 1));
-    const onResult = (result: JobResult): void => void results.push(result);
-    const sweep = { jobs, interrupted: stop.signal, stopped: () => false, onResult };
-    const done = handOut(engine, sweep, () => 'code');
+    const onResponse = (result: TrialResponse): void => void results.push(result);
+    const sweep = { requests: jobs, interrupted: stop.signal, stopped: () => false, onResponse };
+    const runner = new QueueRunner(engine, stop.signal, () => 'code');
+    const done = runSweep({ ...sweep, runner }).finally(() => runner.close());
     const queue = new bullmq.Queue(name, { connection });
     await expect.poll(() => queue.getWaitingCount()).toBe(12);
     await queue.close();

@@ -8,7 +8,7 @@ import { sorts } from '../../../src/kafka-suite/search/coverage/sorts.ts';
 import { outcomeOf } from '../../../src/report/outcome.ts';
 import type { SweepEnd } from '../../../src/report/reporter.ts';
 import { exitCodeOf } from '../../../src/sweep/exit.ts';
-import { assetsFor } from '../../../src/sweep/results/pages/tell-why.ts';
+import { assetsFor } from '../../../src/sweep/results/pages/failure-pages.ts';
 import { reporterNames } from '../../../src/sweep/results/reporter-names.ts';
 import { chosenReporters, Reports } from '../../../src/sweep/results/reports.ts';
 import * as records from '../../report/records.ts';

@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { Replays } from '../../../src/sweep/run/replays.ts';
-import { attempt } from '../../../src/sweep/shrink/attempt.ts';
-import { runJob } from '../../../src/sweep/workers/job.ts';
+import { attempt } from '../../../src/sweep/shrink/attempts.ts';
+import { runRequest } from '../../../src/sweep/trial/run-request.ts';
 import { capturedAfter } from '../captured.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 
@@ -40,15 +40,15 @@ const [one, other] = ['one', 'other'].map((bug) =>
 
 it('replays each distinct failure once, and keeps two lines apart', async () => {
   const replays = new Replays();
-  const common = { name: 'twice', outputDirectory: folder.file('jobs'), digestsFile: null };
   const jobs = [one, one, other, other].map((scenario, at) => ({
-    ...common,
+    name: 'twice',
+    files: { folder: folder.file(`jobs/${at}`), keeps: 'failed' },
     scenario,
     seed: `${at}`,
   }));
   const [runs, failures] = [[0, 0, 0, 0], []];
   for (const job of replays.advise(jobs, 3)) {
-    const result = await runJob(job, () => runs[job.seed]++);
+    const result = await runRequest(job, () => runs[job.seed]++);
     replays.add(result);
     failures.push(result.failure);
   }
@@ -61,9 +61,12 @@ it('replays each distinct failure once, and keeps two lines apart', async () => 
   ]);
   expect([...replays.traces.keys()].map(({ seed }) => seed)).toEqual(['0', '2']);
 
-  const smaller = { ...failures[0], seed: '0', bug: null, options: { callSites: true } };
-  expect(await attempt({ ...smaller, scenario: one })).not.toBeNull();
-  expect(await attempt({ ...smaller, scenario: other })).toBeNull();
+  const { signature, plan } = failures[0];
+  const smaller = { seed: '0', candidate: { signature }, options: { callSites: true } };
+  const tried = (scenario) =>
+    attempt({ count: 1, run: runRequest }, { ...smaller, scenario }, plan);
+  expect(await tried(one)).not.toBeNull();
+  expect(await tried(other)).toBeNull();
 });
 
 it('writes one page for a failure, and leaves no trace behind', async () => {

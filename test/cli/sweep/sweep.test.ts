@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { shortener } from '../../../src/sweep/run/brief.ts';
 import { idleKinds } from '../../../src/sweep/run/idle.ts';
-import { countOf, extentsOf, idOfJob, jobsOf } from '../../../src/sweep/run/jobs.ts';
 import { Journal, readJournal } from '../../../src/sweep/run/journal.ts';
 import { readLastFailed } from '../../../src/sweep/run/last-failed.ts';
+import { countOf, requestsOf, selectionsOf } from '../../../src/sweep/run/requests.ts';
 import { settingsOf } from '../../../src/sweep/run/settings.ts';
-import type { JobResult } from '../../../src/sweep/workers/job.ts';
+import type { TrialResponse } from '../../../src/sweep/trial/request.ts';
 import { failed, passed } from '../../report/records.ts';
 import { captured } from '../captured.ts';
 
@@ -24,8 +24,8 @@ const [calm, storm] = [scenarioOf('calm'), scenarioOf('storm')];
 function namesOf(flags: Parameters<typeof settingsOf>[0], most = 100, done = new Set<string>()) {
   const settings = settingsOf(flags);
   const names: string[] = [];
-  for (const job of jobsOf(extentsOf([calm, storm], settings), settings, done)) {
-    if (names.push(idOfJob(job.name, job.seed)) === most) break;
+  for (const job of requestsOf(selectionsOf([calm, storm], settings), settings, done)) {
+    if (names.push(`${job.name}/${job.seed}`) === most) break;
   }
   return names;
 }
@@ -41,7 +41,7 @@ describe('the trials of a sweep', () => {
   it('go on seed by seed where only time ends them', () => {
     const names = namesOf({ budget: '10m', shard: '2/2' }, 4);
     expect(names).toEqual(['calm/2', 'storm/2', 'calm/4', 'storm/4']);
-    expect(countOf(extentsOf([calm], settingsOf({ budget: '10m' })))).toBeNull();
+    expect(countOf(selectionsOf([calm], settingsOf({ budget: '10m' })))).toBeNull();
   });
 
   it('are as many as the budget has', () => {
@@ -56,14 +56,14 @@ describe('the trials of a sweep', () => {
   it('have a regression run under the seed that it failed by, unless seeds are named', () => {
     const old = [scenarioOf('old', '77')];
     const seedsBy = (flags: Parameters<typeof settingsOf>[0]) =>
-      extentsOf(old, settingsOf(flags))[0]!.seeds;
+      selectionsOf(old, settingsOf(flags))[0]!.seeds;
     expect(seedsBy({ runs: '5' })).toEqual(['77']);
     expect(seedsBy({ seeds: '1..2' })).toEqual(['1', '2']);
   });
 });
 
 describe('the journal of a sweep', () => {
-  const result = { record: passed, failure: null } as JobResult;
+  const result = { record: passed, failure: null } as TrialResponse;
 
   it('has all that was done before a kill, whatever was half written', () => {
     const folder = mkdtempSync(join(tmpdir(), 'ordeal-journal-'));
@@ -109,9 +109,9 @@ describe('what a sweep keeps of a result', () => {
     const violations = [lost!, another!, { ...unseen!, property: 'unseen' as const }];
     const record = { ...failed, violations };
     const brief = shortener(record.faults.length + violations.length);
-    const passed = { record: { ...record, verdict: 'pass' } } as unknown as JobResult;
+    const passed = { record: { ...record, verdict: 'pass' } } as unknown as TrialResponse;
     expect(brief(passed)).toBe(passed);
-    expect(brief({ record } as unknown as JobResult).record).toBe(record);
+    expect(brief({ record } as unknown as TrialResponse).record).toBe(record);
     const kept = brief(passed).record;
     expect(kept).toMatchObject({ faults: [], strikes: failed.strikes });
     expect(new Set(kept.violations)).toEqual(new Set([lost, violations[2]]));

@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { signatureOf } from '../../../src/kafka-suite/search/shrink/signature.ts';
 import { UsageError } from '../../../src/sweep/exit.ts';
+import { examine } from '../../../src/sweep/shrink/examine.ts';
 import { outcomeOf } from '../../../src/sweep/triage/replay-known.ts';
 import type { Seen } from '../../../src/sweep/triage/store.ts';
 import { Workers } from '../../../src/sweep/workers/workers.ts';
@@ -48,7 +49,7 @@ it('takes a stored plan whose machine is gone for obsolete, not for a crash', as
   const plan = parsePlan(JSON.stringify({ ...saved, scenario: 'steady', faults }), file);
   const workers = new Workers(1);
   onTestFinished(() => workers.kill());
-  const asked = workers.ask(0, 'examine', { scenario: 'steady', seed: plan.seed, plan, bug: null });
+  const asked = examine(workers, { scenario: 'steady', seed: plan.seed, plan, bug: null });
   await expect(asked).rejects.toThrow('"every gone" matches nothing');
   await expect(asked).rejects.toBeInstanceOf(UsageError);
 });

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { outcomeOf } from '../../../src/report/outcome.ts';
 import { Failures } from '../../../src/sweep/triage/failures.ts';
-import { type Settling, settle } from '../../../src/sweep/triage/settle.ts';
+import { type Settling, triageFailures } from '../../../src/sweep/triage/settle.ts';
 import { addNote, readStore } from '../../../src/sweep/triage/store.ts';
 import { TimeBudget } from '../../../src/sweep/triage/time-budget.ts';
 import { end, failed } from '../../report/records.ts';
@@ -31,12 +31,12 @@ async function sweepAs(shape: string, folder: string, properties: string[]) {
     failure: { plan, signature: { property: properties[0], shape } },
   } as never);
   const messages: string[] = [];
-  const failures = await settle(found.all, {
+  const failures = await triageFailures(found.all, {
     ...{ folder, known: readStore(folder, expect.fail), commit: 'abc', shrinks: false },
     time: new TimeBudget(Infinity),
     scenarios: new Map([['chaos', chaos]]),
     interrupted: new AbortController().signal,
-    onTrouble: (message: string) => void messages.push(message),
+    onWarning: (message: string) => void messages.push(message),
   } as unknown as Settling);
   const outcome = outcomeOf({ ...end, records: [record], failures });
   return { id: failures[0]!.id, outcome, messages };
@@ -103,7 +103,7 @@ it.each([
   found.add({ record: failed, failure: { plan, signature: { property: 'p', shape: 'a' } } });
   let asked = 0;
   const ask = async () => ({ signature: null, asked: asked++ });
-  const failures = await settle(found.all, {
+  const failures = await triageFailures(found.all, {
     folder: join(root, `budget-${leftMs}`),
     known: [],
     commit: 'abc',
@@ -112,7 +112,7 @@ it.each([
     workers: { ask },
     scenarios: new Map([['chaos', chaos]]),
     interrupted: new AbortController().signal,
-    onTrouble: expect.fail,
+    onWarning: expect.fail,
   });
   expect([failures.length, asked]).toEqual([1, count]);
 });

@@ -2,21 +2,21 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
-import type { Findings } from '../../../src/sweep/bugs/findings.ts';
-import { type MutationScore, museumPage } from '../../../src/sweep/bugs/page.ts';
 import { stockScenarioNames } from '../../../src/sweep/scenarios.ts';
+import type { Findings } from '../../../tools/bugs/findings.ts';
+import { cataloguePage, type MutationScore } from '../../../tools/bugs/page.ts';
 import { root } from './types.ts';
 
 const read = <T>(path: string): T => JSON.parse(readFileSync(join(root, path), 'utf8'));
 
 export function bugsPage(): string {
   const { seed, searched, shrunk } = read<Findings>('scenarios/bugs/findings.json');
-  const shown = exhibits.flatMap((exhibit) => {
-    const fates = searched[exhibit.id];
-    return fates === undefined ? [] : [{ exhibit, ...fates }];
+  const shown = exhibits.flatMap((bug) => {
+    const byBug = searched[bug.id];
+    return byBug === undefined ? [] : [{ bug, ...byBug }];
   });
   const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
-  return museumPage(shown, {
+  return cataloguePage(shown, {
     folder: 'scenarios/bugs',
     trials: Math.max(...shown.map(({ drawn }) => drawn.trials)),
     seed,

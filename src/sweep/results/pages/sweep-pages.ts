@@ -92,9 +92,9 @@ export async function pageFor(
       openTraceFile(trace, { is: 'trace', version: traceVersion, scenario: name, seed }).close();
       return await pageFromTrace({ record, folder, trace, reproduce: reproduce(record), summary });
     }
-    const asRun = { bug: null, digestsFile: null };
-    const job = { scenario: kept.scenario, name, seed, plan: kept.plan, trace, folder, ...asRun };
-    const again = await workers.ask(0, 'replay', job);
+    const files = { folder, keeps: 'all', trace } as const;
+    const { scenario, plan: planFile } = kept;
+    const again = await workers.run({ scenario, seed, planFile, locates: true, files });
     if (again.record.digest !== record.digest) return replayDiffered;
     if (again.unsaved !== null) return again.unsaved;
     return await writeFailurePage({

@@ -1,8 +1,8 @@
 import { afterAll, expect, it } from 'vitest';
 import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
-import { Shrinker } from '../../../src/sweep/bugs/shrunk.ts';
 import { describe as describeScenario } from '../../../src/sweep/workers/describe.ts';
 import { Workers } from '../../../src/sweep/workers/workers.ts';
+import { Shrinker } from '../../../tools/bugs/shrunk.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 
 const folder = new ScenarioFolder();

@@ -1,44 +1,41 @@
-/**
- * A way through the museum: each exhibit searched for blind, what is found shrunk, and all of it
- * told. What is known from before is not done again.
- */
+/** Searches for the historical bugs, shrinks their failures and writes the page. It can resume. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BasePlan } from '../../harness/scenario/plan.ts';
-import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
-import { exhibits } from '../../kafka-suite/bugs/registry.ts';
-import { parsePlan } from '../../kafka-suite/config/plan.ts';
-import { counted } from '../../report/format.ts';
-import { propertyLabel } from '../../report/text/words.ts';
-import { writeAside } from '../files/write-aside.ts';
-import { readCorpus, stockCorpus } from '../hunt/corpus.ts';
-import { usualSearch } from '../hunt/search.ts';
-import { reproduceCommand } from '../results/reproduce.ts';
-import { stockScenarioNames } from '../scenarios.ts';
-import { describe } from '../workers/describe.ts';
-import type { DescribedScenario } from '../workers/described.ts';
-import type { Workers } from '../workers/workers.ts';
-import { share } from '../workers/workers.ts';
+import type { BasePlan } from '../../src/harness/scenario/plan.ts';
+import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
+import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
+import { parsePlan } from '../../src/kafka-suite/config/plan.ts';
+import { counted } from '../../src/report/format.ts';
+import { propertyLabel } from '../../src/report/text/words.ts';
+import { writeAside } from '../../src/sweep/files/write-aside.ts';
+import { readCorpus, stockCorpus } from '../../src/sweep/hunt/corpus.ts';
+import { usualSearch } from '../../src/sweep/hunt/search.ts';
+import { reproduceCommand } from '../../src/sweep/results/reproduce.ts';
+import { stockScenarioNames } from '../../src/sweep/scenarios.ts';
+import { share } from '../../src/sweep/trial/sweep.ts';
+import { describe } from '../../src/sweep/workers/describe.ts';
+import type { DescribedScenario } from '../../src/sweep/workers/described.ts';
+import type { Workers } from '../../src/sweep/workers/workers.ts';
 import { type BlindSearch, type Finder, searchFor } from './blind-search.ts';
 import { type Findings, keepFindings, type ShrunkFailure, unsearched } from './findings.ts';
-import { type MutationScore, missed, museumPage } from './page.ts';
+import { cataloguePage, type MutationScore, missed } from './page.ts';
 import { Shrinker } from './shrunk.ts';
 
-/** Where it is told. */
+/** Where the results go. */
 export interface Place {
   /** For findings and plans. */
   readonly folder: string;
-  /** Null: there is none, and findings are not kept. */
+  /** Without a page, the findings are not saved. */
   readonly page: string | null;
   readonly mutation: MutationScore | null;
-  /** At most so many for each exhibit and each way. */
+  /** The maximum number of trials for each bug and search method. */
   readonly trials: number;
 }
 
 type SearchSettings = Omit<BlindSearch, 'scenarios' | 'corpus'>;
 
-export class Tour {
+export class Catalogue {
   readonly #search: SearchSettings;
   readonly #findings: Findings;
   readonly #place: Place;
@@ -74,8 +71,8 @@ export class Tour {
       await searchFor(known, way === 'hunted', search, this.#finder(way));
       this.#search.interrupted.throwIfAborted();
       for (const id of ids) {
-        const fate = searched[id]![way];
-        if (fate.trial === null) say(`${id}: ${way} ${missed(fate)}`);
+        const progress = searched[id]![way];
+        if (progress.trial === null) say(`${id}: ${way} ${missed(progress)}`);
       }
     }
   }
@@ -83,12 +80,12 @@ export class Tour {
   #finder(way: 'drawn' | 'hunted'): Finder {
     const { searched } = this.#findings;
     return {
-      onFates: (fates) => {
-        for (const [id, fate] of fates) searched[id]![way] = fate;
-        this.#tell();
+      onProgress: (byBug) => {
+        for (const [id, progress] of byBug) searched[id]![way] = progress;
+        this.#save();
       },
       onFound: (id, { trial, property, varied }, plan) => {
-        // A plan that a hunt made cannot be had from its seed.
+        // The seed does not generate a plan that a hunt has mutated.
         if (varied && searched[id]!.drawn.trial === null) this.#keepPlan(id, plan);
         say(
           `${id}: ${way === 'drawn' ? 'random seeds' : 'guided search'}, trial ${trial} ` +
@@ -111,39 +108,49 @@ export class Tour {
     return join(folder, `${name}.json`);
   }
 
-  /** What was found of them, each by one worker: several at one failure try much in vain. */
+  /** Each failure gets one worker, because several would try many needless plans. */
   shrink(chosen: readonly Exhibit[]): Promise<void> {
-    return share(this.#search.workers, chosen, (exhibit, worker) => this.#shrink(exhibit, worker));
+    return share(
+      this.#search.workers,
+      chosen,
+      () => false,
+      (bug) => this.#shrink(bug),
+    );
   }
 
-  #shrinker(worker: number): Shrinker {
+  #shrinker(): Shrinker {
     const { workers, interrupted } = this.#search;
-    return new Shrinker(workers.only(worker), this.#place.folder, interrupted);
+    return new Shrinker({ count: 1, run: workers.run }, this.#place.folder, interrupted);
   }
 
-  async #shrink({ id }: Exhibit, worker: number): Promise<void> {
-    const { searched: fates, shrunk } = this.#findings;
-    const fate = Object.values(fates[id] ?? {}).find(({ trial }) => trial !== null);
-    if (fate === undefined || id in shrunk) return;
-    const scenario = await this.#search.workers.ask(worker, 'describe', fate.scenario!);
+  async #shrink({ id }: Exhibit): Promise<void> {
+    const { searched: byBug, shrunk } = this.#findings;
+    const progress = Object.values(byBug[id] ?? {}).find(({ trial }) => trial !== null);
+    if (progress === undefined || id in shrunk) return;
+    const scenario = await this.#search.workers.request('describe', progress.scenario!);
     const file = join(this.#place.folder, `${id}.json`);
-    const plan = fate.varied ? parsePlan(readFileSync(file, 'utf8'), file) : null;
-    const broken = { id, scenario, seed: fate.seed!, plan, bug: id };
-    await this.#keep(id, this.#shrinker(worker).shrink(broken));
+    const plan = progress.varied ? parsePlan(readFileSync(file, 'utf8'), file) : null;
+    const broken = { id, scenario, seed: progress.seed!, plan, bug: id };
+    await this.#keep(id, this.#shrinker().shrink(broken));
   }
 
-  /** Stock scenarios that ask for more than their configuration promises. */
+  /** Shrinks the built-in scenarios that have `breaks`. */
   async shrinkByDesign(): Promise<void> {
     const { workers } = this.#search;
     const names = stockScenarioNames().filter((name) => !(name in this.#findings.shrunk));
-    await share(workers, names, async (name, worker) => {
-      const scenario = await workers.ask(worker, 'describe', name);
-      if (scenario.breaks !== null)
-        await this.#keep(name, this.#shrinker(worker).shrinkByDesign(scenario));
-    });
+    await share(
+      workers,
+      names,
+      () => false,
+      async (name) => {
+        const scenario = await workers.request('describe', name);
+        if (scenario.breaks !== null)
+          await this.#keep(name, this.#shrinker().shrinkByDesign(scenario));
+      },
+    );
   }
 
-  /** One that cannot be shrunk is told, and the others go on. */
+  /** An error is printed, and the other shrinks continue. */
   async #keep(id: string, shrinking: Promise<ShrunkFailure | null>): Promise<void> {
     try {
       const shrunk = await shrinking;
@@ -156,22 +163,22 @@ export class Tour {
       if (this.#search.interrupted.aborted) throw error;
       process.stderr.write(`could not shrink ${id}: ${(error as Error).message}\n`);
     }
-    this.#tell();
+    this.#save();
   }
 
-  /** In the order of the museum, whatever came first. */
-  #tell(): void {
+  /** Saves the findings and the page, in the order of the registry. */
+  #save(): void {
     const { folder, page, mutation, trials } = this.#place;
     if (page === null) return;
-    const { seed, searched: fates, shrunk } = this.#findings;
+    const { seed, searched: byBug, shrunk } = this.#findings;
     keepFindings(folder, this.#findings);
-    const shown = exhibits.flatMap((exhibit) => {
-      const known = fates[exhibit.id];
-      return known === undefined ? [] : [{ exhibit, ...known }];
+    const shown = exhibits.flatMap((bug) => {
+      const known = byBug[bug.id];
+      return known === undefined ? [] : [{ bug, ...known }];
     });
     const ids = [...exhibits.map(({ id }) => id), ...stockScenarioNames()];
     const left = ids.flatMap((id) => shrunk[id] ?? []);
-    writeFileSync(page, museumPage(shown, { folder, trials, seed, mutation, shrunk: left }));
+    writeFileSync(page, cataloguePage(shown, { folder, trials, seed, mutation, shrunk: left }));
   }
 }
 

@@ -1,30 +1,27 @@
-/** Runs one trial for a task: under the determinism guard, and with its wall time measured. */
+/** Runs one trial under the guard, measures its wall time and redacts its credentials. */
 
 import type { Micros } from '../../base/ids.ts';
-import { swapped } from '../../kafka-suite/bugs/exhibit.ts';
-import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { strikesOf } from '../../kafka-suite/run/result.ts';
-import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
 import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
 import { type Redact, redactFor } from '../credentials.ts';
-import { UsageError } from '../exit.ts';
-import type { loadScenario } from '../scenarios.ts';
 import { workerFlag } from '../self.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';
 import { isKafka, isRealTime, runAnyTrial } from '../systems.ts';
-import { freeLargeTrials } from './engine-flags.ts';
-import { memoryGauge } from './memory-gauge.ts';
+import { freeLargeTrials } from '../workers/engine-flags.ts';
+import { memoryGauge } from '../workers/memory-gauge.ts';
 
-/** Is given a way to ask for virtual time as soon as a trial has one. */
+/** Called when a trial starts, with a function that returns its virtual time. */
 export type Watch = (now: () => Micros) => void;
 
 export interface TimedTrial {
   readonly record: RunRecord;
   readonly outcome: AnyOutcome;
+  /** Set by `advisedTrial` if the result has source lines. `trace` is a path. */
+  readonly replay?: { readonly trace: string | null };
 }
 
-/** Runs a trial with the ambient world locked away; the clock is read before and after. */
+/** With `locates`, the failure of a service is run again to find its source lines. */
 export async function timedTrial(
   scenario: AnyScenario,
   seed: string,
@@ -32,21 +29,21 @@ export async function timedTrial(
   locates = false,
 ): Promise<TimedTrial> {
   if (isKafka(scenario) && Object.keys(scenario.machines).length > 0) freeLargeTrials();
-  const begun = performance.now();
+  const startedMs = performance.now();
   const sourceRoot = process.cwd();
   const run = (): Promise<AnyOutcome> =>
     runAnyTrial(scenario, seed, { sourceRoot, memory: memoryGauge, ...options }, locates);
   // In real time, the scenario's own functions use real drivers.
   const raw = await (isRealTime(scenario, options) ? run() : guarded(run));
   const outcome = withoutCredentials(raw, redactFor(scenario));
-  const wallMs = Math.round(performance.now() - begun);
+  const wallMs = Math.round(performance.now() - startedMs);
   const strikes = strikesOf(outcome.result.faults);
   return { record: { ...outcome.result, wallMs, strikes }, outcome };
 }
 
 function withoutCredentials(outcome: AnyOutcome, redact: Redact): AnyOutcome {
   const { result, history, survey } = outcome;
-  // A token that a request carried is then known when a log line repeats it.
+  // Redacting the requests first finds their tokens, which a log line may repeat.
   if (result.verdict !== 'pass' || result.warnings?.length)
     for (const kind of ['http', 'request'] as const) redact(history?.observed.of(kind));
   return { ...outcome, result: redact(result), ...(survey && { survey: redact(survey) }) };
@@ -55,23 +52,11 @@ function withoutCredentials(outcome: AnyOutcome, redact: Redact): AnyOutcome {
 /** Throws an EscapeError if simulated code tried to reach the real machine. */
 export async function guarded<T>(run: () => Promise<T>): Promise<T> {
   if (process.argv.includes(workerFlag)) sealProcess(true);
-  const lift = installGuard();
+  const removeGuard = installGuard();
   try {
     return await run();
   } finally {
-    lift();
+    removeGuard();
     throwIfEscaped();
   }
 }
-
-/** Throws a UsageError. */
-export function rulesOf(bug: string | null): Partial<RulesOnTrial> {
-  if (bug === null) return {};
-  const exhibit = exhibitOf(bug);
-  if (exhibit === undefined) throw new UsageError(`--bug: unknown bug "${bug}": see ordeal bugs`);
-  const { nodes, clients } = swapped(exhibit.rules);
-  return { rules: nodes, clientRules: clients };
-}
-
-/** Loads a task's scenario: from its file in a worker, from memory in the library. */
-export type Load = typeof loadScenario;

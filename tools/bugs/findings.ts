@@ -1,21 +1,18 @@
-/**
- * What blind searches have found so far of the museum's exhibits, and what is left of it by
- * shrinking: a file beside the page, so that hours of searching can end at any time and go on.
- */
+/** `findings.json`: the progress of searches and shrinks, from which a later run resumes. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { UsageError } from '../exit.ts';
-import { writeAside } from '../files/write-aside.ts';
+import { UsageError } from '../../src/sweep/exit.ts';
+import { writeAside } from '../../src/sweep/files/write-aside.ts';
 
 const count = z.int().min(0);
 
-/** How one way of searching fared with one exhibit. */
-const fateSchema = z.strictObject({
+/** The progress of one search method with one bug. */
+const progressSchema = z.strictObject({
   /** The number of the first trial that failed; null where none did. */
   trial: count.nullable(),
   trials: count,
-  /** In so many of them its rules decided something otherwise than the right ones. */
+  /** The trials in which the bug changed a decision. */
   decided: count,
   /** What its trials took, one after the other. */
   wallMs: count,
@@ -29,7 +26,7 @@ const fateSchema = z.strictObject({
 
 /** What is left of a failure. */
 const shrunkSchema = z.strictObject({
-  /** Of the exhibit, or the name of a scenario that breaks something by design. */
+  /** The id of the bug, or the name of a scenario with `breaks`. */
   id: z.string(),
   property: z.string(),
   faults: z.strictObject({ before: count, after: count }),
@@ -43,15 +40,15 @@ const shrunkSchema = z.strictObject({
 
 const findingsSchema = z.strictObject({
   seed: count,
-  searched: z.record(z.string(), z.strictObject({ drawn: fateSchema, hunted: fateSchema })),
+  searched: z.record(z.string(), z.strictObject({ drawn: progressSchema, hunted: progressSchema })),
   shrunk: z.record(z.string(), shrunkSchema),
 });
 
-export type Fate = z.output<typeof fateSchema>;
+export type Progress = z.output<typeof progressSchema>;
 export type ShrunkFailure = z.output<typeof shrunkSchema>;
 export type Findings = z.output<typeof findingsSchema>;
 
-export const unsearched: Fate = {
+export const unsearched: Progress = {
   trial: null,
   trials: 0,
   decided: 0,
@@ -76,9 +73,9 @@ export function readFindings(folder: string, fresh: Findings): Findings {
   );
 }
 
-/** Whether so many trials would tell no more than what is known. */
-export const isKnown = (fate: Fate, trials: number): boolean =>
-  fate.trial !== null || fate.trials >= trials;
+/** Whether a search of `trials` trials would add nothing. */
+export const isKnown = (progress: Progress, trials: number): boolean =>
+  progress.trial !== null || progress.trials >= trials;
 
 function parsed(file: string): Findings {
   try {

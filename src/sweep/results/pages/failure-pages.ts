@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { RunRecord } from '../../../kafka-suite/run/result.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
-import type { Prepared } from '../../run/conduct.ts';
+import type { Prepared } from '../../run/run-and-report.ts';
 import { Firsts } from '../../triage/firsts.ts';
 import type { TimeBudget } from '../../triage/time-budget.ts';
 import { replayFolder } from '../output.ts';
@@ -14,7 +14,7 @@ import { pageName } from './failure-file.ts';
 import { chosenForPages, pageFor, pageFromTrace } from './sweep-pages.ts';
 
 /** Pages of a sweep that nobody asked for: of its first distinct failures. */
-export const mostPagesUnasked = 3;
+export const defaultPageCount = 3;
 const mostPages = 20;
 
 const isAsked = (reporters: readonly OutputOf[]): boolean =>
@@ -62,7 +62,7 @@ export class FailurePages {
     const { traces, reproduce } = this.#swept;
     for (const [record, trace] of traces) {
       if (!this.#chosen.includes(record)) continue;
-      const { scenario } = this.#prepared.extents.find(
+      const { scenario } = this.#prepared.selections.find(
         (one) => one.scenario.name === record.scenario,
       )!;
       const about = { record, trace, reproduce: reproduce(record), summary: scenario.summary };
@@ -106,5 +106,5 @@ function chosen(reporters: readonly OutputOf[], { records, located }: Swept): Ru
   const firsts = new Firsts();
   return [...located, ...failed]
     .filter((record) => firsts.before(record) === null)
-    .slice(0, mostPagesUnasked);
+    .slice(0, defaultPageCount);
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { exhibitOf, exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
-import type { Fate, ShrunkFailure } from '../../../src/sweep/bugs/findings.ts';
-import { type MutationScore, museumPage, type Shown } from '../../../src/sweep/bugs/page.ts';
+import type { Progress, ShrunkFailure } from '../../../tools/bugs/findings.ts';
+import { cataloguePage, type MutationScore, type Shown } from '../../../tools/bugs/page.ts';
 
-const none: Fate = {
+const none: Progress = {
   trial: null,
   trials: 40,
   decided: 3,
@@ -14,7 +14,7 @@ const none: Fate = {
   varied: false,
 };
 
-const found = (trial: number, wallMs: number, varied = false): Fate => ({
+const found = (trial: number, wallMs: number, varied = false): Progress => ({
   ...none,
   trial,
   wallMs,
@@ -24,8 +24,8 @@ const found = (trial: number, wallMs: number, varied = false): Fate => ({
   scenario: 'swarm',
 });
 
-const shown = (id: string, drawn: Fate, hunted: Fate): Shown => ({
-  exhibit: exhibitOf(id)!,
+const shown = (id: string, drawn: Progress, hunted: Progress): Shown => ({
+  bug: exhibitOf(id)!,
   drawn,
   hunted,
 });
@@ -33,7 +33,7 @@ const shown = (id: string, drawn: Fate, hunted: Fate): Shown => ({
 const facts = { folder: 'scenarios/bugs', trials: 40, seed: 1, mutation: null, shrunk: [] };
 
 describe('the page of the museum', () => {
-  const page = museumPage(
+  const page = cataloguePage(
     [
       shown('KIP-101', found(8, 16_000), found(2, 4_000)),
       shown('KIP-98', found(3, 5_000), found(3, 5_000)),
@@ -88,7 +88,7 @@ describe('the page of the museum', () => {
       records: { before: 5_546, after: null },
     });
     const shrunk = [left('KIP-101', 1), left('KIP-98', 2), left('KIP-996', 7)];
-    const told = museumPage([], { ...facts, shrunk });
+    const told = cataloguePage([], { ...facts, shrunk });
     expect(told).toContain('The median result has\n2 faults and took 9 s.');
     expect(told).toContain(
       '| KIP-98 | `duplicate` | 22 → 2 | 5 546 → all | 78 | 9 | `replay swarm --bug KIP-98` |',
@@ -105,11 +105,11 @@ describe('the page of the museum', () => {
       hunt: { noticed: 6, of: 24 },
       either: { noticed: 20, of: 24 },
     };
-    const told = museumPage([], { ...facts, mutation });
+    const told = cataloguePage([], { ...facts, mutation });
     expect(told).toContain('--seed 11 --sample 24 --hunt-budget 60s');
     expect(told).toMatch(/tests: 18 of 24 \(75 %\);\nby a blind hunt of 60 s: 6 of 24 \(25 %\);/);
     expect(told).not.toContain('no meaning');
-    const aside = museumPage([], { ...facts, mutation: { ...mutation, setAside: 3 } });
+    const aside = cataloguePage([], { ...facts, mutation: { ...mutation, setAside: 3 } });
     expect(aside).toContain('3 more mutants are equivalent');
   });
 });

@@ -1,15 +1,12 @@
-/**
- * What is left of a failure that the museum's page tells of: its smallest plan, kept beside the
- * page, so that whoever reads it has it again within a second.
- */
+/** Shrinks a failure of the catalogue, and saves its smallest plan beside the page. */
 import { join } from 'node:path';
-import type { BasePlan } from '../../harness/scenario/plan.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
-import { writeAside } from '../files/write-aside.ts';
-import { reproduceCommand } from '../results/reproduce.ts';
-import { shrinkFailure } from '../shrink/shrink-failure.ts';
-import type { DescribedScenario } from '../workers/described.ts';
-import type { Crew } from '../workers/workers.ts';
+import type { BasePlan } from '../../src/harness/scenario/plan.ts';
+import type { Plan } from '../../src/kafka-suite/config/plan.ts';
+import { writeAside } from '../../src/sweep/files/write-aside.ts';
+import { reproduceCommand } from '../../src/sweep/results/reproduce.ts';
+import { shrinkFailure } from '../../src/sweep/shrink/shrink-failure.ts';
+import type { TrialRunner } from '../../src/sweep/trial/request.ts';
+import type { DescribedScenario } from '../../src/sweep/workers/described.ts';
 import type { ShrunkFailure } from './findings.ts';
 
 /** A trial that failed. */
@@ -19,7 +16,7 @@ export interface Broken {
   readonly seed: string;
   /** Null for the seed's own. */
   readonly plan: BasePlan | null;
-  /** The exhibit whose rules it ran under; null: the right ones. */
+  /** The injected bug, if any. */
   readonly bug: string | null;
 }
 
@@ -29,12 +26,12 @@ export const mostRuns = 120;
 const mostSeeds = 20;
 
 export class Shrinker {
-  readonly #workers: Crew;
+  readonly #workers: TrialRunner;
   /** Where smallest plans go. */
   readonly #folder: string;
   readonly #interrupted: AbortSignal;
 
-  constructor(workers: Crew, folder: string, interrupted: AbortSignal) {
+  constructor(workers: TrialRunner, folder: string, interrupted: AbortSignal) {
     this.#workers = workers;
     this.#folder = folder;
     this.#interrupted = interrupted;

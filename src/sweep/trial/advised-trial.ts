@@ -8,27 +8,27 @@ import type { TrialResult } from '../../kafka-suite/run/result.ts';
 import { breaks, failureOf, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import { redactFor } from '../credentials.ts';
 import { makeFolder } from '../files/make-folder.ts';
-import { pageTraceName, runFolder } from '../results/output.ts';
+import { pageTraceName } from '../results/output.ts';
 import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
 import { type AnyOptions, type AnyScenario, isKafka, isRealTime } from '../systems.ts';
-import type { Job, JobResult } from './job.ts';
 import { type TimedTrial, timedTrial } from './timed-trial.ts';
 
+/** What a sweep knows about the scenario's earlier failures. */
 export interface Advice {
   /** The failures of the scenario that have been replayed. */
   readonly known: readonly Signature[];
   /** Records source lines in the first run, so that a known failure needs no replay. */
   readonly callSites: boolean;
-  /** The results directory, if the replay of a new failure is to leave a trace for its page. */
+  /** The trial's folder, if the replay of a new failure is to leave a trace for its page. */
   readonly traceIn: string | null;
 }
 
-export async function sweepTrial(
+export async function advisedTrial(
   scenario: AnyScenario,
-  { seed, advice }: Pick<Job, 'seed' | 'advice'>,
+  seed: string,
   options: AnyOptions,
-): Promise<TimedTrial & Pick<JobResult, 'replay'>> {
-  if (advice === undefined) return timedTrial(scenario, seed, options, true);
+  { known, callSites, traceIn }: Advice,
+): Promise<TimedTrial> {
   // The first seed finds a plain bug, so it records everything and is printed without a replay.
   if (
     seed === '1' &&
@@ -40,8 +40,7 @@ export async function sweepTrial(
     const recorded = { ...options, callSites: true, brokerChecks: true };
     return { ...(await timedTrial(scenario, seed, recorded, true)), replay: { trace: null } };
   }
-  const { known, callSites, traceIn } = advice;
-  const folder = runFolder(traceIn ?? '', scenario.name, seed);
+  const folder = traceIn ?? '';
   let trace = null as TraceFile | null;
   const replayWith = (result: TrialResult): { trace?: TraceFile | null } | null => {
     const violations = [failureOf(result, scenario.mayBreak)!];

@@ -1,9 +1,9 @@
-/** The bug catalogue: what blind searches found of the museum's exhibits, and what they cannot. */
+/** The bug catalogue: which historical bugs blind searches found, and which no trial can detect. */
 
-import type { Exhibit } from '../../kafka-suite/bugs/exhibit.ts';
-import { exhibits } from '../../kafka-suite/bugs/registry.ts';
-import { propertyLabel } from '../../report/text/words.ts';
-import type { Fate, ShrunkFailure } from './findings.ts';
+import type { Exhibit } from '../../src/kafka-suite/bugs/exhibit.ts';
+import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
+import { propertyLabel } from '../../src/report/text/words.ts';
+import type { Progress, ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { shrunkSection } from './shrunk-table.ts';
 
@@ -25,9 +25,9 @@ export interface Share {
 }
 
 export interface Shown {
-  readonly exhibit: Exhibit;
-  readonly drawn: Fate;
-  readonly hunted: Fate;
+  readonly bug: Exhibit;
+  readonly drawn: Progress;
+  readonly hunted: Progress;
 }
 
 export interface PageFacts {
@@ -39,11 +39,11 @@ export interface PageFacts {
   readonly shrunk: readonly ShrunkFailure[];
 }
 
-export function museumPage(shown: readonly Shown[], facts: PageFacts): string {
+export function cataloguePage(shown: readonly Shown[], facts: PageFacts): string {
   const { trials, seed } = facts;
-  const open = shown.filter(({ exhibit }) => exhibit.coveredBy === undefined);
-  const covered = shown.filter(({ exhibit }) => exhibit.coveredBy !== undefined);
-  const unseen = exhibits.filter((exhibit) => exhibit.unseen !== undefined);
+  const open = shown.filter(({ bug }) => bug.coveredBy === undefined);
+  const covered = shown.filter(({ bug }) => bug.coveredBy !== undefined);
+  const unseen = exhibits.filter((bug) => bug.unseen !== undefined);
   return `# Bug catalogue
 
 Each entry is a bug that Kafka, one of its clients or another broker once had. Ordeal injects it by
@@ -77,13 +77,13 @@ const head = `
 `;
 
 function summary(shown: readonly Shown[], trials: number): string {
-  const told = (name: string, pick: (one: Shown) => Fate): string => {
-    const fates = shown.map(pick);
-    const found = fates.filter(({ trial }) => trial !== null);
+  const told = (name: string, pick: (one: Shown) => Progress): string => {
+    const byBug = shown.map(pick);
+    const found = byBug.filter(({ trial }) => trial !== null);
     const share = `${found.length} of ${shown.length} found${percent(found.length, shown.length)}`;
-    const middle = median(fates.map(({ trial }) => trial ?? Infinity));
+    const middle = median(byBug.map(({ trial }) => trial ?? Infinity));
     if (!Number.isFinite(middle)) return `${name}: ${share}, median beyond trial ${trials}.\n`;
-    const seconds = median(fates.map((one) => (one.trial === null ? Infinity : one.wallMs)));
+    const seconds = median(byBug.map((one) => (one.trial === null ? Infinity : one.wallMs)));
     return `${name}: ${share}, median at trial ${middle}, after ${secondsOf(seconds)}.\n`;
   };
   const drawn = told('Random', (one) => one.drawn);
@@ -110,8 +110,8 @@ const percent = (part: number, of: number): string =>
 
 const secondsOf = (ms: number): string => `${Math.round(ms / 1000)} s`;
 
-function row({ exhibit, drawn, hunted }: Shown, facts: PageFacts): string {
-  const { id, until, sentence, coveredBy, together } = exhibit;
+function row({ bug, drawn, hunted }: Shown, facts: PageFacts): string {
+  const { id, until, sentence, coveredBy, together } = bug;
   const what = [
     sentence,
     ...(coveredBy === undefined ? [] : [`Partly masked by the fix for ${coveredBy}.`]),
@@ -122,19 +122,19 @@ function row({ exhibit, drawn, hunted }: Shown, facts: PageFacts): string {
     .map((property) => `\`${propertyLabel(property)}\``)
     .join(', ');
   const cells = [id, until, what, cell(drawn), cell(hunted), broken];
-  return `| ${cells.join(' | ')} | ${again(exhibit, drawn, hunted, facts)} |\n`;
+  return `| ${cells.join(' | ')} | ${again(bug, drawn, hunted, facts)} |\n`;
 }
 
-const cell = (fate: Fate): string =>
-  fate.trial === null ? missed(fate) : `${fate.trial} (${secondsOf(fate.wallMs)})`;
+const cell = (progress: Progress): string =>
+  progress.trial === null ? missed(progress) : `${progress.trial} (${secondsOf(progress.wallMs)})`;
 
 /** Where it decided often, a checker is missing; where never, a fault or a workload. */
-export const missed = ({ trials, decided }: Fate): string =>
+export const missed = ({ trials, decided }: Progress): string =>
   `not in ${trials} (changed a decision in ${decided})`;
 
 /** The seed is enough unless a hunt varied the plan. */
-function again({ id }: Exhibit, drawn: Fate, hunted: Fate, { folder }: PageFacts): string {
-  const plain = [drawn, hunted].find((fate) => fate.trial !== null && !fate.varied);
+function again({ id }: Exhibit, drawn: Progress, hunted: Progress, { folder }: PageFacts): string {
+  const plain = [drawn, hunted].find((progress) => progress.trial !== null && !progress.varied);
   const { trial, scenario, seed } = plain ?? hunted;
   if (trial === null) return '';
   const plan = plain === undefined ? ` --plan ${folder}/${id}.json` : '';

@@ -1,13 +1,13 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { exhibitOf } from '../../../src/kafka-suite/bugs/registry.ts';
+import { Workers } from '../../../src/sweep/workers/workers.ts';
+import { Catalogue } from '../../../tools/bugs/catalogue.ts';
 import {
   type Findings,
   isKnown,
   keepFindings,
   readFindings,
-} from '../../../src/sweep/bugs/findings.ts';
-import { Tour } from '../../../src/sweep/bugs/tour.ts';
-import { Workers } from '../../../src/sweep/workers/workers.ts';
+} from '../../../tools/bugs/findings.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 
 const folder = new ScenarioFolder();
@@ -18,9 +18,12 @@ afterAll(() => {
 });
 
 const nothing = { trial: null, wallMs: 9_000, property: null, seed: null, scenario: null };
-const fate = { ...nothing, trials: 40, decided: 0, varied: false };
+const progress = { ...nothing, trials: 40, decided: 0, varied: false };
 const fresh: Findings = { seed: 1, searched: {}, shrunk: {} };
-const known: Findings = { ...fresh, searched: { 'KIP-101': { drawn: fate, hunted: fate } } };
+const known: Findings = {
+  ...fresh,
+  searched: { 'KIP-101': { drawn: progress, hunted: progress } },
+};
 
 describe('what was found in the museum', () => {
   it("is read back by a search of the same seed, and is no other one's", () => {
@@ -39,13 +42,13 @@ describe('what was found in the museum', () => {
   });
 
   it('is not searched for again, unless by more trials than found nothing', async () => {
-    expect(isKnown(fate, 41)).toBe(false);
-    expect(isKnown({ ...fate, trial: 7 }, 41)).toBe(true);
+    expect(isKnown(progress, 41)).toBe(false);
+    expect(isKnown({ ...progress, trial: 7 }, 41)).toBe(true);
     const place = { folder: folder.file('museum'), page: null, mutation: null, trials: 40 };
-    const tour = new Tour(workers, known, place, new AbortController().signal);
-    const asked = vi.spyOn(workers, 'ask');
-    await tour.searchFor([exhibitOf('KIP-101')!]);
-    await tour.shrink([exhibitOf('KIP-101')!]);
-    expect(asked.mock.calls.map(([, task]) => task)).toEqual(['describe']);
+    const catalogue = new Catalogue(workers, known, place, new AbortController().signal);
+    const asked = vi.spyOn(workers, 'request');
+    await catalogue.searchFor([exhibitOf('KIP-101')!]);
+    await catalogue.shrink([exhibitOf('KIP-101')!]);
+    expect(asked.mock.calls.map(([task]) => task)).toEqual(['describe']);
   });
 });

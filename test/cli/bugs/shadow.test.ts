@@ -3,8 +3,7 @@ import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
 import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type { KafkaOptions } from '../../../src/kafka-suite/run/experiment.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
-import { Dissent } from '../../../src/sweep/bugs/dissent.ts';
-import { rulesOf } from '../../../src/sweep/workers/timed-trial.ts';
+import { injectedRules, shadowRules } from '../../../src/sweep/trial/injected-bugs.ts';
 
 const short = scenario({
   name: 'short',
@@ -17,13 +16,18 @@ const short = scenario({
 const digestOf = async (options: KafkaOptions) =>
   (await runTrial(short, '1', options)).result.digest;
 
-it('asking exhibits changes no trial, and under one that never dissents it is the same', async () => {
-  const dissent = new Dissent(exhibits);
+it('shadow rules change no trial, and neither does a bug that changes no decision', async () => {
+  const deciding = new Set<string>();
+  const rules = shadowRules(
+    short,
+    exhibits.map(({ id }) => id),
+    deciding,
+  );
   const right = await digestOf({});
-  expect(await digestOf(dissent.rules)).toBe(right);
-  expect(dissent.ids).toContain('KIP-996');
-  expect(await digestOf(rulesOf('KIP-996'))).not.toBe(right);
-  const silent = exhibits.filter(({ id, rules }) => !dissent.ids.has(id) && 'replication' in rules);
+  expect(await digestOf(rules)).toBe(right);
+  expect(deciding).toContain('KIP-996');
+  expect(await digestOf(injectedRules('KIP-996'))).not.toBe(right);
+  const silent = exhibits.filter(({ id, rules }) => !deciding.has(id) && 'replication' in rules);
   expect(silent.length).toBeGreaterThan(3);
-  for (const { id } of silent) expect(await digestOf(rulesOf(id)), id).toBe(right);
+  for (const { id } of silent) expect(await digestOf(injectedRules(id)), id).toBe(right);
 });

@@ -1,10 +1,10 @@
-import { counted, grouped } from '../../report/format.ts';
-import { propertyLabel } from '../../report/text/words.ts';
+import { counted, grouped } from '../../src/report/format.ts';
+import { propertyLabel } from '../../src/report/text/words.ts';
 import type { ShrunkFailure } from './findings.ts';
 import { median } from './median.ts';
 import { mostRuns } from './shrunk.ts';
 
-/** The part of the museum's page that tells what of each failure matters. */
+/** The section of the catalogue about minimized failures. */
 export function shrunkSection(shrunk: readonly ShrunkFailure[]): string {
   if (shrunk.length === 0) return '';
   const faults = median(shrunk.map((one) => one.faults.after));

@@ -1,0 +1,56 @@
+/** The response of a trial that threw, stalled or lost its worker. */
+
+import { atSecond } from '../../report/format.ts';
+import { TaskFailed, WorkerLost, WorkerStalled } from '../workers/worker-process.ts';
+import type { NamedRequest, TrialResponse } from './request.ts';
+
+/** Rethrows any other error. */
+export function inconclusiveResponse(
+  { name, seed }: Pick<NamedRequest, 'name' | 'seed'>,
+  error: unknown,
+  wallMs: number,
+): TrialResponse {
+  const virtualUs = error instanceof WorkerStalled ? error.virtualUs : 0;
+  const { reason, internal } = causeOf(error);
+  return {
+    record: {
+      scenario: name,
+      seed,
+      verdict: 'inconclusive',
+      reason,
+      digest: '',
+      virtualMs: Math.max(0, Math.floor(virtualUs / 1000)),
+      events: 0,
+      points: {},
+      operations: { produced: 0, acknowledged: 0, consumed: 0 },
+      faults: [],
+      violations: [],
+      expected: null,
+      wallMs: Math.round(wallMs),
+      strikes: {},
+    },
+    difference: null,
+    failure: null,
+    isKept: false,
+    unsaved: null,
+    internal,
+    thrown: null,
+  };
+}
+
+/** `internal` is null if the user's code can be the cause. */
+function causeOf(error: unknown): { reason: string; internal: string | null } {
+  if (error instanceof WorkerStalled) {
+    const { message, virtualUs } = error;
+    const where = virtualUs < 0 ? 'before the trial began' : `at ${atSecond(virtualUs / 1000)}`;
+    return { reason: `${message}, ${where}: the trial was stopped`, internal: null };
+  }
+  if (error instanceof WorkerLost && /\((SIGABRT|SIGTRAP|code 13[34])\)/.test(error.message)) {
+    const reason = `${error.message}. The runtime aborts when its memory is used up: look for a service that allocates without end`;
+    return { reason, internal: null };
+  }
+  if (error instanceof WorkerLost) return { reason: error.message, internal: error.message };
+  if (error instanceof TaskFailed)
+    return { reason: `internal error: ${error.message}`, internal: error.stack ?? error.message };
+  throw error;
+}

@@ -1,0 +1,147 @@
+/** The worker's side of a trial request: loads the scenario, runs the trial, saves its files. */
+
+import { join } from 'node:path';
+import type { BasePlan } from '../../harness/scenario/plan.ts';
+import { recordOf, traceVersion } from '../../harness/trace/record.ts';
+import { realServers } from '../../processes/lock-step/servers.ts';
+import { traceLine } from '../../report/trace.ts';
+import type { TraceSink } from '../../sim/trace.ts';
+import { apacheKafkaIn } from '../apache-kafka.ts';
+import { redactFor } from '../credentials.ts';
+import { UsageError } from '../exit.ts';
+import { explorationPlan } from '../explore/plan.ts';
+import { planName, saveDigests, saveRun } from '../results/output.ts';
+import { loadPlan } from '../results/plan-file.ts';
+import { readResponses, responsesText } from '../results/responses-file.ts';
+import { openTraceFile, type TraceFile } from '../results/trace-file.ts';
+import { inFile, loadScenario, nameToGive } from '../scenarios.ts';
+import { candidateOptions } from '../shrink/start.ts';
+import type { AnyOptions, AnyScenario } from '../systems.ts';
+import { anyScenario, checkTrial, systemOf } from '../systems.ts';
+import { advisedTrial } from './advised-trial.ts';
+import { type Fact, type FinishedTrial, factsOf, failureIn } from './facts.ts';
+import { injectedRules, shadowRules } from './injected-bugs.ts';
+import type { TrialFiles, TrialRequest, TrialResponse } from './request.ts';
+import { timedTrial, type Watch } from './timed-trial.ts';
+
+/** Throws a UsageError for an invalid scenario or plan, or a trace that cannot be opened. */
+export async function runRequest<F extends Fact = never>(
+  request: TrialRequest<F>,
+  watch?: Watch,
+): Promise<TrialResponse<F>> {
+  const { seed, files, advice, traceEvent, facts = [] } = request;
+  const { file, scenario } = await scenarioOf(request);
+  const plan = await inFile(file, () => planOf(request, scenario));
+  const hasCoverage = facts.some((name) => name === 'reached' || name === 'features');
+  const coverage = hasCoverage ? systemOf(scenario).createCoverage() : null;
+  const decidingBugs = new Set<string>();
+  const eventLines: string[] = [];
+  const options: AnyOptions = {
+    plan,
+    watch,
+    coverage,
+    ...optionsOf(request, scenario, plan),
+    ...shadowRules(scenario, request.shadowBugs, decidingBugs),
+    ...(traceEvent !== undefined && { trace: eventSink(scenario, traceEvent, eventLines) }),
+  };
+  const trace = files?.trace === undefined ? null : openTrace(files.trace, scenario, seed);
+  try {
+    const { record, outcome, replay } = await inFile(file, () =>
+      advice
+        ? advisedTrial(scenario, seed, options, advice)
+        : timedTrial(scenario, seed, trace ? { ...options, trace } : options, request.locates),
+    );
+    const trial = { file, scenario, record, outcome, coverage, decidingBugs, eventLines };
+    const { thrown } = outcome;
+    return {
+      record,
+      replay,
+      ...save(trial, files, trace),
+      failure: failureIn(trial),
+      thrown: thrown === null ? null : redactFor(scenario)(thrown.stack ?? thrown.message),
+      internal: null,
+      difference: null,
+      ...factsOf(trial, facts),
+    };
+  } finally {
+    trace?.close();
+  }
+}
+
+async function scenarioOf({
+  scenario: given,
+  breaks,
+}: TrialRequest): Promise<{ file: string; scenario: AnyScenario }> {
+  const { file, scenario } =
+    typeof given === 'string'
+      ? await loadScenario(given)
+      : { file: given.name, scenario: anyScenario(given) };
+  return { file, scenario: breaks ? ({ ...scenario, breaks } as AnyScenario) : scenario };
+}
+
+/** Null if the seed generates the plan. */
+async function planOf(request: TrialRequest, scenario: AnyScenario): Promise<BasePlan | null> {
+  const { seed, planFile, explores } = request;
+  if (explores) return explorationPlan(scenario, seed, explores);
+  if (planFile == null) return request.plan ?? null;
+  const plan = loadPlan(planFile, scenario.name, seed);
+  await inFile(`--plan: ${planFile}`, async () => checkTrial(scenario, seed, { plan }));
+  return plan;
+}
+
+function optionsOf(
+  { options, explores, candidate, bug, kafka, planFile, files }: TrialRequest,
+  scenario: AnyScenario,
+  plan: BasePlan | null,
+): AnyOptions {
+  const recordDigests = files?.digests !== undefined;
+  // `--verify` uses the real servers, to show whether their responses repeat.
+  const recorded =
+    files?.trace === undefined || recordDigests
+      ? undefined
+      : readResponses([...(planFile ? [planFile] : []), join(files.folder, '..', planName)]);
+  return {
+    ...options,
+    recordDigests,
+    ...injectedRules(bug ?? null),
+    ...(recorded && { servers: { ...realServers, recorded } }),
+    ...(explores && { findsPoints: true }),
+    ...(candidate && candidateOptions(scenario, plan!, candidate.signature, candidate.survives)),
+    ...(kafka !== undefined && { apache: apacheKafkaIn(kafka) }),
+  };
+}
+
+function save(
+  { file, scenario, record, outcome }: FinishedTrial,
+  files: TrialFiles | undefined,
+  trace: TraceFile | null,
+): Pick<TrialResponse, 'isKept' | 'unsaved'> {
+  if (files?.digests !== undefined) saveDigests(files.digests, outcome.digests!);
+  const hasFailed = record.verdict !== 'pass' || record.violations.length > 0;
+  if (!(files?.keeps === 'all' || (files?.keeps === 'failed' && hasFailed)))
+    return { isKept: false, unsaved: null };
+  const { plan, nodeLogs, history } = outcome;
+  const redact = redactFor(scenario);
+  const responses =
+    record.verdict === 'fail' ? responsesText(outcome.responses, redact) : undefined;
+  const run = { file: nameToGive(file), record, plan, nodeLogs, responses };
+  const problem = saveRun(files.folder, run, history, redact);
+  const unsaved = trace?.close() ?? problem;
+  return { isKept: unsaved === null, unsaved };
+}
+
+function openTrace(path: string, scenario: AnyScenario, seed: string): TraceFile {
+  const header = { is: 'trace', version: traceVersion, scenario: scenario.name, seed } as const;
+  try {
+    return openTraceFile(path, header, redactFor(scenario));
+  } catch (error) {
+    throw new UsageError(`--trace: ${(error as Error).message}`);
+  }
+}
+
+/** Formats the trace entries of one event into `lines`. */
+const eventSink = (scenario: AnyScenario, event: number, lines: string[]): TraceSink => ({
+  write(entry) {
+    if (entry.event === event) lines.push(traceLine(redactFor(scenario)(recordOf(entry))));
+  },
+});

@@ -1,0 +1,88 @@
+/**
+ * `--verify` runs a seed again in another process, so that a dependence on the process shows as a
+ * difference. It compares the digest after each event, and the result.
+ */
+import { readFileSync, rmSync } from 'node:fs';
+import type { RunRecord, TrialResult } from '../../kafka-suite/run/result.ts';
+import type { Difference } from '../../report/reporter.ts';
+import { DigestRecording } from '../../sim/trace.ts';
+import type { AnyOutcome } from '../systems.ts';
+import type { TrialRequest, TrialRunner } from './request.ts';
+
+const mostLines = 5;
+/** Fields that a record adds to the result. */
+const ofRecord = ['wallMs', 'strikes'];
+
+/** Runs each request on `runner` and then on `other`. It must have `files.digests`. */
+export const verifying = (runner: TrialRunner, other: TrialRunner): TrialRunner => ({
+  count: runner.count,
+  async run(request) {
+    try {
+      const response = await runner.run(request);
+      return { ...response, difference: await verify(other, request, response.record) };
+    } finally {
+      rmSync(request.files!.digests!, { force: true });
+    }
+  },
+});
+
+/** `first` is the result of `request`. Null if the second run is the same. */
+export async function verify(
+  runner: TrialRunner,
+  { scenario, seed, planFile = null, bug = null, files }: TrialRequest,
+  first: RunRecord,
+): Promise<Difference | null> {
+  const path = files!.digests!;
+  const takeDigests = (): DigestRecording => {
+    const digests = DigestRecording.fromBytes(readFileSync(path));
+    rmSync(path);
+    return digests;
+  };
+  const before = { result: first, digests: takeDigests() };
+  // A trace switches the checks of the brokers on, and runs only the saved plan of a regression.
+  const wasTraced = files!.trace !== undefined;
+  const options = { brokerChecks: wasTraced, isExact: wasTraced };
+  const again = { scenario, seed, planFile, bug, options };
+  const { record, realServers } = await runner.run({
+    ...again,
+    locates: true,
+    facts: ['realServers'],
+    files: { folder: files!.folder, keeps: 'none', digests: path },
+  });
+  const difference = compare(before, { result: record, digests: takeDigests() });
+  if (difference === null) return null;
+  const real = realServers.join(', ');
+  let message = `${difference.message}${real && ` (the responses of the real server ${real} may be the cause)`}`;
+  if (difference.event !== null) {
+    const third = { ...again, traceEvent: difference.event };
+    const { eventLines } = await runner.run({ ...third, facts: ['eventLines'] });
+    const lines = eventLines.slice(0, mostLines).join('\n    ') || 'missing: the run ends earlier';
+    message += `; in a third run that event is\n    ${lines}`;
+  }
+  return { scenario: first.scenario, seed, message };
+}
+
+type Recorded = Pick<AnyOutcome, 'result' | 'digests'>;
+
+/** How two recorded runs of a seed differ: in their events, or only in their results. */
+export function compare(
+  first: Recorded,
+  second: Recorded,
+): { readonly event: number | null; readonly message: string } | null {
+  const event = first.digests!.firstDifference(second.digests!);
+  if (event !== null) {
+    const digests = `digest ${first.result.digest}, then ${second.result.digest}`;
+    return { event, message: `${digests}; the first event that differs is number ${event}` };
+  }
+  const fields = Object.entries(second.result)
+    .filter(([name, value]) => {
+      const other: unknown = first.result[name as keyof TrialResult];
+      return !ofRecord.includes(name) && JSON.stringify(value) !== JSON.stringify(other);
+    })
+    .map(([name]) => name);
+  if (fields.length === 0) return null;
+  return {
+    event: null,
+    message: `the events are the same, but these fields differ: ${fields.join(', ')}`,
+  };
+}
