@@ -18,7 +18,9 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const relativeImport = /(\bfrom\s*|\bimport\s*\(?\s*)(['"])(\.{1,2}\/[^'"\n]*)\.ts\2/g;
 
 export async function buildSources() {
-  const stale = ['src', 'scenarios', 'tools/bugs'].flatMap(staleFiles);
+  // Only `ordeal bugs --hunt` needs the tools, so a copy of the checkout may lack them.
+  const tools = existsSync(`${root}tools/bugs`) ? ['tools/bugs'] : [];
+  const stale = ['src', 'scenarios', ...tools].flatMap(staleFiles);
   if (stale.length === 0) return;
   const { transformSync } = (await import('@swc/wasm-typescript')).default;
   for (const { source, built, modified } of stale) {

@@ -49,7 +49,7 @@ const deterministicWings = [
 const free = [
   'src/sim/pump.ts',
   'src/sim/guard.ts',
-  'src/sim/doors.ts',
+  'src/sim/ambient.ts',
   'src/sim/bundled-site.ts',
   'src/base/zstd-codec.ts',
 ];

@@ -9,8 +9,8 @@ import type { RandomSource } from '../host/random.ts';
 import type { World } from '../sim/world.ts';
 import type { Channel } from './check/channel.ts';
 import type { BaseFinding, BaseReport, Check } from './check/check.ts';
-import type { Judge } from './check/judge.ts';
 import type { Promises } from './check/ledger.ts';
+import type { CheckRunner } from './check/runner.ts';
 import type { BaseFaultReport } from './faults/executor.ts';
 import type { FaultRules } from './faults/rules.ts';
 import type { TrialOptions } from './run/options.ts';
@@ -51,7 +51,7 @@ export interface TrialContext<
   channel<Events>(): Channel<Events>;
   readonly report: BaseReport;
   /** For a check that runs at a moment of the system's choice. */
-  readonly isolated: Judge<unknown>['isolated'];
+  readonly isolated: CheckRunner<unknown>['isolated'];
   /** When chaos began (−1 before), when all faults ended, and when the system was healthy again. */
   readonly times: Readonly<Record<'chaosUs' | 'healingUs' | 'calmUs', Micros>>;
   faultReports(): BaseFaultReport[];

@@ -3,16 +3,17 @@
  * timers, chance, network, files, processes or threads throws an EscapeError that names the call
  * site. In an event of a world, whoever calls is simulated code, also from a library. Outside of
  * one a library (or a test runner) has a life of its own, and only the project's code and a
- * scenario's are held; the wings that face the outside (`cli`, `real`, `report`) are always free.
+ * scenario's are held; the layers that face the outside (`cli`, `real`, `report`) are always free.
  *
  * Sockets, names and processes are sealed: the call is refused whoever makes it, and the run fails
  * even if the error is caught. That holds in each event, and at any time after `sealProcess`.
  *
- * What a runtime does not let be replaced stays open: see "What the guard cannot see" in
+ * What a runtime does not let be replaced stays open: see "Determinism" in
  * docs/limits.md. `--verify` finds what came through.
  */
+
+import { type AmbientApi, findAmbientApis, syncNamedImports } from './ambient.ts';
 import { unbundled } from './bundled-site.ts';
-import { type Door, findDoors, syncNamedImports } from './doors.ts';
 import { inSimulation, latestPumped } from './pump.ts';
 
 export class EscapeError extends Error {
@@ -33,7 +34,7 @@ export type GuardedPhase = 'trial' | 'loading';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 type Target = Record<string, unknown>;
-type Kind = Pick<Door, 'isFiles' | 'isSealed'>;
+type Kind = Pick<AmbientApi, 'isFiles' | 'isSealed'>;
 
 const clock: Kind = { isFiles: false, isSealed: false };
 
@@ -63,8 +64,8 @@ const facingOutside = [
   '../node-runtime/loader/disk-cache.',
 ].map((path) => pathOf(new URL(path, import.meta.url).href));
 
-/** The doors of this runtime, found once: later ones might be guards. */
-let doors: Door[] | null = null;
+/** The APIs of this runtime, found once: later ones might be guards. */
+let apis: AmbientApi[] | null = null;
 let undo: (() => void)[] = [];
 const phases: GuardedPhase[] = [];
 
@@ -80,7 +81,7 @@ export function sealProcess(isSealed: boolean): void {
   isProcessSealed = isSealed;
   if (!isSealed || hasSealedDoors) return;
   hasSealedDoors = true;
-  for (const door of allDoors()) if (door.isSealed) close(door);
+  for (const api of ambientApis()) if (api.isSealed) close(api);
   syncNamedImports();
 }
 
@@ -104,20 +105,20 @@ export function installGuard(phase: GuardedPhase = 'trial'): () => void {
   };
 }
 
-function allDoors(): Door[] {
+function ambientApis(): AmbientApi[] {
   // Recognizing this file's frames may read its chunk, which a check cannot do without recursion.
-  if (doors === null) nearestCaller(unmapped);
-  doors ??= findDoors();
-  return doors;
+  if (apis === null) nearestCaller(unmapped);
+  apis ??= findAmbientApis();
+  return apis;
 }
 
-function close(door: Door): () => void {
-  const { target, key, name } = door;
-  return replace(target, key, guarded(target[key] as AnyFunction, target, name, door));
+function close(api: AmbientApi): () => void {
+  const { target, key, name } = api;
+  return replace(target, key, guarded(target[key] as AnyFunction, target, name, api));
 }
 
 function closeDoors(): void {
-  undo = allDoors().map(close);
+  undo = ambientApis().map(close);
   undo.push(replace(globalThis as unknown as Target, 'Date', guardedDate(Date)));
   syncNamedImports();
 }
@@ -201,7 +202,7 @@ function isFree(site: string | null): boolean {
 }
 
 const facesOutside = (site: string): boolean =>
-  facingOutside.some((wing) => unbundled(site).startsWith(wing));
+  facingOutside.some((layer) => unbundled(site).startsWith(layer));
 
 type StackFormat = typeof Error.prepareStackTrace;
 

@@ -1,6 +1,6 @@
 import type { Micros } from '../base/ids.ts';
 import { mark } from '../base/mark.ts';
-import type { EventKind, Kernel, KernelEvent, Mortal } from './kernel.ts';
+import type { EventKind, EventOwner, Kernel, KernelEvent } from './kernel.ts';
 
 /**
  * One incarnation of code on a machine, as far as events are concerned. Every event that runs its
@@ -12,7 +12,7 @@ export const gateOpen = 0;
 const gateDeferring = 1;
 const gateEnded = 2;
 
-export class SimProcess implements Mortal {
+export class SimProcess implements EventOwner {
   /**
    * Number of this incarnation, unique in its world; it marks the process's events in the digest.
    */
@@ -21,7 +21,7 @@ export class SimProcess implements Mortal {
   readonly kernel: Kernel;
   readonly #effects: { eventsDeferred: number };
   gate = gateOpen;
-  onRejection: Mortal['onRejection'] = null;
+  onRejection: EventOwner['onRejection'] = null;
   onRejectionHandled?: (promise: unknown) => void;
   /** Virtual time up to which a disk call holds the process up; Infinity while the disk stalls. */
   blockedUntil: Micros = 0;

@@ -8,15 +8,15 @@ import { type Pumped, pump } from './pump.ts';
 import { type DigestRecording, eventKindNames, type TraceFact, type TraceSink } from './trace.ts';
 
 /**
- * The kernel orders events by (virtual time, tie-break, sequence) and runs them one by one: an
- * event, all microtasks it caused, the hooks that watch events, then the next. Virtual time stands
- * still inside an event. It knows no machines: an event is a kind (code and description), the
- * number of its owner, and two values. Every event is folded into the digest: its time, kind, owner
- * and sequence, which says what act of scheduling it goes back to; what it brings, its kind folds.
- * An exception that an event lets through stops the run.
+ * The event loop of the simulation. It orders events by virtual time, a random tie-break and their
+ * sequence number, and runs one at a time: the event, then its microtasks, then `onEvent`. Virtual
+ * time does not advance during an event. An uncaught exception of an event stops the run.
+ *
+ * The kernel knows no machines. An event has a kind, the number of its owner and two values. The
+ * kernel adds its time, kind, owner and sequence number to the digest, and its kind adds its data.
  */
 export interface EventKind {
-  /** Folded into the digest; unique, in 0..15. */
+  /** Part of the digest; unique, in 0..15. */
   readonly id: number;
   readonly run: (event: KernelEvent) => void;
   /** For the trace only. */
@@ -28,11 +28,11 @@ export interface EventDescription {
   readonly what: string;
 }
 
-/** Who owns events: something that may end, as processes do. */
-export interface Mortal {
+/** A simulated process. */
+export interface EventOwner {
   readonly ended: boolean;
   readonly machine: string;
-  /** Takes what nobody handled; null: it fails the run. */
+  /** Receives unhandled rejections and exceptions. If null, they fail the run. */
   readonly onRejection: ((reason: unknown, wasThrown?: boolean, promise?: unknown) => void) | null;
   readonly onRejectionHandled?: (promise: unknown) => void;
 }
@@ -45,11 +45,11 @@ export class KernelEvent implements Timer {
   subject: unknown;
   payload: unknown;
   readonly owner: number;
-  /** For its kind to use, as a timer does for the local time it is due. */
+  /** Free for its kind to use. A timer stores its deadline on the machine's clock. */
   due = 0;
-  /** The how many-eth thing that was scheduled it is; as int32. */
+  /** The number of events that were scheduled before it, as an int32. */
   sequence = 0;
-  /** Whether it lies in the kernel's heap. */
+  /** Whether it is in the kernel's heap. */
   queued = true;
   readonly #kernel: Kernel;
 
@@ -84,18 +84,18 @@ export class Kernel implements Pumped {
   /** Events run so far. */
   events = 0;
   failure: Error | null = null;
-  /** The machine whose process threw; null where it was none. */
+  /** The machine whose process threw, if any. */
   failedOn: string | null = null;
   /** Runs after each event and its microtasks. */
   onEvent: (() => void) | null = null;
   trace: TraceSink | null = null;
   recording: DigestRecording | null = null;
   /**
-   * Whose code runs now; null: the world's. Exceptions of code whose owner has ended do not count.
+   * The process whose code is running, if any. Exceptions of an ended process are ignored.
    */
-  current: Mortal | null = null;
+  current: EventOwner | null = null;
   readonly digest = new Digest();
-  /** Most events are due soon. In a heap of their own they need not pass all waiting timeouts. */
+  /** Most events are due soon. A separate heap keeps them apart from the many pending timeouts. */
   readonly #near = new TimeHeap<KernelEvent>();
   readonly #far = new TimeHeap<KernelEvent>();
   readonly #ties: RandomStream | null;
@@ -104,15 +104,15 @@ export class Kernel implements Pumped {
   #limit: Micros = 0;
   #condition: () => boolean = noCondition;
   #unfinished = false;
-  /** What is left to do in this event when its microtasks are done. */
-  #soon: { readonly owner: Mortal; readonly callback: () => void }[] = [];
+  /** The callbacks that run after this event's microtasks, such as those of `nextTick`. */
+  #soon: { readonly owner: EventOwner; readonly callback: () => void }[] = [];
   #hasSoon = false;
   #running = false;
+  /** Counts the properties that events exercise. */
   risks: RiskCounter | null = null;
 
   /**
-   * `ties`: events of the same time run in the order of draws from it; null: in the order of
-   * scheduling.
+   * `ties` orders simultaneous events at random. If null, they run in the order of scheduling.
    */
   constructor(ties: RandomStream | null) {
     this.#ties = ties;
@@ -131,7 +131,7 @@ export class Kernel implements Pumped {
     return Math.min(this.#near.minTime, this.#far.minTime);
   }
 
-  /** Schedules an event at `time`, which must be an integer and not lie before now. */
+  /** Schedules an event at `time`, which must be an integer and not be in the past. */
   at(
     time: Micros,
     kind: EventKind,
@@ -144,7 +144,7 @@ export class Kernel implements Pumped {
     return event;
   }
 
-  /** Schedules an event object anew that has left the heap. */
+  /** Reuses an event that has left the heap. */
   again(time: Micros, event: KernelEvent, kind: EventKind): void {
     event.kind = kind;
     event.queued = true;
@@ -162,7 +162,7 @@ export class Kernel implements Pumped {
     this.#running = false;
   }
 
-  /** Called by the pump: finishes the event before, then takes and runs the next. */
+  /** Finishes the previous event and runs the next. `pump` calls it once for each macrotask. */
   step(): boolean {
     countRisksIn(this.risks);
     if (this.#hasSoon) {
@@ -190,13 +190,13 @@ export class Kernel implements Pumped {
     }
   }
 
-  /** Runs within this event, when its microtasks are done and the owner still lives. */
-  soon(owner: Mortal, callback: () => void): void {
+  /** Runs within this event, after its microtasks, unless the owner has ended. */
+  soon(owner: EventOwner, callback: () => void): void {
     this.#hasSoon = true;
     this.#soon.push({ owner, callback });
   }
 
-  /** Whether what runs now wants to hear of its rejections before the next event. */
+  /** Whether the running process must receive its rejections before the next event. */
   get awaitsRejections(): boolean {
     const current = this.current;
     return current !== null && current.onRejection !== null && !current.ended;
@@ -213,19 +213,19 @@ export class Kernel implements Pumped {
     else this.#guarded(() => current.onRejection?.(reason, wasThrown, promise));
   }
 
-  /** Stops the run. The first failure stays, and is of the process whose event it is. */
-  fail(reason: unknown, failed: Mortal | null = this.current): void {
+  /** Stops the run. Only the first failure is kept, with the process that was running. */
+  fail(reason: unknown, failed: EventOwner | null = this.current): void {
     if (this.failure !== null) return;
     this.failure = reason instanceof Error ? reason : new Error(`thrown: ${String(reason)}`);
     this.failedOn = failed?.machine ?? null;
   }
 
-  /** An entry of the trace beside the events' own. Callers look first whether there is a trace. */
+  /** Adds an entry to the trace. Callers check first that there is one, to save the allocation. */
   tell(machine: string, fact: TraceFact): void {
     this.trace?.write({ event: this.events, time: this.now, machine, fact });
   }
 
-  /** Told by an event that it was cancelled while in the heap. */
+  /** Called when a queued event is cancelled. Compacts the heaps if most events are. */
   onCancelled(): void {
     this.#cancelled++;
     if (this.#cancelled < compactAbove || this.#cancelled < this.pending) return;
@@ -281,7 +281,7 @@ export class Kernel implements Pumped {
     trace.write({ event: this.events, time: this.now, machine, fact });
   }
 
-  /** After an event and its microtasks. False when the run stops here. */
+  /** After an event and its microtasks. Returns false if the run stops here. */
   #finish(): boolean {
     this.#unfinished = false;
     if (this.failure === null) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Channel } from '../../src/harness/check/channel.ts';
-import { Judge } from '../../src/harness/check/judge.ts';
+import { CheckRunner } from '../../src/harness/check/runner.ts';
 import { hunt, property, trial } from '../../src/index.ts';
 import { outcomeOf } from '../../src/sweep/explain/explain-failure.ts';
 import { scenario } from '../../src/sweep/systems.ts';
@@ -20,7 +20,7 @@ const base = {
 describe('a check that throws', () => {
   it('is disabled, and the checks before and after it see every event', () => {
     const events = new Channel<{ tick: number }>();
-    const judge = new Judge(events);
+    const judge = new CheckRunner(events);
     const seen: string[] = [];
     for (const name of ['a', 'b', 'c']) {
       const see = (what: unknown): void => {

@@ -35,14 +35,14 @@ type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
 export class Ledger implements RiskCounter {
   /** If absent, every property is guaranteed. */
-  promises: Promises | undefined;
+  guarantees: Promises | undefined;
   readonly #exercised = new Map<string, Mutable<Exercised>>();
   readonly #anomalies = new Map<string, Mutable<Anomalies>>();
 
   risk(property: { readonly name: string }, place: RiskPlace | undefined): void {
     const counts = this.#countsOf(property.name);
     counts.times++;
-    if (this.promises?.isGuaranteed(property, place) ?? true) counts.guaranteed++;
+    if (this.guarantees?.isGuaranteed(property, place) ?? true) counts.guaranteed++;
   }
 
   skip(property: { readonly name: string }, excuse: string): void {
@@ -51,7 +51,7 @@ export class Ledger implements RiskCounter {
   }
 
   mark(name: string): void {
-    const property = this.promises?.markedRisks.get(name);
+    const property = this.guarantees?.markedRisks.get(name);
     if (property !== undefined) this.risk(property, undefined);
   }
 

@@ -104,7 +104,7 @@ export class FaultExecutor {
   }
 
   /** Strikes at once, between two events, unless it is withheld. */
-  strikeByHand(id: number, planned: BaseFault): void {
+  injectManually(id: number, planned: BaseFault): void {
     this.#due(id, this.#rules.complete(planned));
   }
 

@@ -4,15 +4,15 @@ import type { Micros } from '../../base/ids.ts';
 import { atRisk, countRisksIn } from '../../base/mark.ts';
 import { microsToMs } from '../../base/time.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
-import type { BaseViolation } from '../check/check.ts';
 import { unhandledException } from '../check/properties.ts';
 import type { BasePlan } from '../scenario/plan.ts';
 import { Inconclusive } from '../system.ts';
 import { runPhases } from './phases.ts';
-import type { BaseResult, BaseViolationReport } from './result.ts';
+import type { BaseResult } from './result.ts';
 import { describeFailedCheck } from './result.ts';
-import { EndsEarly, type Trial } from './trial.ts';
+import { EndedEarly, type Trial } from './trial.ts';
 import { verdictOf } from './verdict.ts';
+import { reportOf } from './violation-report.ts';
 
 export interface BaseOutcome {
   readonly result: BaseResult;
@@ -41,26 +41,26 @@ async function whyUnfinished(trial: Trial): Promise<string | null> {
     return null;
   } catch (error) {
     if (error instanceof Inconclusive) return error.message;
-    if (error instanceof EndsEarly) return null;
+    if (error instanceof EndedEarly) return null;
     throw error;
   }
 }
 
 function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
-  const { system, scenario, seed, world, judge, running } = trial;
+  const { system, scenario, seed, world, checks, running } = trial;
   const faults = trial.faultReports();
   if (faults.some(({ tookEffect }) => tookEffect)) atRisk(unhandledException);
-  if (world.failure === null && !trial.isEnough) judge.finish();
+  if (world.failure === null && !trial.canStop) checks.finish();
   trial.options.coverage?.faults(faults, running.faults);
   trial.options.coverage?.points(world.points.held);
-  const { exercised, anomalies } = judge.ledger;
+  const { exercised, anomalies } = checks.ledger;
   trial.options.coverage?.properties(exercised);
-  const { violations, failedChecks, firstError } = judge;
+  const { violations, failedChecks, firstError } = checks;
   const { operations, whyUnchecked, extra } = running.summarize();
   const labelOf = system.labelOf ?? String;
   const failures = failedChecks.map((one) => describeFailedCheck(one, labelOf));
   const reason = unfinished ?? (failures.join('; ') || null);
-  const { breaks: expected = null, mayBreak: known } = scenario;
+  const { breaks: expected = null, mayBreak } = scenario;
   return {
     plan: trial.plan,
     digests: trial.digests,
@@ -69,7 +69,7 @@ function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
     result: {
       scenario: scenario.name,
       seed,
-      ...verdictOf({ violations, expected, known, reason, whyUnchecked, labelOf }),
+      ...verdictOf({ violations, expected, mayBreak, reason, whyUnchecked, labelOf }),
       digest: world.digest,
       virtualMs: microsToMs(world.now),
       events: world.events,
@@ -84,12 +84,4 @@ function conclude(trial: Trial, unfinished: string | null): BaseOutcome {
       expected,
     },
   };
-}
-
-function reportOf(violation: BaseViolation, { system, judge }: Trial): BaseViolationReport {
-  const { property, about, subject, atUs, evidence, brokeWith } = violation;
-  const report = { property, about, subject, at: microsToMs(atUs), evidence, brokeWith };
-  if (system.builtInProperties.includes(property)) return report;
-  const defined = judge.propertyOf(property);
-  return { ...report, words: { sentence: defined.sentence, said: defined.say(about as never) } };
 }

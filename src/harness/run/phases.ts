@@ -1,14 +1,14 @@
-/** The phases of a trial: set-up, warm-up, chaos, healing, calm and the final reading. */
+/** The phases of a trial: set-up, warm-up, chaos, healing, steady state and final audit. */
 
 import { atRisk } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
 import { converges } from '../check/properties.ts';
 import { pointSettings } from '../scenario/plan.ts';
 import type { PhaseName } from '../trace/record.ts';
-import { playOn, strikeAsPlanned } from './hand.ts';
+import { injectManualFaults } from './manual-faults.ts';
 import { healthStepUs, type Trial } from './trial.ts';
 
-/** Throws Inconclusive, or EndsEarly. */
+/** Throws Inconclusive, or EndedEarly. */
 export async function runPhases(trial: Trial): Promise<void> {
   const { running, scenario, world, faults } = trial;
   const begin = (phase: PhaseName): void => {
@@ -28,6 +28,7 @@ export async function runPhases(trial: Trial): Promise<void> {
   begin('healing');
   faults.endAll();
   trial.markTime('healingUs');
+  // No delay point is active from here on.
   world.points.use([]);
   if (running.whyUnhealthy() !== null) atRisk(converges);
   await trial.awaitHealth('healing', running.onHealing?.());
@@ -43,12 +44,11 @@ export async function runPhases(trial: Trial): Promise<void> {
 }
 
 async function chaos(trial: Trial): Promise<void> {
-  const { world, faults, options } = trial;
+  const { world, faults } = trial;
   trial.markTime('chaosUs');
   world.points.use(pointSettings(trial.plan.points ?? []));
   faults.begin(trial.plan.faults);
-  await strikeAsPlanned(trial);
-  if (options.hand) await playOn(trial, options.hand);
+  await injectManualFaults(trial);
   const { plan, scenario, times } = trial;
   const ends = plan.faults.map((fault) => fault.atMs + fault.durationMs);
   const chaosMs = plan.phases?.chaosMs ?? scenario.phases.chaosMs;

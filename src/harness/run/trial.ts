@@ -10,8 +10,8 @@ import { SimRandom } from '../../sim/random.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
 import { World } from '../../sim/world.ts';
 import { Channel } from '../check/channel.ts';
-import { Judge } from '../check/judge.ts';
 import { converges, unhandledException } from '../check/properties.ts';
+import { CheckRunner } from '../check/runner.ts';
 import type { BaseFaultReport } from '../faults/executor.ts';
 import { FaultExecutor } from '../faults/executor.ts';
 import type { BasePlan } from '../scenario/plan.ts';
@@ -21,8 +21,8 @@ import { latencyOf } from '../scenario/scenario.ts';
 import type { Running, System, TrialContext } from '../system.ts';
 import type { TrialOptions } from './options.ts';
 
-/** The trial ends here, and is judged by what is known: code threw, or enough was seen. */
-export class EndsEarly extends Error {}
+/** Ends a trial before its last phase: simulated code threw, or the verdict is already known. */
+export class EndedEarly extends Error {}
 
 /** How often a trial checks whether the system is healthy. */
 export const healthStepUs = secondsToMicros(0.5);
@@ -35,13 +35,14 @@ export class Trial implements TrialContext {
   readonly world: World;
   readonly digests: DigestRecording | null;
   readonly #events = new Channel<Record<string, never>>();
-  readonly judge = new Judge(this.#events);
-  readonly report = this.judge.report;
-  readonly isolated = this.judge.isolated;
+  readonly checks = new CheckRunner(this.#events);
+  readonly report = this.checks.report;
+  readonly isolated = this.checks.isolated;
   readonly running: Running;
   readonly faults: FaultExecutor;
   readonly #times = { chaosUs: -1, healingUs: Infinity, calmUs: Infinity };
   #plan: BasePlan;
+  /** For `explain`: the moment at which all faults end and the randomness changes. */
   #future: TrialOptions['future'];
 
   constructor(system: System, scenario: BaseScenario, seed: string, options: TrialOptions = {}) {
@@ -58,9 +59,10 @@ export class Trial implements TrialContext {
     this.seed = seed;
     this.options = options;
     this.#future = options.future;
-    const { chance } = this.#plan;
+    // A plan can change the world's randomness without changing the seed.
+    const { chance: variant } = this.#plan;
     this.world = new World({
-      seed: chance === undefined ? worldSeed : `${worldSeed}/${chance}`,
+      seed: variant === undefined ? worldSeed : `${worldSeed}/${variant}`,
       tieBreak: 'random',
       splitWrites: true,
       trace: options.trace ?? null,
@@ -68,12 +70,12 @@ export class Trial implements TrialContext {
     });
     this.digests = options.recordDigests === true ? this.world.recordDigests() : null;
     this.running = system.create(this, options);
-    this.judge.ledger.promises = this.running.promises;
-    this.world.countRisksIn(this.judge.ledger);
+    this.checks.ledger.guarantees = this.running.promises;
+    this.world.countRisksIn(this.checks.ledger);
     this.faults = new FaultExecutor(this.running.faults);
     const trigger = (event: never): void => this.faults.observe(event);
     this.#events.subscribe((kind) => (this.running.faults.canTrigger(kind) ? trigger : undefined));
-    for (const check of this.running.checks) this.judge.add(check);
+    for (const check of this.running.checks) this.checks.add(check);
     options.watch?.(
       () => this.world.now,
       (reason) => this.world.end(reason),
@@ -105,14 +107,14 @@ export class Trial implements TrialContext {
     return this.faults.reports();
   }
 
-  /** Whether the trial has shown what it was run for. */
-  get isEnough(): boolean {
+  /** Whether the trial cannot pass any more, or has the violation that `until` names. */
+  get canStop(): boolean {
     const { until = null } = this.options;
     if (this.running.isHopeless?.() === true) return true;
     if (until === null) return false;
     return until === 'anything'
-      ? this.judge.hasFoundCause(this.scenario.mayBreak, this.world.now)
-      : this.judge.hasFound(until);
+      ? this.checks.hasFoundCause(this.scenario.mayBreak, this.world.now)
+      : this.checks.hasFound(until);
   }
 
   get #mayEndEarly(): boolean {
@@ -128,12 +130,12 @@ export class Trial implements TrialContext {
       this.faults.endAll();
     }
     if (!this.#mayEndEarly) await this.world.runUntil(time);
-    else await this.world.runWhile(() => !this.isEnough, time);
+    else await this.world.runWhile(() => !this.canStop, time);
     this.#endEarly();
   }
 
   async runWhile(condition: () => boolean, limit: Micros): Promise<void> {
-    const isWanted = this.#mayEndEarly ? () => condition() && !this.isEnough : condition;
+    const isWanted = this.#mayEndEarly ? () => condition() && !this.canStop : condition;
     await this.world.runWhile(isWanted, limit);
     this.#endEarly();
   }
@@ -155,7 +157,7 @@ export class Trial implements TrialContext {
   #endEarly(): void {
     const { failure, failedOn, now: atUs } = this.world;
     if (failure === null) {
-      if (this.isEnough) throw new EndsEarly();
+      if (this.canStop) throw new EndedEarly();
       return;
     }
     if (failedOn === null || this.#events.hasFailed || failure instanceof EscapeError) {
@@ -166,6 +168,6 @@ export class Trial implements TrialContext {
     const about = { machine: failedOn, message: `${name}: ${message}` };
     const thrown = { is: 'exception', atUs, machine: failedOn, name, message } as const;
     this.report(unhandledException, { about, atUs, evidence: [thrown] });
-    throw new EndsEarly();
+    throw new EndedEarly();
   }
 }

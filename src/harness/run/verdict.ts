@@ -4,7 +4,7 @@ export interface VerdictInput {
   readonly violations: readonly { readonly property: string }[];
   /** The property that must be violated, and those that may be. */
   readonly expected: string | null;
-  readonly known: readonly string[];
+  readonly mayBreak: readonly string[];
   /** Why the trial did not finish or a check did not run; null if all did. */
   readonly reason: string | null;
   /** Why the checks saw too little; null if they saw enough. */
@@ -14,9 +14,9 @@ export interface VerdictInput {
 
 /** The verdict of a finished trial, with a reason if the violations do not explain it. */
 export function verdictOf(trial: VerdictInput): Pick<BaseResult, 'verdict' | 'reason'> {
-  const { violations, expected, known, reason, whyUnchecked, labelOf } = trial;
+  const { violations, expected, mayBreak, reason, whyUnchecked, labelOf } = trial;
   const unexpected = violations.find(
-    ({ property }) => property !== expected && !known.includes(property),
+    ({ property }) => property !== expected && !mayBreak.includes(property),
   );
   if (unexpected !== undefined) {
     const why =

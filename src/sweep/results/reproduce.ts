@@ -3,7 +3,7 @@ import { commandWords, runtime } from '../self.ts';
 
 /**
  * The command that runs a seed again, with its plan if that was kept; `scenario` and
- * `outputDirectory` as the user gave them; `bug`: the exhibit by whose rules it decides.
+ * `outputDirectory` as the user gave them; `bug`: the injected bug.
  */
 export function reproduceCommand(
   scenario: string,

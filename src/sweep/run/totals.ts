@@ -55,7 +55,7 @@ export class Totals {
     if (record.verdict === 'fail' || difference !== null || internal !== null) this.failed++;
   }
 
-  /** Ends a scenario whose first trials were all inconclusive, which other seeds will not change. */
+  /** Ends a scenario whose first trials were all inconclusive, as later ones will be too. */
   bailIfInconclusive(scenario: string): void {
     const own = this.records.filter((one) => one.scenario === scenario);
     if (own.length >= 3 && own.every(({ verdict }) => verdict === 'inconclusive'))

@@ -65,8 +65,9 @@ export interface NamedRequest extends TrialRequest {
 }
 
 /** The journal of `--resume` stores these. */
-export type TrialResponse<F extends Fact = never> = Partial<Facts> &
-  Pick<Facts, F> & {
+export type TrialResponse<F extends Fact = never> = {
+  readonly [Name in Fact]?: Facts[Name] | undefined;
+} & Pick<Facts, F> & {
     readonly record: RunRecord;
     /** Null unless the verdict is `fail`. */
     readonly failure: Failure | null;

@@ -102,14 +102,14 @@ it.each([
   const found = new Failures();
   found.add({ record: failed, failure: { plan, signature: { property: 'p', shape: 'a' } } });
   let asked = 0;
-  const ask = async () => ({ signature: null, asked: asked++ });
+  const run = async () => ({ start: { signature: null }, asked: asked++ });
   const failures = await triageFailures(found.all, {
     folder: join(root, `budget-${leftMs}`),
     known: [],
     commit: 'abc',
     shrinks: true,
     time: new TimeBudget(leftMs, () => 0),
-    workers: { ask },
+    workers: { run },
     scenarios: new Map([['chaos', chaos]]),
     interrupted: new AbortController().signal,
     onWarning: expect.fail,

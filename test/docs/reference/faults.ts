@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { kafkaPoints } from '../../../src/kafka/points.ts';
+import { currentName } from '../../../src/kafka-suite/faults/aliases.ts';
 import { commonFields } from '../../../src/kafka-suite/faults/fields.ts';
 import { faultKinds, serviceFaultKinds } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
@@ -21,7 +22,10 @@ export function faultsParts(sources: Sources): Parts {
   const input = sources.exportedType('src/kafka-suite/faults/registry.ts', 'FaultInput');
   const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
   const subjects = ['partitions', 'nodes', 'voters', 'groups', 'transactions', 'services'] as const;
-  const events = subjects.map((subject) => [subject, sightsOf(subject).map(code).join(', ')]);
+  const events = subjects.map((subject) => [
+    subject,
+    sightsOf(subject).map(currentName).map(code).join(', '),
+  ]);
   return {
     fields: fieldTable(common, ({ path }) => sources.commentAt(input, path)),
     count: String(faultKinds.length + serviceFaultKinds.length),

@@ -3,7 +3,7 @@
 import type { Micros, NodeId } from '../../../src/base/ids.ts';
 import { countRisksIn } from '../../../src/base/mark.ts';
 import { Channel } from '../../../src/harness/check/channel.ts';
-import { Judge as HarnessJudge } from '../../../src/harness/check/judge.ts';
+import { CheckRunner } from '../../../src/harness/check/runner.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { caseOf, createChecks } from '../../../src/kafka-suite/checks/all.ts';
 import type { Case, OwnJudging, Violation } from '../../../src/kafka-suite/checks/contract.ts';
@@ -29,7 +29,7 @@ export interface JudgeOptions
 
 export class Judge {
   readonly #events = new Channel<KafkaEvents>();
-  readonly #judge = new HarnessJudge(this.#events);
+  readonly #judge = new CheckRunner(this.#events);
   readonly #model: ClusterModel;
   readonly #guarantees: Guarantees;
   readonly #atRest: () => void;

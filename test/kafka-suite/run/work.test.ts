@@ -4,7 +4,7 @@ import groupSteady from '../../../scenarios/group-steady.ts';
 import kafkajsChaos from '../../../scenarios/kafkajs-chaos.ts';
 import reference from '../../../scenarios/reference.ts';
 import { handlerOf } from '../../../src/harness/check/channel.ts';
-import { Judge } from '../../../src/harness/check/judge.ts';
+import { CheckRunner } from '../../../src/harness/check/runner.ts';
 import { execute } from '../../../src/harness/run/execute.ts';
 import { Trial } from '../../../src/harness/run/trial.ts';
 import { kafka } from '../../../src/kafka-suite/system.ts';
@@ -41,9 +41,9 @@ it('does the same amount of work in the trial of a service', async ({ onTestFini
       calls[what]++;
       act(event);
     });
-  const [{ add }, { set }] = [Judge.prototype, ProcessTimers.prototype];
+  const [{ add }, { set }] = [CheckRunner.prototype, ProcessTimers.prototype];
   onTestFinished(() => vi.restoreAllMocks());
-  vi.spyOn(Judge.prototype, 'add').mockImplementation(function ({ on = {}, ...check }) {
+  vi.spyOn(CheckRunner.prototype, 'add').mockImplementation(function ({ on = {}, ...check }) {
     add.call(this, { ...check, on: (kind) => counted('checks', handlerOf(on, kind)) });
   });
   vi.spyOn(ProcessTimers.prototype, 'set').mockImplementation(function (timeout) {

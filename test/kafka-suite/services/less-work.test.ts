@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Judge } from '../../../src/harness/check/judge.ts';
+import { CheckRunner } from '../../../src/harness/check/runner.ts';
 import { scenario } from '../../../src/index.ts';
 import { singleLeader } from '../../../src/kafka-suite/checks/replication/properties.ts';
 import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
@@ -12,8 +12,8 @@ afterEach(() => vi.restoreAllMocks());
 
 describe('a check of the brokers that finds a violation', () => {
   const violated = async (service, more = {}) => {
-    const { add } = Judge.prototype;
-    vi.spyOn(Judge.prototype, 'add').mockImplementation(function (check) {
+    const { add } = CheckRunner.prototype;
+    vi.spyOn(CheckRunner.prototype, 'add').mockImplementation(function (check) {
       if (check.name === 'replication/leaders')
         this.report(singleLeader, { about: {}, atUs: 0, evidence: [{ is: 'exception' }] });
       add.call(this, check);

@@ -17,7 +17,7 @@ const causeWithinUs = secondsToMicros(10);
 /** Violations that are kept for each property and scope. The first ones explain the failure. */
 const mostOfAKind = 3;
 
-export class Judge<Events> {
+export class CheckRunner<Events> {
   readonly ledger = new Ledger();
   readonly #events: Channel<Events>;
   readonly #checks: Check<Events>[] = [];

@@ -1,9 +1,9 @@
 /**
- * The doors from simulated code to the ambient world, as data: which of them are there on this
+ * The runtime's APIs that reach the real machine, as data: which of them are there on this
  * runtime, and what each is called. Left out is what computes only (hashes, paths, streams), and
  * the microtasks of promises, which the kernel waits for.
  */
-export interface Door {
+export interface AmbientApi {
   /** Where the function is found, and under what name. */
   readonly target: Record<string, unknown>;
   readonly key: string;
@@ -71,17 +71,17 @@ const sealedMethods = [
   ['child_process', 'ChildProcess', /^spawn$/],
 ] as const;
 
-/** All doors there are on this runtime. */
-export function findDoors(): Door[] {
+/** Those that exist on this runtime. */
+export function findAmbientApis(): AmbientApi[] {
   const world = globalThis as unknown as Target;
-  const doors: Door[] = [];
+  const apis: AmbientApi[] = [];
   const add = (target: unknown, keys: readonly string[], prefix: string, isFiles = false): void => {
     for (const key of keys) {
       const name = prefix + key;
       // Deno loads some of its functions in a getter.
       const isLazy = prefix === 'Deno.' && sealedNames.test(name);
       if (isLazy || functionAt(target, key)) {
-        doors.push({
+        apis.push({
           target: target as Target,
           key,
           name,
@@ -93,7 +93,7 @@ export function findDoors(): Door[] {
   };
   const seal = (target: unknown, keys: RegExp, prefix: string): void => {
     for (const key of functionsOf(target).filter((one) => keys.test(one)))
-      doors.push({
+      apis.push({
         target: target as Target,
         key,
         name: prefix + key,
@@ -141,7 +141,7 @@ export function findDoors(): Door[] {
       'node:crypto.',
     );
   }
-  return doors;
+  return apis;
 }
 
 /** Named imports of the runtime's modules are as the modules are from now on; on Node alone. */
