@@ -18,3 +18,18 @@ it('gives a task to a spare worker, which loads a file that was written after it
   });
   expect(await workers.request('describe', file)).toMatchObject({ summary: 'a spare worker' });
 });
+
+it('starts no more workers than its count, however many tasks wait', async () => {
+  const folder = new ScenarioFolder();
+  const file = folder.write(
+    'pid.mjs',
+    `export default { name: 'pid', description: 'the process ' + process.pid };`,
+  );
+  const workers = new Workers(2);
+  onTestFinished(() => {
+    workers.kill();
+    folder.remove();
+  });
+  const all = await Promise.all(Array.from({ length: 5 }, () => workers.request('describe', file)));
+  expect(new Set(all.map(({ summary }) => summary)).size).toBe(2);
+});

@@ -70,6 +70,10 @@ for command in "${commands[@]}"; do
   grep -q 'Math.random at .*escapes.js:2:' output.txt || fail "$(cat output.txt)"
 done
 
+# The package bundles the part of tools/ that this command loads.
+npx ordeal bugs KIP-101 --hunt --trials 1 --no-shrink -j 1 >output.txt 2>&1 || fail "$(cat output.txt)"
+grep -q '^KIP-101: ' output.txt || fail "$(cat output.txt)"
+
 node -e "for (const entry of ['', '/process', '/sim', '/client', '/cluster', '/checkers'])
   require('ordeal' + entry)"
 
