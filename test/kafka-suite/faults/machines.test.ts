@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client.ts';
 import type { Hand } from '../../../src/harness/run/options.ts';
 import { runPhases } from '../../../src/harness/run/phases.ts';
-import { EndsEarly, Trial } from '../../../src/harness/run/trial.ts';
+import { EndedEarly, Trial } from '../../../src/harness/run/trial.ts';
 import { type OwnProgram, type ScenarioInput, scenario, trial } from '../../../src/index.ts';
 import {
   type FaultInput,
@@ -141,7 +141,7 @@ async function run(...script: object[]) {
   });
   const ended = await runPhases(experiment).catch((error: unknown) => error);
   // A controller throws when it reads its corrupted log, which ends the trial early.
-  if (!(ended instanceof Done || ended instanceof EndsEarly)) throw ended;
+  if (!(ended instanceof Done || ended instanceof EndedEarly)) throw ended;
   const probe = (name: string): Probe =>
     ({
       ...sampled.get(name),
