@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { linesOf, Stage } from './stage.ts';
@@ -59,8 +60,11 @@ describe('pino', () => {
   });
 
   it('runs transports in the process, and loses no line at process.exit', async () => {
+    // A dependency of pino lies beside it, also where packages are not hoisted.
+    const folder = realpathSync(JSON.parse(packagePath('pino')));
+    const transport = JSON.stringify(resolve(folder, '../pino-abstract-transport'));
     const files = {
-      'node_modules/shout/index.js': `module.exports = () => require(${packagePath('pino-abstract-transport')})(
+      'node_modules/shout/index.js': `module.exports = () => require(${transport})(
         (source) => void source.on('data', (line) => console.log(line[source.messageKey] + '!')),
         { expectPinoConfig: true });`,
     };
