@@ -202,6 +202,18 @@ class RealConnection implements Connection {
     this.#socket.end(() => this.#socket.destroy());
     // Systems give up in the end on a peer that lives and does not read; so must who buffers here.
     this.#socket.setTimeout(this.#closeTimeoutMs, () => this.#socket.destroy());
+    if ('Bun' in globalThis) this.#destroyIfStuck();
+  }
+
+  /** Bun's sockets never time out while they have unsent bytes. */
+  #destroyIfStuck(): void {
+    const socket = this.#socket;
+    const unsent = socket.writableLength;
+    if (unsent === 0 || socket.destroyed) return;
+    setTimeout(() => {
+      if (socket.writableLength === unsent) socket.destroy();
+      else this.#destroyIfStuck();
+    }, this.#closeTimeoutMs).unref();
   }
 
   reset(): void {

@@ -70,7 +70,7 @@ let undo: (() => void)[] = [];
 const phases: GuardedPhase[] = [];
 
 let isProcessSealed = false;
-let hasSealedDoors = false;
+let hasSealedApis = false;
 let unreported: EscapeError | null = null;
 
 /**
@@ -79,8 +79,8 @@ let unreported: EscapeError | null = null;
  */
 export function sealProcess(isSealed: boolean): void {
   isProcessSealed = isSealed;
-  if (!isSealed || hasSealedDoors) return;
-  hasSealedDoors = true;
+  if (!isSealed || hasSealedApis) return;
+  hasSealedApis = true;
   for (const api of ambientApis()) if (api.isSealed) close(api);
   syncNamedImports();
 }
@@ -95,13 +95,13 @@ export function throwIfEscaped(): void {
 /** Installs the determinism guard and returns a function that removes it. Guards nest. */
 export function installGuard(phase: GuardedPhase = 'trial'): () => void {
   phases.push(phase);
-  if (phases.length === 1) closeDoors();
+  if (phases.length === 1) guardApis();
   let installed = true;
   return () => {
     if (!installed) return;
     installed = false;
     phases.splice(phases.lastIndexOf(phase), 1);
-    if (phases.length === 0) openDoors();
+    if (phases.length === 0) restoreApis();
   };
 }
 
@@ -117,13 +117,13 @@ function close(api: AmbientApi): () => void {
   return replace(target, key, guarded(target[key] as AnyFunction, target, name, api));
 }
 
-function closeDoors(): void {
+function guardApis(): void {
   undo = ambientApis().map(close);
   undo.push(replace(globalThis as unknown as Target, 'Date', guardedDate(Date)));
   syncNamedImports();
 }
 
-function openDoors(): void {
+function restoreApis(): void {
   for (const action of undo.reverse()) action();
   undo = [];
   syncNamedImports();

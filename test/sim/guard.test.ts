@@ -125,9 +125,10 @@ describe('the guard', () => {
   it('lets modules read files while they are loaded, and nothing else', () => {
     const lift = installGuard('loading');
     expect(fs.readFileSync(import.meta.filename)).toBeDefined();
-    expect(() => Math.random()).toThrow(EscapeError);
+    // `void` prevents a tail call, for which Bun leaves this file out of the stack.
+    expect(() => void Math.random()).toThrow(EscapeError);
     lift();
-    expect(() => fs.readFileSync(import.meta.filename)).toThrow(EscapeError);
+    expect(() => void fs.readFileSync(import.meta.filename)).toThrow(EscapeError);
   });
 
   it.runIf(runtime === 'node')('holds the named imports of the runtime’s modules, on Node', () => {
