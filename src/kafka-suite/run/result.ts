@@ -113,3 +113,9 @@ export function strikesOf(faults: readonly FaultReport[]): RunRecord['strikes'] 
   }
   return byKind;
 }
+
+export const runRecord = (result: TrialResult, wallMs: number): RunRecord => ({
+  ...result,
+  wallMs,
+  strikes: strikesOf(result.faults),
+});

@@ -2,7 +2,7 @@
 
 import type { Micros } from '../../base/ids.ts';
 import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import { strikesOf } from '../../kafka-suite/run/result.ts';
+import { runRecord } from '../../kafka-suite/run/result.ts';
 import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
 import { type Redact, redactFor } from '../credentials.ts';
 import { workerFlag } from '../self.ts';
@@ -37,8 +37,7 @@ export async function timedTrial(
   const raw = await (isRealTime(scenario, options) ? run() : guarded(run));
   const outcome = withoutCredentials(raw, redactFor(scenario));
   const wallMs = Math.round(performance.now() - startedMs);
-  const strikes = strikesOf(outcome.result.faults);
-  return { record: { ...outcome.result, wallMs, strikes }, outcome };
+  return { record: runRecord(outcome.result, wallMs), outcome };
 }
 
 function withoutCredentials(outcome: AnyOutcome, redact: Redact): AnyOutcome {

@@ -93,6 +93,7 @@ it('deleted-when-acknowledged: counts what it cannot decide', () => {
   };
   expect(rules(-1)).toEqual(['deletion-without-offset']);
   expect(rules(4, 5)).toEqual(['awaited-other-partition']);
-  expect(rules(4, 4)).toEqual([]);
+  expect(rules(4, 4)).toEqual(['awaited-other-partition']);
+  expect(rules(4)).toEqual([]);
   expect(rules(5)).toEqual(['deleted-when-acknowledged']);
 });

@@ -1,6 +1,6 @@
 /**
  * Verifies that a successful DeleteRecords response has a low watermark at or above the requested
- * offset. It does not verify the replicas themselves.
+ * offset. It does not verify the replicas themselves, or a request for several partitions.
  */
 import { atRisk, skipped } from '../../../base/mark.ts';
 import type { EventHandlers } from '../../../harness/check/channel.ts';
@@ -25,8 +25,9 @@ export function deletedRecordsCheck({ report }: CheckContext): EventHandlers<Kaf
           const partition = `${name}-${partitionIndex}`;
           const offset = offsets.get(partition);
           if (errorCode !== 0 || offset === undefined) continue;
-          if (offset < 0) {
-            skipped(deletedWhenAcknowledged, deletionWithoutOffset);
+          if (offset < 0 || offsets.size > 1) {
+            const excuse = offset < 0 ? deletionWithoutOffset : awaitedOtherPartition;
+            skipped(deletedWhenAcknowledged, excuse);
             continue;
           }
           atRisk(deletedWhenAcknowledged);
@@ -35,7 +36,6 @@ export function deletedRecordsCheck({ report }: CheckContext): EventHandlers<Kaf
             about: { node, partition, offset, lowWatermark },
             atUs,
             partition,
-            excusedBy: offsets.size > 1 ? awaitedOtherPartition : null,
             evidence: [{ is: 'answer', atUs, node, api: message.api, says: { lowWatermark } }],
           });
         }
