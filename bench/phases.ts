@@ -4,8 +4,8 @@ import kafkajsChaos from '../scenarios/kafkajs-chaos.ts';
 import reference from '../scenarios/reference.ts';
 import { execute } from '../src/harness/run/execute.ts';
 import { Trial } from '../src/harness/run/trial.ts';
-import type { Scenario } from '../src/kafka-suite/config/scenario.ts';
-import { kafka } from '../src/kafka-suite/system.ts';
+import type { Scenario } from '../src/trial/scenario/scenario.ts';
+import { kafka } from '../src/trial/system.ts';
 import type { BenchRow } from './row.ts';
 
 type Spans = Map<string, { virtualUs: number; wallMs: number }>;

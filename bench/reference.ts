@@ -1,7 +1,7 @@
 import reference from '../scenarios/reference.ts';
 import { type GroupProtocol, groupSchema, protocols } from '../src/kafka-suite/config/group.ts';
-import type { Scenario } from '../src/kafka-suite/config/scenario.ts';
-import { runTrial } from '../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../src/trial/run/trial.ts';
+import type { Scenario } from '../src/trial/scenario/scenario.ts';
 import type { BenchRow } from './row.ts';
 
 /**

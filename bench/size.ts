@@ -1,5 +1,5 @@
-import { scenario } from '../src/kafka-suite/config/validate.ts';
-import { runTrial } from '../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../src/trial/run/trial.ts';
+import { scenario } from '../src/trial/scenario/validate.ts';
 import { costOf } from './cost.ts';
 import type { BenchRow } from './row.ts';
 

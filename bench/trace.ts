@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import reference from '../scenarios/reference.ts';
 import { traceVersion } from '../src/harness/trace/record.ts';
-import { runTrial } from '../src/kafka-suite/run/trial.ts';
 import { openTraceFile } from '../src/sweep/results/trace-file.ts';
+import { runTrial } from '../src/trial/run/trial.ts';
 import type { BenchRow } from './row.ts';
 
 const scenario = { ...reference, phases: { ...reference.phases, chaosMs: 12_000 } };

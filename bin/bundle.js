@@ -14,7 +14,7 @@ const programs = [
   'src/sweep/results/pages/build',
 ];
 /** Not public. Scripts that generate plans without running them import these by path. */
-const internal = ['src/kafka-suite/system', 'src/sim/random'];
+const internal = ['src/trial/system', 'src/sim/random'];
 /** Our modules, the bundler's helpers, and zod: every process needs it, and it has a hundred files. */
 const inlined = /^(\.|@oxc-project\/runtime\/|zod$)/;
 

@@ -1,28 +1,8 @@
 /** Types and evidence helpers for custom checkers and invariants. */
 
 export type { HttpEvent } from './dependencies/http/events.ts';
-export type {
-  Case,
-  Checker,
-  Finding,
-  Invariant,
-  OwnJudging,
-  Proof,
-  Report,
-  Violation,
-} from './kafka-suite/checks/contract.ts';
-export {
-  type Evidence,
-  operationEvidence,
-  readEvidence,
-  recordEvidence,
-  reportEvidence,
-  seenEvidence as eventEvidence,
-  seenEvidence,
-  sendEvidence,
-} from './kafka-suite/checks/evidence.ts';
-export { type Property, property } from './kafka-suite/checks/property.ts';
-export type { History, OwnRecord, Poll, Send } from './kafka-suite/history/history.ts';
+export type { ProcessEnd, ProcessReport } from './harness/run/process-history.ts';
+export type { TrialHistory as History } from './kafka-services/history.ts';
 export type {
   AdminEvent,
   AssignmentEvent,
@@ -33,8 +13,27 @@ export type {
   ObservedHistory,
   ProduceEvent,
   TransactionEvent,
-} from './kafka-suite/history/observed.ts';
+} from './kafka-services/observe/observed.ts';
+export type { Finding, Invariant, Report } from './kafka-suite/checks/contract.ts';
+export {
+  operationEvidence,
+  readEvidence,
+  recordEvidence,
+  reportEvidence,
+  seenEvidence as eventEvidence,
+  seenEvidence,
+  sendEvidence,
+} from './kafka-suite/checks/evidence.ts';
+export { type Property, property } from './kafka-suite/checks/property.ts';
+export type { OwnRecord, Poll, Send } from './kafka-suite/history/history.ts';
 export type { Operation } from './kafka-suite/history/operations.ts';
 export type { Seen as ClusterEvent, Seen } from './kafka-suite/model/seen.ts';
 export type { ProcessEvent } from './services/effects/effects.ts';
-export type { ProcessEnd, ProcessReport } from './services/machines/process-history.ts';
+export type {
+  Case,
+  Checker,
+  Evidence,
+  OwnJudging,
+  Proof,
+  Violation,
+} from './trial/checks/contract.ts';

@@ -3,16 +3,16 @@
  */
 import * as fastCheck from 'fast-check';
 import { Arbitrary, type Random, type Value } from 'fast-check';
-import type { ServiceScenarioInput } from './kafka-suite/config/no-cluster.ts';
-import type { Plan } from './kafka-suite/config/plan.ts';
-import type { Scenario, ScenarioInput } from './kafka-suite/config/scenario.ts';
-import { survivesAll } from './kafka-suite/config/survives.ts';
-import { scenario } from './kafka-suite/config/validate.ts';
-import { drawPlan } from './kafka-suite/generate/draw.ts';
-import { smaller } from './kafka-suite/search/shrink/smaller.ts';
-import { fits } from './kafka-suite/search/shrink/sound.ts';
 import { SimRandom } from './sim/random.ts';
 import { checkLibraryVersion } from './sweep/library-version.ts';
+import { drawPlan } from './trial/generate/draw.ts';
+import type { ServiceScenarioInput } from './trial/scenario/no-cluster.ts';
+import type { Plan } from './trial/scenario/plan.ts';
+import type { Scenario, ScenarioInput } from './trial/scenario/scenario.ts';
+import { survivesAll } from './trial/scenario/survives.ts';
+import { scenario } from './trial/scenario/validate.ts';
+import { smaller } from './trial/search/shrink/smaller.ts';
+import { fits } from './trial/search/shrink/sound.ts';
 
 /**
  * The plans that a scenario's seeds generate. They shrink as in `ordeal shrink`: towards fewer

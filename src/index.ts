@@ -14,21 +14,8 @@ export type { SystemScenario, SystemScenarioInput } from './harness/custom/schem
 export { system } from './harness/custom/system.ts';
 export type { Verdict } from './harness/run/result.ts';
 export { InvalidInputError } from './harness/scenario/input-error.ts';
-export { activityKindNames, groupActivityNames } from './kafka-suite/activities/registry.ts';
-export { type Property, property } from './kafka-suite/checks/property.ts';
-export type { ServiceScenarioInput } from './kafka-suite/config/no-cluster.ts';
-export type { Plan } from './kafka-suite/config/plan.ts';
-export type { Scenario, ScenarioInput } from './kafka-suite/config/scenario.ts';
-export type { FaultContext } from './kafka-suite/faults/arena.ts';
-export { type FaultKind, faultKind } from './kafka-suite/faults/custom-kind.ts';
-export type { Fault, FaultKindName } from './kafka-suite/faults/registry.ts';
-export {
-  drawnKindNames as randomFaultKindNames,
-  faultKindNames,
-} from './kafka-suite/faults/registry.ts';
-export type { TrialResult, ViolationReport } from './kafka-suite/run/result.ts';
-export type { TrialOutcome } from './kafka-suite/run/trial.ts';
-export type { LoadContext, LoadRecord } from './kafka-suite/services/load/load.ts';
+export type { FaultContext } from './kafka-services/faults/context.ts';
+export type { LoadContext, LoadRecord } from './kafka-services/load/load.ts';
 export {
   type Aggregate,
   aggregate,
@@ -37,7 +24,9 @@ export {
   join,
   type Latest,
   latest,
-} from './kafka-suite/services/results/declare.ts';
+} from './kafka-services/results/declare.ts';
+export { activityKindNames, groupActivityNames } from './kafka-suite/activities/registry.ts';
+export { type Property, property } from './kafka-suite/checks/property.ts';
 export type { Warning } from './services/checks/warnings.ts';
 export type { RealMachine } from './services/commands/fields.ts';
 export type {
@@ -68,3 +57,14 @@ export {
 } from './sweep/library.ts';
 export { readPlan } from './sweep/results/read-plan.ts';
 export { type AnyOutcome, scenario } from './sweep/systems.ts';
+export { type FaultKind, faultKind } from './trial/faults/custom-kind.ts';
+export type { Fault, FaultKindName } from './trial/faults/registry.ts';
+export {
+  drawnKindNames as randomFaultKindNames,
+  faultKindNames,
+} from './trial/faults/registry.ts';
+export type { TrialResult, ViolationReport } from './trial/run/result.ts';
+export type { TrialOutcome } from './trial/run/trial.ts';
+export type { ServiceScenarioInput } from './trial/scenario/no-cluster.ts';
+export type { Plan } from './trial/scenario/plan.ts';
+export type { Scenario, ScenarioInput } from './trial/scenario/scenario.ts';

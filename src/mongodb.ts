@@ -2,10 +2,10 @@
 
 import { mongodb as declared } from './dependencies/mongodb/mongodb.ts';
 import type { MongodbOptions } from './dependencies/mongodb/options.ts';
-import type { DependencyMachine } from './kafka-suite/services/context.ts';
+import type { DependencyMachine } from './kafka-services/context.ts';
 
 export type { MongodbOptions, MongoInvariant } from './dependencies/mongodb/options.ts';
-export type { DependencyMachine } from './kafka-suite/services/context.ts';
+export type { DependencyMachine } from './kafka-services/context.ts';
 
 /**
  * A MongoDB server for the `machines` of a scenario. It needs the program `mongod`. Services get

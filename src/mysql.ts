@@ -2,11 +2,11 @@
 
 import { mysql as declared } from './dependencies/mysql/mysql.ts';
 import type { MysqlOptions } from './dependencies/mysql/options.ts';
-import type { DependencyMachine } from './kafka-suite/services/context.ts';
+import type { DependencyMachine } from './kafka-services/context.ts';
 
 export type { MysqlOptions } from './dependencies/mysql/options.ts';
 export type { SqlInvariant } from './dependencies/sql/invariant.ts';
-export type { DependencyMachine } from './kafka-suite/services/context.ts';
+export type { DependencyMachine } from './kafka-services/context.ts';
 
 /**
  * A MySQL server for the `machines` of a scenario. It needs the program `mysqld` or `mariadbd`.

@@ -2,14 +2,14 @@
 
 import type { PostgresOptions } from './dependencies/postgres/options.ts';
 import { postgres as declared } from './dependencies/postgres/postgres.ts';
-import type { DependencyMachine } from './kafka-suite/services/context.ts';
+import type { DependencyMachine } from './kafka-services/context.ts';
 
 export type {
   DatabaseOptions,
   PostgresOptions,
   SqlInvariant,
 } from './dependencies/postgres/options.ts';
-export type { DependencyMachine } from './kafka-suite/services/context.ts';
+export type { DependencyMachine } from './kafka-services/context.ts';
 
 /**
  * A PostgreSQL server for the `machines` of a scenario. Services get its address in `DATABASE_URL`

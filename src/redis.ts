@@ -1,9 +1,9 @@
 /** `ordeal/redis`: a Redis server as a machine of a scenario. */
 
 import { redis as declared } from './dependencies/redis/redis.ts';
-import type { DependencyMachine } from './kafka-suite/services/context.ts';
+import type { DependencyMachine } from './kafka-services/context.ts';
 
-export type { DependencyMachine } from './kafka-suite/services/context.ts';
+export type { DependencyMachine } from './kafka-services/context.ts';
 
 /**
  * A Redis server for the `machines` of a scenario. Services get its address in `REDIS_URL`.

@@ -2,7 +2,7 @@
 
 import type { SchemaRegistryOptions } from './dependencies/schema-registry/options.ts';
 import { schemaRegistry as declared } from './dependencies/schema-registry/schema-registry.ts';
-import type { DependencyMachine } from './kafka-suite/services/context.ts';
+import type { DependencyMachine } from './kafka-services/context.ts';
 
 export type {
   DeclaredSchema,
@@ -13,7 +13,7 @@ export type {
   SchemaReference,
   SchemaType,
 } from './dependencies/schema-registry/state.ts';
-export type { DependencyMachine } from './kafka-suite/services/context.ts';
+export type { DependencyMachine } from './kafka-services/context.ts';
 
 /**
  * A schema registry for the `machines` of a scenario. Services get its address in

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { plans } from '../src/fast-check.ts';
 import { scenario, trial } from '../src/index.ts';
-import type { Plan } from '../src/kafka-suite/config/plan.ts';
+import type { Plan } from '../src/trial/scenario/plan.ts';
 
 const short = scenario({
   name: 'short',

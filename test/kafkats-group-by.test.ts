@@ -1,10 +1,10 @@
 /** `groupBy` of @kafkats/flow 0.12 does not repartition, so each instance counts its own share. */
 import { expect, it } from 'vitest';
 import { aggregate, trial } from '../src/index.ts';
-import { base, topics } from './kafka-suite/services/kit.ts';
+import { base, topics } from './kafka-services/kit.ts';
 
 async function countOn(count: number) {
-  const entry = new URL('./kafka-suite/services/results/kafkats-count.mjs', import.meta.url);
+  const entry = new URL('./kafka-services/results/kafkats-count.mjs', import.meta.url);
   const record = (n: number) => ({ key: `user${n % 11}`, value: { page: `page${n % 3}` } });
   const key = ({ value }) => JSON.parse(value).page;
   const { result } = await trial(

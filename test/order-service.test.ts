@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import fenced from '../examples/order-service/order-service.ts';
 import unfenced from '../examples/order-service/order-service-unfenced.ts';
 import { trial } from '../src/index.ts';
-import { parsePlan } from '../src/kafka-suite/config/plan.ts';
+import { parsePlan } from '../src/trial/scenario/plan.ts';
 
 const file = join(import.meta.dirname, '../examples/order-service/paid-twice.json');
 const plan = parsePlan(readFileSync(file, 'utf8'), file);

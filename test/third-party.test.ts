@@ -9,7 +9,7 @@ import kafkatsFlow from '../examples/third-party/kafkats-flow.ts';
 import moleculer from '../examples/third-party/moleculer.ts';
 import nest from '../examples/third-party/nest.ts';
 import { trial } from '../src/index.ts';
-import { parsePlan } from '../src/kafka-suite/config/plan.ts';
+import { parsePlan } from '../src/trial/scenario/plan.ts';
 
 const folder = join(import.meta.dirname, '../examples/third-party');
 

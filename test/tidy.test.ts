@@ -12,9 +12,11 @@ const directlyBelow: Record<string, readonly string[]> = {
   audit: ['sweep'],
   sweep: ['report', 'processes'],
   processes: ['services'],
-  report: ['kafka-suite'],
-  live: ['kafka-suite', 'real'],
-  'kafka-suite': ['dependencies', 'confluent'],
+  report: ['trial'],
+  live: ['trial', 'real'],
+  trial: ['kafka-services', 'confluent'],
+  'kafka-services': ['kafka-suite', 'dependencies'],
+  'kafka-suite': ['kafka', 'harness', 'node-runtime'],
   confluent: ['kafka', 'node-runtime'],
   dependencies: ['services'],
   services: ['harness', 'node-runtime'],
@@ -43,6 +45,8 @@ const deterministicWings = [
   'dependencies',
   'confluent',
   'kafka-suite',
+  'kafka-services',
+  'trial',
 ];
 
 /** The files whose task it is to touch what is banned elsewhere. */
@@ -131,7 +135,7 @@ describe('tidiness', () => {
   it('each check opens with what it verifies and what it does not', () => {
     const checks = sources.filter(
       (file) =>
-        /^src\/(kafka-suite\/checks\/\w+|services\/checks)\/[\w-]+\.ts$/.test(file) &&
+        /^src\/(kafka-suite\/checks\/\w+|(kafka-)?services\/checks)\/[\w-]+\.ts$/.test(file) &&
         /(?<!#)\breport\(|findings\.violation\(/.test(read(file)),
     );
     expect(checks.length).toBeGreaterThan(40);
@@ -287,14 +291,14 @@ describe('excuses', () => {
       .map((path) => [path, readFileSync(join(root, folder, path), 'utf8')]);
 
   it('have unique names, are named in a test, and are used by a check', async () => {
-    const { excuses } = await import('../src/kafka-suite/checks/excuses.ts');
+    const { excuses } = await import('../src/trial/checks/excuses.ts');
     const names = excuses.map(({ name }) => name);
     expect(names.filter((name, at) => names.indexOf(name) !== at)).toEqual([]);
     const tests = textsIn('test').filter(([path]) => path.endsWith('.test.ts'));
     expect(names.filter((name) => !tests.some(([, text]) => text.includes(`'${name}'`)))).toEqual(
       [],
     );
-    const source = ['src/kafka-suite', 'src/services']
+    const source = ['src/kafka-suite', 'src/kafka-services', 'src/services', 'src/harness']
       .flatMap(textsIn)
       .map(([, text]) => text)
       .join('\n');

@@ -1,5 +1,5 @@
 /** Fills the matrix of guarantees and faults with the results of trials. */
-import type { TrialResult } from '../kafka-suite/run/result.ts';
+import type { TrialResult } from '../trial/run/result.ts';
 import type { AuditedFault } from './faults.ts';
 import type { Input } from './files/entry.ts';
 import { parseSets } from './files/read.ts';

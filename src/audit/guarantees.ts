@@ -1,7 +1,7 @@
 /** The rows of the matrix, and what one trial says about each. */
 import { nodeSettings } from '../kafka-suite/config/settings.ts';
-import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { violationInWords } from '../report/text/words.ts';
+import type { TrialResult } from '../trial/run/result.ts';
 import type { Model } from './settings/model.ts';
 
 /** What a fault can put at risk. `availability` needs an outage that outlasts a failover. */

@@ -1,12 +1,12 @@
 /** Saves the scenario and the plan that replay a breach. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import type { RunRecord } from '../kafka-suite/run/result.ts';
 import { UsageError } from '../sweep/exit.ts';
 import { writeAside } from '../sweep/files/write-aside.ts';
 import { planName } from '../sweep/results/output.ts';
 import { planText } from '../sweep/results/plan-file.ts';
 import { reproduceCommand } from '../sweep/results/reproduce.ts';
+import type { RunRecord } from '../trial/run/result.ts';
 import { findingOf, type Guarantee } from './guarantees.ts';
 import type { AuditJob, Runner } from './runner.ts';
 import { scenarioName } from './settings/model.ts';

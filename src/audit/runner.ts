@@ -1,9 +1,9 @@
 /** Runs the trials of an audit. Equal jobs run once. */
 
 import { getOrCreate } from '../base/collections.ts';
-import type { Plan } from '../kafka-suite/config/plan.ts';
-import type { ScenarioInput } from '../kafka-suite/config/scenario.ts';
 import type { TrialResponse, TrialRunner } from '../sweep/trial/request.ts';
+import type { Plan } from '../trial/scenario/plan.ts';
+import type { ScenarioInput } from '../trial/scenario/scenario.ts';
 
 /** The scenario has only a name and what to check. The plan has the configuration. */
 export interface AuditJob {

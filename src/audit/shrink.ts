@@ -10,8 +10,8 @@ import {
 import { cutAtFailure } from '../harness/search/shrink/cut.ts';
 import { shrink } from '../harness/search/shrink/shrink.ts';
 import { timesOf } from '../harness/search/shrink/times.ts';
-import type { Plan } from '../kafka-suite/config/plan.ts';
-import { fewerRecords } from '../kafka-suite/search/shrink/records.ts';
+import type { Plan } from '../trial/scenario/plan.ts';
+import { fewerRecords } from '../trial/search/shrink/records.ts';
 import { findingOf, type Guarantee } from './guarantees.ts';
 import type { AuditJob, Runner } from './runner.ts';
 import { tookEffect } from './trials.ts';

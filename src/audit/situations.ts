@@ -4,7 +4,7 @@
  */
 import type { RandomStream } from '../host/random.ts';
 import { nodeSettings } from '../kafka-suite/config/settings.ts';
-import type { FaultInput } from '../kafka-suite/faults/registry.ts';
+import type { FaultInput } from '../trial/faults/registry.ts';
 import { failoverBoundMs, type Subject } from './guarantees.ts';
 import { groupName, type Model, topicName } from './settings/model.ts';
 

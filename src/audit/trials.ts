@@ -1,9 +1,10 @@
 /** The trials of one fault under one configuration, and what each shows about a guarantee. */
-import { type Plan, planSchema } from '../kafka-suite/config/plan.ts';
+
 import { nodeSettings } from '../kafka-suite/config/settings.ts';
-import type { FaultInput } from '../kafka-suite/faults/registry.ts';
-import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { SimRandom } from '../sim/random.ts';
+import type { FaultInput } from '../trial/faults/registry.ts';
+import type { TrialResult } from '../trial/run/result.ts';
+import { type Plan, planSchema } from '../trial/scenario/plan.ts';
 import type { AuditedFault } from './faults.ts';
 import {
   failoverBoundMs,

@@ -6,9 +6,9 @@
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import * as z from 'zod';
-import { faultSchema } from '../kafka-suite/faults/registry.ts';
 import { hasLoopbackHost } from '../live/control/local-request.ts';
 import { problemOf } from '../sweep/files/problem.ts';
+import { faultSchema } from '../trial/faults/registry.ts';
 
 const moveSchema = z.union([
   z.strictObject({

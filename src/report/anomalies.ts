@@ -1,9 +1,9 @@
 /** Allowed and excused anomalies as text, from a note in a verdict to full tables. */
 import type { Anomalies } from '../harness/check/ledger.ts';
+import * as services from '../kafka-services/checks/properties.ts';
 import * as delivery from '../kafka-suite/checks/delivery/properties.ts';
-import { excuses } from '../kafka-suite/checks/excuses.ts';
-import * as services from '../kafka-suite/checks/services/properties.ts';
-import type { TrialResult } from '../kafka-suite/run/result.ts';
+import { excuses } from '../trial/checks/excuses.ts';
+import type { TrialResult } from '../trial/run/result.ts';
 import type { AnomalySum, Checked } from './checked.ts';
 import { counted, grouped, table } from './format.ts';
 import { printable } from './printable.ts';

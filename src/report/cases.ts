@@ -1,6 +1,6 @@
 /** A sweep as test cases, for the formats that know only those: JUnit and CTRF. */
 
-import type { RunRecord } from '../kafka-suite/run/result.ts';
+import type { RunRecord } from '../trial/run/result.ts';
 import { lossNote } from './anomalies.ts';
 import { mutedIn, problemsOf } from './outcome.ts';
 import { withoutSecrets } from './printable.ts';

@@ -1,7 +1,7 @@
 /** What a pass of services says about loss: whether delivery and outputs were checked. */
 
-import * as services from '../kafka-suite/checks/services/properties.ts';
-import type { TrialResult } from '../kafka-suite/run/result.ts';
+import * as services from '../kafka-services/checks/properties.ts';
+import type { TrialResult } from '../trial/run/result.ts';
 
 const ofOutputs = [...services.flowProperties, services.aggregateResult, services.joinResult];
 

@@ -1,6 +1,6 @@
 /** What the checks of many trials exercised, allowed and excused, summed by property. */
 import type { Anomalies, Exercised } from '../harness/check/ledger.ts';
-import type { TrialResult } from '../kafka-suite/run/result.ts';
+import type { TrialResult } from '../trial/run/result.ts';
 
 export interface AnomalySum extends Anomalies {
   readonly trials: number;

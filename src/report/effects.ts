@@ -1,8 +1,8 @@
 /** What a passing sweep covered: which effects of the services met which faults. */
 
 import { groupBy } from '../base/collections.ts';
-import type { TrialResult } from '../kafka-suite/run/result.ts';
 import { rounds } from '../services/faults/table.ts';
+import type { TrialResult } from '../trial/run/result.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';
 

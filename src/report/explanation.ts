@@ -8,7 +8,7 @@ import type {
   Part,
   SettingNeed,
 } from '../harness/search/explain/explanation.ts';
-import type { FaultReport } from '../kafka-suite/run/result.ts';
+import type { FaultReport } from '../trial/run/result.ts';
 import { atSecond } from './format.ts';
 import { currentName } from './text/fault-words.ts';
 import { spaced } from './text/observation-words.ts';

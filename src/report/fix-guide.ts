@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ViolationReport } from '../kafka-suite/run/result.ts';
+import type { ViolationReport } from '../trial/run/result.ts';
 
 /** By heading: a property, or a property and a cause. */
 export const fixes: Readonly<Record<string, RegExp>> = {

@@ -1,4 +1,4 @@
-import type { RunRecord } from '../kafka-suite/run/result.ts';
+import type { RunRecord } from '../trial/run/result.ts';
 import { checkedOf } from './checked.ts';
 import { outcomeOf, problemsOf } from './outcome.ts';
 import type { Reporter, Reproduce } from './reporter.ts';

@@ -1,7 +1,7 @@
 /** Sweeps of several machines as one: what each of them was told, told together. */
 
 import type { CoverageSum, Row, SortSum } from '../harness/search/coverage/tally.ts';
-import type { RunRecord } from '../kafka-suite/run/result.ts';
+import type { RunRecord } from '../trial/run/result.ts';
 import type { Blob } from './blob.ts';
 import { CheckedSum, checkedOf } from './checked.ts';
 import {

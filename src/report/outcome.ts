@@ -2,7 +2,7 @@
  * The outcome of a whole sweep. The exit code and every reporter take it from here, so a report
  * never shows a pass for a command that failed, or a failure for one that passed.
  */
-import type { RunRecord } from '../kafka-suite/run/result.ts';
+import type { RunRecord } from '../trial/run/result.ts';
 import { runKey, type SweepEnd, type SweepProblem } from './reporter.ts';
 
 export type SweepOutcome =

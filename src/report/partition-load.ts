@@ -1,5 +1,5 @@
 /** The load per partition of one or more trials, as the terminal and the pages show it. */
-import type { TrialResult } from '../kafka-suite/run/result.ts';
+import type { TrialResult } from '../trial/run/result.ts';
 import { grouped, table } from './format.ts';
 import { groupByScenario } from './reporter.ts';
 

@@ -5,7 +5,7 @@
 
 import { groupBy } from '../base/collections.ts';
 import type { CoverageSum } from '../harness/search/coverage/tally.ts';
-import type { RunRecord } from '../kafka-suite/run/result.ts';
+import type { RunRecord } from '../trial/run/result.ts';
 import type { Checked } from './checked.ts';
 
 export interface SweepStart {

@@ -1,10 +1,10 @@
 /** The user's services in terminal output: a violation's story, their traffic, and warnings. */
 
 import { microsToMs } from '../base/time.ts';
-import type { ServiceStep } from '../kafka-suite/history/steps.ts';
-import type { TrialResult, ViolationReport } from '../kafka-suite/run/result.ts';
+import type { ServiceStep } from '../kafka-services/steps.ts';
 import type { Warning } from '../services/checks/warnings.ts';
 import { isMarked } from '../services/story/steps.ts';
+import type { TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { atSecond, counted, grouped, table } from './format.ts';
 import { printable } from './printable.ts';
 import { groupByScenario } from './reporter.ts';

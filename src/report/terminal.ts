@@ -1,13 +1,8 @@
 /** The default reporter: a line for each failure as it happens, a table at the end. */
 
 import { microsToMs } from '../base/time.ts';
-import { witnessOf } from '../kafka-suite/checks/witness.ts';
-import type {
-  RunRecord,
-  Strikes,
-  TrialResult,
-  ViolationReport,
-} from '../kafka-suite/run/result.ts';
+import { witnessOf } from '../trial/checks/witness.ts';
+import type { RunRecord, Strikes, TrialResult, ViolationReport } from '../trial/run/result.ts';
 import { anomalyLine, lossNote } from './anomalies.ts';
 import { checkedOf } from './checked.ts';
 import { checkedNote, lacksExpect } from './checked-note.ts';

@@ -1,11 +1,11 @@
 /** What the checks of services are given. */
 
+import type { Facts } from '../harness/run/process-history.ts';
 import type { TrialContext } from '../harness/system.ts';
 import type { Findings } from './checks/findings.ts';
 import type { Dependency, RunningDependency } from './dependency.ts';
 import type { Effects, EventOrigin } from './effects/effects.ts';
 import type { WatchedQuery } from './flow/watched-query.ts';
-import type { Facts } from './machines/process-history.ts';
 import type { ServiceProcesses } from './machines/processes.ts';
 import type { Router } from './machines/router.ts';
 import type { OwnMachines } from './machines/schema.ts';

@@ -3,9 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { ApacheKafka, LogFiles } from '../kafka-suite/apache/distribution.ts';
 import { findProgram } from '../processes/launch.ts';
 import { isolation } from '../processes/network/availability.ts';
+import type { ApacheKafka, LogFiles } from '../trial/apache/distribution.ts';
 import { UsageError } from './exit.ts';
 
 const leastJava = 17;

@@ -1,5 +1,5 @@
-import type { RunRecord } from '../kafka-suite/run/result.ts';
 import { counted, duration } from '../report/format.ts';
+import type { RunRecord } from '../trial/run/result.ts';
 import { statusLine } from './status-line.ts';
 
 /** All of it is said between trials, or from the process that runs none. */

@@ -1,11 +1,11 @@
 /** Connects scenarios that have a `command` to the code that runs real processes. */
 
-import type { KafkaOptions } from '../kafka-suite/run/experiment.ts';
 import { packageAround } from '../node-runtime/loader/resolve.ts';
 import { cwdOf } from '../processes/launch.ts';
 import { RealProcesses } from '../processes/real-processes.ts';
 import type { HasMachines } from '../services/machines/schema.ts';
 import { sealProcess } from '../sim/guard.ts';
+import type { KafkaOptions } from '../trial/run/experiment.ts';
 
 /** Makes the `cwd` of each command absolute, from the project of the scenario's file. */
 export function placeCommands({ machines }: HasMachines, file: string): void {

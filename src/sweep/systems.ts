@@ -11,22 +11,22 @@ import type { BasePlan, SchemaOfPlan } from '../harness/scenario/plan.ts';
 import { planOfScenario } from '../harness/scenario/regression.ts';
 import type { SearchRules } from '../harness/search/rules.ts';
 import type { System } from '../harness/system.ts';
-import { hasCluster, type ServiceScenarioInput } from '../kafka-suite/config/no-cluster.ts';
-import type { Plan } from '../kafka-suite/config/plan.ts';
-import { planSchemaOf } from '../kafka-suite/config/plan.ts';
-import type { Scenario, ScenarioInput } from '../kafka-suite/config/scenario.ts';
-import { scenario as kafkaScenario } from '../kafka-suite/config/validate.ts';
-import type { History } from '../kafka-suite/history/history.ts';
-import type { KafkaOptions } from '../kafka-suite/run/experiment.ts';
-import { runRegression } from '../kafka-suite/run/regression.ts';
-import type { TrialResult } from '../kafka-suite/run/result.ts';
-import { runTrial } from '../kafka-suite/run/trial.ts';
-import { kafka } from '../kafka-suite/system.ts';
+import type { TrialHistory } from '../kafka-services/history.ts';
 import { checkCommands } from '../processes/launch.ts';
 import { realServers } from '../processes/lock-step/servers.ts';
 import type { Survey } from '../services/explore/experiments.ts';
 import type { ServerRunner } from '../services/lock-step/real-server.ts';
 import { hasCommands } from '../services/machines/schema.ts';
+import type { KafkaOptions } from '../trial/run/experiment.ts';
+import { runRegression } from '../trial/run/regression.ts';
+import type { TrialResult } from '../trial/run/result.ts';
+import { runTrial } from '../trial/run/trial.ts';
+import { hasCluster, type ServiceScenarioInput } from '../trial/scenario/no-cluster.ts';
+import type { Plan } from '../trial/scenario/plan.ts';
+import { planSchemaOf } from '../trial/scenario/plan.ts';
+import type { Scenario, ScenarioInput } from '../trial/scenario/scenario.ts';
+import { scenario as kafkaScenario } from '../trial/scenario/validate.ts';
+import { kafka } from '../trial/system.ts';
 import { UsageError } from './exit.ts';
 import { withRealProcesses } from './real-time.ts';
 
@@ -78,7 +78,7 @@ export const anyScenario = (input: AnyScenarioInput): AnyScenario =>
 /** The outcome of a trial of any system. Only Kafka has a history. */
 export interface AnyOutcome extends BaseOutcome {
   readonly result: TrialResult;
-  readonly history?: History;
+  readonly history?: TrialHistory;
   readonly survey?: Survey;
   readonly replayDigest?: string;
   readonly nodeLogs?: ReadonlyMap<string, readonly string[]>;

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { parseInput, parseSets } from '../../src/audit/files/read.ts';
 import { selectionOf } from '../../src/audit/selection.ts';
 import { modelOf } from '../../src/audit/settings/model.ts';
-import { scenario } from '../../src/kafka-suite/config/validate.ts';
+import { scenario } from '../../src/trial/scenario/validate.ts';
 
 const sample = (name: string): string =>
   readFileSync(join(import.meta.dirname, '../fixtures/audit', name), 'utf8');

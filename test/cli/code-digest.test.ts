@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { scenario } from '../../src/kafka-suite/config/validate.ts';
 import { scenarioDigest } from '../../src/sweep/code-digest.ts';
+import { scenario } from '../../src/trial/scenario/validate.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-digest-'));
 afterAll(() => rmSync(root, { recursive: true }));

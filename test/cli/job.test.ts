@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { scenario } from '../../src/kafka-suite/config/validate.ts';
 import { timedTrial } from '../../src/sweep/trial/timed-trial.ts';
 import { compare } from '../../src/sweep/trial/verify.ts';
+import { scenario } from '../../src/trial/scenario/validate.ts';
 
 const calm = {
   name: 'calm',

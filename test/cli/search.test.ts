@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { exhibits } from '../../src/kafka-suite/bugs/registry.ts';
-import { parsePlan } from '../../src/kafka-suite/config/plan.ts';
 import { parseBudget } from '../../src/sweep/budget.ts';
 import { UsageError } from '../../src/sweep/exit.ts';
+import { parsePlan } from '../../src/trial/scenario/plan.ts';
 import { captured } from './captured.ts';
 import { ScenarioFolder } from './scenario-folder.ts';
 

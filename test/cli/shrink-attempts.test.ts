@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Plan } from '../../src/kafka-suite/config/plan.ts';
 import { WorkerAttempts } from '../../src/sweep/shrink/attempts.ts';
 import type { Workers } from '../../src/sweep/workers/workers.ts';
+import type { Plan } from '../../src/trial/scenario/plan.ts';
 
 /** None of the plans breaks anything. */
 async function runsWithin(wallMs: number): Promise<number> {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { numbersOf } from '../../src/kafka-suite/search/shrink/numbers.ts';
-import { signatureOf } from '../../src/kafka-suite/search/shrink/signature.ts';
-import { storyOf } from '../../src/kafka-suite/search/shrink/story.ts';
 import { shrinkFailure } from '../../src/sweep/shrink/shrink-failure.ts';
+import { numbersOf } from '../../src/trial/search/shrink/numbers.ts';
+import { signatureOf } from '../../src/trial/search/shrink/signature.ts';
+import { storyOf } from '../../src/trial/search/shrink/story.ts';
 
 const step = (did, atMs, more) => ({
   is: 'service',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { explain, trial } from '../../src/index.ts';
-import { base, order, paid } from '../kafka-suite/services/kit.ts';
+import { base, order, paid } from '../kafka-services/kit.ts';
 
 const entry = new URL('./programs/secured.mjs', import.meta.url);
 const users = { billing: 'correct-horse' };

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import * as excuses from '../../src/kafka-services/checks/excuses.ts';
 import { propertyLabel, renamedProperties } from '../../src/kafka-suite/checks/names.ts';
-import { propertyNames } from '../../src/kafka-suite/checks/registry.ts';
-import * as excuses from '../../src/kafka-suite/checks/services/excuses.ts';
 import { faultAliases } from '../../src/kafka-suite/faults/aliases.ts';
 import { warningRules } from '../../src/services/checks/warnings.ts';
 import { reporterNames } from '../../src/sweep/results/reporter-names.ts';
+import { propertyNames } from '../../src/trial/checks/registry.ts';
 import { pages, read, root, withoutFences } from './pages.ts';
 
 const written = pages.filter((page) => !page.startsWith('docs/reference/'));

@@ -11,7 +11,7 @@ const listed: Record<string, { readonly means: string; readonly excused?: string
 };
 
 it('each mark of the lists stands in the code, and no other does', () => {
-  const code = ['kafka', 'sim', 'harness', 'kafka-suite']
+  const code = ['kafka', 'sim', 'harness', 'kafka-suite', 'kafka-services', 'trial']
     .flatMap((wing) => readdirSync(join(src, wing), { withFileTypes: true, recursive: true }))
     .filter((entry) => entry.isFile() && entry.name !== 'marks.ts')
     .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { machinesSchema } from '../../src/kafka-suite/config/scenario.ts';
+import { machinesSchema } from '../../src/trial/scenario/scenario.ts';
 import { linesOf } from './stage.ts';
 
 const source = 'console.log(process.version, process.versions.node, process.release.lts)';

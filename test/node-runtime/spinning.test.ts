@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { trial } from '../../src/index.ts';
-import { base } from '../kafka-suite/services/kit.ts';
+import { base } from '../kafka-services/kit.ts';
 import { writePackage } from './stage.ts';
 
 async function spinners(code: string): Promise<unknown[]> {

@@ -8,7 +8,7 @@ import { flow, trial } from '../../src/index.ts';
 import { isolation } from '../../src/processes/network/availability.ts';
 import { Namespace } from '../../src/processes/network/namespace.ts';
 import { Workspace } from '../../src/processes/workspace.ts';
-import { id } from '../kafka-suite/services/kit.ts';
+import { id } from '../kafka-services/kit.ts';
 import { billing, node, phases } from './kit.ts';
 
 const script = (text) => ['node', '-e', text];

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { base, paid } from '../kafka-suite/services/kit.ts';
+import { base, paid } from '../kafka-services/kit.ts';
 
 export const node = (file, ...args) => ['node', join(import.meta.dirname, file), ...args];
 

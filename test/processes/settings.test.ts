@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { flow, scenario, trial } from '../../src/index.ts';
-import { inRealTime } from '../../src/kafka-suite/run/real-time.ts';
 import { postgres } from '../../src/postgres.ts';
 import { Pacer } from '../../src/processes/pacer.ts';
 import { batched } from '../../src/processes/process-group.ts';
@@ -8,7 +7,8 @@ import { Wiring } from '../../src/services/commands/wiring.ts';
 import { EffectFaults } from '../../src/services/faults/effect-faults.ts';
 import { Kernel } from '../../src/sim/kernel.ts';
 import { hasRoom } from '../../src/sweep/workers/host-load.ts';
-import { id, script } from '../kafka-suite/services/kit.ts';
+import { inRealTime } from '../../src/trial/run/real-time.ts';
+import { id, script } from '../kafka-services/kit.ts';
 import { billing } from './kit.ts';
 
 const read = () => [];

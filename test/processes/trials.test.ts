@@ -3,7 +3,7 @@ import { explain, flow, trial } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { Ports } from '../../src/processes/ports.ts';
 import { redis } from '../../src/redis.ts';
-import { id, script } from '../kafka-suite/services/kit.ts';
+import { id, script } from '../kafka-services/kit.ts';
 import { billing, node, phases } from './kit.ts';
 
 it('crashes a process between two requests, and shows its output with the real date', async () => {

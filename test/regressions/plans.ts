@@ -5,7 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Plan, parsePlan } from '../../src/kafka-suite/config/plan.ts';
+import { type Plan, parsePlan } from '../../src/trial/scenario/plan.ts';
 
 export const mostSeeds = 30;
 

@@ -12,10 +12,10 @@ import partitionLeader from '../../scenarios/partition-leader.ts';
 import swarm from '../../scenarios/swarm.ts';
 import transactionalChaos from '../../scenarios/transactional-chaos.ts';
 import type { Observation } from '../../src/kafka/observation.ts';
-import type { Scenario } from '../../src/kafka-suite/config/scenario.ts';
 import { ReplicaLog } from '../../src/kafka-suite/model/replica-log.ts';
-import { runTrial } from '../../src/kafka-suite/run/trial.ts';
-import { Coverage } from '../../src/kafka-suite/search/coverage/coverage.ts';
+import { runTrial } from '../../src/trial/run/trial.ts';
+import type { Scenario } from '../../src/trial/scenario/scenario.ts';
+import { Coverage } from '../../src/trial/search/coverage/coverage.ts';
 import { mostSeeds, recursUnderSomeSeed, savedPlan } from './plans.ts';
 import { alone, farNetwork, fullDisk, heavy, unevenNetwork } from './scenarios.ts';
 

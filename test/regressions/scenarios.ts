@@ -1,6 +1,6 @@
 import diskFullAndBack from '../../scenarios/disk-full-and-back.ts';
-import { scenario } from '../../src/kafka-suite/config/validate.ts';
-import { faultKindNames } from '../../src/kafka-suite/faults/registry.ts';
+import { faultKindNames } from '../../src/trial/faults/registry.ts';
+import { scenario } from '../../src/trial/scenario/validate.ts';
 
 /** Faults of all kinds every second or two, small segments, short timeouts: finds bugs fast. */
 export const heavy = scenario({

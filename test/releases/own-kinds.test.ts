@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import * as z from 'zod';
 import { faultKind } from '../../src/index.ts';
-import { billing, run } from '../kafka-suite/services/kit.ts';
+import { billing, run } from '../kafka-services/kit.ts';
 
 it("keeps a scenario's own fault kind when a later release has one of that name", async () => {
   const own = faultKind({

@@ -22,11 +22,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parsePlan } from '../../src/kafka-suite/config/plan.ts';
 import { readCorpus, writeCorpus } from '../../src/sweep/hunt/corpus.ts';
 import { readJournal } from '../../src/sweep/run/journal.ts';
 import { filesOfFailed, readLastFailed } from '../../src/sweep/run/last-failed.ts';
 import { addNote, readStore } from '../../src/sweep/triage/store.ts';
+import { parsePlan } from '../../src/trial/scenario/plan.ts';
 import { captured } from '../cli/captured.ts';
 
 const fixtures = join(import.meta.dirname, '../fixtures/released');

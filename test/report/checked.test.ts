@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomalies } from '../../src/harness/check/ledger.ts';
-import type { RunRecord } from '../../src/kafka-suite/run/result.ts';
 import { lossNote } from '../../src/report/anomalies.ts';
 import type { Blob } from '../../src/report/blob.ts';
 import { checkedOf } from '../../src/report/checked.ts';
@@ -12,6 +11,7 @@ import { summaryReporter } from '../../src/report/summary.ts';
 import { terminalReporter } from '../../src/report/terminal.ts';
 import { countsBatch, countsOf, shortener, withAllCounts } from '../../src/sweep/run/brief.ts';
 import type { TrialResponse } from '../../src/sweep/trial/request.ts';
+import type { RunRecord } from '../../src/trial/run/result.ts';
 import { end, passed, reproduce, start } from './records.ts';
 
 const anomaly = (property: string, rule: string, count: number): Anomalies => ({

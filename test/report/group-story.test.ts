@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import type { Evidence } from '../../src/kafka-suite/checks/evidence.ts';
-import type { ViolationReport } from '../../src/kafka-suite/run/result.ts';
 import { storyOf } from '../../src/report/story/story.ts';
 import { momentInWords } from '../../src/report/story/words.ts';
+import type { ViolationReport } from '../../src/trial/run/result.ts';
 
 const partition = 'orders-0';
 const memberId = 'm1-1334f348-afd7-46b3-a9c8-740feddb2a62';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { TrialResult } from '../../src/kafka-suite/run/result.ts';
 import { loadSection } from '../../src/report/html/partition-load.ts';
 import { loadSums, skewTable } from '../../src/report/partition-load.ts';
+import type { TrialResult } from '../../src/trial/run/result.ts';
 
 const result = (skewed: boolean, records: number[]) =>
   ({

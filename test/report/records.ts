@@ -1,7 +1,7 @@
 /** Records as trials give them, one of each verdict, for all reporters. */
 
-import type { RunRecord } from '../../src/kafka-suite/run/result.ts';
 import type { DistinctFailure, SweepEnd, SweepStart } from '../../src/report/reporter.ts';
+import type { RunRecord } from '../../src/trial/run/result.ts';
 
 /** What a reporter must not take for its own markup. */
 const hostile = '100% "<x>" & more';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceRecord } from '../../src/harness/trace/record.ts';
 import type { Evidence } from '../../src/kafka-suite/checks/evidence.ts';
-import type { ViolationReport } from '../../src/kafka-suite/run/result.ts';
 import { partsAt } from '../../src/report/cluster/replica.ts';
 import { ClusterState } from '../../src/report/cluster/state.ts';
 import { clusterInWords } from '../../src/report/cluster/words.ts';
 import { storyOf } from '../../src/report/story/story.ts';
 import { momentInWords } from '../../src/report/story/words.ts';
+import type { ViolationReport } from '../../src/trial/run/result.ts';
 
 const replica = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 'orders-0' };
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { witnessOf } from '../../src/kafka-suite/checks/witness.ts';
 import { exercisedRows } from '../../src/report/anomalies.ts';
 import { CheckedSum } from '../../src/report/checked.ts';
+import { witnessOf } from '../../src/trial/checks/witness.ts';
 
 it('tells the properties that clients see from internal ones and those of services', () => {
   const names = ['lost-write', 'processed-once', 'log-matching', 'flow-at-least-once', 'custom'];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { always, unreachable } from '../../src/process.ts';
-import { passes, run } from '../kafka-suite/services/kit.ts';
+import { passes, run } from '../kafka-services/kit.ts';
 
-const entry = new URL('../kafka-suite/services/fixtures/asserts.mjs', import.meta.url);
+const entry = new URL('../kafka-services/fixtures/asserts.mjs', import.meta.url);
 const withBalance = (BALANCE) =>
   run(undefined, { machine: { entry, env: { BALANCE }, restart: 'on-failure' }, load: [] });
 

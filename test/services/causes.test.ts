@@ -1,11 +1,11 @@
 /** Each cause of a loss where its premises hold, and the nearest case where they do not. */
 import { describe, expect, it } from 'vitest';
 import { flow } from '../../src/index.ts';
-import { causeOf } from '../../src/kafka-suite/history/steps.ts';
+import { causeOf } from '../../src/kafka-services/steps.ts';
 import { postgres } from '../../src/postgres.ts';
 import { describeFailure } from '../../src/report/terminal.ts';
-import { id, order, paid, run, script, topics } from '../kafka-suite/services/kit.ts';
-import { fixture } from '../kafka-suite/services/steps-kit.ts';
+import { id, order, paid, run, script, topics } from '../kafka-services/kit.ts';
+import { fixture } from '../kafka-services/steps-kit.ts';
 
 const stage = (words) => ({
   entry: fixture('fates.mjs'),

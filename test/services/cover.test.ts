@@ -1,13 +1,13 @@
 /** The seeds that go through the table of effects and faults. */
 import { describe, expect, it } from 'vitest';
 import { scenario, trial } from '../../src/index.ts';
-import { drawPlan } from '../../src/kafka-suite/generate/draw.ts';
 import { postgres } from '../../src/postgres.ts';
 import { redis } from '../../src/redis.ts';
 import { effectLines } from '../../src/report/effects.ts';
 import { SimRandom } from '../../src/sim/random.ts';
-import { base, billing, paid, topics } from '../kafka-suite/services/kit.ts';
-import { fixture } from '../kafka-suite/services/steps-kit.ts';
+import { drawPlan } from '../../src/trial/generate/draw.ts';
+import { base, billing, paid, topics } from '../kafka-services/kit.ts';
+import { fixture } from '../kafka-services/steps-kit.ts';
 
 const { cluster: _, faults: __, ...plain } = base;
 const given = (service, more = {}) => ({

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { aggregate, latest, scenario } from '../../src/index.ts';
 import { postgres } from '../../src/postgres.ts';
 import { redis } from '../../src/redis.ts';
-import { base, billing, id, order, paid, passes, run } from '../kafka-suite/services/kit.ts';
-import { fixture } from '../kafka-suite/services/steps-kit.ts';
+import { base, billing, id, order, paid, passes, run } from '../kafka-services/kit.ts';
+import { fixture } from '../kafka-services/steps-kit.ts';
 
 const phases = { warmUpMs: 0, chaosMs: 1_500, calmMs: 0 };
 

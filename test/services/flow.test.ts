@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flow, scenario } from '../../src/index.ts';
-import { signatureOf } from '../../src/kafka-suite/search/shrink/signature.ts';
 import { byId, orderingOf } from '../../src/services/flow/match.ts';
+import { signatureOf } from '../../src/trial/search/shrink/signature.ts';
 import {
   base,
   billing,
@@ -15,7 +15,7 @@ import {
   run,
   script,
   topics,
-} from '../kafka-suite/services/kit.ts';
+} from '../kafka-services/kit.ts';
 
 const commitFirst = billing(async (record, { commit, send, sleep }) => {
   await commit();

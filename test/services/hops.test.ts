@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { causeOf } from '../../src/kafka-suite/history/steps.ts';
+import { causeOf } from '../../src/kafka-services/steps.ts';
 import { postgres } from '../../src/postgres.ts';
 import { redis } from '../../src/redis.ts';
 import { fixes, linkTo, sectionOf } from '../../src/report/fix-guide.ts';
 import { sequenceSection } from '../../src/report/html/sequence.ts';
 import { describeFailure } from '../../src/report/terminal.ts';
-import { billing, order, paid, program, run, script, topics } from '../kafka-suite/services/kit.ts';
-import { fixture } from '../kafka-suite/services/steps-kit.ts';
+import { billing, order, paid, program, run, script, topics } from '../kafka-services/kit.ts';
+import { fixture } from '../kafka-services/steps-kit.ts';
 
 const stage = (words: string) => ({
   entry: fixture('hops.mjs'),

@@ -1,7 +1,7 @@
 /** A fault excuses a service only if it can reach it. */
 import { describe, expect, it } from 'vitest';
 import { hunt, trial } from '../../src/index.ts';
-import { base, billing, program, run, script } from '../kafka-suite/services/kit.ts';
+import { base, billing, program, run, script } from '../kafka-services/kit.ts';
 
 const idle = { program: program((api) => api.never()), mayIdle: true };
 const member = { program: billing(), mayIdle: true };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { trial } from '../../src/index.ts';
 import { regressionLines } from '../../src/report/services.ts';
-import { base, billing, crashAfter, paid, run } from '../kafka-suite/services/kit.ts';
+import { base, billing, crashAfter, paid, run } from '../kafka-services/kit.ts';
 
 const commitsFirst = (waitMs) =>
   billing(async (record, { commit, sleep, send }) => {

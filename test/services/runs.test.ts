@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { billing, passes, program, run, script, topics } from '../kafka-suite/services/kit.ts';
+import { billing, passes, program, run, script, topics } from '../kafka-services/kit.ts';
 
 const dead = program(async () => {
   throw new Error('no configuration');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { causeOf } from '../../src/kafka-suite/history/steps.ts';
+import { causeOf } from '../../src/kafka-services/steps.ts';
 import { describeFailure } from '../../src/report/terminal.ts';
 import { mentions } from '../../src/services/story/calls/mentions.ts';
 import {
@@ -11,7 +11,7 @@ import {
   run,
   script,
   topics,
-} from '../kafka-suite/services/kit.ts';
+} from '../kafka-services/kit.ts';
 
 /** orders -> billing -> checked -> last -> payments. */
 const chain = (first, second, more = {}, flow = {}) =>

@@ -1,7 +1,7 @@
 /** If a goal is missed, rebuild the corpus with `tools/corpus/main.ts`. */
 import { expect, it } from 'vitest';
-import type { Plan } from '../../src/kafka-suite/config/plan.ts';
 import { readCorpus, stockCorpus } from '../../src/sweep/hunt/corpus.ts';
+import type { Plan } from '../../src/trial/scenario/plan.ts';
 import { exceptions, goals } from '../../tools/corpus/goals.ts';
 import { measure } from '../../tools/corpus/measure.ts';
 

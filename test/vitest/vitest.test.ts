@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parsePlan } from '../../src/kafka-suite/config/plan.ts';
+import { parsePlan } from '../../src/trial/scenario/plan.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const attachments = mkdtempSync(join(tmpdir(), 'ordeal-attachments-'));

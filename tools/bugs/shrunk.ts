@@ -1,12 +1,12 @@
 /** Shrinks a failure of the catalogue, and saves its smallest plan beside the page. */
 import { join } from 'node:path';
 import type { BasePlan } from '../../src/harness/scenario/plan.ts';
-import type { Plan } from '../../src/kafka-suite/config/plan.ts';
 import { writeAside } from '../../src/sweep/files/write-aside.ts';
 import { reproduceCommand } from '../../src/sweep/results/reproduce.ts';
 import { shrinkFailure } from '../../src/sweep/shrink/shrink-failure.ts';
 import type { TrialRunner } from '../../src/sweep/trial/request.ts';
 import type { DescribedScenario } from '../../src/sweep/workers/described.ts';
+import type { Plan } from '../../src/trial/scenario/plan.ts';
 import type { ShrunkFailure } from './findings.ts';
 
 /** A trial that failed. */

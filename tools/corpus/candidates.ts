@@ -2,10 +2,10 @@
 import swarm from '../../scenarios/swarm.ts';
 import { chooseCorpus } from '../../src/harness/search/hunt/corpus.ts';
 import { groupsOf } from '../../src/kafka-suite/config/group.ts';
-import { type Plan, planSchema } from '../../src/kafka-suite/config/plan.ts';
 import { hasTransactions } from '../../src/kafka-suite/config/workload.ts';
-import { drawPlan } from '../../src/kafka-suite/generate/draw.ts';
 import { SimRandom } from '../../src/sim/random.ts';
+import { drawPlan } from '../../src/trial/generate/draw.ts';
+import { type Plan, planSchema } from '../../src/trial/scenario/plan.ts';
 
 /** Parsing orders the fields as in a plan that was read from the corpus. */
 export const planOfSeed = (seed: number): Plan =>

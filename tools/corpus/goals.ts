@@ -1,7 +1,7 @@
 /** What the stock corpus must reach, as features of a measurement. */
 import { apis } from '../../src/kafka/protocol/apis.ts';
 import { activityKindNames } from '../../src/kafka-suite/activities/registry.ts';
-import { faultKindNames, kindOf } from '../../src/kafka-suite/faults/registry.ts';
+import { faultKindNames, kindOf } from '../../src/trial/faults/registry.ts';
 
 /** What `swarm` cannot reach, by reason. Fault kinds with `notGenerated` give their own reason. */
 export const exceptions: Readonly<Record<string, readonly string[]>> = {

@@ -9,8 +9,8 @@
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Plan } from '../../src/kafka-suite/config/plan.ts';
 import { readCorpus, stockCorpus, writeCorpus } from '../../src/sweep/hunt/corpus.ts';
+import type { Plan } from '../../src/trial/scenario/plan.ts';
 import { planOfSeed, preselect } from './candidates.ts';
 import { goals } from './goals.ts';
 import { type Measurement, measureOnce } from './measure.ts';

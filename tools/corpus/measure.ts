@@ -4,10 +4,10 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { join } from 'node:path';
 import swarm from '../../scenarios/swarm.ts';
 import type { RpcEvent } from '../../src/kafka/rpc/tap.ts';
-import type { Plan } from '../../src/kafka-suite/config/plan.ts';
-import type { TrialResult } from '../../src/kafka-suite/run/result.ts';
-import { runTrial } from '../../src/kafka-suite/run/trial.ts';
-import { Coverage } from '../../src/kafka-suite/search/coverage/coverage.ts';
+import type { TrialResult } from '../../src/trial/run/result.ts';
+import { runTrial } from '../../src/trial/run/trial.ts';
+import type { Plan } from '../../src/trial/scenario/plan.ts';
+import { Coverage } from '../../src/trial/search/coverage/coverage.ts';
 
 export interface Measurement {
   readonly plan: Plan;

@@ -1,10 +1,10 @@
 /** The simulated cluster, topic and clients that stand for the user's configuration. */
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import { dottedSetting, unsupportedValue } from '../../kafka-suite/config/dotted-settings.ts';
-import type { Configuration } from '../../kafka-suite/config/plan.ts';
-import type { ScenarioInput } from '../../kafka-suite/config/scenario.ts';
-import { scenario } from '../../kafka-suite/config/validate.ts';
+import type { Configuration } from '../../kafka-suite/config/scenario.ts';
 import { UsageError } from '../../sweep/exit.ts';
+import type { ScenarioInput } from '../../trial/scenario/scenario.ts';
+import { scenario } from '../../trial/scenario/validate.ts';
 import { type Input, invalid } from '../files/entry.ts';
 import { groupOf, producerOf } from './clients.ts';
 import { GivenSettings } from './given.ts';

@@ -6,7 +6,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { microsToMs } from '../../base/time.ts';
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
-import type { ViolationReport } from '../../kafka-suite/run/result.ts';
 import { explanationInWords } from '../../report/explanation.ts';
 import { atSecond, counted, duration } from '../../report/format.ts';
 import { resultVersion } from '../../report/json.ts';
@@ -39,6 +38,7 @@ import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import type { ViolationReport } from '../../trial/run/result.ts';
 
 export interface ExplainFlags {
   readonly seed?: string;

@@ -5,7 +5,6 @@ import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
 import type { Hunt } from '../../harness/search/hunt/hunt.ts';
 import { mostHuntSeed } from '../../harness/search/hunt/hunt.ts';
-import { tallyFor } from '../../kafka-suite/search/coverage/sorts.ts';
 import { CheckedSum } from '../../report/checked.ts';
 import { coverageTables } from '../../report/coverage.ts';
 import { counted } from '../../report/format.ts';
@@ -32,6 +31,7 @@ import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 
 export interface HuntFlags {
   readonly budget: string;

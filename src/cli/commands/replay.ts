@@ -2,7 +2,6 @@
 
 import { dirname, join } from 'node:path';
 import type { TraceRecord } from '../../harness/trace/record.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { anomalyLine, verdictInWords } from '../../report/anomalies.ts';
 import { checkedOf } from '../../report/checked.ts';
 import { atSecond } from '../../report/format.ts';
@@ -39,6 +38,7 @@ import { describe } from '../../sweep/workers/describe.ts';
 import type { DescribedScenario } from '../../sweep/workers/described.ts';
 import { withWorkers } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import { runUnderDebugger } from '../debug-session.ts';
 import { serviceLogs } from '../service-logs.ts';
 import { traceTimeOf } from '../trace-time.ts';

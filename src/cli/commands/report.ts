@@ -1,7 +1,6 @@
 /** `ordeal report`: pages that tell why, of one trial's results or of a whole sweep's. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { htmlReporter } from '../../report/html/sweep-page.ts';
 import { printable } from '../../report/printable.ts';
 import type { Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
@@ -23,6 +22,7 @@ import { keptTrial, UnknownScenarioFile } from '../../sweep/results/result-folde
 import { parseCount } from '../../sweep/seeds.ts';
 import { withWorkers } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import { replay } from './replay.ts';
 
 export interface ReportFlags {

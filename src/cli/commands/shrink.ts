@@ -1,7 +1,6 @@
 /** `ordeal shrink`: the smallest plan that still breaks the same property in the same way. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
 import { counted, duration, grouped } from '../../report/format.ts';
 import { describeFailure } from '../../report/terminal.ts';
 import { parseBudget } from '../../sweep/budget.ts';
@@ -22,6 +21,7 @@ import { isKafkaPlan } from '../../sweep/systems.ts';
 import { describe } from '../../sweep/workers/describe.ts';
 import { withWorkers, workersOf } from '../../sweep/workers/with-workers.ts';
 import { Workers } from '../../sweep/workers/workers.ts';
+import { scriptedRecordsOf } from '../../trial/search/shrink/story.ts';
 
 export interface ShrinkFlags {
   readonly seed?: string;

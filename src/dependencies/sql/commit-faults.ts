@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import type { MachineProfile, Topology } from '../../harness/faults/topology.ts';
-import type { ServiceTopology } from '../../services/faults/disturbance.ts';
 import { kindWith } from '../../services/faults/kind.ts';
 import type { ServiceTrial } from '../../services/machines/trial.ts';
 
@@ -9,7 +8,7 @@ function unsupported(
   { name, role }: MachineProfile,
   topology: Topology,
 ): string | null {
-  const { databases = new Set(), dependencies } = topology as ServiceTopology;
+  const { databases = new Set(), dependencies } = topology as Topology;
   const isService = role === 'service' && !dependencies?.has(name);
   if (databases.has(name) || (isService && databases.size > 0)) return null;
   return `${name} has no SQL commits: target a postgres() or mysql() machine`;

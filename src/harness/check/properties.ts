@@ -16,3 +16,11 @@ export const unhandledException = {
   risk: 'a fault takes effect',
   say: (c: { machine: string; message: string }) => `${c.machine} threw: ${c.message}`,
 } as const satisfies BaseProperty<never>;
+
+export const neverSpins = {
+  name: 'never-spins',
+  sentence: 'a process ran an endless loop that blocked all its other work',
+  risk: 'a process runs Node code from the scenario or from npm',
+  say: (c: { machine: string }) =>
+    `${c.machine} is in a busy loop: nothing that the loop awaits takes any time`,
+} as const satisfies BaseProperty<never>;

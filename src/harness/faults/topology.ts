@@ -9,6 +9,9 @@ export interface Topology {
   readonly own: ReadonlyMap<string, readonly string[]>;
   /** Those of them that run as real processes. */
   readonly real?: ReadonlySet<string>;
+  /** The entries of `own` that are not services, and those of them that run SQL. */
+  readonly dependencies?: ReadonlySet<string>;
+  readonly databases?: ReadonlySet<string>;
 }
 
 /** What a fault kind needs to know about a machine to decide whether it applies. */

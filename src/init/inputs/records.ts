@@ -1,8 +1,8 @@
 /** Learns a record that the consumers of a topic act on, and sends a series of them. */
 
 import { KafkaClient } from '../../kafka/client/client.ts';
-import { encodeRecord } from '../../kafka-suite/services/load/load.ts';
-import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
+import { encodeRecord } from '../../kafka-services/load/load.ts';
+import type { KafkaProcess } from '../../kafka-services/observe/process-state.ts';
 import { fields } from '../read/repository.ts';
 import { valuesOf } from '../run/outputs.ts';
 import type { Session } from '../run/session.ts';

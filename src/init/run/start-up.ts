@@ -3,8 +3,8 @@
 import { getOrCreate } from '../../base/collections.ts';
 import { microsToMs, secondsToMicros } from '../../base/time.ts';
 import { KafkaClient } from '../../kafka/client/client.ts';
+import type { KafkaProcess } from '../../kafka-services/observe/process-state.ts';
 import { mostTopics } from '../../kafka-suite/config/size.ts';
-import type { KafkaProcess } from '../../kafka-suite/services/observe/process-state.ts';
 import { userFiles } from '../../node-runtime/runtimes/user-files.ts';
 import { isUnconnected, unconnectedHint } from '../../services/commands/start-up.ts';
 import type { DraftService } from '../draft.ts';

@@ -1,6 +1,7 @@
 /** Who carries out activities, as their kinds see them: each on its own machine. */
 
 import type { Micros, NodeId, Uuid, WallMs } from '../../base/ids.ts';
+import type { Facts } from '../../harness/run/process-history.ts';
 import type { Address } from '../../host/network.ts';
 import type { Timers } from '../../host/timers.ts';
 import type { Admin, AdminOptions } from '../../kafka/client/admin/admin.ts';
@@ -8,7 +9,6 @@ import type { GroupAdmin } from '../../kafka/client/admin/group-admin.ts';
 import type { PlannedBroker, ReplicaPlacement } from '../../kafka/client/admin/replica-plans.ts';
 import type { KafkaClient } from '../../kafka/client/client.ts';
 import type { SeekTarget } from '../../kafka/client/consume/consumer-types.ts';
-import type { Facts } from '../../services/machines/process-history.ts';
 import type { GroupProtocol, RebalancePhase } from '../config/group.ts';
 import type { History } from '../history/history.ts';
 import type { Change } from '../history/operations.ts';

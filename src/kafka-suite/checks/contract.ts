@@ -17,24 +17,12 @@ import type { Handlers, Seen } from '../model/seen.ts';
 import type { VersionOrder } from '../model/version-order.ts';
 import type { Evidence } from './evidence.ts';
 import type { OwnProperty, Property } from './property.ts';
-import type { PropertyName } from './registry.ts';
 import type { DemandHandlers, ReceiptHandlers, StatementHandlers } from './requests.ts';
 
-/** A violation of a property, with its details and evidence. */
-export interface Violation {
-  readonly property: PropertyName;
-  readonly about: About;
-  /** Virtual time at which it was seen. */
-  readonly atUs: Micros;
-  /** Used to group consequences with their cause; null for the whole cluster. */
-  readonly partition: string | null;
-  readonly evidence: readonly Evidence[];
-  /** Properties that were violated in the same partition as a consequence. */
-  readonly brokeWith: readonly PropertyName[];
-}
-
 /** At least one piece of evidence. */
-export type Proof = readonly [Evidence, ...Evidence[]];
+export type Proof = readonly [Piece, ...Piece[]];
+/** A higher layer defines the steps of a service's story. */
+type Piece = Evidence | { readonly is: 'service' };
 
 /** One violation, as a checker reports it. */
 export interface Finding<Case extends About> {
@@ -105,13 +93,13 @@ export interface Case {
   readonly endUs: Micros;
 }
 
-export type Checker = (given: Case, report: Report) => void;
+export type Checker<Given = Case> = (given: Given, report: Report) => void;
 
 /** A scenario's custom `checks`. */
-export interface OwnJudging {
+export interface OwnJudging<Given = Case> {
   /** The properties that its checkers and invariants report. */
   readonly properties: readonly OwnProperty[];
-  readonly checkers: readonly Checker[];
+  readonly checkers: readonly Checker<Given>[];
   /** Each function is called once per trial. */
   readonly invariants: readonly ((report: Report) => Invariant)[];
 }

@@ -5,13 +5,12 @@
 
 import type { Micros, NodeId, Offset } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
+import type { Facts, ProcessReport } from '../../harness/run/process-history.ts';
 import type { Observation } from '../../kafka/observation.ts';
-import type { Facts, ProcessReport } from '../../services/machines/process-history.ts';
 import { wallEpochMs } from '../../sim/clock.ts';
 import type { OwnRecord, Send } from '../history/history.ts';
 import type { BrokerView, Operation } from '../history/operations.ts';
 import type { Outcome } from '../history/outcome.ts';
-import type { ServiceStep } from '../history/steps.ts';
 import type { BatchFact } from '../model/replica-log.ts';
 import type { Seen } from '../model/seen.ts';
 import type { Place, SeenRecord } from '../model/version-order.ts';
@@ -122,8 +121,6 @@ export type Evidence =
       readonly key: string | null;
       readonly value: string | null;
     }
-  /** A step in the story of a user's service. */
-  | ServiceStep
   /** A line of a result of format 1, which stored evidence only as text. */
   | { readonly is: 'text'; readonly text: string }
   /** The highest offset that anybody read of the partition. */

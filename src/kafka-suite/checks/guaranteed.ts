@@ -9,8 +9,7 @@ import { type Guarantees, whyNotPromised } from '../config/guarantees.ts';
 import type { Finding, Report } from './contract.ts';
 import type { Course, Place, Pledged } from './given-up.ts';
 import { lostLeaderSince, risksUncleanElection, whyGivenUp } from './given-up.ts';
-import { subjectOfViolation } from './property.ts';
-import { properties } from './registry.ts';
+import { type Property, subjectOfViolation } from './property.ts';
 import { syncedWhenAcknowledged } from './storage/properties.ts';
 
 /** Whether nothing can give the property up. The check of syncs follows `flush.messages` itself. */
@@ -62,12 +61,12 @@ export function reportUnder(guarantees: Guarantees, course: Course, report: Base
   };
 }
 
-const markedRisks: Promises['markedRisks'] = new Map(
-  properties.flatMap((one) => (one.riskMark === undefined ? [] : [[one.riskMark, one]])),
-);
-
 /** A property counts as guaranteed only where no failure could give it up. */
-export function promisesOf(guarantees: Guarantees, course: Course): Promises {
+export function promisesOf(
+  guarantees: Guarantees,
+  course: Course,
+  properties: readonly Property[],
+): Promises {
   const withoutFailures = { ...guarantees, faulty: false };
   const isGuaranteed = (property: Pledged, place: Place): boolean =>
     isUnconditional(property, guarantees) ||
@@ -75,7 +74,9 @@ export function promisesOf(guarantees: Guarantees, course: Course): Promises {
       weakAcks(property, place, guarantees) === null &&
       !(course.settings.wasUncleanEverAllowed && risksUncleanElection(property, place, course)));
   return {
-    markedRisks,
+    markedRisks: new Map(
+      properties.flatMap((one) => (one.riskMark === undefined ? [] : [[one.riskMark, one]])),
+    ),
     isGuaranteed: (property, place: RiskPlace = nowhere) =>
       isGuaranteed(property as Pledged, place),
   };

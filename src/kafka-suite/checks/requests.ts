@@ -5,6 +5,7 @@
  */
 
 import type { Micros, NodeId } from '../../base/ids.ts';
+import type { Facts } from '../../harness/run/process-history.ts';
 import type { produceApi } from '../../kafka/protocol/apis/00-produce.ts';
 import type { fetchApi } from '../../kafka/protocol/apis/01-fetch.ts';
 import type { listOffsetsApi } from '../../kafka/protocol/apis/02-list-offsets.ts';
@@ -24,7 +25,6 @@ import type { consumerGroupHeartbeatApi } from '../../kafka/protocol/apis/68-con
 import type { addRaftVoterApi } from '../../kafka/protocol/apis/80-add-raft-voter.ts';
 import type { removeRaftVoterApi } from '../../kafka/protocol/apis/81-remove-raft-voter.ts';
 import type { Api, RequestOf, ResponseInput } from '../../kafka/protocol/schema.ts';
-import type { Facts } from '../../services/machines/process-history.ts';
 import type { Evidence } from './evidence.ts';
 
 /** An answer of a node, with the request that it is for. */

@@ -1,15 +1,12 @@
 /** The machines of a trial and the configuration of each node, as a scenario wants them. */
 
 import { type NodeId, noNode, type Uuid } from '../../base/ids.ts';
-import { databasesOf } from '../../dependencies/registry.ts';
 import type { Address } from '../../host/network.ts';
 import { moreLogDirectories, type NodeConfig } from '../../kafka/config.ts';
-import { dependenciesOf, instancesOf } from '../../services/machines/schema.ts';
 import { administratorName } from '../activities/registry.ts';
-import type { Cast } from '../faults/targets/target.ts';
 import type { Roster } from '../model/roster.ts';
 import { type GroupMember, membersOf } from './group.ts';
-import type { Scenario } from './scenario.ts';
+import type { ClusterScenario } from './scenario.ts';
 import { nodeSettings } from './settings.ts';
 import { producerWorkload } from './workload.ts';
 
@@ -19,14 +16,6 @@ const clusterId: Uuid = 'b3JkZWFsLXRyaWFsLTAwMQ';
 /** Ids of controllers that are no brokers, as Kafka's documentation numbers them. */
 const firstControllerId = 3000;
 const mostCombinedVoters = 3;
-
-/** Who may be struck in a trial of the scenario. */
-export function castOf(scenario: Scenario): Cast {
-  const partitions = scenario.topics.flatMap(({ name, partitions }) =>
-    Array.from({ length: partitions }, (_, index) => `${name}-${index}`),
-  );
-  return { roster: planCluster(scenario).roster, partitions };
-}
 
 export interface ClusterPlan {
   readonly nodes: readonly { readonly machine: string; readonly config: NodeConfig }[];
@@ -39,7 +28,16 @@ export interface ClusterPlan {
   readonly bootstrap: readonly Address[];
 }
 
-export function planCluster(scenario: Scenario): ClusterPlan {
+/** The part of a roster that is not the cluster's. */
+export type OtherMachines = Pick<
+  Roster,
+  'own' | 'real' | 'loadTopics' | 'databases' | 'dependencies'
+>;
+
+export function planCluster(
+  scenario: ClusterScenario,
+  others: OtherMachines = { own: new Map() },
+): ClusterPlan {
   const { brokers: brokerCount, controllers, logDirectories, racks, settings } = scenario.cluster;
   const combined = controllers === 'combined';
   const brokers = numbered('b', brokerCount + (scenario.cluster.spareBrokers ?? 0));
@@ -76,8 +74,6 @@ export function planCluster(scenario: Scenario): ClusterPlan {
     settings: nodeSettings(settings),
   });
   const members = membersOf(scenario.workload);
-  const own = instancesOf(scenario);
-  const loadTopics = (scenario.load ?? []).flatMap(({ topic }) => topic || []);
   const ids = [...new Set([...brokers.map((_, i) => i + 1), ...separateIds])];
   return {
     nodes: ids.map((nodeId) => ({ machine: machineOf(nodeId), config: configOf(nodeId) })),
@@ -92,19 +88,13 @@ export function planCluster(scenario: Scenario): ClusterPlan {
       ...(separate.length > dedicated && { spareControllers: separate.slice(dedicated) }),
       racks: racksOf(brokers, racks),
       groups: machinesOfGroups(members),
-      own,
-      real: new Set(
-        [...own].flatMap(([name, all]) => (scenario.machines[name]!.command ? all : [])),
-      ),
-      ...(scenario.load?.length ? { loadTopics } : {}),
-      databases: new Set(databasesOf(scenario)),
-      dependencies: new Set(dependenciesOf(scenario).keys()),
+      ...others,
       transactional: transactionalOf(scenario.workload, members),
       clients: [
         ...numbered('p', scenario.workload.producers),
         ...numbered('c', scenario.workload.consumers),
         ...members.map(({ machine }) => machine),
-        ...[...own.values()].flat(),
+        ...[...others.own.values()].flat(),
         ...(hasActivities(scenario) ? [administratorName] : []),
       ],
       machineOf,
@@ -114,7 +104,7 @@ export function planCluster(scenario: Scenario): ClusterPlan {
 }
 
 function transactionalOf(
-  workload: Scenario['workload'],
+  workload: ClusterScenario['workload'],
   members: readonly GroupMember[],
 ): string[] {
   return [
@@ -125,7 +115,7 @@ function transactionalOf(
   ];
 }
 
-const hasActivities = ({ activities }: Scenario): boolean => activities.script.length > 0;
+const hasActivities = ({ activities }: ClusterScenario): boolean => activities.script.length > 0;
 
 /** Racks are dealt to brokers in turn. */
 function racksOf(

@@ -7,18 +7,17 @@ import type { Consequences } from '../activities/activity.ts';
 import { type Activity, activityKindOf } from '../activities/registry.ts';
 import { groupsOf } from './group.ts';
 import type { Guarantees, ProducerGuarantees, TopicGuarantees } from './guarantees.ts';
-import type { Plan } from './plan.ts';
 import { coordinatorTopics } from './relations/coordinator-topics.ts';
-import type { Scenario } from './scenario.ts';
+import type { ClusterScenario, WorkloadPlan } from './scenario.ts';
 import { nodeSettings } from './settings.ts';
 import { isolationOf, producerWorkload } from './workload.ts';
 
-type Promising = Pick<Scenario, 'topics' | 'cluster' | 'breaks'>;
-type Topic = Pick<Scenario['topics'][number], 'name' | 'replicationFactor' | 'configs'>;
+type Promising = Pick<ClusterScenario, 'topics' | 'cluster' | 'breaks'>;
+type Topic = Pick<ClusterScenario['topics'][number], 'name' | 'replicationFactor' | 'configs'>;
 
 export function guaranteesOf(
   scenario: Promising,
-  { workload, faults, activities = [] }: Pick<Plan, 'workload' | 'faults' | 'activities'>,
+  { workload, faults, activities = [] }: Pick<WorkloadPlan, 'workload' | 'faults' | 'activities'>,
 ): Guarantees {
   const consequences = activities.map(consequencesOf);
   const topics = new Map<string, Topic[]>();
@@ -28,7 +27,7 @@ export function guaranteesOf(
   for (const topic of scenario.topics) add(topic);
   for (const { creates } of consequences)
     if (creates !== undefined) add({ ...creates, name: creates.topic });
-  const promisedTo = (own: Plan['workload']): ProducerGuarantees => ({
+  const promisedTo = (own: WorkloadPlan['workload']): ProducerGuarantees => ({
     idempotent: own.idempotent && isRemembered(own, scenario, faults),
     acks: own.acks,
     // Other clients apply the limit to each connection, so a retry can be overtaken.
@@ -61,7 +60,7 @@ export function guaranteesOf(
 
 function speakSecondProtocol(
   { cluster }: Promising,
-  { client, each = [], transactions, versionsBack }: Plan['workload'],
+  { client, each = [], transactions, versionsBack }: WorkloadPlan['workload'],
   consequences: readonly Consequences[],
 ): boolean {
   const levels = [nodeSettings(cluster.settings), ...consequences].map(
@@ -75,14 +74,14 @@ function speakSecondProtocol(
 
 interface Happening {
   readonly consequences: readonly Consequences[];
-  readonly faults: Plan['faults'];
+  readonly faults: WorkloadPlan['faults'];
   /** Whether all that is written into a topic stays there. */
   readonly stays: (topic: string) => boolean;
 }
 
 function promisedGroups(
   scenario: Promising,
-  workload: Plan['workload'],
+  workload: WorkloadPlan['workload'],
   { consequences, faults, stays }: Happening,
 ): Guarantees['groups'] {
   const offsetsRetentionMinutes = shortest('offsetsRetentionMinutes', scenario, faults);
@@ -106,9 +105,9 @@ export function consequencesOf(activity: Activity): Consequences {
  * its last record, by their own clocks.
  */
 function isRemembered(
-  { backdatedMs = 0, deliveryTimeoutMs }: Plan['workload'],
+  { backdatedMs = 0, deliveryTimeoutMs }: WorkloadPlan['workload'],
   scenario: Promising,
-  faults: Plan['faults'],
+  faults: WorkloadPlan['faults'],
 ): boolean {
   const clocksDiffer = faults.some(({ kind }) => kind === 'clock-jump');
   const neededMs = clocksDiffer ? dayMs : backdatedMs + deliveryTimeoutMs + lateMs;
@@ -119,10 +118,10 @@ function isRemembered(
 function shortest(
   name: 'offsetsRetentionMinutes' | 'producerIdExpirationMs' | 'transactionalIdExpirationMs',
   { cluster }: Promising,
-  faults: Plan['faults'],
+  faults: WorkloadPlan['faults'],
 ): number {
   const later = faults.flatMap((fault) =>
-    fault.kind === 'reconfigure' ? (fault.settings[name] ?? []) : [],
+    fault.kind === 'reconfigure' ? (fault.settings![name] ?? []) : [],
   );
   return Math.min(nodeSettings(cluster.settings)[name], ...later);
 }
@@ -132,7 +131,7 @@ function topicOf(
   made: readonly Topic[],
   consequences: readonly Consequences[],
   { cluster }: Promising,
-  faults: Plan['faults'],
+  faults: WorkloadPlan['faults'],
 ): TopicGuarantees {
   const { name } = made[0]!;
   const defaults = nodeSettings(cluster.settings).topicDefaults;
@@ -183,5 +182,5 @@ const lateMs = 10 * minuteMs;
 /** A retention beyond whatever clocks can be off by; −1 is for ever. */
 const isLong = (retentionMs: number): boolean => retentionMs < 0 || retentionMs >= 7 * dayMs;
 
-const jumpsFar = (fault: Plan['faults'][number]): boolean =>
-  fault.kind === 'clock-jump' && Math.abs(fault.offsetMs) >= dayMs;
+const jumpsFar = (fault: WorkloadPlan['faults'][number]): boolean =>
+  fault.kind === 'clock-jump' && Math.abs(fault.offsetMs!) >= dayMs;

@@ -6,7 +6,7 @@ import { baseKind } from '../../harness/faults/kind.ts';
 import type { RandomStream } from '../../host/random.ts';
 import type { Request } from '../../kafka/rpc/contract.ts';
 import type { Guarantees } from '../config/guarantees.ts';
-import type { FaultContext } from './arena.ts';
+import type { ClusterFaultContext } from './arena.ts';
 import type { CommonFields } from './fields.ts';
 import { commonFields } from './fields.ts';
 
@@ -28,13 +28,16 @@ type FaultOf<Name extends string, F extends z.ZodRawShape> = z.output<
 >;
 
 /** The argument of `faultKind`. `F` holds the zod schemas of the kind's own parameters. */
-export interface FaultKindInput<Name extends string, F extends z.ZodRawShape>
-  extends KindInput<Name, F, FaultOf<Name, F>, FaultContext>,
+export interface FaultKindInput<Name extends string, F extends z.ZodRawShape, Context>
+  extends KindInput<Name, F, FaultOf<Name, F>, Context>,
     KafkaTraits<FaultOf<Name, F>> {}
 
 /** A kind as the registry lists it. */
-export interface KafkaKind<Name extends string, F extends z.ZodRawShape>
-  extends Kind<Name, F, FaultOf<Name, F>, FaultContext>,
+export interface KafkaKind<
+  Name extends string,
+  F extends z.ZodRawShape,
+  Context = ClusterFaultContext,
+> extends Kind<Name, F, FaultOf<Name, F>, Context>,
     KafkaTraits<FaultOf<Name, F>> {
   /** The schema of such a fault in a plan. */
   readonly schema: SchemaOf<Name, F, CommonFields>;
@@ -42,7 +45,7 @@ export interface KafkaKind<Name extends string, F extends z.ZodRawShape>
 
 /** A kind whose parameters are unknown. */
 export interface AnyFaultKind
-  extends Omit<Kind<string, z.ZodRawShape, BaseFault, FaultContext>, 'draw'>,
+  extends Omit<Kind<string, z.ZodRawShape, BaseFault, ClusterFaultContext>, 'draw'>,
     KafkaTraits<BaseFault> {
   readonly schema: z.ZodType;
   draw(random: RandomStream, api?: string): object;
@@ -56,6 +59,11 @@ export function onKafka<Name extends string, F extends z.ZodRawShape>(
   return { ...kind, schema } as unknown as KafkaKind<Name, F>;
 }
 
-export const kafkaKind = <const Name extends string, F extends z.ZodRawShape>(
-  kind: FaultKindInput<Name, F>,
-): KafkaKind<Name, F> => onKafka(baseKind<Name, F, FaultOf<Name, F>, FaultContext>(kind));
+export const kafkaKind = <
+  const Name extends string,
+  F extends z.ZodRawShape,
+  Context = ClusterFaultContext,
+>(
+  kind: FaultKindInput<Name, F, Context>,
+): KafkaKind<Name, F, Context> =>
+  onKafka(baseKind<Name, F, FaultOf<Name, F>, Context>(kind)) as KafkaKind<Name, F, Context>;

@@ -6,11 +6,10 @@
  */
 import { assert } from '../../base/assert.ts';
 import { type Micros, type Offset, type Uuid, type WallMs, zeroUuid } from '../../base/ids.ts';
+import { ProcessHistory } from '../../harness/run/process-history.ts';
 import type { Receipt } from '../../kafka/client/produce/producer-types.ts';
-import { ProcessHistory } from '../../services/machines/process-history.ts';
 import { Incarnations } from '../model/incarnations.ts';
 import { GroupHistory } from './groups.ts';
-import { ObservedHistory } from './observed.ts';
 import { type BrokerView, Operations } from './operations.ts';
 import type { Outcome } from './outcome.ts';
 import { type Transaction, Transactions } from './transactions.ts';
@@ -103,8 +102,6 @@ export class History {
   readonly transactions = new Transactions();
   readonly views: BrokerView[] = [];
   readonly processes = new ProcessHistory();
-  /** What every client did, as the brokers saw it. */
-  readonly observed = new ObservedHistory();
   /**
    * What services and the load wrote, in the order of each partition. Only committed records,
    * unless `workload.isolation` is `read_uncommitted`.

@@ -6,7 +6,7 @@
 
 import { assert } from '../../base/assert.ts';
 import type { Micros, NodeId, Offset, Uuid } from '../../base/ids.ts';
-import type { Facts } from '../../services/machines/process-history.ts';
+import type { Facts } from '../../harness/run/process-history.ts';
 import type { Outcome } from './outcome.ts';
 
 /** What an administrative operation changes, where it does. */

@@ -2,7 +2,7 @@
 import { isUp } from '../../harness/faults/controls/is-up.ts';
 import type { BrokerControls } from '../activities/actors.ts';
 import { topicOf } from '../model/incarnations.ts';
-import type { Setting } from './experiment.ts';
+import type { ClusterSetting } from './setting.ts';
 
 export function brokerControls({
   arena,
@@ -10,7 +10,7 @@ export function brokerControls({
   membership,
   view,
   world,
-}: Setting): BrokerControls {
+}: ClusterSetting): BrokerControls {
   const machineOf = (broker: number) => world.machine(cluster.roster.machineOf(broker));
   return {
     changeOf: (kind, broker) => membership.changeOf(kind, broker),

@@ -2,9 +2,8 @@
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros, secondsToMicros } from '../../base/time.ts';
 import { administratorName } from '../activities/registry.ts';
-import { onForeignExit } from '../checks/services/exits.ts';
 import { membersOf, resultTopics } from '../config/group.ts';
-import type { Scenario } from '../config/scenario.ts';
+import type { ClusterScenario } from '../config/scenario.ts';
 import { isolationOf, mostBackWithIds, producerWorkload } from '../config/workload.ts';
 import { operatorProgram } from '../workload/administrator.ts';
 import { consumerProgram } from '../workload/consumer.ts';
@@ -12,8 +11,9 @@ import { groupMemberProgram } from '../workload/group-member.ts';
 import type { ActivityShare } from '../workload/performer.ts';
 import { producerProgram } from '../workload/producer.ts';
 import { brokerControls } from './broker-controls.ts';
-import type { Experiment } from './experiment.ts';
 import { ForeignClients } from './foreign-clients.ts';
+import { onForeignExit } from './foreign-exits.ts';
+import type { ClusterSetting } from './setting.ts';
 
 /** An application ends what it is about, and a close comes back in its time. */
 const closeWithinUs = secondsToMicros(90);
@@ -28,7 +28,7 @@ export interface Orders {
   administrationFinished: boolean;
 }
 
-export async function startClients(experiment: Experiment, orders: Orders): Promise<void> {
+export async function startClients(experiment: ClusterSetting, orders: Orders): Promise<void> {
   const { cluster, scenario, plan, history, world, directory, arena } = experiment;
   const { bootstrap } = cluster;
   const now = () => world.now;
@@ -76,12 +76,12 @@ export async function startClients(experiment: Experiment, orders: Orders): Prom
 }
 
 /** Consumers are dealt to racks in turn, as brokers are; null where there are none. */
-const rackOf = ({ cluster: { racks } }: Scenario, consumer: number): string | null =>
+const rackOf = ({ cluster: { racks } }: ClusterScenario, consumer: number): string | null =>
   racks[(consumer - 1) % racks.length] ?? null;
 
 /** Members of groups are numbered behind the consumers that read everything. */
 function startMembers(
-  experiment: Experiment,
+  experiment: ClusterSetting,
   share: (name: string) => ActivityShare | null,
   foreign: ForeignClients | null,
   isHealing: () => boolean,
@@ -122,7 +122,7 @@ function startMembers(
 }
 
 /** Members leave their groups, and do not come back. */
-export async function closeMembers(experiment: Experiment): Promise<void> {
+export async function closeMembers(experiment: ClusterSetting): Promise<void> {
   const { plan, world, arena } = experiment;
   const machines = membersOf(plan.workload).map((member) => world.machine(member.machine));
   for (const machine of machines) {
@@ -133,7 +133,7 @@ export async function closeMembers(experiment: Experiment): Promise<void> {
   if (areUp()) await experiment.runWhile(areUp, world.now + closeWithinUs);
 }
 
-function startOperator(experiment: Experiment, share: ActivityShare, orders: Orders): void {
+function startOperator(experiment: ClusterSetting, share: ActivityShare, orders: Orders): void {
   const { cluster, history, world, directory, arena, plan } = experiment;
   const program = operatorProgram({
     versionsBack: plan.workload.versionsBack,
@@ -157,7 +157,7 @@ function startOperator(experiment: Experiment, share: ActivityShare, orders: Ord
 }
 
 /** What each client, by its machine's name, does of the plan; null where that has none. */
-function sharesOf(experiment: Experiment): (name: string) => ActivityShare | null {
+function sharesOf(experiment: ClusterSetting): (name: string) => ActivityShare | null {
   const activities = [...(experiment.plan.activities ?? [])].sort((a, b) => a.atMs - b.atMs);
   const beganUs = chaosBegins(experiment);
   return (name) =>
@@ -167,11 +167,11 @@ function sharesOf(experiment: Experiment): (name: string) => ActivityShare | nul
 }
 
 /** Asked while the clients start. */
-const chaosBegins = ({ scenario, world }: Experiment): Micros =>
+const chaosBegins = ({ scenario, world }: ClusterSetting): Micros =>
   Math.max(world.now, msToMicros(scenario.phases.warmUpMs));
 
 /** Those that belong to the cluster now. */
-export function brokersOf({ cluster, membership }: Experiment) {
+export function brokersOf({ cluster, membership }: ClusterSetting) {
   return cluster.nodes.flatMap(({ config: { nodeId: id, roles, advertisedHost, brokerPort } }) =>
     roles.broker && membership.has(id)
       ? [{ id, address: { host: advertisedHost, port: brokerPort } }]

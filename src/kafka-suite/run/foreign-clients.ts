@@ -8,16 +8,16 @@ import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { Program } from '../../host/host.ts';
 import { resolve } from '../../node-runtime/loader/resolve.ts';
 import type { GroupMember } from '../config/group.ts';
-import type { Scenario } from '../config/scenario.ts';
+import type { ClusterScenario } from '../config/scenario.ts';
 import { foreignClients, type Workload } from '../config/workload.ts';
 import type { ProducerRole } from '../workload/producer.ts';
 import { MemberRecorder, sendRecorder } from '../workload/workload-module.ts';
-import type { Experiment } from './experiment.ts';
+import type { ClusterSetting } from './setting.ts';
 
 const folder = new URL('../../../scenarios/clients/', import.meta.url);
 
 /** Throws InvalidInputError where the package of the scenario's client is not installed. */
-export function checkClient({ workload: { client } }: Pick<Scenario, 'workload'>): void {
+export function checkClient({ workload: { client } }: Pick<ClusterScenario, 'workload'>): void {
   if (client === undefined) return;
   const name = foreignClients[client];
   try {
@@ -30,12 +30,12 @@ export function checkClient({ workload: { client } }: Pick<Scenario, 'workload'>
 }
 
 export class ForeignClients {
-  readonly #experiment: Experiment;
+  readonly #experiment: ClusterSetting;
   readonly #nodeProgram: typeof import('../../node-runtime/node-program.ts').nodeProgram;
   #sessions = 0;
 
   private constructor(
-    experiment: Experiment,
+    experiment: ClusterSetting,
     nodeProgram: typeof import('../../node-runtime/node-program.ts').nodeProgram,
   ) {
     this.#experiment = experiment;
@@ -43,7 +43,7 @@ export class ForeignClients {
   }
 
   /** Null where the clients are ours. */
-  static async of(experiment: Experiment): Promise<ForeignClients | null> {
+  static async of(experiment: ClusterSetting): Promise<ForeignClients | null> {
     if (experiment.plan.workload.client === undefined) return null;
     const { nodeProgram } = await import('../../node-runtime/node-program.ts');
     return new ForeignClients(experiment, nodeProgram);

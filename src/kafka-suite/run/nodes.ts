@@ -12,10 +12,10 @@ import type { Machine, ProcessEnd } from '../../sim/machine.ts';
 import type { World } from '../../sim/world.ts';
 import type { LiveNode } from '../checks/controller/at-rest.ts';
 import type { ClusterPlan } from '../config/cluster.ts';
-import type { Scenario } from '../config/scenario.ts';
+import type { ClusterScenario } from '../config/scenario.ts';
 import { nodeSettings, type SettingsOverrides } from '../config/settings.ts';
 import { RequestsUnderFault } from '../faults/requests.ts';
-import { Credentials } from '../security/credentials.ts';
+import type { Credentials } from '../security/credentials.ts';
 
 /** What is told of the nodes. */
 export interface NodesWatch {
@@ -30,7 +30,7 @@ export class Nodes {
   readonly requests = new RequestsUnderFault();
   readonly credentials: Credentials;
   readonly #cluster: ClusterPlan;
-  readonly #scenario: Scenario;
+  readonly #scenario: ClusterScenario;
   readonly #supervisor: Supervisor;
   readonly #watch: NodesWatch;
   readonly #rules: Partial<NodeRules>;
@@ -39,12 +39,13 @@ export class Nodes {
 
   constructor(
     cluster: ClusterPlan,
-    scenario: Scenario,
+    scenario: ClusterScenario,
+    credentials: Credentials,
     supervisor: Supervisor,
     watch: NodesWatch,
     rules: Partial<NodeRules> = {},
   ) {
-    this.credentials = new Credentials(scenario);
+    this.credentials = credentials;
     this.#cluster = cluster;
     this.#scenario = scenario;
     this.#supervisor = supervisor;

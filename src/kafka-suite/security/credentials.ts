@@ -17,8 +17,6 @@ import {
   passwordVerifier,
   scramMechanisms,
 } from '../../kafka/security/sasl/scram-keys.ts';
-import { Warnings } from '../../services/checks/warnings.ts';
-import { type HasMachines, ownMachinesOf } from '../../services/machines/schema.ts';
 import { securityRecords } from './records.ts';
 import type { ScenarioSecurity } from './schema.ts';
 
@@ -64,23 +62,19 @@ function saslOf({ users, mechanisms, maxReauthMs }: Partial<ScenarioSecurity>): 
   };
 }
 
+type SecuredClients = Pick<TrialSecurity, 'isTrusted' | 'rejected'>;
+
 const mostKeys = 1_000;
 
 export class Credentials {
   readonly config: SecurityConfig;
-  /** Why brokers rejected services. */
-  readonly rejections = new Warnings();
-  readonly #serviceOf = new Map<string, string>();
+  readonly #clients: SecuredClients;
   readonly #machines = new Map<string, MachineCredentials>();
   /** By salt. */
   readonly #keys = new Map<string, Uint8Array>();
 
-  constructor(scenario: HasMachines & { readonly security?: ScenarioSecurity | undefined }) {
-    for (const [service, names] of ownMachinesOf(scenario)) {
-      if (scenario.machines[service]!.program !== undefined) continue;
-      for (const name of names) this.#serviceOf.set(name, service);
-    }
-    const { security } = scenario;
+  constructor(security: ScenarioSecurity | undefined, clients: SecuredClients) {
+    this.#clients = clients;
     const sasl = saslOf(security ?? {});
     this.config = {
       listeners: new Map([
@@ -111,7 +105,7 @@ export class Credentials {
 
   #hooks(acceptsAny: boolean): TrialSecurity {
     return {
-      isTrusted: (host) => !this.#serviceOf.has(host),
+      ...this.#clients,
       ...(acceptsAny && { saltedPassword: (salt) => this.#keys.get(toBase64(salt)) }),
       isRevoked: (host) => {
         const credentials = this.of(host);
@@ -121,17 +115,6 @@ export class Credentials {
       sessionEpoch: (host) => this.of(host).epoch,
       expired: (host) => {
         this.of(host).sessionsExpired += 1;
-      },
-      rejected: (host, what) => {
-        // Distinct reasons are bounded, because they contain names that the service chooses.
-        const detail = this.rejections.all.length < 20 ? what : 'further reasons';
-        this.rejections.add(
-          'rejected-by-broker',
-          this.#serviceOf.get(host)!,
-          `${host} ${what}`,
-          1,
-          detail,
-        );
       },
     };
   }

@@ -13,12 +13,12 @@ import { errorCode } from '../../kafka/protocol/errors.ts';
 import type { AdministratorActor } from '../activities/actors.ts';
 import { type Activity, activityKindOf, isBrokerChange } from '../activities/registry.ts';
 import type { TopicDirectory } from '../activities/topic-directory.ts';
-import type { Scenario } from '../config/scenario.ts';
+import type { ClusterScenario } from '../config/scenario.ts';
 import type { History } from '../history/history.ts';
 import { type ActivityShare, Performer } from './performer.ts';
 
 export interface AdministratorRole {
-  readonly topics: Scenario['topics'];
+  readonly topics: ClusterScenario['topics'];
   readonly bootstrap: readonly Address[];
   /** The topics are there (null), or why they never will be. */
   readonly onCreated: (problem: string | null) => void;

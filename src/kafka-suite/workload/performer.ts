@@ -6,10 +6,10 @@
 
 import type { Micros } from '../../base/ids.ts';
 import { msToMicros } from '../../base/time.ts';
+import type { Facts } from '../../harness/run/process-history.ts';
 import type { Host } from '../../host/host.ts';
 import type { Admin, AdminOptions } from '../../kafka/client/admin/admin.ts';
 import { ClientError } from '../../kafka/client/errors.ts';
-import type { Facts } from '../../services/machines/process-history.ts';
 import type { Recorded } from '../activities/actors.ts';
 import type { Activity } from '../activities/registry.ts';
 import type { History } from '../history/history.ts';

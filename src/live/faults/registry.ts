@@ -4,7 +4,7 @@
  */
 import * as z from 'zod';
 import type { ActiveFault } from '../../harness/faults/kind.ts';
-import { acceptedKindNames } from '../../kafka-suite/faults/registry.ts';
+import { acceptedKindNames } from '../../trial/faults/registry.ts';
 import { errorAnswer, errorResponse, lostAnswer, lostResponse } from './answers.ts';
 import type { FaultContext } from './arena.ts';
 import { clog, cut, disconnect, isolate, lag, oneWayPartition } from './connections.ts';

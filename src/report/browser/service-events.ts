@@ -1,6 +1,6 @@
 /** The observed events of services and the load, as sentences and as bars in their lanes. */
 
-import type { ObservedOf } from '../../kafka-suite/history/observed.ts';
+import type { ObservedOf } from '../../kafka-services/observe/observed.ts';
 import { eventOf, type ObservedRecord } from '../cluster/service.ts';
 import { counted } from '../format.ts';
 import type { ClientRecord } from './record.ts';

@@ -1,7 +1,7 @@
 /** One of a user's machines, as the observed events of a trace describe it up to a moment. */
 
 import type { TraceRecord } from '../../harness/trace/record.ts';
-import type { ObservedEvent } from '../../kafka-suite/history/observed.ts';
+import type { ObservedEvent } from '../../kafka-services/observe/observed.ts';
 
 export type ObservedRecord = Extract<TraceRecord, { is: 'observed' }>;
 

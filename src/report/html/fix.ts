@@ -1,5 +1,5 @@
 /** The guide's section for a cause. A page includes it, as it may be read on another machine. */
-import type { ViolationReport } from '../../kafka-suite/run/result.ts';
+import type { ViolationReport } from '../../trial/run/result.ts';
 import { fixFor, linkTo, sectionOf } from '../fix-guide.ts';
 import { type Content, html, type Markup } from './markup.ts';
 

@@ -1,5 +1,5 @@
 /** A story as a sequence diagram: a column for each machine or topic, and a row for each step. */
-import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { laneOf, lanesOf, laneText } from '../text/lanes.ts';
 import { withoutSite } from '../text/service-words.ts';
 import { html, type Markup } from './markup.ts';

@@ -1,5 +1,5 @@
 /** The source lines around the line at fault, for the page of a service's failure. */
-import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { isMarked } from '../../services/story/steps.ts';
 import { markInWords } from '../text/service-words.ts';
 import { html, type Markup } from './markup.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { CoverageSum } from '../../harness/search/coverage/tally.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import { lossNote } from '../anomalies.ts';
 import { checkedOf } from '../checked.ts';
 import { isOnlyInLcov, withLabels } from '../coverage.ts';

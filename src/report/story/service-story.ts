@@ -1,7 +1,7 @@
 /** The story of a violation by a service. Its check found the steps; the trace adds the lanes. */
 
 import type { TraceRecord } from '../../harness/trace/record.ts';
-import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { ClusterState } from '../cluster/state.ts';
 import { Lanes } from './lanes.ts';
 import type { Moment, Story } from './moment.ts';

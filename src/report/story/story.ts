@@ -5,7 +5,7 @@
  */
 
 import type { TraceRecord } from '../../harness/trace/record.ts';
-import type { ViolationReport } from '../../kafka-suite/run/result.ts';
+import type { ViolationReport } from '../../trial/run/result.ts';
 import { ClusterState } from '../cluster/state.ts';
 import { stepsOf } from '../services.ts';
 import { violationInWords } from '../text/words.ts';

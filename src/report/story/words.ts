@@ -1,5 +1,5 @@
 /** A failure's story in sentences. */
-import type { FaultReport } from '../../kafka-suite/run/result.ts';
+import type { FaultReport } from '../../trial/run/result.ts';
 import { duration } from '../format.ts';
 import { evidenceInWords, listInWords, strikeInWords } from '../text/words.ts';
 import type { Fact, Moment } from './moment.ts';

@@ -1,6 +1,6 @@
 /** SQL transactions that overlap in a story are shown side by side, each in its own lane. */
 import { groupBy } from '../../base/collections.ts';
-import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
+import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { printable } from '../printable.ts';
 import { siteInWords, withoutSite } from './service-words.ts';
 

@@ -1,7 +1,7 @@
 /** The steps of a service's story in words. */
 
+import type { ServiceStep } from '../../kafka-services/steps.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
-import type { ServiceStep } from '../../kafka-suite/history/steps.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 
 type Of<Did extends ServiceStep['did']> = ServiceStep & { readonly did: Did };

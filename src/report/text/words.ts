@@ -5,11 +5,11 @@
 
 import { microsToMs } from '../../base/time.ts';
 import { effectInWords } from '../../harness/faults/kind.ts';
-import type { Evidence } from '../../kafka-suite/checks/evidence.ts';
-import { propertyOf } from '../../kafka-suite/checks/registry.ts';
 import { currentName } from '../../kafka-suite/faults/aliases.ts';
-import { kindOf } from '../../kafka-suite/faults/registry.ts';
-import type { FaultReport, ViolationReport } from '../../kafka-suite/run/result.ts';
+import type { Evidence } from '../../trial/checks/contract.ts';
+import { propertyOf } from '../../trial/checks/registry.ts';
+import { kindOf } from '../../trial/faults/registry.ts';
+import type { FaultReport, ViolationReport } from '../../trial/run/result.ts';
 import { shortened } from '../format.ts';
 import { factsInWords } from './observation-words.ts';
 import { answerInWords, seenInWords } from './seen-words.ts';

@@ -1,4 +1,4 @@
-import type { ServiceTopology } from '../faults/disturbance.ts';
+import type { Topology } from '../../harness/faults/topology.ts';
 import { kindWith } from '../faults/kind.ts';
 import type { ServiceTrial } from '../machines/trial.ts';
 import { actionNames, appliesTo, pointFaultFields } from './point.ts';
@@ -14,7 +14,7 @@ export const atPoint = kindWith<ServiceTrial['arena']>()({
   notGenerated: '`ordeal explore` finds the points',
   fields: pointFaultFields,
   unsupported({ action, point }, { name, role }, topology) {
-    if (role !== 'service' || (topology as ServiceTopology).dependencies?.has(name))
+    if (role !== 'service' || (topology as Topology).dependencies?.has(name))
       return `${name} has no fault points: target one of the scenario's services`;
     if (appliesTo(action, point.effect)) return null;
     const others = actionNames.filter((one) => appliesTo(one, point.effect)).join(', ');

@@ -1,5 +1,4 @@
 import type { Micros } from '../../base/ids.ts';
-import type { Topology } from '../../harness/faults/topology.ts';
 import type { SourceSite } from '../../node-runtime/probe/probe.ts';
 
 /** A fault that took effect on a broker or a service. */
@@ -19,13 +18,6 @@ export interface MixedFault {
   readonly kind: string;
   readonly durationMs: number;
   readonly [field: string]: unknown;
-}
-
-export interface ServiceTopology extends Topology {
-  /** The entries of `own` that are not services. */
-  readonly dependencies?: ReadonlySet<string>;
-  /** The dependencies that run SQL. */
-  readonly databases?: ReadonlySet<string>;
 }
 
 /** An active fault that delays SQL commits on or from a machine. */

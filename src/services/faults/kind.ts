@@ -5,7 +5,6 @@ import type { BaseFaultContext } from '../../harness/faults/context.ts';
 import type { FaultOf, KindInput } from '../../harness/faults/kind.ts';
 import { baseKind } from '../../harness/faults/kind.ts';
 import type { MachineProfile, Topology } from '../../harness/faults/topology.ts';
-import type { ServiceTopology } from './disturbance.ts';
 
 /** `Shared`: what the kind needs in the context of faults. */
 export const kindWith =
@@ -16,7 +15,7 @@ export const kindWith =
     baseKind<Name, F, FaultOf<Name, F>, BaseFaultContext & Shared>(kind);
 
 export function unlessService(_: unknown, machine: MachineProfile, all: Topology): string | null {
-  const isDependency = (all as ServiceTopology).dependencies?.has(machine.name);
+  const isDependency = (all as Topology).dependencies?.has(machine.name);
   if (machine.role === 'service' && !isDependency) return null;
   return `${machine.name} is not a service: target one of the scenario's services`;
 }

@@ -5,6 +5,7 @@
 
 import { sometimes } from '../../base/mark.ts';
 import { msToMicros } from '../../base/time.ts';
+import { plainFacts } from '../../harness/run/process-history.ts';
 import type { Program } from '../../host/host.ts';
 import type { Machine } from '../../sim/machine.ts';
 import { assertionsOf } from '../checks/assertions.ts';
@@ -23,7 +24,6 @@ import { pointsOf, waitsForEffect } from '../explore/survey.ts';
 import { tapping } from '../explore/tap.ts';
 import type { Services } from '../services.ts';
 import { dependencyEnv } from './dependencies.ts';
-import { plainFacts } from './process-history.ts';
 import type { OpenOperation, ProcessTrial } from './process-trial.ts';
 import type { ServiceProcess } from './processes.ts';
 import type { OwnMachine } from './schema.ts';

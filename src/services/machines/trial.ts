@@ -2,6 +2,7 @@
 
 import type { Supervisor } from '../../harness/faults/controls/supervisor.ts';
 import type { BaseFault } from '../../harness/faults/fields.ts';
+import type { ProcessHistory } from '../../harness/run/process-history.ts';
 import type { TrialContext } from '../../harness/system.ts';
 import type { Host } from '../../host/host.ts';
 import type { NodeProgramOptions } from '../../node-runtime/node-program.ts';
@@ -12,7 +13,6 @@ import type { Protocol } from '../effects/protocol.ts';
 import type { FaultPoints } from '../explore/fault-points.ts';
 import type { CommitDelay } from '../faults/disturbance.ts';
 import type { ServerRunner } from '../lock-step/real-server.ts';
-import type { ProcessHistory } from './process-history.ts';
 import type { OpenOperation, ProcessTrial, Told } from './process-trial.ts';
 import type { ServiceProcess } from './processes.ts';
 import type { HasMachines } from './schema.ts';

@@ -9,7 +9,7 @@ import {
   settingsOf,
   type Try,
 } from '../../harness/search/explain/needs.ts';
-import type { TrialResult } from '../../kafka-suite/run/result.ts';
+import type { TrialResult } from '../../trial/run/result.ts';
 import { UsageError } from '../exit.ts';
 import { searchRulesOf } from '../systems.ts';
 import type { TrialRequest, TrialRunner } from '../trial/request.ts';

@@ -1,6 +1,6 @@
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { OutOfTime } from '../../harness/search/explain/needs.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import { examine, type Subject } from '../shrink/examine.ts';
 import { shrinkFailure } from '../shrink/shrink-failure.ts';
 import type { TrialRunner } from '../trial/request.ts';

@@ -1,12 +1,12 @@
 /** Makes the plan of one trial of an exploration, in a worker. */
 
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
-import { faultSchema } from '../../kafka-suite/faults/registry.ts';
-import { drawPlan } from '../../kafka-suite/generate/draw.ts';
 import type { MixedFault } from '../../services/faults/disturbance.ts';
 import { ownMachinesOf } from '../../services/machines/schema.ts';
 import { SimRandom } from '../../sim/random.ts';
+import { faultSchema } from '../../trial/faults/registry.ts';
+import { drawPlan } from '../../trial/generate/draw.ts';
+import type { Plan } from '../../trial/scenario/plan.ts';
 import { type AnyScenario, isKafka } from '../systems.ts';
 
 /** `faults` replace the scenario's own. Throws InvalidInputError. */

@@ -7,10 +7,10 @@ import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
-import { History } from '../../kafka-suite/history/history.ts';
-import { eventAsJson } from '../../kafka-suite/history/observed.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import { TrialHistory } from '../../kafka-services/history.ts';
+import { eventAsJson } from '../../kafka-services/observe/observed.ts';
 import type { DigestRecording } from '../../sim/trace.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import type { Redact } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { plainName } from '../files/plain-name.ts';
@@ -73,7 +73,7 @@ export const filesOf = ({
 export function saveRun(
   folder: string,
   run: KeptRun,
-  history?: History,
+  history?: TrialHistory,
   redact?: Redact,
 ): string | null {
   const logs = [...(run.nodeLogs ?? [])].map(([name, lines]) => [
@@ -92,7 +92,10 @@ export function saveDigests(file: string, digests: DigestRecording): void {
 }
 
 /** One JSON value a line: a header, all sends, then all polls, then the final reads. */
-function historyLines(history: History = new History(), redact: Redact = (value) => value): string {
+function historyLines(
+  history: TrialHistory = new TrialHistory(),
+  redact: Redact = (value) => value,
+): string {
   const lines = [
     { type: 'history', version: historyVersion },
     ...history.sends.map((send) => ({ type: 'send', ...send })),

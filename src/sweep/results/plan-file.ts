@@ -3,8 +3,8 @@
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { planVersion, type StoredPlan } from '../../harness/scenario/plan.ts';
-import { isPlanWithoutKafka } from '../../kafka-suite/config/no-cluster.ts';
-import type { Plan } from '../../kafka-suite/config/plan.ts';
+import { isPlanWithoutKafka } from '../../trial/scenario/no-cluster.ts';
+import type { Plan } from '../../trial/scenario/plan.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { readStoredPlan } from './read-plan.ts';

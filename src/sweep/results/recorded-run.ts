@@ -6,7 +6,6 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { NewerFormatError } from '../../base/format-version.ts';
 import { InvalidInputError } from '../../harness/scenario/input-error.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { printable } from '../../report/printable.ts';
 import {
   evidenceLine,
@@ -14,6 +13,7 @@ import {
   propertyLabel,
   violationInWords,
 } from '../../report/text/words.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { writeAside } from '../files/write-aside.ts';

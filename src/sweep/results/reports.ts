@@ -5,7 +5,6 @@
 
 import { appendFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { blobReporter, type Files } from '../../report/blob.ts';
 import { ctrfReporter } from '../../report/ctrf.ts';
 import { dotReporter } from '../../report/dot.ts';
@@ -19,6 +18,7 @@ import { mutedIn } from '../../report/outcome.ts';
 import type { Replayed, Reporter, Reproduce, SweepEnd, SweepStart } from '../../report/reporter.ts';
 import { summaryReporter } from '../../report/summary.ts';
 import { terminalReporter } from '../../report/terminal.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';
 import { writeAside } from '../files/write-aside.ts';

@@ -5,12 +5,12 @@
 
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { resultVersion, withTexts } from '../../report/json.ts';
 import { givenProblems } from '../../report/outcome.ts';
 import { printable } from '../../report/printable.ts';
 import type { SweepEnd, SweepProblem } from '../../report/reporter.ts';
 import { checkedSchema } from '../../report/results-schema.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import { packageVersion } from '../about.ts';
 import { UsageError } from '../exit.ts';
 import { problemOf } from '../files/problem.ts';

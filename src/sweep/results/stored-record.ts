@@ -3,9 +3,9 @@
  * evidence of violations only as text, which the record then carries unchanged.
  */
 import * as z from 'zod';
-import { propertyOf } from '../../kafka-suite/checks/registry.ts';
-import type { FaultReport } from '../../kafka-suite/run/result.ts';
-import { type RunRecord, strikesOf, type ViolationReport } from '../../kafka-suite/run/result.ts';
+import { propertyOf } from '../../trial/checks/registry.ts';
+import type { FaultReport } from '../../trial/run/result.ts';
+import { type RunRecord, strikesOf, type ViolationReport } from '../../trial/run/result.ts';
 
 const firstFault = z.object({
   kind: z.string(),

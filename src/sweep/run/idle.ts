@@ -1,4 +1,4 @@
-import type { RunRecord, Strikes } from '../../kafka-suite/run/result.ts';
+import type { RunRecord, Strikes } from '../../trial/run/result.ts';
 
 /**
  * So often a kind must have struck: one that missed a few times had bad luck. Where it found nobody

@@ -6,8 +6,8 @@
 
 import { rmSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import type { Signature } from '../../trial/search/shrink/signature.ts';
 import type { NamedRequest, TrialResponse } from '../trial/request.ts';
 
 /** Recording source lines costs about this share of a trial. */

@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import type { Tally } from '../../harness/search/coverage/tally.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import { tallyFor } from '../../kafka-suite/search/coverage/sorts.ts';
 import type { CheckedSum } from '../../report/checked.ts';
 import type { Difference, Reproduce, SweepEnd, SweepProblem } from '../../report/reporter.ts';
 import { runKey } from '../../report/reporter.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import { tallyFor } from '../../trial/search/coverage/sorts.ts';
 import { planName, runFolder } from '../results/output.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { compareSeeds } from '../seeds.ts';

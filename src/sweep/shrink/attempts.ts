@@ -2,8 +2,8 @@
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Attempts, Failing } from '../../harness/search/shrink/attempts.ts';
-import { breaks } from '../../kafka-suite/search/shrink/signature.ts';
-import { scriptedRecordsOf } from '../../kafka-suite/search/shrink/story.ts';
+import { breaks } from '../../trial/search/shrink/signature.ts';
+import { scriptedRecordsOf } from '../../trial/search/shrink/story.ts';
 import type { TrialRequest, TrialRunner } from '../trial/request.ts';
 import { share } from '../trial/sweep.ts';
 import { timingOf } from './start.ts';

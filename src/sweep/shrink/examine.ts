@@ -1,7 +1,7 @@
 /** Runs a failing trial with all checks, for a shrink or for the replay of a known failure. */
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
 import type { TrialRequest, TrialRunner } from '../trial/request.ts';
 import type { Start } from './start.ts';
 

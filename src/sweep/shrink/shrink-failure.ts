@@ -3,15 +3,15 @@
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { Failing } from '../../harness/search/shrink/attempts.ts';
 import { shrink } from '../../harness/search/shrink/shrink.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import { servicePasses } from '../../kafka-suite/search/rules.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import { servicePasses } from '../../trial/search/rules.ts';
 import {
   breaks,
   hasLine,
   isOfFlow,
   isOfService,
   type Signature,
-} from '../../kafka-suite/search/shrink/signature.ts';
+} from '../../trial/search/shrink/signature.ts';
 import { UsageError } from '../exit.ts';
 import { searchRulesOf } from '../systems.ts';
 import type { TrialRunner } from '../trial/request.ts';

@@ -1,7 +1,7 @@
 /** The failures of a sweep, by what they are recognised by. */
 
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import type { Signature } from '../../trial/search/shrink/signature.ts';
 import { compareSeeds } from '../seeds.ts';
 import type { Failure } from '../trial/facts.ts';
 import type { TrialResponse } from '../trial/request.ts';

@@ -1,5 +1,5 @@
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import { failureOf, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import { failureOf, signatureOf } from '../../trial/search/shrink/signature.ts';
 
 /** Which runs of a sweep did not pass in the same way, so that only the first is told at length. */
 export class Firsts {

@@ -1,9 +1,9 @@
 /** Runs the plans of known failures again, before anything else. */
 
 import { join } from 'node:path';
-import { parsePlan } from '../../kafka-suite/config/plan.ts';
-import { breaks, signatureOf, violationWith } from '../../kafka-suite/search/shrink/signature.ts';
 import type { Replayed, SweepProblem } from '../../report/reporter.ts';
+import { parsePlan } from '../../trial/scenario/plan.ts';
+import { breaks, signatureOf, violationWith } from '../../trial/search/shrink/signature.ts';
 import { UsageError } from '../exit.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { reproduceCommand } from '../results/reproduce.ts';

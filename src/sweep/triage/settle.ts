@@ -5,12 +5,12 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import { overlaps, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
-import { scriptedRecordsOf, storyOf } from '../../kafka-suite/search/shrink/story.ts';
 import { combined } from '../../report/merge.ts';
 import { type DistinctFailure, runKey } from '../../report/reporter.ts';
 import { propertyLabel } from '../../report/text/words.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import { overlaps, type Signature } from '../../trial/search/shrink/signature.ts';
+import { scriptedRecordsOf, storyOf } from '../../trial/search/shrink/story.ts';
 import { reproduceCommand } from '../results/reproduce.ts';
 import { shrinkingLine } from '../shrink/progress.ts';
 import { closingRuns, shrinkFailure } from '../shrink/shrink-failure.ts';

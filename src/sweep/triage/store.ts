@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { NewerFormatError, readFormatVersion } from '../../base/format-version.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
-import { isOfFlow } from '../../kafka-suite/search/shrink/signature.ts';
+import { isOfFlow } from '../../trial/search/shrink/signature.ts';
 import { problemOf } from '../files/problem.ts';
 import { readLimited } from '../files/read-limited.ts';
 import { writeAside } from '../files/write-aside.ts';

@@ -3,9 +3,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { traceVersion } from '../../harness/trace/record.ts';
-import { isCovered } from '../../kafka-suite/generate/cover.ts';
-import type { TrialResult } from '../../kafka-suite/run/result.ts';
-import { breaks, failureOf, type Signature } from '../../kafka-suite/search/shrink/signature.ts';
+import { isCovered } from '../../trial/generate/cover.ts';
+import type { TrialResult } from '../../trial/run/result.ts';
+import { breaks, failureOf, type Signature } from '../../trial/search/shrink/signature.ts';
 import { redactFor } from '../credentials.ts';
 import { makeFolder } from '../files/make-folder.ts';
 import { pageTraceName } from '../results/output.ts';

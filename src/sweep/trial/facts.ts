@@ -2,10 +2,10 @@
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import type { BaseCoverage } from '../../harness/search/coverage/coverage.ts';
-import type { TrialOutcome } from '../../kafka-suite/run/trial.ts';
-import { sentIn } from '../../kafka-suite/search/shrink/sent.ts';
-import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
-import { failureOf, isOfService, signatureOf } from '../../kafka-suite/search/shrink/signature.ts';
+import type { TrialOutcome } from '../../trial/run/trial.ts';
+import { sentIn } from '../../trial/search/shrink/sent.ts';
+import type { Signature } from '../../trial/search/shrink/signature.ts';
+import { failureOf, isOfService, signatureOf } from '../../trial/search/shrink/signature.ts';
 import { redactFor } from '../credentials.ts';
 import { readsOf } from '../read-files.ts';
 import { responsesText } from '../results/responses-file.ts';

@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { swapped } from '../../kafka-suite/bugs/exhibit.ts';
 import { exhibitOf } from '../../kafka-suite/bugs/registry.ts';
-import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
-import type { RulesOnTrial } from '../../kafka-suite/search/coverage/decisions.ts';
+import { hasCluster } from '../../trial/scenario/no-cluster.ts';
+import type { RulesOnTrial } from '../../trial/search/coverage/decisions.ts';
 import { UsageError } from '../exit.ts';
 import { type AnyScenario, isKafka } from '../systems.ts';
 

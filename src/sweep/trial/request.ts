@@ -1,11 +1,11 @@
 /** The one request with which every command runs a trial, and its response. Both are JSON. */
 
 import type { BasePlan } from '../../harness/scenario/plan.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import type { Signature } from '../../kafka-suite/search/shrink/signature.ts';
 import type { Checked } from '../../report/checked.ts';
 import type { Difference } from '../../report/reporter.ts';
 import type { MixedFault } from '../../services/faults/disturbance.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import type { Signature } from '../../trial/search/shrink/signature.ts';
 import type { AnyOptions, AnyScenarioInput } from '../systems.ts';
 import type { Advice } from './advised-trial.ts';
 import type { Fact, Facts, Failure } from './facts.ts';

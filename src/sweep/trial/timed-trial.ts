@@ -1,9 +1,9 @@
 /** Runs one trial under the guard, measures its wall time and redacts its credentials. */
 
 import type { Micros } from '../../base/ids.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
-import { runRecord } from '../../kafka-suite/run/result.ts';
 import { installGuard, sealProcess, throwIfEscaped } from '../../sim/guard.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import { runRecord } from '../../trial/run/result.ts';
 import { type Redact, redactFor } from '../credentials.ts';
 import { workerFlag } from '../self.ts';
 import type { AnyOptions, AnyOutcome, AnyScenario } from '../systems.ts';

@@ -3,9 +3,9 @@
  * difference. It compares the digest after each event, and the result.
  */
 import { readFileSync, rmSync } from 'node:fs';
-import type { RunRecord, TrialResult } from '../../kafka-suite/run/result.ts';
 import type { Difference } from '../../report/reporter.ts';
 import { DigestRecording } from '../../sim/trace.ts';
+import type { RunRecord, TrialResult } from '../../trial/run/result.ts';
 import type { AnyOutcome } from '../systems.ts';
 import type { TrialRequest, TrialRunner } from './request.ts';
 

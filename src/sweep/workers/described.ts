@@ -1,8 +1,8 @@
 /** What the parent process learns about a scenario without loading it. */
 import { createHash } from 'node:crypto';
-import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
 import { missingServer } from '../../processes/lock-step/find-program.ts';
 import { instancesOf } from '../../services/machines/schema.ts';
+import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import { scenarioDigest } from '../code-digest.ts';
 import { inFile, loadScenario, summaryOf } from '../scenarios.ts';
 import type { AnyScenario } from '../systems.ts';

@@ -6,12 +6,12 @@
 import type { Hand, Move } from '../../harness/run/options.ts';
 import type { BasePlan } from '../../harness/scenario/plan.ts';
 import { recordOf, type TraceRecord } from '../../harness/trace/record.ts';
-import { hasCluster } from '../../kafka-suite/config/no-cluster.ts';
-import type { Fault } from '../../kafka-suite/faults/registry.ts';
 import { metadataPartition } from '../../kafka-suite/model/partition-logs.ts';
-import type { RunRecord } from '../../kafka-suite/run/result.ts';
 import { mostNodesInFull } from '../../report/format.ts';
 import { repeatFinder } from '../../report/repeats.ts';
+import type { Fault } from '../../trial/faults/registry.ts';
+import type { RunRecord } from '../../trial/run/result.ts';
+import { hasCluster } from '../../trial/scenario/no-cluster.ts';
 import { redactFor } from '../credentials.ts';
 import { UsageError } from '../exit.ts';
 import { writeAside } from '../files/write-aside.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { exhibits } from '../../../src/kafka-suite/bugs/registry.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import type { KafkaOptions } from '../../../src/kafka-suite/run/experiment.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { injectedRules, shadowRules } from '../../../src/sweep/trial/injected-bugs.ts';
+import type { KafkaOptions } from '../../../src/trial/run/experiment.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const short = scenario({
   name: 'short',

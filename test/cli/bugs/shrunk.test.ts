@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
-import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { describe as describeScenario } from '../../../src/sweep/workers/describe.ts';
 import { Workers } from '../../../src/sweep/workers/workers.ts';
+import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 import { Shrinker } from '../../../tools/bugs/shrunk.ts';
 import { ScenarioFolder } from '../scenario-folder.ts';
 

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
-import { signatureOf } from '../../../src/kafka-suite/search/shrink/signature.ts';
 import { UsageError } from '../../../src/sweep/exit.ts';
 import { examine } from '../../../src/sweep/shrink/examine.ts';
 import { outcomeOf } from '../../../src/sweep/triage/replay-known.ts';
 import type { Seen } from '../../../src/sweep/triage/store.ts';
 import { Workers } from '../../../src/sweep/workers/workers.ts';
+import { parsePlan } from '../../../src/trial/scenario/plan.ts';
+import { signatureOf } from '../../../src/trial/search/shrink/signature.ts';
 import { failed } from '../../report/records.ts';
 
 /** A plan that was kept: one of its faults took effect, and it came through three rare branches. */

@@ -2,12 +2,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { outcomeOf } from '../../../src/report/outcome.ts';
 import { Failures } from '../../../src/sweep/triage/failures.ts';
 import { type Settling, triageFailures } from '../../../src/sweep/triage/settle.ts';
 import { addNote, readStore } from '../../../src/sweep/triage/store.ts';
 import { TimeBudget } from '../../../src/sweep/triage/time-budget.ts';
+import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 import { end, failed } from '../../report/records.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-settle-'));

@@ -2,8 +2,8 @@ import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { addNote, addPlan, readStore, type Seen } from '../../../src/sweep/triage/store.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const folders: string[] = [];
 const newFolder = (): string => {

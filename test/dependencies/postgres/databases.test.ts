@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { flow, trial } from '../../../src/index.ts';
 import { postgres } from '../../../src/postgres.ts';
-import { base, id, script } from '../../kafka-suite/services/kit.ts';
+import { base, id, script } from '../../kafka-services/kit.ts';
 
 /** `steps` has the expected value of each query. */
 async function run(options, steps, more = {}) {

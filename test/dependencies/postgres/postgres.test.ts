@@ -4,7 +4,7 @@ import { flow, scenario, trial } from '../../../src/index.ts';
 import { postgres } from '../../../src/postgres.ts';
 import { sequenceSection } from '../../../src/report/html/sequence.ts';
 import { stepsOf, storyLines } from '../../../src/report/services.ts';
-import { base, id, script } from '../../kafka-suite/services/kit.ts';
+import { base, id, script } from '../../kafka-services/kit.ts';
 
 const here = (name) => new URL(name, import.meta.url);
 // The sleep outlasts the timers of the other backends that run during `init`.

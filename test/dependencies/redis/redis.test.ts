@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scenario, trial } from '../../../src/index.ts';
 import { redis } from '../../../src/redis.ts';
-import { base } from '../../kafka-suite/services/kit.ts';
+import { base } from '../../kafka-services/kit.ts';
 
 const entry = join(import.meta.dirname, 'packages/redis-counter.cjs');
 const given = (machines, script = []) => ({

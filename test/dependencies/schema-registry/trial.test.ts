@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scenario, trial } from '../../../src/index.ts';
 import { schemaRegistry } from '../../../src/schema-registry.ts';
-import { base, paid, script } from '../../kafka-suite/services/kit.ts';
+import { base, paid, script } from '../../kafka-services/kit.ts';
 import { bodyOf, idField, record } from './kit.ts';
 
 const entry = new URL('client.mjs', import.meta.url);

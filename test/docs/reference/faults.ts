@@ -2,7 +2,6 @@ import * as z from 'zod';
 import { kafkaPoints } from '../../../src/kafka/points.ts';
 import { currentName } from '../../../src/kafka-suite/faults/aliases.ts';
 import { commonFields } from '../../../src/kafka-suite/faults/fields.ts';
-import { faultKinds, serviceFaultKinds } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { targetKinds } from '../../../src/kafka-suite/faults/targets/registry.ts';
 import { operations } from '../../../src/live/control/operations.ts';
@@ -11,6 +10,7 @@ import { liveKinds } from '../../../src/live/faults/registry.ts';
 import { liveTargets } from '../../../src/live/faults/targets.ts';
 import { families } from '../../../src/live/metrics/families.ts';
 import { clusterOptionsSchema } from '../../../src/live/test-cluster/options.ts';
+import { faultKinds, serviceFaultKinds } from '../../../src/trial/faults/registry.ts';
 import { fieldsOf, fieldTable, parametersOf } from './fields.ts';
 import { code, glossary, type Parts, table } from './markdown.ts';
 import type { Sources } from './types.ts';
@@ -19,7 +19,7 @@ const isLive = (kind: string): boolean => liveKinds.some(({ name }) => name === 
 const aliasFields = ['answers', 'when.seen', 'byHand'];
 
 export function faultsParts(sources: Sources): Parts {
-  const input = sources.exportedType('src/kafka-suite/faults/registry.ts', 'FaultInput');
+  const input = sources.exportedType('src/trial/faults/registry.ts', 'FaultInput');
   const common = fieldsOf(z.object(commonFields)).filter(({ name }) => !aliasFields.includes(name));
   const subjects = ['partitions', 'nodes', 'voters', 'groups', 'transactions', 'services'] as const;
   const events = subjects.map((subject) => [

@@ -1,7 +1,7 @@
-import { excuses } from '../../../src/kafka-suite/checks/excuses.ts';
 import { propertyLabel } from '../../../src/kafka-suite/checks/names.ts';
-import { properties } from '../../../src/kafka-suite/checks/registry.ts';
 import type { Pledge } from '../../../src/kafka-suite/config/guarantees.ts';
+import { excuses } from '../../../src/trial/checks/excuses.ts';
+import { properties } from '../../../src/trial/checks/registry.ts';
 import { code, glossary, type Parts, table } from './markdown.ts';
 
 const guarantees: Readonly<Record<Pledge, string>> = {

@@ -1,6 +1,6 @@
 import { activityKinds, activitySchema } from '../../../src/kafka-suite/activities/registry.ts';
-import { scenarioSchema } from '../../../src/kafka-suite/config/scenario.ts';
 import { settingsSchema } from '../../../src/kafka-suite/config/settings.ts';
+import { scenarioSchema } from '../../../src/trial/scenario/scenario.ts';
 import { type Field, fieldsOf, fieldTable, parametersOf } from './fields.ts';
 import { code, type Parts, table } from './markdown.ts';
 import type { Sources } from './types.ts';

@@ -3,14 +3,14 @@ import swarm from '../../../scenarios/swarm.ts';
 import { Admin } from '../../../src/kafka/client/admin/admin.ts';
 import { ReplicationThrottle, Throttle } from '../../../src/kafka/replication/throttle/throttle.ts';
 import { isBrokerChange } from '../../../src/kafka-suite/activities/registry.ts';
-import { configured } from '../../../src/kafka-suite/config/plan.ts';
-import { checkPlan } from '../../../src/kafka-suite/config/relations/check-plan.ts';
-import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
-import { isFree } from '../../../src/kafka-suite/search/vary-activities.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { checkPlan } from '../../../src/trial/scenario/check-plan.ts';
+import { configured } from '../../../src/trial/scenario/plan.ts';
+import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
+import { isFree } from '../../../src/trial/search/vary-activities.ts';
 
 const add = (broker: number, atMs: number, more = {}) =>
   ({ kind: 'add-broker', by: 'a1', broker, atMs, ...more }) as const;

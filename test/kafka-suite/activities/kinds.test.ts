@@ -6,12 +6,12 @@ import {
   type ActivityKindName,
   activityKindNames,
 } from '../../../src/kafka-suite/activities/registry.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type { Stay } from '../../../src/kafka-suite/history/groups.ts';
 import type { Poll, Send } from '../../../src/kafka-suite/history/history.ts';
 import type { Operation } from '../../../src/kafka-suite/history/operations.ts';
-import { runTrial, type TrialOutcome } from '../../../src/kafka-suite/run/trial.ts';
 import type { TraceEntry } from '../../../src/sim/trace.ts';
+import { runTrial, type TrialOutcome } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const admin = { by: 'a1' } as const;
 

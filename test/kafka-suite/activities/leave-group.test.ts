@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { groupTrial, leaves } from '../run/group-trial.ts';
+import { groupTrial, leaves } from '../../trial/run/group-trial.ts';
 
 const ofRebalance = /^(Join|Sync|Leave)Group$/;
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { changed } from '../../../src/kafka-suite/activities/kinds/move-partition.ts';
 import type { ActivityInput } from '../../../src/kafka-suite/activities/registry.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 describe('what a partition’s replicas are changed to', () => {
   const from = (change: 'reorder' | 'replace' | 'add' | 'remove' | 'cancel', pick = 0) =>

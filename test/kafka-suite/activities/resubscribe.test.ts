@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { groupTrial, leaves } from '../run/group-trial.ts';
+import { groupTrial, leaves } from '../../trial/run/group-trial.ts';
 
 it('changes the subscription while a JoinGroup is in flight', async () => {
   const waits = { kind: 'resubscribe', by: 'm1', atMs: 400, pattern: 'o.*', during: 'join' };

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Checker } from '../../../src/kafka-suite/checks/contract.ts';
 import { checkCommits } from '../../../src/kafka-suite/checks/groups/commits.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 it('a monitor that is told an offset of long ago breaks committed-offset-durable', async () => {
   const forging: Checker = (given, report) => {

@@ -12,11 +12,11 @@ import { removeTopicRecord } from '../../../src/kafka/metadata/records/09-remove
 import { decodeRecord } from '../../../src/kafka/metadata/records.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
-import { planCluster } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import { evidenceInWords, violationInWords } from '../../../src/report/text/words.ts';
+import { clusterOf } from '../../../src/trial/scenario/machines.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { Judge } from './judge.ts';
 import { guarantees, nothingKnown, ordersLog, partition, propertiesOf, topicId } from './scenes.ts';
 
@@ -62,7 +62,7 @@ function judged(given: {
     const settings = { ...right, ...given[by] };
     judge.observe({ kind: 'settings-used', node: 1, ...ordersLog, by, settings }, 2, 3);
   }
-  const [node] = planCluster(
+  const [node] = clusterOf(
     scenario({ name: 'at-rest', description: 'Only its nodes are wanted.' }),
   ).nodes;
   const config = { ...node!.config, settings: defaultNodeSettings };

@@ -6,7 +6,7 @@ import { Channel } from '../../../src/harness/check/channel.ts';
 import { CheckRunner } from '../../../src/harness/check/runner.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
 import { caseOf, createChecks } from '../../../src/kafka-suite/checks/all.ts';
-import type { Case, OwnJudging, Violation } from '../../../src/kafka-suite/checks/contract.ts';
+import type { Case, OwnJudging } from '../../../src/kafka-suite/checks/contract.ts';
 import type { LiveNode } from '../../../src/kafka-suite/checks/controller/at-rest.ts';
 import type { CheckContext, Ending } from '../../../src/kafka-suite/checks/definition.ts';
 import { promisesOf, reportUnder } from '../../../src/kafka-suite/checks/guaranteed.ts';
@@ -19,6 +19,8 @@ import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
 import { exactTime } from '../../../src/kafka-suite/model/node-time.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
 import type { ProcessEnd } from '../../../src/sim/machine.ts';
+import type { Violation } from '../../../src/trial/checks/contract.ts';
+import { properties } from '../../../src/trial/checks/registry.ts';
 
 export interface JudgeOptions
   extends Partial<Pick<CheckContext, 'timeouts' | 'deletableBelow' | 'momentOf' | 'nodes'>> {
@@ -97,7 +99,7 @@ export class Judge {
   }
 
   get promises() {
-    return promisesOf(this.#guarantees, this.#model);
+    return promisesOf(this.#guarantees, this.#model, properties);
   }
 
   get groups() {

@@ -6,7 +6,7 @@ import { reportOverdue } from '../../../src/kafka-suite/checks/liveness/limp.ts'
 import { whyLoud } from '../../../src/kafka-suite/checks/liveness/stays-quiet.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
-import type { Experiment } from '../../../src/kafka-suite/run/experiment.ts';
+import type { Experiment } from '../../../src/trial/run/experiment.ts';
 import { committed, guarantees, topicId } from './scenes.ts';
 import { Stage, sets } from './stage.ts';
 

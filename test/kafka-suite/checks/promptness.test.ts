@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { promptWithinMs } from '../../../src/kafka-suite/checks/liveness/prompt-within.ts';
 import { promptnessChecker } from '../../../src/kafka-suite/checks/liveness/promptness.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { violationInWords } from '../../../src/report/text/words.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { Judge } from './judge.ts';
 import { guarantees } from './scenes.ts';
 

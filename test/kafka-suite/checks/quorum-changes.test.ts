@@ -10,13 +10,13 @@ import { errorCode } from '../../../src/kafka/protocol/errors.ts';
 import { buildBatch } from '../../../src/kafka/records/builder.ts';
 import type { Report } from '../../../src/kafka-suite/checks/contract.ts';
 import { checkBounded } from '../../../src/kafka-suite/checks/quorum/snapshots.ts';
-import { castOf, planCluster } from '../../../src/kafka-suite/config/cluster.ts';
-import { beyondBudget } from '../../../src/kafka-suite/config/survives.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import { kindOf } from '../../../src/kafka-suite/faults/registry.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { kindOf } from '../../../src/trial/faults/registry.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { castOf, clusterOf } from '../../../src/trial/scenario/machines.ts';
+import { beyondBudget } from '../../../src/trial/scenario/survives.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { Judge } from './judge.ts';
 import { guarantees, nothingKnown, propertiesOf, topicId } from './scenes.ts';
 
@@ -73,7 +73,7 @@ describe('the checks of snapshots', () => {
         ],
         { ...noStorage, logOf: () => ({ batches }) as never },
       );
-      const [node] = planCluster(scenario({ name: 'n', description: 'Its nodes.' })).nodes;
+      const [node] = clusterOf(scenario({ name: 'n', description: 'Its nodes.' })).nodes;
       const config = { ...node!.config, settings: { ...defaultNodeSettings, ...settings } };
       const found: unknown[] = [];
       const report: Report = (_, { about }) => void found.push(Reflect.get(about, 'bytes'));

@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defaultNodeSettings } from '../../../src/kafka/config.ts';
 import type { Observation } from '../../../src/kafka/observation.ts';
-import { planCluster } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import type { BatchFact } from '../../../src/kafka-suite/model/replica-log.ts';
 import {
@@ -10,6 +8,8 @@ import {
   type Storage,
   type StoredLog,
 } from '../../../src/kafka-suite/model/stored/storage.ts';
+import { clusterOf } from '../../../src/trial/scenario/machines.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { Judge } from './judge.ts';
 import { appended, guarantees, leaderMark, ordersLog, propertiesOf, topicId } from './scenes.ts';
 
@@ -73,7 +73,7 @@ function judged(steps: readonly Step[]) {
     if ('holds' in step) storage.crcs = step.holds;
     else judge.observe(step, atUs);
   }
-  const [node] = planCluster(
+  const [node] = clusterOf(
     scenario({ name: 'recreated', description: 'Only its nodes are wanted.' }),
   ).nodes;
   const config = { ...node!.config, settings: defaultNodeSettings };

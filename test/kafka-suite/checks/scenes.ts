@@ -2,11 +2,11 @@
 
 import { zeroUuid } from '../../../src/base/ids.ts';
 import type { LogKnowledge, Observation } from '../../../src/kafka/observation.ts';
-import type { Violation } from '../../../src/kafka-suite/checks/contract.ts';
 import type { Guarantees } from '../../../src/kafka-suite/config/guarantees.ts';
 import { History, type Send } from '../../../src/kafka-suite/history/history.ts';
 import { metadataPartition } from '../../../src/kafka-suite/model/partition-logs.ts';
 import { noStorage, type Storage } from '../../../src/kafka-suite/model/stored/storage.ts';
+import type { Violation } from '../../../src/trial/checks/contract.ts';
 import { Judge } from './judge.ts';
 
 export const partition = 'orders-0';

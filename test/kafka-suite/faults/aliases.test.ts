@@ -1,10 +1,10 @@
 /** Former and current names give the same trial, and a result keeps the name that was written. */
 import { describe, expect, it } from 'vitest';
 import { faultKind, type ScenarioInput, scenario, trial } from '../../../src/index.ts';
-import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { currentName, faultAliases } from '../../../src/kafka-suite/faults/aliases.ts';
 import { type SightName, sightNames, sightOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { whenSchema } from '../../../src/kafka-suite/faults/trigger.ts';
+import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 
 type Faults = NonNullable<ScenarioInput['faults']>;
 

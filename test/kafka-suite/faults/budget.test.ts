@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultContext } from '../../../src/kafka-suite/faults/arena.ts';
-import { Budget } from '../../../src/kafka-suite/faults/budget.ts';
-import type { Fault } from '../../../src/kafka-suite/faults/registry.ts';
+import type { FaultContext } from '../../../src/kafka-services/faults/context.ts';
+import { Budget } from '../../../src/trial/faults/budget.ts';
+import type { Fault } from '../../../src/trial/faults/registry.ts';
 
 const wipe = { kind: 'wipe', needs: 'copy' } as Fault;
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import { faultEffectInWords } from '../../../src/report/text/words.ts';
 import {
   type FaultInput,
   type FaultKindName,
   faultKindNames,
-} from '../../../src/kafka-suite/faults/registry.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
-import { faultEffectInWords } from '../../../src/report/text/words.ts';
+} from '../../../src/trial/faults/registry.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 /** One fault on a busy cluster, and the words in which its report says that it struck. */
 const cases: Record<string, { fault: FaultInput; effect: RegExp }> = {
@@ -100,7 +100,7 @@ function damage(kind: FaultKindName, parameters: object = {}): FaultInput {
 
 describe('faults', () => {
   it('all kinds are covered here', () => {
-    // These need a service that authenticates: see test/kafka-suite/services/security.test.ts.
+    // These need a service that authenticates: see test/kafka-services/security.test.ts.
     const onCredentials = ['expired-sessions', 'revoked-credentials'];
     expect([...Object.keys(cases), ...onCredentials].sort()).toEqual([...faultKindNames].sort());
   });

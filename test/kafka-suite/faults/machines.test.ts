@@ -5,16 +5,12 @@ import type { Hand } from '../../../src/harness/run/options.ts';
 import { runPhases } from '../../../src/harness/run/phases.ts';
 import { EndedEarly, Trial } from '../../../src/harness/run/trial.ts';
 import { type OwnProgram, type ScenarioInput, scenario, trial } from '../../../src/index.ts';
-import {
-  type FaultInput,
-  faultKinds,
-  faultSchema,
-} from '../../../src/kafka-suite/faults/registry.ts';
-import type { FaultReport } from '../../../src/kafka-suite/run/result.ts';
-import type { KafkaRunning } from '../../../src/kafka-suite/run/running.ts';
-import { kafka } from '../../../src/kafka-suite/system.ts';
 import type { DiskEffects } from '../../../src/sim/disk-faults.ts';
 import { checkTrial } from '../../../src/sweep/systems.ts';
+import { type FaultInput, faultKinds, faultSchema } from '../../../src/trial/faults/registry.ts';
+import type { FaultReport } from '../../../src/trial/run/result.ts';
+import type { KafkaRunning } from '../../../src/trial/run/running.ts';
+import { kafka } from '../../../src/trial/system.ts';
 
 const bytes = new Uint8Array(600).fill(7);
 const ignore = (): void => {};
@@ -258,7 +254,7 @@ const check = (faults: NonNullable<ScenarioInput['faults']>) => (): void =>
 
 describe('a fault affects the machine that it names', () => {
   it('the table has every kind', () => {
-    // These need a service that authenticates: see test/kafka-suite/services/security.test.ts.
+    // These need a service that authenticates: see test/kafka-services/security.test.ts.
     const onCredentials = ['expired-sessions', 'revoked-credentials'];
     expect([...Object.keys(table), ...onCredentials]).toEqual(faultKinds.map(({ name }) => name));
   });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LinkFaults } from '../../../src/harness/faults/controls/links.ts';
 import { majorityRing } from '../../../src/harness/faults/kinds/majority-ring.ts';
-import type { FaultContext } from '../../../src/kafka-suite/faults/arena.ts';
+import type { FaultContext } from '../../../src/kafka-services/faults/context.ts';
 import { World } from '../../../src/sim/world.ts';
 
 /** For each node those with whom it can exchange questions and answers, itself too. */

@@ -4,14 +4,14 @@ import { DisksUnderFault } from '../../../src/harness/faults/controls/disks.ts';
 import { LinkFaults } from '../../../src/harness/faults/controls/links.ts';
 import { Supervisor } from '../../../src/harness/faults/controls/supervisor.ts';
 import type { ActiveFault } from '../../../src/harness/faults/kind.ts';
-import type { FaultContext } from '../../../src/kafka-suite/faults/arena.ts';
-import { type FaultInput, faultSchema, kindOf } from '../../../src/kafka-suite/faults/registry.ts';
+import type { FaultContext } from '../../../src/kafka-services/faults/context.ts';
 import { RequestsUnderFault } from '../../../src/kafka-suite/faults/requests.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import type { Roster } from '../../../src/kafka-suite/model/roster.ts';
 import { Wholeness } from '../../../src/kafka-suite/model/wholeness.ts';
 import type { Machine } from '../../../src/sim/machine.ts';
 import { World } from '../../../src/sim/world.ts';
+import { type FaultInput, faultSchema, kindOf } from '../../../src/trial/faults/registry.ts';
 
 /** A machine, and how to put a fault of a kind in force on it. */
 function aMachine(): { machine: Machine; strike: (fault: object) => ActiveFault; world: World } {

@@ -1,15 +1,15 @@
 /** Faults that strike single requests, and the steps of what clients say with coordinators. */
 import { describe, expect, it } from 'vitest';
 import swarm from '../../../scenarios/swarm.ts';
-import { survivesAll } from '../../../src/kafka-suite/config/survives.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { currentName } from '../../../src/kafka-suite/faults/aliases.ts';
-import type { FaultInput } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightNames, sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
-import { drawPlan } from '../../../src/kafka-suite/generate/draw.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { faultEffectInWords } from '../../../src/report/text/words.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import type { FaultInput } from '../../../src/trial/faults/registry.ts';
+import { drawPlan } from '../../../src/trial/generate/draw.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { survivesAll } from '../../../src/trial/scenario/survives.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 async function tried(workload: object, ...script: FaultInput[]) {
   const given = scenario({

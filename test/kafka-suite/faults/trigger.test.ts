@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kafka/observation.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import type { FaultInput } from '../../../src/kafka-suite/faults/registry.ts';
 import { sightsOf } from '../../../src/kafka-suite/faults/sights.ts';
 import { subjectOf, triggerSchema, Watch } from '../../../src/kafka-suite/faults/trigger.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import type { FaultInput } from '../../../src/trial/faults/registry.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { leads } from '../checks/scenes.ts';
 
 function watch(trigger: object): Pick<Watch, 'observe'> {

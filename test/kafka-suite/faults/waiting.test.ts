@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { partitionFailures } from '../../../src/kafka-suite/faults/partition-errors.ts';
-import type { FaultInput } from '../../../src/kafka-suite/faults/registry.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import type { FaultInput } from '../../../src/trial/faults/registry.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 async function run(workload: object, ...script: FaultInput[]) {
   const given = scenario({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type GroupWorkload, membersOf } from '../../../src/kafka-suite/config/group.ts';
-import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
+import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 type GroupInput = NonNullable<NonNullable<ScenarioInput['workload']>['groups']>[number];
 

@@ -49,8 +49,6 @@ import {
   whoGivesProducerIds,
   whoMayNotActForProducers,
 } from '../../../src/kafka-suite/checks/admin/questions/transactions.ts';
-import { planCluster } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import { History } from '../../../src/kafka-suite/history/history.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { GroupLogs } from '../../../src/kafka-suite/model/groups/group-logs.ts';
@@ -58,9 +56,11 @@ import { Incarnations } from '../../../src/kafka-suite/model/incarnations.ts';
 import { Membership } from '../../../src/kafka-suite/model/membership.ts';
 import { MetadataCopies } from '../../../src/kafka-suite/model/metadata-copies.ts';
 import { ClusterLogs } from '../../../src/kafka-suite/model/partition-logs.ts';
+import { clusterOf } from '../../../src/trial/scenario/machines.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 import { topicId } from '../checks/scenes.ts';
 
-const cluster = planCluster(
+const cluster = clusterOf(
   scenario({
     name: 'at-rest',
     description: 'One broker.',

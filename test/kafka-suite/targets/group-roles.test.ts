@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { partitionOfKey } from '../../../src/kafka/coordinator/partition-of-key.ts';
-import { castOf } from '../../../src/kafka-suite/config/cluster.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import {
   candidatesOf,
   formOf,
@@ -11,6 +9,8 @@ import {
 } from '../../../src/kafka-suite/faults/targets/registry.ts';
 import { ClusterView } from '../../../src/kafka-suite/model/cluster-view.ts';
 import { SimRandom } from '../../../src/sim/random.ts';
+import { castOf } from '../../../src/trial/scenario/machines.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const cast = castOf(
   scenario({

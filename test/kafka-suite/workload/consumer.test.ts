@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type { Workload } from '../../../src/kafka-suite/config/workload.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 async function pollsWith(fetch: Workload['fetch']): Promise<number> {
   const reading = scenario({

@@ -2,15 +2,15 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import moreMembers from '../../../scenarios/more-members-than-partitions.ts';
 import { msToMicros } from '../../../src/base/time.ts';
 import type { clientRules } from '../../../src/kafka/client/rules.ts';
-import type { ScenarioInput } from '../../../src/kafka-suite/config/scenario.ts';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
 import type {
   GroupHistory,
   OwnershipChange,
   Stay,
 } from '../../../src/kafka-suite/history/groups.ts';
 import type { History } from '../../../src/kafka-suite/history/history.ts';
-import { runTrial, type TrialOutcome } from '../../../src/kafka-suite/run/trial.ts';
+import { runTrial, type TrialOutcome } from '../../../src/trial/run/trial.ts';
+import type { ScenarioInput } from '../../../src/trial/scenario/scenario.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 const settings = {
   groupMinSessionTimeoutMs: 1_000,

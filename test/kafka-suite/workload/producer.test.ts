@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { scenario } from '../../../src/kafka-suite/config/validate.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { scenario } from '../../../src/trial/scenario/validate.ts';
 
 it('a producer ends the transaction that its script does not fill', async () => {
   const given = scenario({

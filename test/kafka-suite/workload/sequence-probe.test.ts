@@ -3,7 +3,7 @@ import { scenario } from '../../../src/index.ts';
 import { producerOf } from '../../../src/kafka/log/log-observer.ts';
 import { kafkaLogRules } from '../../../src/kafka/log/rules.ts';
 import { errorName } from '../../../src/kafka/protocol/errors.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
 
 const probed = (more: object = {}) =>
   scenario({

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Scenario, trial } from '../../../src/index.ts';
-import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { propertyLabel } from '../../../src/report/text/words.ts';
+import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const page = readFileSync(join(root, 'docs/clients.md'), 'utf8');

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { scenario } from '../../../src/index.ts';
-import { runTrial } from '../../../src/kafka-suite/run/trial.ts';
 import { postgres } from '../../../src/postgres.ts';
 import { redis } from '../../../src/redis.ts';
-import { base, billing, paid, passes, run, script } from '../../kafka-suite/services/kit.ts';
+import { runTrial } from '../../../src/trial/run/trial.ts';
+import { base, billing, paid, passes, run, script } from '../../kafka-services/kit.ts';
 
 const at = (point, action, more) => ({
   kind: 'at-point',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { flow, scenario, trial } from '../../../src/index.ts';
-import { parsePlan } from '../../../src/kafka-suite/config/plan.ts';
 import { planText } from '../../../src/sweep/results/plan-file.ts';
 import { checkTrial } from '../../../src/sweep/systems.ts';
+import { parsePlan } from '../../../src/trial/scenario/plan.ts';
 import shop from './shop.ts';
 
 const entry = new URL('./echo.mjs', import.meta.url);

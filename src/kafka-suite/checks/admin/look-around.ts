@@ -5,7 +5,7 @@
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../base/time.ts';
 import { brokersOf } from '../../run/clients.ts';
-import type { Experiment } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import type { Proof } from '../contract.ts';
 import { toldEvidence } from '../evidence.ts';
 import { groupConverges } from '../groups/properties.ts';
@@ -19,7 +19,7 @@ const spareUs = secondsToMicros(60);
 
 /** On a machine of this name. */
 export async function lookAround(
-  experiment: Experiment,
+  experiment: ClusterSetting,
   name: string,
   questions: readonly Question[],
 ): Promise<void> {
@@ -46,7 +46,7 @@ export async function lookAround(
     );
 }
 
-function reportDifference({ report, world }: Experiment, difference: Difference): void {
+function reportDifference({ report, world }: ClusterSetting, difference: Difference): void {
   const { broker, what, told, is, restless: group } = difference;
   const [saying, being] = [told || 'nothing', is || 'not there'];
   const evidence: Proof = [toldEvidence({ atUs: world.now, broker }, { what, told: saying })];

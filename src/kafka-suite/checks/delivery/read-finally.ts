@@ -6,7 +6,7 @@ import { msToMicros, secondsToMicros } from '../../../base/time.ts';
 import { membersOf } from '../../config/group.ts';
 import { hasTransactions, isolationOf } from '../../config/workload.ts';
 import { brokersOf } from '../../run/clients.ts';
-import type { Experiment } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import type { TopicPartitions } from '../../workload/consumer.ts';
 import { type FinalReaderRole, finalReaderProgram } from '../../workload/final-reader.ts';
 import { inspectorProgram } from '../../workload/inspector.ts';
@@ -24,7 +24,7 @@ const inspectWithinUs = secondsToMicros(60);
 /**
  * Producers have been told to begin nothing more; they finish here. False where not all was read.
  */
-export async function readFinally(experiment: Experiment): Promise<boolean> {
+export async function readFinally(experiment: ClusterSetting): Promise<boolean> {
   const { history, world, plan, cluster } = experiment;
   const deliveryUs = msToMicros(plan.workload.deliveryTimeoutMs);
   await experiment.runWhile(() => history.pending > 0, world.now + deliveryUs);
@@ -63,7 +63,7 @@ export async function readFinally(experiment: Experiment): Promise<boolean> {
 
 /** Nothing but an open transaction keeps a reader of committed records from the end. */
 function reportHanging(
-  { model, report, world }: Experiment,
+  { model, report, world }: ClusterSetting,
   waitsFor: FinalReaderRole['waitsFor'],
 ): void {
   for (const [partition, { end, position: stable }] of waitsFor) {
@@ -74,7 +74,7 @@ function reportHanging(
 }
 
 /** What leaders alone have acknowledged (acks=1) is committed before it is read. */
-async function settle(experiment: Experiment): Promise<void> {
+async function settle(experiment: ClusterSetting): Promise<void> {
   const { model, view, incarnations, world } = experiment;
   const uncommitted = (): string | null =>
     model.uncommitted(
@@ -95,7 +95,7 @@ async function settle(experiment: Experiment): Promise<void> {
 }
 
 /** Where activities changed them, they are what brokers tell when all operations are over. */
-async function finalTopics(experiment: Experiment): Promise<readonly TopicPartitions[]> {
+async function finalTopics(experiment: ClusterSetting): Promise<readonly TopicPartitions[]> {
   const { plan, scenario, history, world, cluster } = experiment;
   const { operations, views } = history;
   if ((plan.activities ?? []).length + operations.ofServices.length === 0) return scenario.topics;

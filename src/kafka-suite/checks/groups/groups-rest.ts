@@ -10,14 +10,14 @@ import { groupsOf } from '../../config/group.ts';
 import type { Stay } from '../../history/groups.ts';
 import { Beliefs } from '../../model/groups/beliefs.ts';
 import { topicOf } from '../../model/incarnations.ts';
-import type { Experiment } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { type GroupObstacle, obstacleToRest, restWithinUs } from './converging.ts';
 import { groupConverges } from './properties.ts';
 
 /** How often it is looked. */
 const stepUs = secondsToMicros(0.5);
 
-export async function groupsRest(experiment: Experiment): Promise<void> {
+export async function groupsRest(experiment: ClusterSetting): Promise<void> {
   const { history, incarnations, model, report, view, world } = experiment;
   if (history.groups.stays.length === 0) return;
   const beliefs = new Beliefs(history.groups);
@@ -57,7 +57,7 @@ export async function groupsRest(experiment: Experiment): Promise<void> {
 }
 
 /** How long the groups of this trial may take to stabilize. */
-export function groupsWithinUs({ history, model, plan }: Experiment): Micros {
+export function groupsWithinUs({ history, model, plan }: ClusterSetting): Micros {
   const ages = groupsOf(plan.workload).map((group) => group.metadataMaxAgeMs);
   const sessions = (plan.activities ?? []).map((one) =>
     one.kind === 'alter-group' ? Number(one.configs['consumer.session.timeout.ms'] ?? 0) : 0,

@@ -4,10 +4,10 @@
  */
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
-import type { Setting } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { brokerChangeCompletes } from './properties.ts';
 
-export async function brokerChangesComplete(trial: Setting): Promise<void> {
+export async function brokerChangesComplete(trial: ClusterSetting): Promise<void> {
   const { membership, model, report, scenario, world } = trial;
   const { healWithinMs: withinMs } = scenario.phases;
   if (membership.changes.length > 0) atRisk(brokerChangeCompletes);

@@ -5,10 +5,10 @@ import { msToMicros } from '../../../base/time.ts';
 import { latencyOf } from '../../../harness/scenario/scenario.ts';
 import type { InitProducerIdRequest } from '../../../kafka/protocol/apis/22-init-producer-id.ts';
 import { longestTailUs } from '../../../sim/latency.ts';
-import type { Scenario } from '../../config/scenario.ts';
+import type { ClusterScenario } from '../../config/scenario.ts';
 import { leastTransactionTimeoutMs } from '../../config/workload.ts';
 import type { RpcMessage } from '../../model/events.ts';
-import type { Setting } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import type { CheckDefinition } from '../definition.ts';
 import { checker } from '../definition.ts';
 import { calmSendsChecker } from './calm-sends.ts';
@@ -24,7 +24,7 @@ import {
 } from './properties.ts';
 
 export class Calm {
-  readonly #trial: Setting;
+  readonly #trial: ClusterSetting;
   /** Nodes can feel a fault until then, although it has ended and the cluster looks healthy. */
   #aftermathUs: Micros = 0;
   /** When the last abandoned InitProducerId arrived. It fences a producer that has retried. */
@@ -32,7 +32,7 @@ export class Calm {
   /** When each transactional id first expired. */
   readonly #expiredUs = new Map<string, Micros>();
 
-  constructor(trial: Setting) {
+  constructor(trial: ClusterSetting) {
     this.#trial = trial;
     trial.events.subscribe({
       transaction: ({ atUs, observation: { status, transactionalId: id } }) => {
@@ -101,7 +101,7 @@ export class Calm {
  * Requests with a short time-out may run out of it on the way, again and again; and a few segments
  * that take the heavy tail may use up all the time that a record has.
  */
-function allowsForNetwork({ network, workload }: Scenario): boolean {
+function allowsForNetwork({ network, workload }: ClusterScenario): boolean {
   const wayUs = network.latencyUs + network.jitterUs;
   return (
     msToMicros(workload.requestTimeoutMs) > 50 * wayUs &&

@@ -2,13 +2,13 @@
 import type { Micros } from '../../../base/ids.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import { topicOf } from '../../model/incarnations.ts';
-import type { Setting } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { whyCommittedMayBeLost } from '../given-up.ts';
 import { producerStateLost, topicGone } from './excuses.ts';
 
 /** What had happened to the topic by `atUs`; null if nothing had. */
 export function whyDisrupted(
-  { view, model, guarantees }: Pick<Setting, 'view' | 'model' | 'guarantees'>,
+  { view, model, guarantees }: Pick<ClusterSetting, 'view' | 'model' | 'guarantees'>,
   topic: string,
   atUs: Micros,
 ): Excuse | null {

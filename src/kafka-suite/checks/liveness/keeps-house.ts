@@ -6,7 +6,7 @@ import type { NodeId } from '../../../base/ids.ts';
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../../base/time.ts';
 import { wallEpochMs } from '../../../sim/clock.ts';
-import type { Experiment } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { type Chore, choresLeft, stillLeft } from './chores.ts';
 import { choresDone } from './properties.ts';
 
@@ -14,7 +14,7 @@ const stepUs = secondsToMicros(1);
 /** For a disk that is slow, and an election. */
 const spareMs = 10_000;
 
-export async function keepsHouse(experiment: Experiment): Promise<void> {
+export async function keepsHouse(experiment: ClusterSetting): Promise<void> {
   const { model, report, nodes, view, world } = experiment;
   const { copies, logs } = model;
   const settings = new Map(nodes.live(world).map(({ config }) => [config.nodeId, config.settings]));

@@ -10,10 +10,9 @@ import type { Excuse } from '../../../harness/check/excuse.ts';
 import { transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { sparesVoter } from '../../config/guarantees.ts';
 import { producerWorkload } from '../../config/workload.ts';
-import { kindOf } from '../../faults/registry.ts';
 import type { Send } from '../../history/history.ts';
 import { topicOf } from '../../model/incarnations.ts';
-import type { Experiment } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { sendEvidence } from '../evidence.ts';
 import { takeOverBoundMs } from './convergence.ts';
 import { whyDisrupted } from './disrupted-topics.ts';
@@ -24,7 +23,7 @@ import { servesWithout } from './properties.ts';
 const answerMs = 5_000;
 
 /** Runs until the machines are released; they are not back yet then. */
-export async function limp(experiment: Experiment, wanted: readonly string[]): Promise<void> {
+export async function limp(experiment: ClusterSetting, wanted: readonly string[]): Promise<void> {
   const { world, cluster, arena } = experiment;
   const down = wanted.filter(
     (machine) => arena.health.isInUse(machine) && isSpared(experiment, machine, wanted),
@@ -44,7 +43,7 @@ export async function limp(experiment: Experiment, wanted: readonly string[]): P
 
 /** Reports the sends that are still pending, although they were due by `takenOverUs`. */
 export function reportOverdue(
-  experiment: Experiment,
+  experiment: ClusterSetting,
   down: readonly string[],
   beganUs: Micros,
   takenOverUs: Micros,
@@ -84,7 +83,7 @@ export function reportOverdue(
 
 /** A voter that returned with another disk is none any more, and the quorum spares fewer. */
 function isSpared(
-  { cluster, plan, faultReports, scenario, view }: Experiment,
+  { cluster, plan, faultReports, kindOf, view }: ClusterSetting,
   machine: string,
   wanted: readonly string[],
 ): boolean {
@@ -92,7 +91,7 @@ function isSpared(
   if (!voters.includes(machine)) return true;
   const gone = new Set(wanted.filter((name) => voters.includes(name)));
   for (const { id, struck } of faultReports()) {
-    if (kindOf(plan.faults[id]!, scenario.faults.kinds).harm !== 'replaces-disk') continue;
+    if (kindOf(plan.faults[id]!).harm !== 'replaces-disk') continue;
     for (const { machine: name } of struck) if (voters.includes(name)) gone.add(name);
   }
   return sparesVoter(voters.length, gone.size);
@@ -105,7 +104,7 @@ function isSpared(
  * they got rid of that backlog only after the others had taken over.
  */
 function stuckProducers(
-  { history, plan, world }: Experiment,
+  { history, plan, world }: ClusterSetting,
   sinceUs: Micros,
   takenOverUs: Micros,
 ): ReadonlySet<number> {
@@ -123,7 +122,7 @@ function stuckProducers(
 
 /** Sends to a topic whose remaining replicas satisfy its current min.insync.replicas. */
 function owedSends(
-  { view, model, cluster, guarantees }: Experiment,
+  { view, model, cluster, guarantees }: ClusterSetting,
   down: readonly string[],
 ): (send: Send) => boolean {
   const brokersDown = down.filter((name) => cluster.roster.brokers.includes(name)).length;

@@ -1,6 +1,6 @@
 import { latencyOf } from '../../../harness/scenario/scenario.ts';
 import { meanLatencyUs } from '../../../sim/latency.ts';
-import type { Scenario } from '../../config/scenario.ts';
+import type { ClusterScenario } from '../../config/scenario.ts';
 import { nodeSettings } from '../../config/settings.ts';
 
 /** With less a follower takes one batch at a time, and may be behind for long. */
@@ -15,7 +15,7 @@ const spareMs = 20;
  * few ways through the network, and no time-out. Null where a follower's fetch waits hardly longer
  * than that anyway.
  */
-export function promptWithinMs({ cluster, network, workload }: Scenario): number | null {
+export function promptWithinMs({ cluster, network, workload }: ClusterScenario): number | null {
   const settings = nodeSettings(cluster.settings);
   const { fetchMaxBytes, replicaFetchMaxBytes, replicaFetchResponseMaxBytes } = settings;
   const fetchBytes = Math.min(fetchMaxBytes, replicaFetchMaxBytes, replicaFetchResponseMaxBytes);

@@ -6,30 +6,33 @@
 import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
 import { converges } from '../../../harness/check/properties.ts';
-import type { Setting } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { property } from '../property.ts';
 import { failOverBoundMs, headlessPartition, obstacleToConvergence } from './convergence.ts';
 import { failsOverInTime } from './properties.ts';
 
-export const whyUnhealthy = ({ cluster, view, arena, history }: Setting): string | null =>
+export const whyUnhealthy = ({ cluster, view, arena, history }: ClusterSetting): string | null =>
   cluster.nodes.length === 0
     ? null
     : (obstacleToConvergence(cluster, view, arena.health) ?? pendingVoterChange(history));
 
-function pendingVoterChange({ operations }: Setting['history']): string | null {
+function pendingVoterChange({ operations }: ClusterSetting['history']): string | null {
   const pending = operations.all.find(
     ({ kind, outcome }) => kind === 'change-voters' && outcome === 'pending',
   );
   return pending === undefined ? null : `the request to ${pending.about.change} a voter is pending`;
 }
 
-export function reportNotConverged({ report, model, world }: Setting, obstacle: string): void {
+export function reportNotConverged(
+  { report, model, world }: ClusterSetting,
+  obstacle: string,
+): void {
   const evidence = model.standing.proof(null);
   report(property(converges), { about: { obstacle }, atUs: world.now, partition: null, evidence });
 }
 
 /** Call it when the faults end, and the returned function at each step of healing. */
-export function watchFailOver(trial: Setting): () => void {
+export function watchFailOver(trial: ClusterSetting): () => void {
   const { cluster, view, world, scenario, model, incarnations, report } = trial;
   const boundMs = failOverBoundMs(cluster);
   const dueUs = world.now + msToMicros(boundMs);

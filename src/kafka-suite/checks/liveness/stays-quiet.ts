@@ -7,7 +7,7 @@ import { atRisk } from '../../../base/mark.ts';
 import { msToMicros } from '../../../base/time.ts';
 import type { Excuse } from '../../../harness/check/excuse.ts';
 import type { RpcEvent } from '../../../kafka/rpc/tap.ts';
-import type { Experiment } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { topicGone } from './excuses.ts';
 import { quietAtRest } from './properties.ts';
 
@@ -18,7 +18,7 @@ const usualWaitMs = 500;
 /** Who was cut off until now reads on first; a storm goes on for ever. */
 const mostTries = 3;
 
-export async function staysQuiet(experiment: Experiment): Promise<void> {
+export async function staysQuiet(experiment: ClusterSetting): Promise<void> {
   const { cluster, history, model, report, world } = experiment;
   const isTopicGone = model.groups.deletedTopics.size > 0;
   const excuseOf = (asked: Asked) => whyLoud(asked, cluster.roster.nodes, isTopicGone);
@@ -65,7 +65,7 @@ export const whyLoud = (
   isTopicGone && !nodes.includes(machine) && topicApis.has(api) ? topicGone : null;
 
 function loudest(
-  { cluster, nodes: all, plan, world }: Experiment,
+  { cluster, nodes: all, plan, world }: ClusterSetting,
   requests: ReadonlyMap<string, number>,
 ): Asked[] {
   const waits = all
@@ -110,7 +110,7 @@ export function tooMany(
 }
 
 /** Counts requests by `b1 Fetch b2` until the returned function is called. */
-function countRequests({ tap }: Experiment): () => ReadonlyMap<string, number> {
+function countRequests({ tap }: ClusterSetting): () => ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const count = ({ step, machine, api, peer }: RpcEvent): void => {
     const which = `${machine} ${api} ${peer}`;

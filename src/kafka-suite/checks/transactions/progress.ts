@@ -5,7 +5,7 @@
  */
 import { atRisk } from '../../../base/mark.ts';
 import { microsToMs, msToMicros, secondsToMicros } from '../../../base/time.ts';
-import type { Experiment } from '../../run/experiment.ts';
+import type { ClusterSetting } from '../../run/setting.ts';
 import { isPrepared } from './coordinator/state.ts';
 import { preparedCompletes, producerProgresses } from './properties.ts';
 
@@ -13,7 +13,7 @@ import { preparedCompletes, producerProgresses } from './properties.ts';
 const withinUs = secondsToMicros(120);
 
 /** Call it last in a trial. It takes no time unless something is unfinished. */
-export async function transactionsFinish(experiment: Experiment): Promise<void> {
+export async function transactionsFinish(experiment: ClusterSetting): Promise<void> {
   const { view, history, world, plan, model, report } = experiment;
   if (view.transactions.size === 0 && history.transactions.waiting.size === 0) return;
   const prepared = () => [...view.transactions.values()].filter(isPrepared);

@@ -16,7 +16,7 @@ import {
   isBrokerChange,
 } from '../../activities/registry.ts';
 import { groupsOf, membersOf } from '../group.ts';
-import type { Scenario } from '../scenario.ts';
+import type { ClusterScenario } from '../scenario.ts';
 import { nodeSettings } from '../settings.ts';
 import { mostPartitions } from '../size.ts';
 import { mostBackWithIds } from '../workload.ts';
@@ -29,7 +29,10 @@ const mostLookUps = 200;
 const mostDrawn = 9_000;
 
 /** `activities`: those of a plan, or a scenario's script. */
-export function activityProblems(scenario: Scenario, activities: readonly Activity[]): string[] {
+export function activityProblems(
+  scenario: ClusterScenario,
+  activities: readonly Activity[],
+): string[] {
   const consequences = activities.map(
     (one) => activityKindOf(one).consequences?.(one) ?? ({} satisfies Consequences),
   );
@@ -50,7 +53,11 @@ export function activityProblems(scenario: Scenario, activities: readonly Activi
   return [...problems, ...countProblems(scenario, activities, consequences)];
 }
 
-function actorProblems({ kind, by }: Activity, field: string, { workload }: Scenario): string[] {
+function actorProblems(
+  { kind, by }: Activity,
+  field: string,
+  { workload }: ClusterScenario,
+): string[] {
   const role = activityKindOf({ kind }).by;
   const count = {
     administrator: 1,
@@ -65,7 +72,7 @@ function actorProblems({ kind, by }: Activity, field: string, { workload }: Scen
   return [`${field}.by: "${by}" is not a valid ${role}: ${choices}`];
 }
 
-function timeProblems({ atMs }: Activity, field: string, { phases }: Scenario): string[] {
+function timeProblems({ atMs }: Activity, field: string, { phases }: ClusterScenario): string[] {
   if (atMs <= phases.chaosMs) return [];
   return [`${field}.atMs: ${atMs} is after chaos, which ends at chaosMs ${phases.chaosMs}`];
 }
@@ -74,7 +81,7 @@ function topicProblems(
   { creates, deletes, needs, configures, coordinatedIn = [] }: Consequences,
   field: string,
   topics: ReadonlySet<string>,
-  { cluster, workload }: Scenario,
+  { cluster, workload }: ClusterScenario,
 ): string[] {
   const problems: string[] = [];
   if (deletes !== undefined && workload.versionsBack > mostBackWithIds) {
@@ -123,7 +130,7 @@ function topicProblems(
   return problems;
 }
 
-function brokerProblems(activity: Activity, field: string, { cluster }: Scenario): string[] {
+function brokerProblems(activity: Activity, field: string, { cluster }: ClusterScenario): string[] {
   if (!('broker' in activity) || isBrokerChange(activity)) return [];
   const { broker } = activity;
   const count = cluster.brokers + (cluster.spareBrokers ?? 0);
@@ -135,7 +142,7 @@ function groupProblems(
   activity: Activity,
   { configuresGroup }: Consequences,
   field: string,
-  { cluster, workload }: Scenario,
+  { cluster, workload }: ClusterScenario,
 ): string[] {
   const problems: string[] = [];
   const names = groupsOf(workload).map(({ name }) => name);
@@ -153,7 +160,7 @@ function groupProblems(
 }
 
 function countProblems(
-  { topics }: Scenario,
+  { topics }: ClusterScenario,
   activities: readonly Activity[],
   consequences: readonly Consequences[],
 ): string[] {
@@ -180,7 +187,7 @@ function countProblems(
 }
 
 /** What a seed may draw is bounded before it is drawn. */
-export function drawnActivityProblems({ activities, phases }: Scenario): string[] {
+export function drawnActivityProblems({ activities, phases }: ClusterScenario): string[] {
   if (activities.random === undefined) return [];
   const { everyMs } = activities.random;
   const bound = Math.ceil((2 * phases.chaosMs) / mostDrawn);

@@ -6,12 +6,12 @@ import {
   isBrokerChange,
 } from '../../activities/registry.ts';
 import { planCluster } from '../cluster.ts';
-import type { Scenario } from '../scenario.ts';
+import type { ClusterScenario } from '../scenario.ts';
 import { nodeSettings } from '../settings.ts';
 import { coordinatorTopics } from './coordinator-topics.ts';
 
 export function brokerChangeProblems(
-  scenario: Scenario,
+  scenario: ClusterScenario,
   activities: readonly Activity[],
 ): string[] {
   const changes = activities.filter(isBrokerChange).sort((a, b) => a.atMs - b.atMs);
@@ -49,7 +49,7 @@ export function brokerChangeProblems(
   });
 }
 
-function largestFactor(scenario: Scenario, activities: readonly Activity[]): number {
+function largestFactor(scenario: ClusterScenario, activities: readonly Activity[]): number {
   const { cluster, machines, topics, workload } = scenario;
   const created = activities.flatMap(
     (one) => activityKindOf(one).consequences?.(one).creates ?? [],

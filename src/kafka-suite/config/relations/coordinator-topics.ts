@@ -1,16 +1,16 @@
 /** The topics in which coordinators keep what a workload needs, as the brokers make them. */
 import { offsetsTopic, transactionsTopic } from '../../../kafka/metadata/internal-topics.ts';
 import { groupsOf } from '../group.ts';
-import type { Scenario } from '../scenario.ts';
+import type { ClusterScenario } from '../scenario.ts';
 import { nodeSettings } from '../settings.ts';
 import { hasTransactions, type Workload } from '../workload.ts';
 
 export function coordinatorTopics(
-  { settings: overrides }: Scenario['cluster'],
+  { settings: overrides }: ClusterScenario['cluster'],
   workload: Workload,
-): Scenario['topics'] {
+): ClusterScenario['topics'] {
   const settings = nodeSettings(overrides);
-  const topics: Scenario['topics'] = [];
+  const topics: ClusterScenario['topics'] = [];
   if (groupsOf(workload).length > 0) {
     topics.push({
       name: offsetsTopic,

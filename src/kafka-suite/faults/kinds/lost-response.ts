@@ -5,7 +5,7 @@ import type { ActiveFault } from '../../../harness/faults/kind.ts';
 import type { MachineProfile } from '../../../harness/faults/topology.ts';
 import type { RandomStream } from '../../../host/random.ts';
 import type { AnswerLoss } from '../../../sim/node.ts';
-import type { FaultContext } from '../arena.ts';
+import type { ClusterFaultContext } from '../arena.ts';
 import { apiName, wordsByApi } from '../fields.ts';
 import { kafkaKind } from '../kind.ts';
 import { type Catcher, catchRequestsOf, machineOfPeer, unanswered } from '../requests.ts';
@@ -74,7 +74,7 @@ function lose(
   { api, to }: Selection,
   left: number,
   name: string,
-  context: FaultContext,
+  context: ClusterFaultContext,
 ): ActiveFault {
   const isClient = !context.topology.nodes.includes(name);
   const sent: AnswerLoss = { peers: new Set(counterparts(name, to, context)), left, lost: 0 };

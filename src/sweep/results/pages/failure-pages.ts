@@ -1,8 +1,8 @@
 /** Pages of a sweep's failures, after its last trial. */
 
 import { join } from 'node:path';
-import type { RunRecord } from '../../../kafka-suite/run/result.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
+import type { RunRecord } from '../../../trial/run/result.ts';
 import type { Prepared } from '../../run/run-and-report.ts';
 import { Firsts } from '../../triage/firsts.ts';
 import type { TimeBudget } from '../../triage/time-budget.ts';

@@ -5,9 +5,9 @@
 import { copyFileSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { traceVersion } from '../../../harness/trace/record.ts';
-import type { RunRecord } from '../../../kafka-suite/run/result.ts';
 import { distinctFailures } from '../../../report/html/sweep-page.ts';
 import type { Reproduce } from '../../../report/reporter.ts';
+import type { RunRecord } from '../../../trial/run/result.ts';
 import { makeFolder } from '../../files/make-folder.ts';
 import { problemOf } from '../../files/problem.ts';
 import { describe } from '../../workers/describe.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { flow, trial } from '../../../../src/index.ts';
 import { postgres } from '../../../../src/postgres.ts';
-import { base, id, script } from '../../../kafka-suite/services/kit.ts';
+import { base, id, script } from '../../../kafka-services/kit.ts';
 
 const here = (name) => new URL(name, import.meta.url);
 beforeAll(() => {

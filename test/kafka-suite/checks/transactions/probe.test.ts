@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { scenario } from '../../../../src/index.ts';
 import { kafkaTransactionRules } from '../../../../src/kafka/transaction/rules.ts';
-import { runTrial } from '../../../../src/kafka-suite/run/trial.ts';
+import { runTrial } from '../../../../src/trial/run/trial.ts';
 
 const given = scenario({
   name: 'probe',

@@ -3,8 +3,8 @@ import { scenario } from '../../../../src/index.ts';
 import { transactionRules } from '../../../../src/kafka/client/transact/transaction-rules.ts';
 import { errorCode } from '../../../../src/kafka/protocol/errors.ts';
 import { kafkaTransactionRules } from '../../../../src/kafka/transaction/rules.ts';
-import type { KafkaOptions } from '../../../../src/kafka-suite/run/experiment.ts';
-import { runTrial } from '../../../../src/kafka-suite/run/trial.ts';
+import type { KafkaOptions } from '../../../../src/trial/run/experiment.ts';
+import { runTrial } from '../../../../src/trial/run/trial.ts';
 
 type Kind = 'stall' | 'zombie' | 'abandon' | 'empty' | 'late-commit' | 'bad-record' | 'interrupt';
 

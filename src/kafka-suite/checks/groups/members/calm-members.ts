@@ -9,13 +9,13 @@ import type { Excuse } from '../../../../harness/check/excuse.ts';
 import { latencyOf } from '../../../../harness/scenario/scenario.ts';
 import { longestTailUs } from '../../../../sim/latency.ts';
 import type { Stay } from '../../../history/groups.ts';
-import type { Experiment } from '../../../run/experiment.ts';
+import type { ClusterSetting } from '../../../run/setting.ts';
 import { memberEvidence } from '../../evidence.ts';
 import { coordinatorMoved, memberStalled, slowNetwork } from '../excuses.ts';
 import { leavesOnClose, memberKeepsSession } from './properties.ts';
 
 /** Call it before the members close, and its result afterwards. */
-export function watchClosing(experiment: Experiment): () => void {
+export function watchClosing(experiment: ClusterSetting): () => void {
   const { history, model, plan, times, world } = experiment;
   if (plan.workload.client !== undefined || times.calmUs > world.now) return () => {};
   const live = history.groups.stays.filter((stay) => stay.ended === null);
@@ -33,18 +33,18 @@ export function watchClosing(experiment: Experiment): () => void {
   };
 }
 
-function whyLate(experiment: Experiment, stay: Stay, atUs: Micros): Excuse | null {
+function whyLate(experiment: ClusterSetting, stay: Stay, atUs: Micros): Excuse | null {
   if (wasStalled(experiment, stay, atUs)) return memberStalled;
   return isFast(experiment, stay) ? null : slowNetwork;
 }
 
-function isFast({ scenario: { network } }: Experiment, { sessionTimeoutUs }: Stay): boolean {
+function isFast({ scenario: { network } }: ClusterSetting, { sessionTimeoutUs }: Stay): boolean {
   const wayUs = network.latencyUs + network.jitterUs;
   return sessionTimeoutUs > 50 * wayUs && sessionTimeoutUs > 3 * longestTailUs(latencyOf(network));
 }
 
 /** Whether its application had not returned from a poll for too long shortly before that time. */
-function wasStalled({ history }: Experiment, stay: Stay, atUs: Micros): boolean {
+function wasStalled({ history }: ClusterSetting, stay: Stay, atUs: Micros): boolean {
   const { maxPollIntervalUs, sessionTimeoutUs } = stay;
   const polls = history.polls.filter((one) => one.stay === stay.id && one.atUs <= atUs);
   const done = history.groups.processed.filter((one) => one.stay === stay.id);
@@ -57,7 +57,7 @@ function wasStalled({ history }: Experiment, stay: Stay, atUs: Micros): boolean 
   });
 }
 
-function checkSession(experiment: Experiment, stay: Stay): void {
+function checkSession(experiment: ClusterSetting, stay: Stay): void {
   const { history, model, report, times, world } = experiment;
   const { by, group, id, sessionTimeoutUs } = stay;
   // A heartbeat that a fault has swallowed can still end a session.
@@ -76,13 +76,13 @@ function checkSession(experiment: Experiment, stay: Stay): void {
   }
 }
 
-function hasMoved({ groups }: Experiment['model'], stay: Stay, atUs: Micros): boolean {
+function hasMoved({ groups }: ClusterSetting['model'], stay: Stay, atUs: Micros): boolean {
   const coordinator = groups.find(stay.group)?.coordinator ?? '';
   return groups.coordinators.hasChanged(coordinator, atUs - 2 * stay.sessionTimeoutUs, atUs);
 }
 
 function checkLeft(
-  { history, model, report }: Experiment,
+  { history, model, report }: ClusterSetting,
   stay: Stay,
   hasLeft: boolean,
   excuse: Excuse | null,

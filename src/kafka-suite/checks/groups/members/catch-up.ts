@@ -6,7 +6,7 @@ import { atRisk } from '../../../../base/mark.ts';
 import { microsToMs, secondsToMicros } from '../../../../base/time.ts';
 import type { Send } from '../../../history/history.ts';
 import { Beliefs } from '../../../model/groups/beliefs.ts';
-import type { Experiment } from '../../../run/experiment.ts';
+import type { ClusterSetting } from '../../../run/setting.ts';
 import { memberEvidence, sendEvidence } from '../../evidence.ts';
 import { memberBusy } from '../excuses.ts';
 import { groupsWithinUs } from '../groups-rest.ts';
@@ -18,7 +18,7 @@ import { groupKeepsConsuming } from './properties.ts';
 const stepUs = secondsToMicros(0.5);
 
 /** Waits for the groups. Call the result after the final read, which shows what the logs hold. */
-export async function groupsCatchUp(experiment: Experiment): Promise<() => void> {
+export async function groupsCatchUp(experiment: ClusterSetting): Promise<() => void> {
   const { history, plan, report, times, world } = experiment;
   const isChecked = plan.workload.client === undefined && times.calmUs <= world.now;
   if (!isChecked || history.groups.stays.length === 0) return () => {};
@@ -66,7 +66,7 @@ function factsOf({
   history,
   model: { groups, logs },
   times,
-}: Experiment): BacklogFacts {
+}: ClusterSetting): BacklogFacts {
   const targets = new Map<string, Send>();
   for (const send of history.sends) {
     const { completedUs, offset, outcome, partition } = send;
@@ -83,7 +83,7 @@ function factsOf({
   };
 }
 
-const wasRead = ({ history }: Experiment, { offset, partition, value }: Send): boolean =>
+const wasRead = ({ history }: ClusterSetting, { offset, partition, value }: Send): boolean =>
   history.polls.some(
     (poll) =>
       poll.phase === 'final' &&

@@ -5,7 +5,7 @@ import { secondsToMicros } from '../../../../base/time.ts';
 import type { Excuse } from '../../../../harness/check/excuse.ts';
 import { TopicPattern } from '../../../../kafka/client/group/topic-pattern.ts';
 import { type GroupWorkload, groupsOf } from '../../../config/group.ts';
-import type { Experiment } from '../../../run/experiment.ts';
+import type { ClusterSetting } from '../../../run/setting.ts';
 import { topicReplaced } from '../excuses.ts';
 import { groupKeepsConsuming } from '../properties.ts';
 
@@ -14,7 +14,7 @@ const stepUs = secondsToMicros(1);
 const startUs = secondsToMicros(10);
 
 /** Faults can keep a group idle until healing, so it gets this long to start. */
-export async function awaitIdleGroups(experiment: Experiment, withinUs: Micros): Promise<void> {
+export async function awaitIdleGroups(experiment: ClusterSetting, withinUs: Micros): Promise<void> {
   const { world } = experiment;
   const deadlineUs = world.now + withinUs;
   let untilUs = world.now;
@@ -27,7 +27,7 @@ export async function awaitIdleGroups(experiment: Experiment, withinUs: Micros):
 }
 
 /** The cause and the remedy for the first such group of the built-in client; null if none is. */
-export function whyGroupIsIdle(experiment: Experiment): string | null {
+export function whyGroupIsIdle(experiment: ClusterSetting): string | null {
   for (const group of ownGroupsOf(experiment)) {
     const symptom = symptomOf(experiment, group);
     if (typeof symptom === 'string') return `group ${group.name} ${symptom}: ${remedyFor(group)}`;
@@ -35,16 +35,16 @@ export function whyGroupIsIdle(experiment: Experiment): string | null {
   return null;
 }
 
-function countExcusedGroups(experiment: Experiment): void {
+function countExcusedGroups(experiment: ClusterSetting): void {
   for (const group of ownGroupsOf(experiment))
     if (symptomOf(experiment, group) === topicReplaced) skipped(groupKeepsConsuming, topicReplaced);
 }
 
-const ownGroupsOf = ({ plan: { workload } }: Experiment): readonly GroupWorkload[] =>
+const ownGroupsOf = ({ plan: { workload } }: ClusterSetting): readonly GroupWorkload[] =>
   workload.client === undefined ? groupsOf(workload) : [];
 
 /** Whether every topic that its members subscribed to has been deleted at some time. */
-function lostItsTopics({ history, model, scenario }: Experiment, group: string): boolean {
+function lostItsTopics({ history, model, scenario }: ClusterSetting, group: string): boolean {
   const subscriptions = history.groups.stays.flatMap((one) =>
     one.group === group ? one.subscriptions : [],
   );
@@ -55,7 +55,10 @@ function lostItsTopics({ history, model, scenario }: Experiment, group: string):
   return topics.length > 0 && topics.every((one) => model.groups.deletedUs.has(one));
 }
 
-function symptomOf(experiment: Experiment, { name: group }: GroupWorkload): string | Excuse | null {
+function symptomOf(
+  experiment: ClusterSetting,
+  { name: group }: GroupWorkload,
+): string | Excuse | null {
   const { history, model } = experiment;
   const { commits, ownership, stays } = history.groups;
   const isOwn = ({ stay }: { stay: number | null }): boolean => stays[stay ?? -1]?.group === group;

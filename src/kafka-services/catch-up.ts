@@ -1,0 +1,133 @@
+/**
+ * One round of catching up: the services must process everything that the topics hold at its start.
+ * Their outputs can be the inputs of others, so the runner starts rounds until nothing changes.
+ */
+
+import type { Micros } from '../base/ids.ts';
+import { msToMicros, secondsToMicros } from '../base/time.ts';
+import { topicOf } from '../kafka-suite/model/incarnations.ts';
+import { finishedReader } from './checks/excuses.ts';
+import { behindOf, isFinished, reportStuck, type Targets } from './checks/progress.ts';
+import { nameOfReader, type Reader } from './checks/readers.ts';
+import type { ObservedTransaction } from './observe/transactions.ts';
+import type { KafkaServices } from './services.ts';
+import { serviceChecks } from './services.ts';
+
+/** After an exit with an error, the next process must run this long to show that it can. */
+const provenAfterUs = secondsToMicros(10);
+const committedWithinUs = secondsToMicros(1);
+const silentAfterUs = secondsToMicros(5);
+/** The default of the Java client, librdkafka and kafkajs. */
+const metadataMaxAgeUs = secondsToMicros(300);
+
+export class CatchUp {
+  /** Equal for two rounds if nothing was written between their starts. */
+  readonly goal: string;
+  /** Something had not caught up when its time was over. */
+  isOverdue = false;
+  readonly #services: KafkaServices;
+  #startUs: Micros;
+  readonly #targets: Targets;
+  readonly #open: readonly ObservedTransaction[];
+  /** Readers that are excused or reported. The runner keeps the set across rounds. */
+  readonly #settled: Set<string>;
+  #matchedUs: Micros = Number.NEGATIVE_INFINITY;
+
+  constructor(services: KafkaServices, settled: Set<string>) {
+    const { context, flows, readers } = services;
+    const { processes, transactions } = context.observer;
+    this.#services = services;
+    this.#settled = settled;
+    this.#startUs = context.now();
+    this.#targets = services.snapshot();
+    this.#open = transactions.open.filter(({ begin }) => processes.of(begin) !== undefined);
+    const ends = readers.map(({ partitions }) =>
+      partitions.map((p) => this.#targets(p).readableEnd),
+    );
+    const inputs = flows.map((flow) => context.isolated(flow, () => flow.requireInputs()));
+    this.goal = JSON.stringify([ends, inputs, transactions.all.length]);
+  }
+
+  /** Reports what is overdue. Returns true while something still has time to catch up. */
+  isWaiting(shortWait: boolean): boolean {
+    const { context, flows, readers } = this.#services;
+    const waiting = [
+      ...readers.map((reader) =>
+        context.isolated(serviceChecks.progress, () => this.#waitsForReader(reader)),
+      ),
+      ...this.#open.map((transaction) => this.#waitsForTransaction(transaction)),
+    ];
+    if (waiting.includes(true)) return true;
+    const isUnsettled = context.observer.processes.all.some(
+      (one) =>
+        this.#hasTime(one.service) &&
+        (one.end === null
+          ? one.isJoining
+          : one.hasFailed && context.now() - one.end.atUs < provenAfterUs),
+    );
+    if (isUnsettled) return true;
+    const last = [context.history.observed.events.at(-1), context.reports.at(-1)];
+    const silentUs = context.now() - Math.max(...last.map((one) => one?.atUs ?? 0));
+    // Matching reads every record, so it is rare while nothing happens.
+    if (silentUs < committedWithinUs || context.now() - this.#matchedUs >= silentAfterUs) {
+      this.#matchedUs = context.now();
+      if (!flows.some((flow) => context.isolated(flow, () => flow.isWaiting()))) return false;
+    }
+    const hasTime =
+      !(shortWait && silentUs >= silentAfterUs) &&
+      Object.keys(context.machines).some((service) => this.#hasTime(service));
+    this.isOverdue ||= !hasTime;
+    return hasTime;
+  }
+
+  #hasTime(service: string): boolean {
+    const { machines, now } = this.#services.context;
+    return now() - this.#startUs < msToMicros(machines[service]!.catchUpWithinMs);
+  }
+
+  #waitsForReader(reader: Reader): boolean {
+    const { context, stuck } = this.#services;
+    const name = nameOfReader(reader);
+    const behind = this.#settled.has(name) ? [] : behindOf(context, reader, this.#targets);
+    if (behind.length === 0) return false;
+    if (isFinished(context, reader, this.#targets)) {
+      const message = `${name} read ${behind[0]!.record.write.topic} to its end once, and then stopped`;
+      context.findings.warnings.add(finishedReader, reader.service, message);
+    } else if (behind.some(({ log }) => this.#mayBeUnknown(reader, log.partition))) {
+      this.#startUs = context.now();
+      return true;
+    } else if (this.#hasTime(reader.service)) {
+      return true;
+    } else {
+      this.isOverdue = true;
+      if (reportStuck(context, behind)) stuck.add(reader.service);
+    }
+    this.#settled.add(name);
+    return false;
+  }
+
+  /** A group learns of an added partition only when its members refresh their metadata. */
+  #mayBeUnknown(reader: Reader, partition: string): boolean {
+    const { history, now } = this.#services.context;
+    if (reader.processes.some(({ positions }) => positions.has(partition))) return false;
+    const activities = history.operations.all.map((one) => ({
+      change: one.change,
+      atUs: one.invokedUs,
+    }));
+    return [...activities, ...history.observed.of('admin')].some(
+      ({ change, atUs }) =>
+        change?.does === 'grow' &&
+        change.topic === topicOf(partition) &&
+        now() - atUs < metadataMaxAgeUs,
+    );
+  }
+
+  #waitsForTransaction(transaction: ObservedTransaction): boolean {
+    if (transaction.end !== null) return false;
+    const { service } = this.#services.context.observer.processes.of(transaction.begin)!;
+    if (this.#hasTime(service)) return true;
+    this.isOverdue = true;
+    this.#services.unended(transaction);
+    return false;
+  }
+}

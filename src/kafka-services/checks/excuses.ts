@@ -1,0 +1,71 @@
+/** The excuses of the checks of services. A result counts their cases in `warnings`. */
+import type { Excuse } from '../../harness/check/excuse.ts';
+
+export * from '../../services/checks/excuses.ts';
+
+export const transactionInterrupted: Excuse = {
+  name: 'transaction-interrupted',
+  reason: 'A fault ended the process, or kept it from ending its transaction in time.',
+  scope:
+    'Transactions whose process was stopped, or that timed out with a fault that reaches it since 15 s before they began.',
+};
+
+export const finishedReader: Excuse = {
+  name: 'finished-reader',
+  reason: 'A consumer read a topic once to its end, as for loading state, and its process went on.',
+  scope:
+    'A consumer of a single process that stopped within 30 s of catching up, received newer records in at most 10 of those seconds, and left its group.',
+};
+
+export const stateRestored: Excuse = {
+  name: 'state-restored',
+  reason: 'A processor reads its changelog when it is assigned a partition, and then stops.',
+  scope:
+    'A compacted topic that only this service writes, and of which the process fetched only partition numbers that its group had assigned to it.',
+};
+
+export const groupReplaced: Excuse = {
+  name: 'group-replaced',
+  reason: 'A service that uses a new group id in each process abandons its earlier groups.',
+  scope:
+    'A group without a running member, whose last machine later started a new group on all its topics.',
+};
+
+export const offsetSetByTool: Excuse = {
+  name: 'offset-set-by-tool',
+  reason:
+    'A service that never fetches a partition is an admin tool there, and may set any offset.',
+  scope: 'Commits of that service for partitions that none of its processes fetched.',
+};
+
+export const removedBeforeDelivery: Excuse = {
+  name: 'removed-before-delivery',
+  reason: 'Retention, DeleteRecords or compaction removed the record before a group read it.',
+  scope:
+    'Records below the start of the log when the group moved past them, or that a broker left out of its response to a fetch at their offset.',
+};
+
+export const possiblyLate: Excuse = {
+  name: 'possibly-late',
+  reason: 'Another record may have closed the window before this one was processed.',
+  scope: 'An input of a window, if a record that closes it can reach the same task first.',
+};
+
+export const windowPossiblyOpen: Excuse = {
+  name: 'window-possibly-open',
+  reason: 'Stream time may not have closed the window in the task that has its key.',
+  scope: 'A missing final result, if no record that closes the window is known to reach that task.',
+};
+
+export const tableUpdateRace: Excuse = {
+  name: 'table-update-race',
+  reason: 'A stream record and an update of the table can be processed in either order.',
+  scope:
+    'Versions from the last one consumed before the record was written to the last one written before it was consumed.',
+};
+
+export const partitionsInterleaved: Excuse = {
+  name: 'partitions-interleaved',
+  reason: 'A custom fold can depend on the order in which partitions are read.',
+  scope: 'A value that the fold gives for some order that keeps the order of each partition.',
+};

@@ -1,0 +1,119 @@
+/**
+ * Verifies that the lag of a group does not grow while no fault is in effect and nothing
+ * rebalances. Lag is the age of a record when its offset is committed. It does not verify how large
+ * a steady lag is, and it sees nothing of a group that does not commit.
+ */
+
+import type { Micros } from '../../base/ids.ts';
+import { atRisk } from '../../base/mark.ts';
+import { microsToMs, secondsToMicros } from '../../base/time.ts';
+import { faultsReaching } from '../../services/faults/reach.ts';
+import { labelOf, Story } from '../../services/story/story.ts';
+import type { KafkaContext } from '../context.ts';
+import type { CommitEvent } from '../observe/observed.ts';
+import type { LoggedRecord, PartitionLog } from '../observe/topic-logs.ts';
+import { isStored, tellCommit, tellProduce } from '../record-trail.ts';
+import type { Targets } from './progress.ts';
+import { serviceKeepsUp } from './properties.ts';
+import type { Reader } from './readers.ts';
+
+export interface LagSample {
+  readonly atUs: Micros;
+  readonly lagUs: Micros;
+}
+
+interface Sample extends LagSample {
+  readonly commit: CommitEvent;
+  readonly record: LoggedRecord;
+}
+
+/** After a fault, leaders are elected and clients reconnect within this time. */
+const settleUs = secondsToMicros(10);
+const leastSpanUs = secondsToMicros(15);
+const leastGrowthUs = secondsToMicros(3);
+/** Of the span. A consumer at 95 % of the rate of its input is below this. */
+const leastSlope = 0.05;
+
+/**
+ * The best sample of each third of the span, if their lag grows steadily; else null. The minimum
+ * ignores the sawtooth of batches. A lag that levels off is not growth.
+ */
+export function growthOf<S extends LagSample>(samples: readonly S[]): [S, S] | null {
+  if (samples.length < 3) return null;
+  const [first, second, third] = [0, 1, 2].map((nth) => {
+    const at = (part: number): number => Math.round((samples.length * part) / 3);
+    return samples.slice(at(nth), at(nth + 1)).reduce((a, b) => (b.lagUs < a.lagUs ? b : a));
+  }) as [S, S, S];
+  const spanUs = third.atUs - first.atUs;
+  if (spanUs < leastSpanUs) return null;
+  const slope = (from: S, to: S): number => (to.lagUs - from.lagUs) / (to.atUs - from.atUs);
+  const isSteady = Math.min(slope(first, second), slope(second, third)) >= leastSlope;
+  return isSteady && third.lagUs - first.lagUs >= leastGrowthUs ? [first, third] : null;
+}
+
+/** `loadEndUs`: a batch that is fetched after it is no longer full, so its lag says nothing. */
+export function checkLag(
+  context: KafkaContext,
+  reader: Reader,
+  targets: Targets,
+  loadEndUs: Micros,
+): void {
+  const { group, service } = reader;
+  if (group === null) return;
+  const { observed } = context.history;
+  const rebalances = observed.of('assignment').filter((one) => one.group === group);
+  // A writer that catches up after a fault of its own raises the rate for a while.
+  const writers = observed.of('produce').filter((one) => reader.partitions.includes(one.partition));
+  const machines = new Set([...reader.processes, ...writers].map(({ machine }) => machine));
+  const faults = faultsReaching(context, [...machines], 0, context.now()).map(
+    ({ toUs }) => toUs + settleUs,
+  );
+  const quietUs = Math.max(rebalances.at(-1)?.atUs ?? 0, ...faults);
+  const commits = observed.of('commit').filter((one) => one.group === group && isStored(one));
+  const growing = reader.partitions.flatMap((partition) => {
+    const log = targets(partition);
+    const own = commits.filter((one) => one.partition === partition && one.atUs >= quietUs);
+    const samples = samplesOf(own, log, loadEndUs);
+    if (samples.length >= 3) atRisk(serviceKeepsUp);
+    const growth = growthOf(samples);
+    if (growth === null) return [];
+    const { atUs, lagUs } = growth[1];
+    const waiting = log.records.filter(
+      ({ write }) => write.atUs > atUs - lagUs && write.atUs <= atUs,
+    );
+    return [{ partition, growth, records: waiting.length }];
+  });
+  for (const { partition, growth, records } of growing.sort((a, b) => b.records - a.records)) {
+    const story = new Story(context);
+    for (const { record, commit } of growth) {
+      tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
+      tellCommit(story, commit);
+    }
+    const [from, to] = growth;
+    const owner = context.observer.processes.of(to.commit);
+    story.blame(owner && story.waited(owner, from.atUs, to.atUs));
+    const [fromMs, toMs, overMs] = [from.lagUs, to.lagUs, to.atUs - from.atUs].map((us) =>
+      Math.round(microsToMs(us)),
+    ) as [number, number, number];
+    const about = { service, cause: 'lag', group, partition, fromMs, toMs, overMs, records };
+    context.findings.violation(serviceKeepsUp, about, story);
+  }
+}
+
+function samplesOf(
+  commits: readonly CommitEvent[],
+  log: PartitionLog,
+  loadEndUs: Micros,
+): Sample[] {
+  const samples: Sample[] = [];
+  let next = 0;
+  for (const commit of commits) {
+    const before = next;
+    while (next < log.records.length && log.records[next]!.offset < commit.offset) next++;
+    const isLastBatch = next === log.records.length && commit.atUs > loadEndUs;
+    if (next === before || isLastBatch) continue;
+    const record = log.records[next - 1]!;
+    samples.push({ atUs: commit.atUs, lagUs: commit.atUs - record.write.atUs, commit, record });
+  }
+  return samples;
+}

@@ -1,0 +1,137 @@
+/**
+ * Who must read which partitions: each group that a service joined, and each consumer without a
+ * group. A reader has caught up when its group has committed up to the target, or when a running
+ * process has asked for the offset there and its commits are no further behind than usual.
+ *
+ * A group needs no reader any more if a later process replaced it with a new group (a random group
+ * id), or if its machines ran to completion.
+ */
+
+import type { Micros, Offset } from '../../base/ids.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { KafkaContext } from '../context.ts';
+import type { KafkaProcess } from '../observe/process-state.ts';
+
+export interface Reader {
+  readonly service: string;
+  /** Null for a consumer without a group. */
+  readonly group: string | null;
+  /** Every process that has been part of it, oldest first. */
+  readonly processes: readonly KafkaProcess[];
+  readonly partitions: readonly string[];
+  /** A later process of its machine reads the same topics in a new group. */
+  readonly isReplaced?: boolean;
+}
+
+export const nameOfReader = ({ group, processes }: Reader): string =>
+  group === null ? processes[0]!.machine : `group ${group}`;
+
+/** `completed`: machines that exited with 0 and are not started again. */
+export function readersOf(context: KafkaContext, completed: ReadonlySet<string>): Reader[] {
+  const { processes, topics } = context.observer;
+  const members = new Map<string, KafkaProcess[]>();
+  const alone = new Map<string, { processes: KafkaProcess[]; partitions: Set<string> }>();
+  for (const one of processes.all) {
+    if (completed.has(one.machine)) continue;
+    for (const group of one.groups.keys()) members.set(group, [...(members.get(group) ?? []), one]);
+    const own = partitionsWithoutGroup(one);
+    if (own.length === 0) continue;
+    // The newest process that reads decides which partitions the machine reads.
+    const before = alone.get(one.machine)?.processes ?? [];
+    alone.set(one.machine, { processes: [...before, one], partitions: new Set(own) });
+  }
+  const groups = [...members].map(([group, all]): Reader => {
+    const running = all.filter(({ end }) => end === null);
+    const current = running.length > 0 ? running : all.slice(-1);
+    const names = new Set(current.flatMap((one) => [...one.groups.get(group)!.topics]));
+    const partitions = [...names].flatMap((topic) => topics.partitionsOf(topic));
+    const reader = { service: all.at(-1)!.service, group, processes: all, partitions };
+    return { ...reader, isReplaced: isReplaced(group, all, members) };
+  });
+  const others = [...alone.values()].map(({ processes: all, partitions }): Reader => {
+    return { service: all[0]!.service, group: null, processes: all, partitions: [...partitions] };
+  });
+  return [...groups, ...others];
+}
+
+function partitionsWithoutGroup({ groups, positions }: KafkaProcess): string[] {
+  const subscribed = new Set([...groups.values()].flatMap(({ everTopics }) => [...everTopics]));
+  return [...positions.keys()].filter((partition) => !subscribed.has(topicOf(partition)));
+}
+
+function isReplaced(
+  group: string,
+  all: readonly KafkaProcess[],
+  members: ReadonlyMap<string, readonly KafkaProcess[]>,
+): boolean {
+  if (all.some(({ end }) => end === null)) return false;
+  const last = all.at(-1)!;
+  const { topics } = last.groups.get(group)!;
+  return [...members].some(([other, [first]]) => {
+    const isLater = first!.machine === last.machine && first!.incarnation > last.incarnation;
+    return isLater && [...topics].every((topic) => first!.groups.get(other)!.topics.has(topic));
+  });
+}
+
+/** The running process that has the partition, if any. */
+export function ownerOf(reader: Reader, partition: string): KafkaProcess | undefined {
+  const { group, processes } = reader;
+  return processes.findLast((one) => {
+    if (one.end !== null) return false;
+    if (group === null) return one.positions.has(partition);
+    const { assigned, leftUs } = one.groups.get(group)!;
+    return leftUs === null && assigned.includes(partition);
+  });
+}
+
+/** The offset below which the reader needs no record any more. */
+export function positionOf(context: KafkaContext, reader: Reader, partition: string): Offset {
+  const committed = reader.group === null ? -1 : context.committedOffset(reader.group, partition);
+  const owner = ownerOf(reader, partition);
+  if (owner === undefined) return committed;
+  // A Fetch request names no group. If a process reads a partition in several groups, the slowest
+  // of its most recent connections counts.
+  const readers = [...owner.groups.values()].filter(
+    ({ assigned, leftUs }) => leftUs === null && assigned.includes(partition),
+  );
+  const recent = [...(owner.positions.get(partition)?.values() ?? [])]
+    .sort((a, b) => b.atUs - a.atUs)
+    .slice(0, Math.max(1, readers.length));
+  if (recent.length < Math.max(1, readers.length)) return committed;
+  const fetched = Math.min(...recent.map(({ offset }) => offset));
+  const isBuffered =
+    committed >= 0 && isUnusualGap(context, reader, partition, fetched - committed);
+  return isBuffered ? committed : Math.max(committed, fetched);
+}
+
+/** Offsets by which a commit may trail in any case, as with a commit of the last handled offset. */
+const usualGap = 5;
+
+/**
+ * A client that fetches ahead asks for the end while its handler is stuck. A group that commits
+ * rarely looks the same, but its gap is then like the steps between its earlier commits.
+ */
+function isUnusualGap(
+  context: KafkaContext,
+  reader: Reader,
+  partition: string,
+  gap: number,
+): boolean {
+  if (gap <= usualGap) return false;
+  const offsets = context.history.observed
+    .of('commit')
+    .filter(
+      ({ group, error, partition: of }) => group === reader.group && of === partition && !error,
+    )
+    .map(({ offset }) => offset);
+  const steps = offsets
+    .map((offset, at) => offset - (offsets[at - 1] ?? 0))
+    .filter((step) => step > 0);
+  const median = steps.sort((a, b) => a - b)[steps.length >> 1];
+  return median !== undefined && gap > 3 * median + usualGap;
+}
+
+/** When a process last showed interest in a reader's partitions. */
+export function lastReadUs({ partitions }: Reader, one: KafkaProcess): Micros {
+  return Math.max(-1, ...partitions.map((partition) => one.positionOf(partition)?.atUs ?? -1));
+}

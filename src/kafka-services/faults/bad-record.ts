@@ -1,0 +1,44 @@
+import * as z from 'zod';
+import { drawOne } from '../../base/draw.ts';
+import type { Roster } from '../../kafka-suite/model/roster.ts';
+import { loadMachine } from '../load/load.ts';
+import { badContents } from '../load/spoil.ts';
+import { trialKind } from './context.ts';
+
+/** Each takes a megabyte on each replica. */
+const mostLarge = 20;
+
+export const badRecord = trialKind({
+  name: 'bad-record',
+  description:
+    'spoils the next `records` records of the target `load`, in one `topic` or in any. See [faults of content](#faults-of-content)',
+  story: '% writes bad records',
+  harm: 'nothing',
+  fields: {
+    topic: z.string().min(1).max(249).optional(),
+    records: z.int().min(1).max(1_000).default(1),
+    content: z.enum(badContents).default('unparsable'),
+  },
+  generate(random) {
+    const content = drawOne(badContents, random);
+    return { content, records: content === 'too-large' ? 1 : 1 + random.int(3) };
+  },
+  unsupported({ topic, content, records }, { name }, topology) {
+    const { loadTopics } = topology as Roster;
+    if (!loadTopics?.length) return 'the scenario has no load: add one';
+    if (name !== loadMachine) return `only the load writes bad records: target ${loadMachine}`;
+    if (content === 'too-large' && records > mostLarge)
+      return `so many large records need too much memory: set records to at most ${mostLarge}`;
+    if (topic === undefined || loadTopics.includes(topic)) return null;
+    return `the load does not write to ${topic}: set topic to ${loadTopics.join(' or ')}`;
+  },
+  inject({ fault: { topic, content, records }, context }) {
+    const active = { topic, content, left: records };
+    context.content.records.add(active);
+    return {
+      end: () => void context.content.records.delete(active),
+      effect: () => ({ [content]: records - active.left }),
+    };
+  },
+  messages: Object.fromEntries(badContents.map((one) => [one, `wrote % ${one} records`])),
+});

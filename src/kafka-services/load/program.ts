@@ -1,0 +1,106 @@
+/** Writes the records of the load, with an idempotent producer and `acks=all`. */
+
+import { Zipf } from '../../base/zipf.ts';
+import type { Host } from '../../host/host.ts';
+import type { Address } from '../../host/network.ts';
+import { KafkaClient } from '../../kafka/client/client.ts';
+import type { Producer } from '../../kafka/client/produce/producer.ts';
+import { type LoadState, pace } from '../../services/load/pace.ts';
+import type { RecordCodec } from '../../services/load/record-codec.ts';
+import type { EncodedRecord } from './encoded-record.ts';
+import { recordOfLine, recordsOfFile } from './file.ts';
+import { encodeRecord, type Load, loadMachine } from './load.ts';
+import { schemasOf } from './schemas.ts';
+import { type Spoiling, spoil } from './spoil.ts';
+
+export interface LoadRole {
+  readonly loads: readonly Load[];
+  readonly topics: readonly {
+    readonly name: string;
+    readonly partitions: number;
+    readonly replicationFactor: number;
+  }[];
+  /** How long the load is planned to run. */
+  readonly seconds: number;
+  readonly bootstrap: readonly Address[];
+  /** The plan adds partitions, which the load then uses at once. */
+  readonly mayGrow: boolean;
+  readonly state: LoadState;
+  readonly codec: RecordCodec | undefined;
+  readonly spoiling: Spoiling;
+  /** Whether producers pause, as they do under `phases.healsIdle`. */
+  isPaused(): boolean;
+}
+
+export function writeRecords(host: Host, role: LoadRole, preloads: boolean): KafkaClient | null {
+  const indexes = role.loads.flatMap(({ http, preload = false }, index) =>
+    http === undefined && preload === preloads ? index : [],
+  );
+  if (indexes.length === 0) return null;
+  const client = new KafkaClient({
+    host,
+    clientId: loadMachine,
+    bootstrap: role.bootstrap,
+    ...(role.mayGrow && { metadataMaxAgeMs: 1_000 }),
+  });
+  // It outlasts any fault, and leaves an isolated leader quickly.
+  const timeouts = { requestTimeoutMs: 5_000, deliveryTimeoutMs: 2 * 86_400_000 };
+  const producer = client.producer({ ...timeouts, maxBlockMs: 86_400_000, lingerMs: 0 });
+  for (const index of indexes) write(host, producer, role, index);
+  return client;
+}
+
+function write(host: Host, producer: Producer, role: LoadRole, index: number): void {
+  const { state } = role;
+  const { topic, perSecond, record, file, count, keys, valueSchema, preload } = role.loads[index]!;
+  const withSchema = schemasOf(role.loads[index]!, role.codec);
+  const lines = file === undefined ? null : recordsOfFile(file);
+  const total = Math.min(count ?? Infinity, lines?.length ?? Infinity);
+  const { partitions, replicationFactor } = role.topics.find(({ name }) => name === topic)!;
+  const contents = host.random.stream(`contents/${index}`);
+  const ranks = keys === undefined ? null : new Zipf(keys.count, keys.skew);
+  const make = (n: number): EncodedRecord => {
+    const key = ranks?.draw(host.random.stream(`keys/${index}`)) ?? null;
+    const context = { random: () => contents.next(), nowMs: host.clock.wallMs(), key };
+    const given = lines ? recordOfLine(lines[n]!, valueSchema !== undefined) : record!(n, context);
+    const made = encodeRecord(given, withSchema);
+    if (key === null || made.key !== null) return made;
+    const text = String(key);
+    return { ...made, key: withSchema('key', text) ?? new TextEncoder().encode(text) };
+  };
+  const send = (n: number): unknown => {
+    const fail = (error: unknown): void => {
+      state.problem ??= `load.${index}: record ${n} for ${topic} was not written: ${String(error)}`;
+    };
+    try {
+      const made = make(n);
+      if ((made.partition ?? 0) >= partitions)
+        throw new Error(`partition ${made.partition} does not exist: the topic has ${partitions}`);
+      state.count(
+        index,
+        sizeOf(made) * replicationFactor,
+        preload ? total : Math.min(total, perSecond * role.seconds),
+      );
+      const spoiled = spoil(role.spoiling, topic, made);
+      for (const one of spoiled?.content === 'duplicate' ? [made, made] : [spoiled?.sent ?? made]) {
+        state.pending++;
+        producer.send({ topic, ...one }, (error, receipt) => {
+          state.pending--;
+          if (error !== null) fail(error.message);
+          else if (spoiled !== null) spoiled.offset = receipt!.offset;
+        });
+      }
+      return made.key;
+    } catch (error) {
+      return fail(error);
+    }
+  };
+  if (preload) for (let n = 0; n < total && state.problem === null; n++) send(n);
+  else pace(host, { state, index, perSecond, total, isPaused: role.isPaused }, send);
+}
+
+const sizeOf = ({ key, value, headers }: EncodedRecord): number =>
+  [key, value, ...headers.map((one) => one.value)].reduce(
+    (sum, one) => sum + (one?.length ?? 0),
+    0,
+  );

@@ -1,0 +1,141 @@
+/** Records how clients join and leave groups, and what they are assigned, under both protocols. */
+
+import {
+  decodeAssignment,
+  decodeSubscription,
+} from '../../kafka/client/group/consumer-protocol.ts';
+import type { JoinGroupRequest } from '../../kafka/protocol/apis/11-join-group.ts';
+import type {
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from '../../kafka/protocol/apis/14-sync-group.ts';
+import type {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
+} from '../../kafka/protocol/apis/68-consumer-group-heartbeat.ts';
+import { errorCode } from '../../kafka/protocol/errors.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { Membership } from './process-state.ts';
+import type { ClientRequest, Recorder, RequestHandlers } from './recorder.ts';
+
+type OfGroup = ClientRequest<{ readonly groupId: string }>;
+
+export function observeGroups(recorder: Recorder): RequestHandlers {
+  return {
+    onRequest: {
+      JoinGroup(request: ClientRequest<JoinGroupRequest>) {
+        const { protocols, protocolType, sessionTimeoutMs } = request.body;
+        const isConsumer = protocolType === 'consumer' && protocols.length > 0;
+        const read = (): readonly string[] => decodeSubscription(protocols[0]!.metadata).topics;
+        const membership = joins(recorder, request, isConsumer ? orNothing(read) : []);
+        if (membership === undefined) return;
+        membership.sessionTimeoutMs = sessionTimeoutMs;
+        membership.isJoining = true;
+      },
+      LeaveGroup: (request: OfGroup) => leaves(recorder, request),
+      ConsumerGroupHeartbeat(request: ClientRequest<ConsumerGroupHeartbeatRequest>) {
+        const { memberEpoch, subscribedTopicNames } = request.body;
+        if (memberEpoch === 0) joins(recorder, request, subscribedTopicNames ?? []);
+        if (memberEpoch < 0) leaves(recorder, request);
+      },
+    },
+    onResponse: {
+      JoinGroup(request: ClientRequest<JoinGroupRequest>, { memberId }: { memberId: string }) {
+        const membership = membershipOf(request);
+        if (membership === undefined) return;
+        membership.isJoining = false;
+        if (memberId !== '' && !request.body.groupInstanceId) membership.memberIds.add(memberId);
+      },
+      SyncGroup(request: ClientRequest<SyncGroupRequest>, response: SyncGroupResponse) {
+        if (response.errorCode !== errorCode.none) return;
+        const assigned = orNothing(() => decodeAssignment(response.assignment).partitions);
+        const partitions = assigned.flatMap(({ topic: name, partitions }) =>
+          partitions.map((index) => recorder.partitionOf({ name }, index)),
+        );
+        isAssigned(recorder, request, request.body.generationId, partitions);
+      },
+      Heartbeat(request: OfGroup, response: { errorCode: number }) {
+        noteEviction(recorder, request, response.errorCode);
+      },
+      ConsumerGroupHeartbeat(request: OfGroup, response: ConsumerGroupHeartbeatResponse) {
+        noteEviction(recorder, request, response.errorCode);
+        const partitions = response.assignment?.topicPartitions.flatMap((topic) =>
+          topic.partitions.map((index) => recorder.partitionOf(topic, index)),
+        );
+        if (partitions) isAssigned(recorder, request, response.memberEpoch, partitions);
+      },
+    },
+  };
+}
+
+export function noteEviction(recorder: Recorder, request: OfGroup, code: number): void {
+  if (code !== errorCode.unknownMemberId && code !== errorCode.fencedMemberEpoch) return;
+  recorder.add({ is: 'evicted', ...request.origin, group: request.body.groupId });
+}
+
+const membershipOf = ({ service, body }: OfGroup): Membership | undefined =>
+  service?.groups.get(body.groupId);
+
+function joins(
+  recorder: Recorder,
+  request: OfGroup,
+  topics: readonly string[],
+): Membership | undefined {
+  const { origin, service, body } = request;
+  recorder.add({ is: 'join', ...origin, group: body.groupId });
+  if (service === undefined) return undefined;
+  const membership = membershipOf(request) ?? {
+    joinedUs: origin.atUs,
+    topics: new Set<string>(),
+    everTopics: new Set<string>(),
+    assigned: [],
+    sessionTimeoutMs: 0,
+    memberIds: new Set<string>(),
+    isJoining: false,
+    leftUs: null,
+  };
+  membership.leftUs = null;
+  if (topics.length > 0) membership.topics.clear();
+  for (const topic of topics) subscribes(membership, topic);
+  service.groups.set(body.groupId, membership);
+  return membership;
+}
+
+function leaves(recorder: Recorder, request: OfGroup): void {
+  recorder.add({ is: 'leave', ...request.origin, group: request.body.groupId });
+  const membership = membershipOf(request);
+  if (membership !== undefined) membership.leftUs = recorder.now;
+}
+
+function isAssigned(
+  recorder: Recorder,
+  request: OfGroup,
+  generation: number,
+  partitions: readonly string[],
+): void {
+  if (request.isClosed) return;
+  const group = request.body.groupId;
+  recorder.add({ is: 'assignment', ...request.origin, group, generation, partitions });
+  const membership = membershipOf(request);
+  if (membership === undefined) return;
+  membership.assigned = partitions;
+  for (const partition of partitions) {
+    const topic = topicOf(partition);
+    subscribes(membership, topic);
+    request.service?.assignedNumbers.add(Number.parseInt(partition.slice(topic.length + 1), 10));
+  }
+}
+
+function subscribes({ topics, everTopics }: Membership, topic: string): void {
+  topics.add(topic);
+  everTopics.add(topic);
+}
+
+/** Members of a classic group may exchange any bytes; only the consumer protocol is read. */
+function orNothing<T>(decode: () => readonly T[]): readonly T[] {
+  try {
+    return decode();
+  } catch {
+    return [];
+  }
+}

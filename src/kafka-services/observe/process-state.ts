@@ -1,0 +1,122 @@
+/** What is known about one process of a service as a client of Kafka. */
+
+import type { Micros, Offset } from '../../base/ids.ts';
+import type { Cause } from '../../node-runtime/probe/current-site.ts';
+import type { SourceSite } from '../../node-runtime/probe/probe.ts';
+import type { Work } from '../../node-runtime/probe/work.ts';
+import { ServiceProcess } from '../../services/machines/processes.ts';
+
+export interface Membership {
+  readonly joinedUs: Micros;
+  /** The current subscription. */
+  readonly topics: Set<string>;
+  /** Also those of earlier subscriptions. */
+  readonly everTopics: Set<string>;
+  assigned: readonly string[];
+  sessionTimeoutMs: number;
+  /** Of its dynamic members under the classic protocol. */
+  readonly memberIds: Set<string>;
+  /** A JoinGroup request waits for its response. */
+  isJoining: boolean;
+  /** Null while it has not left the group, or has joined again. */
+  leftUs: Micros | null;
+}
+
+export interface Position {
+  readonly offset: Offset;
+  readonly atUs: Micros;
+}
+
+/** Under KIP-848, the broker sets it. */
+const defaultSessionMs = 45_000;
+
+export class KafkaProcess extends ServiceProcess {
+  readonly groups = new Map<string, Membership>();
+  /** The last fetch offset, by partition and then by connection. */
+  readonly positions = new Map<string, Map<string, Position>>();
+  /** The numbers of the partitions that any group has ever assigned to it. */
+  readonly assignedNumbers = new Set<number>();
+  /** Topics of which it fetched a partition whose number it had never been assigned. */
+  readonly fetchedUnassigned = new Set<string>();
+  readonly #framers = new Map<number, RequestFramer>();
+  readonly #requestCauses = new Map<string, Cause>();
+
+  get isConsumer(): boolean {
+    return this.groups.size > 0 || this.positions.size > 0;
+  }
+
+  get subscriptions(): string[] {
+    return [...this.groups.values()].flatMap(({ topics }) => [...topics]);
+  }
+
+  get hasLeft(): boolean {
+    return [...this.groups.values()].every(({ leftUs }) => leftUs !== null);
+  }
+
+  get sessionMs(): number | null {
+    const known = [...this.groups.values()].map(({ sessionTimeoutMs }) => sessionTimeoutMs);
+    return known.length === 0 ? null : Math.max(0, ...known) || defaultSessionMs;
+  }
+
+  get isJoining(): boolean {
+    return [...this.groups.values()].some(({ isJoining }) => isJoining);
+  }
+
+  /** The latest of its fetch offsets for a partition. */
+  positionOf(partition: string): Position | null {
+    const all = [...(this.positions.get(partition)?.values() ?? [])];
+    return all.toSorted((a, b) => a.atUs - b.atUs).at(-1) ?? null;
+  }
+
+  wrote(
+    localPort: number,
+    bytes: Uint8Array,
+    site: SourceSite | null,
+    work: Work | null = null,
+  ): void {
+    const framer = this.#framers.get(localPort) ?? new RequestFramer();
+    this.#framers.set(localPort, framer);
+    framer.write(bytes, { site, work }, (id, found) =>
+      this.#requestCauses.set(`${localPort}/${id}`, found),
+    );
+  }
+
+  causeOfRequest(localPort: number, correlationId: number): Cause | undefined {
+    return this.#requestCauses.get(`${localPort}/${correlationId}`);
+  }
+
+  /** @deprecated Use `causeOfRequest`. */
+  siteOfRequest(localPort: number, correlationId: number): SourceSite | undefined {
+    return this.causeOfRequest(localPort, correlationId)?.site ?? undefined;
+  }
+}
+
+/** Size, API key, API version and correlation id. */
+const requestHeadBytes = 12;
+
+/** Finds the start of each Kafka request in the bytes that are written to one connection. */
+class RequestFramer {
+  #head: number[] = [];
+  #cause: Cause | null = null;
+  #left = 0;
+
+  write(
+    bytes: Uint8Array,
+    cause: Cause,
+    onRequest: (correlationId: number, cause: Cause) => void,
+  ): void {
+    for (let at = 0; at < bytes.length; ) {
+      const skipped = Math.min(this.#left, bytes.length - at);
+      this.#left -= skipped;
+      at += skipped;
+      if (at === bytes.length) return;
+      if (this.#head.length === 0) this.#cause = cause;
+      this.#head.push(bytes[at++]!);
+      if (this.#head.length < requestHeadBytes) continue;
+      const head = new DataView(Uint8Array.from(this.#head).buffer);
+      this.#left = Math.max(0, head.getUint32(0) + 4 - requestHeadBytes);
+      this.#head = [];
+      onRequest(head.getInt32(8), this.#cause!);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+import type { ProduceRequest } from '../kafka/protocol/apis/00-produce.ts';
+import { apiVersionsApi } from '../kafka/protocol/apis/18-api-versions.ts';
+import { apiByKey } from '../kafka/protocol/apis.ts';
+import { errorCode } from '../kafka/protocol/errors.ts';
+import { MalformedError } from '../kafka/protocol/malformed.ts';
+import { decodeRequest, encodeRequest, encodeResponse } from '../kafka/protocol/message.ts';
+import { errorAnswer } from '../kafka/rpc/error-answers.ts';
+import type { Protocol, RequestFrame } from '../services/effects/protocol.ts';
+import type { EffectKind } from '../services/explore/point.ts';
+
+type Handling = readonly [effect: EffectKind | null, retriable: number, fatal: number];
+
+const { notCoordinator, groupAuthorizationFailed, transactionalIdAuthorizationFailed } = errorCode;
+const transaction: Handling = ['transaction', notCoordinator, transactionalIdAuthorizationFailed];
+
+const handlings: Readonly<Record<string, Handling>> = {
+  Produce: ['produce', errorCode.notEnoughReplicas, errorCode.topicAuthorizationFailed],
+  OffsetCommit: ['offset-commit', notCoordinator, groupAuthorizationFailed],
+  TxnOffsetCommit: ['offset-commit', notCoordinator, groupAuthorizationFailed],
+  InitProducerId: transaction,
+  AddPartitionsToTxn: transaction,
+  AddOffsetsToTxn: transaction,
+  EndTxn: transaction,
+  Heartbeat: [null, errorCode.rebalanceInProgress, groupAuthorizationFailed],
+  ConsumerGroupHeartbeat: [null, errorCode.fencedMemberEpoch, groupAuthorizationFailed],
+};
+
+function frameOf(bytes: Buffer): Buffer | null {
+  if (bytes.length < 4) return null;
+  const length = 4 + Math.max(0, bytes.readInt32BE(0));
+  return bytes.length < length ? null : bytes.subarray(0, length);
+}
+
+/** Newer requests name a topic by its id. */
+type NameOf = (topic: ProduceRequest['topicData'][number]) => string;
+
+export const kafkaProtocol = (nameOf: NameOf): Protocol => ({
+  request(bytes) {
+    const frame = frameOf(bytes);
+    if (frame === null) return null;
+    try {
+      return requestOf(frame, nameOf);
+    } catch (error) {
+      if (error instanceof MalformedError) return { length: frame.length, id: null };
+      throw error;
+    }
+  },
+  response(bytes) {
+    const frame = frameOf(bytes);
+    return frame && { length: frame.length, id: frame.length < 8 ? null : frame.readInt32BE(4) };
+  },
+});
+
+function requestOf(frame: Buffer, nameOf: NameOf): RequestFrame {
+  const { length } = frame;
+  const api = length < 12 ? undefined : apiByKey.get(frame.readInt16BE(4));
+  const handling = api && handlings[api.name];
+  if (!handling) return { length, id: null };
+  const [version, id] = [frame.readInt16BE(6), frame.readInt32BE(8)];
+  if (version < api.minVersion || version > api.maxVersion) return { length, id: null };
+  const [effect, retriable, fatal] = handling;
+  const decode = () => decodeRequest(api, version, frame, 4);
+  const hasDetails = api.name === 'Produce' || api.name === 'EndTxn';
+  const {
+    acks,
+    topicData = [],
+    committed,
+  } = (hasDetails ? decode().body : {}) as Partial<ProduceRequest & { committed: boolean }>;
+  const details = committed === false ? ['abort'] : topicData.map(nameOf).sort();
+  const operation = [api.name, ...details].join(' ').trim().slice(0, 300);
+  return {
+    length,
+    id: acks === 0 ? null : id,
+    effect: effect === null ? undefined : { effect, operation },
+    isHeartbeat: effect === null,
+    fail(isRetriable, _, lasts) {
+      // A broker that is not the coordinator would refuse joins too. One that cannot write its log
+      // goes on with heartbeats.
+      const error =
+        lasts && retriable === notCoordinator ? errorCode.coordinatorNotAvailable : retriable;
+      const { clientId, body } = decode();
+      const response = errorAnswer(api, version, body, isRetriable ? error : fatal);
+      if (response === null) return { request: new Uint8Array(0), response: null };
+      return {
+        request: encodeRequest(apiVersionsApi, 0, id, clientId, {} as never),
+        response: encodeResponse(api, version, id, response),
+      };
+    },
+  };
+}

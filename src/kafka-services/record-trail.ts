@@ -1,0 +1,154 @@
+/** Finds what one service did with one record: its deliveries, and the commit that passed it. */
+
+import type { Micros, Offset } from '../base/ids.ts';
+import type { SourceSite } from '../node-runtime/probe/probe.ts';
+import type { EventOrigin } from '../services/effects/effects.ts';
+import { isSameProcess } from '../services/effects/effects.ts';
+import type { StoryStep } from '../services/story/steps.ts';
+import type { Story } from '../services/story/story.ts';
+import { labelOf } from '../services/story/story.ts';
+import type { KafkaContext } from './context.ts';
+import type { CommitEvent, DeliveryEvent, ProduceEvent } from './observe/observed.ts';
+import type { KafkaProcess } from './observe/process-state.ts';
+import type { KafkaFacts, WriteFate } from './steps.ts';
+
+/** Whether the coordinator stored it, even if its response was lost. */
+export const isStored = ({ respondedUs, error }: CommitEvent): boolean =>
+  respondedUs >= 0 && error === null;
+
+/** A commit in a transaction counts only if the transaction commits. */
+function tookEffect({ observer }: KafkaContext, commit: CommitEvent): boolean {
+  const { transactionalId, respondedUs } = commit;
+  if (!isStored(commit) || transactionalId === null) return isStored(commit);
+  const transaction = observer.transactions.all.findLast(
+    ({ begin }) => begin.transactionalId === transactionalId && begin.atUs <= respondedUs,
+  );
+  return transaction?.end?.step === 'commit';
+}
+
+export class RecordTrail {
+  readonly deliveries: DeliveryEvent[];
+  /** The first delivery of later offsets that does not include the record. */
+  readonly resumed: DeliveryEvent | undefined;
+  /** The first commit of a later offset. */
+  readonly commit: CommitEvent | undefined;
+  readonly #context: KafkaContext;
+  readonly #commits: CommitEvent[];
+  readonly #partition: string;
+  readonly #offset: Offset;
+
+  constructor(context: KafkaContext, service: string, partition: string, offset: Offset) {
+    this.#context = context;
+    this.#partition = partition;
+    this.#offset = offset;
+    const { observed } = context.history;
+    const isIts = (event: DeliveryEvent | CommitEvent): boolean =>
+      event.partition === partition && this.processOf(event)?.service === service;
+    const all = observed.of('delivery').filter(isIts);
+    this.deliveries = all.filter(({ from, to }) => from <= offset && offset < to);
+    const last = this.deliveries.at(-1);
+    this.resumed = all.find(
+      (one) => one.from > offset && (!last || (one.atUs > last.atUs && !isSameProcess(one, last))),
+    );
+    this.#commits = observed.of('commit').filter(isIts);
+    this.commit = this.#commits.find((one) => one.offset > offset && tookEffect(context, one));
+  }
+
+  processOf(event: EventOrigin): KafkaProcess | undefined {
+    return this.#context.observer.processes.of(event);
+  }
+
+  /** The last delivery to the process of `event`, before it. */
+  deliveryBefore(event: EventOrigin): DeliveryEvent | undefined {
+    const before = this.deliveries.filter(({ atUs }) => atUs <= event.atUs);
+    return before.findLast((one) => isSameProcess(one, event)) ?? before.at(-1);
+  }
+
+  tellDelivery(
+    story: Story,
+    delivery: DeliveryEvent | undefined,
+    site?: SourceSite | null,
+  ): StoryStep | undefined {
+    if (delivery === undefined) return undefined;
+    const times = this.deliveries.indexOf(delivery) + 1;
+    const facts = { partition: this.#partition, offset: this.#offset, times };
+    return story.add<KafkaFacts>({ ...delivery, site }, { did: 'receive', ...facts });
+  }
+
+  /** Adds the last commit between the first delivery and a later one. */
+  tellCommitBefore(story: Story, again: DeliveryEvent): void {
+    const commit = this.#commits.findLast(
+      (one) => one.atUs < again.atUs && tookEffect(this.#context, one),
+    );
+    if (commit !== undefined && commit.atUs > this.deliveries[0]!.atUs) tellCommit(story, commit);
+  }
+
+  tellResumed(story: Story): StoryStep | undefined {
+    const { resumed } = this;
+    if (resumed === undefined) return undefined;
+    return story.add<KafkaFacts>(resumed, {
+      did: 'resume',
+      partition: this.#partition,
+      offset: resumed.from,
+    });
+  }
+}
+
+export function tellEviction(
+  context: KafkaContext,
+  story: Story,
+  event: EventOrigin,
+  toUs: Micros,
+): StoryStep | undefined {
+  const evicted = context.history.observed
+    .of('evicted')
+    .find((one) => isSameProcess(one, event) && one.atUs >= event.atUs && one.atUs <= toUs);
+  if (evicted === undefined) return undefined;
+  const { group, machine, atUs } = evicted;
+  const sessionTimeoutMs =
+    context.observer.processes.of(event)?.groups.get(group)?.sessionTimeoutMs ?? 0;
+  return story.add<KafkaFacts>({ machine, atUs }, { did: 'evicted', group, sessionTimeoutMs });
+}
+
+/** `offset` is that of the record within the batch of `write`. */
+export function tellProduce(
+  story: Story,
+  write: ProduceEvent,
+  record: string,
+  offset: number,
+  fate: WriteFate,
+): StoryStep {
+  const { partition, acks, error, outcome } = write;
+  const isAcknowledged = outcome === 'acknowledged';
+  const facts = { record, partition, offset, acks, fate, isAcknowledged, error };
+  return story.add<KafkaFacts>(write, { did: 'produce', ...facts });
+}
+
+export function tellCommit(story: Story, event: CommitEvent): StoryStep {
+  const { group, partition, offset } = event;
+  return story.add<KafkaFacts>(event, { did: 'commit', group, partition, offset });
+}
+
+/** Tells the oldest delivered record that is not committed. Returns the time of its delivery. */
+export function tellUnfinished(
+  context: KafkaContext,
+  story: Story,
+  failed: KafkaProcess,
+): Micros | undefined {
+  const { committedOffset, observer } = context;
+  const pending = [...failed.positions.keys()].flatMap((partition) => {
+    const committed = [...failed.groups.keys()].map((group) => committedOffset(group, partition));
+    const from = Math.max(...committed, failed.positionOf(partition)!.offset);
+    const record = observer.topics.read(partition).records.find(({ offset }) => offset >= from);
+    if (record === undefined) return [];
+    const trail = new RecordTrail(context, failed.service, partition, record.offset);
+    const delivery = trail.deliveries.findLast((one) => trail.processOf(one) === failed);
+    return delivery === undefined ? [] : [{ record, trail, delivery }];
+  });
+  const [oldest] = pending.sort((a, b) => a.record.write.atUs - b.record.write.atUs);
+  if (oldest === undefined) return undefined;
+  const { record, trail, delivery } = oldest;
+  tellProduce(story, record.write, labelOf(record.content), record.offset, 'committed');
+  trail.tellDelivery(story, delivery);
+  return delivery.atUs;
+}

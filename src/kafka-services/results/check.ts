@@ -1,0 +1,172 @@
+/** Verifies one `aggregate()` or `join()` against the committed records of a trial. */
+
+import { sameItems } from '../../base/collections.ts';
+import { atRisk } from '../../base/mark.ts';
+import type { Property } from '../../kafka-suite/checks/property.ts';
+import { inputAfterCutoff, spoiledInput } from '../../services/checks/excuses.ts';
+import type { End, EndSource, Item } from '../../services/flow/end.ts';
+import { type DeclaredEnd, nameOfEnds } from '../../services/flow/ends.ts';
+import { CallbackError, Items } from '../../services/flow/items.ts';
+import type { WrongResult } from '../checks/properties.ts';
+import { aggregateResult, joinResult } from '../checks/properties.ts';
+import type { KafkaContext } from '../context.ts';
+import { compareAggregate } from './aggregates.ts';
+import { type Aggregate, endsOfExpected, type Join, sourcesOf } from './declare.ts';
+import { Deliveries } from './deliveries.ts';
+import { compareJoin } from './joins.ts';
+import type { Comparison, Input } from './model.ts';
+import { readInput, readOutput } from './read.ts';
+import { resultStory } from './story.ts';
+import { resultOf } from './values.ts';
+
+export class ResultCheck {
+  readonly name: string;
+  readonly properties: readonly [Property<WrongResult>];
+  readonly #context: KafkaContext;
+  readonly #declared: Aggregate | Join;
+  readonly #name: string;
+  readonly #from: readonly End[];
+  readonly #to: End;
+  readonly #items: Items;
+  #required = new Set<Item>();
+  /** The last answer of `isWaiting`, which holds until a record is written or changed. */
+  #waiting: { readonly records: readonly Item[]; readonly answer: boolean } | null = null;
+
+  constructor(
+    context: KafkaContext,
+    declared: Aggregate | Join,
+    sourceOf: (end: DeclaredEnd) => EndSource,
+  ) {
+    const ends = endsOfExpected(declared).map((end): End => ({ ...end, source: sourceOf(end) }));
+    this.#context = context;
+    this.#declared = declared;
+    this.#from = ends.slice(0, -1);
+    this.#to = ends.at(-1)!;
+    this.#name =
+      declared.name ??
+      `${this.#from.map(({ name }) => name).join(' and ')} -> ${nameOfEnds([this.#to])}`;
+    this.#items = new Items(context);
+    this.name = `${declared.kind} ${this.#name}`;
+    this.properties = [declared.kind === 'join' ? joinResult : aggregateResult];
+  }
+
+  /** Requires the results to include the inputs that exist now. Returns how many those are. */
+  requireInputs(): number {
+    this.#required = new Set(this.#items.at(this.#from));
+    this.#waiting = null;
+    return this.#required.size;
+  }
+
+  isWaiting(): boolean {
+    const records = this.#items.at([...this.#from, this.#to]);
+    if (this.#waiting === null || !sameItems(records, this.#waiting.records)) {
+      const found = this.#compare();
+      const answer =
+        typeof found !== 'string' && found.mismatches.length + found.undecided.length > 0;
+      this.#waiting = { records, answer };
+    }
+    return this.#waiting.answer;
+  }
+
+  /** `isBlocked`: another violation already explains why this service has not finished. */
+  conclude(isBlocked: (service: string, cause: string) => boolean): void {
+    const { findings } = this.#context;
+    const to = nameOfEnds([this.#to]);
+    const giveUp = (why: string): void => void findings.inconclusive.push(`${this.name}: ${why}`);
+    const found = this.#compare();
+    if (typeof found === 'string') {
+      giveUp(found);
+      return;
+    }
+    const { checked, mismatches, accepted, undecided } = found;
+    const [property] = this.properties;
+    for (const { why, message } of accepted)
+      findings.warnings.add(why, this.#name, message.slice(0, 400));
+    if (undecided.length > 0)
+      giveUp(
+        `${undecided[0]!.slice(0, 400)}; there are too many orders to try: use more keys or fewer records`,
+      );
+    if (checked + mismatches.length > 0) atRisk(property);
+    else giveUp('the inputs require no result, so nothing was checked');
+    if (mismatches.length === 0) return;
+    const { story, about } = resultStory(
+      this.#context,
+      mismatches[0]!,
+      this.#items.at(this.#from),
+      this.#items.at([this.#to]),
+    );
+    if (!isBlocked(about.service, 'unread'))
+      findings.violation(property, { ...about, to, count: mismatches.length }, story);
+  }
+
+  /** Returns the problem if a callback fails. */
+  #compare(): Comparison | string {
+    const declared = this.#declared;
+    const { problem } = this.#to.source;
+    if (problem) return `${nameOfEnds([this.#to])} failed: ${problem}`;
+    const deliveries = new Deliveries(this.#context);
+    const topics = [...this.#from, this.#to].map(({ name }) => name);
+    try {
+      const observed = {
+        inputs: this.#inputs(deliveries),
+        outputs: inWriteOrder(this.#items.at([this.#to])).flatMap(
+          ({ item }) => readOutput(declared, item.record, this.#to.kind) ?? [],
+        ),
+        relayed: deliveries.relayed(this.#context, this.#context.logs(), topics),
+      };
+      return declared.kind === 'join'
+        ? compareJoin(declared, observed)
+        : compareAggregate(declared, observed);
+    } catch (error) {
+      if (error instanceof CallbackError) return error.message;
+      throw error;
+    }
+  }
+
+  #inputs(deliveries: Deliveries): Input[] {
+    const declared = this.#declared;
+    const sources = sourcesOf(declared);
+    const items = this.#items.at(this.#from);
+    return inWriteOrder(items).flatMap(({ item, writtenUs }) => {
+      const { record, sequence: lane, spoiled } = item;
+      const side = this.#from.indexOf(item.end);
+      const ifIntact = this.#required.has(item) ? null : inputAfterCutoff;
+      try {
+        const read = readInput(sources[side]!, record);
+        if (read === null) return [];
+        const input = {
+          ...read,
+          ...deliveries.of(lane, record.offset),
+          record,
+          side,
+          lane,
+          writtenUs,
+          excuse: spoiled ? spoiledInput : ifIntact,
+        };
+        // A bad record that the callbacks cannot read takes no part.
+        if (spoiled && declared.kind === 'aggregate') resultOf(declared.compute, [input]);
+        if (spoiled && declared.kind === 'join' && record.value !== null) {
+          const other =
+            items.find((one) => one.end !== item.end && !one.spoiled && one.record.value !== null)
+              ?.record ?? null;
+          declared.value(side === 0 ? record : other, side === 0 ? other : record);
+        }
+        return [input];
+      } catch (error) {
+        if (spoiled) return [];
+        throw error;
+      }
+    });
+  }
+}
+
+/** Merges the partitions by time, and keeps the order of each. */
+function inWriteOrder(items: readonly Item[]): { item: Item; writtenUs: number }[] {
+  let writtenUs = 0;
+  const timed = items.map((item, at) => {
+    const continues = items[at - 1]?.sequence === item.sequence && items[at - 1]!.end === item.end;
+    writtenUs = Math.max(continues ? writtenUs : 0, item.origin.atUs);
+    return { item, writtenUs };
+  });
+  return timed.sort((a, b) => a.writtenUs - b.writtenUs);
+}

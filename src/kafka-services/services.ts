@@ -1,0 +1,268 @@
+/**
+ * The checks of the user's services in one trial, and the order in which they run. The runner
+ * advances time and calls these methods. A failure that explains another hides it: a service that
+ * is stuck is not also blamed for its missing outputs.
+ */
+
+import type { Micros } from '../base/ids.ts';
+import { atRisk } from '../base/mark.ts';
+import { secondsToMicros } from '../base/time.ts';
+import { addressOfUrl, builtInEnds, checkRequests } from '../dependencies/registry.ts';
+import { serviceRuns } from '../services/checks/properties.ts';
+import type { Warning } from '../services/checks/warnings.ts';
+import { checkWork } from '../services/checks/works.ts';
+import type { CommandRunner } from '../services/commands/runner.ts';
+import { FlowCheck } from '../services/flow/check.ts';
+import type { EndSource } from '../services/flow/end.ts';
+import type { DeclaredEnd } from '../services/flow/ends.ts';
+import { endsOf } from '../services/flow/ends.ts';
+import { instancesOf } from '../services/machines/schema.ts';
+import { Services } from '../services/services.ts';
+import { noteRestores, withoutChangelogs } from './checks/changelogs.ts';
+import { checkCommits } from './checks/commits.ts';
+import { checkLag } from './checks/lag.ts';
+import { behindOf, noteReplacedGroups, type Targets } from './checks/progress.ts';
+import {
+  serviceCommitsDelivered,
+  serviceEndsTransactions,
+  serviceKeepsUp,
+  serviceMakesProgress,
+  serviceReceivesRecords,
+  serviceWritesSurvive,
+} from './checks/properties.ts';
+import { nameOfReader, type Reader, readersOf } from './checks/readers.ts';
+import { checkSkips } from './checks/skips.ts';
+import { checkUnended } from './checks/transactions.ts';
+import { checkWrites } from './checks/writes.ts';
+import type { KafkaContext } from './context.ts';
+import { loadMachine } from './load/load.ts';
+import type { ObservedTransaction } from './observe/transactions.ts';
+import { ResultCheck } from './results/check.ts';
+import { type Expectation, endsOfExpected, isFlow } from './results/declare.ts';
+import { topicEnd } from './topic-end.ts';
+
+/** A reader whose next record is older than this is lagging. */
+const lagsByUs = secondsToMicros(3);
+/** The next process of a service usually fences the transaction of the last within this time. */
+const fencedWithinUs = secondsToMicros(10);
+
+/** A server often listens before its clients of Kafka and of databases have connected. */
+const settlesWithinUs = secondsToMicros(5);
+
+/** The checks that have no state. The judge disables one that throws. */
+export const serviceChecks = {
+  works: { name: 'services/works', properties: [serviceRuns] },
+  progress: { name: 'services/progress', properties: [serviceMakesProgress] },
+  lag: { name: 'services/lag', properties: [serviceKeepsUp] },
+  transactions: { name: 'services/transactions', properties: [serviceEndsTransactions] },
+  commits: { name: 'services/commits', properties: [serviceCommitsDelivered] },
+  writes: { name: 'services/writes', properties: [serviceWritesSurvive] },
+  skips: { name: 'services/skips', properties: [serviceReceivesRecords] },
+};
+
+export class KafkaServices extends Services<KafkaContext> {
+  /** Empty until `openFlows`. */
+  flows: readonly (FlowCheck | ResultCheck)[] = [];
+  readonly #expected: readonly Expectation[];
+  readonly #judged = new Set<ObservedTransaction>();
+  readonly #expectedToBreak: string | undefined;
+  #hasLeftTransactionOpen = false;
+  #isDeliveryChecked = false;
+
+  constructor(context: KafkaContext, expected: readonly Expectation[], expectedToBreak?: string) {
+    super(context);
+    this.#expected = expected;
+    this.#expectedToBreak = expectedToBreak;
+  }
+
+  /** Call it when the dependencies exist, before they run. */
+  openFlows(commands: CommandRunner | null): void {
+    const { context } = this;
+    const sourceOf = (end: DeclaredEnd): EndSource => {
+      if (end.kind === 'topic') return topicEnd(context, end);
+      return builtInEnds[end.kind]?.(context, end) ?? this.sourceOf(end, commands);
+    };
+    this.flows = this.#expected.map((one) =>
+      isFlow(one) ? new FlowCheck(context, one, sourceOf) : new ResultCheck(context, one, sourceOf),
+    );
+  }
+
+  get readers(): Reader[] {
+    return readersOf(this.context, this.completed)
+      .filter(({ isReplaced }) => !isReplaced)
+      .map((reader) => withoutChangelogs(this.context, reader));
+  }
+
+  /**
+   * The logs as they are now. A partition that nobody has read yet is read when it is asked for.
+   */
+  snapshot(): Targets {
+    const at = this.context.logs();
+    for (const { partitions } of this.readers) partitions.forEach(at);
+    return at;
+  }
+
+  /**
+   * Whether services fetch every partition of the load's topics, and no group is rebalancing. For
+   * requests, the servers must listen, and the consumers behind them must fetch.
+   */
+  get areListening(): boolean {
+    const { observer, loads, router, now } = this.context;
+    const running = observer.processes.all.filter(({ end }) => end === null);
+    const urls = loads.flatMap(({ http }) => http ?? []);
+    const needed = loads.flatMap(({ topic }) => topic || []);
+    if (urls.length > 0) {
+      if (running.some(({ startedUs }) => now() - startedUs < settlesWithinUs)) return false;
+      if (!urls.every((url) => router.isReady(addressOfUrl(url), loadMachine))) return false;
+      const inputs = this.#expected.filter(isFlow).flatMap((flow) => endsOf(flow).from);
+      for (const { kind, name } of inputs) if (kind === 'topic') needed.push(name);
+      for (const { subscriptions } of running) needed.push(...subscriptions);
+    }
+    // A service may be about to create it.
+    if (
+      needed.some(
+        (topic) =>
+          this.context.isCreatedByService(topic) &&
+          observer.topics.partitionsOf(topic).length === 0,
+      )
+    )
+      return false;
+    const partitions = needed.flatMap((topic) => observer.topics.partitionsOf(topic));
+    const isFetched = (one: string): boolean => running.some(({ positions }) => positions.has(one));
+    return partitions.every(isFetched) && !running.some(({ isJoining }) => isJoining);
+  }
+
+  get isLagging(): boolean {
+    const logs = this.snapshot();
+    const beforeUs = this.context.now() - lagsByUs;
+    return this.readers.some((reader) =>
+      behindOf(this.context, reader, logs).some(({ record }) => record.write.atUs < beforeUs),
+    );
+  }
+
+  /**
+   * Open transactions of services whose process has ended. Each is returned once, to be aborted.
+   */
+  takeOrphans(): ObservedTransaction[] {
+    const { observer, now } = this.context;
+    const orphans = observer.transactions.open.filter((one) => {
+      const end = observer.processes.of(one.begin)?.end ?? null;
+      return end !== null && now() - end.atUs >= fencedWithinUs && !this.#judged.has(one);
+    });
+    for (const orphan of orphans) this.unended(orphan);
+    return orphans;
+  }
+
+  unended(transaction: ObservedTransaction): void {
+    if (this.#judged.has(transaction)) return;
+    this.#judged.add(transaction);
+    if (
+      this.context.isolated(serviceChecks.transactions, () =>
+        checkUnended(this.context, transaction),
+      )
+    )
+      this.#hasLeftTransactionOpen = true;
+  }
+
+  /** Call it when the services have had their time to catch up, before they are stopped. */
+  checkPace(loadEndUs: Micros): void {
+    const { context } = this;
+    const logs = this.snapshot();
+    for (const reader of this.readers) {
+      if (this.stuck.has(reader.service)) continue;
+      context.isolated(serviceChecks.lag, () => checkLag(context, reader, logs, loadEndUs));
+      this.#noteUncommitted(reader, logs);
+    }
+    for (const transaction of context.observer.transactions.all) {
+      if (context.observer.processes.of(transaction.begin)) atRisk(serviceEndsTransactions);
+      if (transaction.end?.step === 'timeout') this.unended(transaction);
+    }
+  }
+
+  /** Call it when the services have stopped. `isHealthy`: every log is fully replicated. */
+  conclude(isHealthy: boolean): void {
+    const { context } = this;
+    const { findings, isolated } = context;
+    if (this.load.problem !== null) findings.inconclusive.push(this.load.problem);
+    if (!isHealthy) {
+      findings.inconclusive.push('the cluster did not recover, so the services were not checked');
+      return;
+    }
+    const logs = this.snapshot();
+    isolated(serviceChecks.works, () => {
+      checkWork(context);
+      checkRequests(context);
+    });
+    const ends = this.#expected.flatMap(endsOfExpected);
+    const isUnloaded = context.loads.length === 0 && !ends.some((end) => 'at' in end);
+    isolated(this.runs, () => this.runs.conclude(isUnloaded));
+    const isBlocked = (service: string, cause: string): boolean =>
+      this.runs.hasFailed(service) ||
+      (['unread', 'unprocessed'].includes(cause) && this.stuck.has(service)) ||
+      (['unread', 'output-open', 'output-aborted'].includes(cause) && this.#hasLeftTransactionOpen);
+    isolated(serviceChecks.commits, () => checkCommits(context));
+    isolated(serviceChecks.progress, () => {
+      const readers = readersOf(context, this.completed);
+      noteReplacedGroups(context, readers, logs);
+      noteRestores(context, readers);
+    });
+    for (const flow of this.flows) isolated(flow, () => flow.conclude(isBlocked));
+    const services = new Map(
+      [...instancesOf(context)].flatMap(([name, all]) => all.map((one) => [one, name])),
+    );
+    if (context.loads.length > 0) services.set(loadMachine, loadMachine);
+    isolated(serviceChecks.writes, () =>
+      checkWrites(context, logs, (machine) => services.get(machine)),
+    );
+    isolated(serviceChecks.skips, () => this.#checkSkips());
+    for (const [index, unsent] of this.load.unsent) {
+      const message = `the trial ended before all of load.${index} was sent: raise perSecond or phases.chaosMs`;
+      if (unsent > 0) findings.warnings.add('load-not-sent', `load.${index}`, message, unsent);
+    }
+  }
+
+  /** Call it once, at the end: also a trial that ends early has warnings. */
+  warnings(): Warning[] {
+    const { findings, observer } = this.context;
+    for (const [service, topics] of observer.unknownTopics) {
+      for (const topic of topics) {
+        if (observer.topics.partitionsOf(topic).length > 0) continue;
+        const message = `${service} asked for topic ${topic}, which does not exist: add it to topics`;
+        findings.warnings.add('unknown-topic', service, message, 1, topic);
+      }
+    }
+    if (this.#expected.length === 0 && instancesOf(this.context).size > 0) {
+      const message = this.#isDeliveryChecked
+        ? 'the scenario has no expect, so no flow checked whether a service loses the records that it is delivered'
+        : 'the scenario has no expect, so no flow checked whether a service loses records';
+      findings.warnings.add('loss-not-checked', 'expect', message);
+    }
+    return findings.warnings.all;
+  }
+
+  #checkSkips(): void {
+    const lossy = this.#expected.filter(isFlow).filter((one) => one.delivery === 'at-most-once');
+    const inputs = lossy
+      .flatMap((flow) => endsOf(flow).from)
+      .filter(({ kind }) => kind === 'topic');
+    this.#isDeliveryChecked = checkSkips(this.context, {
+      mayLose: new Set(inputs.map(({ name }) => name)),
+      expected: this.#expectedToBreak,
+      hasFailed: (service) => this.runs.hasFailed(service),
+    });
+  }
+
+  /** A client that fetches ahead has "read" records that its handler may never have finished. */
+  #noteUncommitted(reader: Reader, logs: Targets): void {
+    const { group, partitions, service } = reader;
+    if (group === null || !reader.processes.some(({ end }) => end === null)) return;
+    for (const partition of partitions) {
+      const committed = this.context.committedOffset(group, partition);
+      const left = logs(partition).records.filter(({ offset }) => offset >= committed);
+      const ageUs = this.context.now() - (left[0]?.write.atUs ?? Number.POSITIVE_INFINITY);
+      if (committed < 0 || ageUs < secondsToMicros(30)) continue;
+      const message = `${nameOfReader(reader)} has committed only offset ${committed} of ${partition}, and its later records are older than 30 s`;
+      this.context.findings.warnings.add('uncommitted-offsets', service, message, left.length);
+    }
+  }
+}

@@ -1,0 +1,103 @@
+/** Reports the groups, offsets and transactions in the committed batches of internal topics. */
+
+import { appendTo } from '../../base/collections.ts';
+import type { ProducerId } from '../../base/ids.ts';
+import { type ObservedBy, observedOf } from '../../kafka/group/observed.ts';
+import { decodeGroupRecord } from '../../kafka/group/records.ts';
+import { offsetsTopic, transactionsTopic } from '../../kafka/metadata/internal-topics.ts';
+import type { Coordinated, Observation, Observe } from '../../kafka/observation.ts';
+import { producerId } from '../../kafka/records/batch.ts';
+import { partInTransaction } from '../../kafka/records/control.ts';
+import { readRecords } from '../../kafka/records/reader.ts';
+import { decodeTransactionRecord } from '../../kafka/transaction/records.ts';
+import type { Fetched } from '../../kafka-suite/model/groups/fetched.ts';
+import { topicOf } from '../../kafka-suite/model/incarnations.ts';
+import type { StoredBatch } from './log-tail.ts';
+
+type Commit = Extract<Observation, { kind: 'offset-committed' }>;
+export type CommitOf = Pick<Fetched, 'group' | 'partition' | 'offset'>;
+
+const keyOf = ({ group, partition }: CommitOf): string => `${partition} ${group}`;
+const expired = { status: 'Dead', producerId: -1, producerEpoch: -1, partitions: [] } as const;
+
+export class CoordinatorLogs {
+  readonly #names: ObservedBy;
+  readonly #observe: Observe;
+  /**
+   * Every in-sync replica has these, but a coordinator learns that later, and returns the previous
+   * offset until then. So a commit counts from the first response that shows it.
+   */
+  readonly #unconfirmed = new Map<string, Commit[]>();
+  readonly #confirmed = new Map<string, Commit>();
+  readonly #inTransaction = new Map<`${string} ${ProducerId}`, Commit[]>();
+
+  constructor(names: ObservedBy, observe: Observe) {
+    this.#names = names;
+    this.#observe = observe;
+  }
+
+  replicated(batch: StoredBatch, by: Coordinated): void {
+    const topic = topicOf(by.coordinator);
+    if (topic === offsetsTopic) this.#ofGroups(batch, by);
+    if (topic === transactionsTopic) this.#ofTransactions(batch, by);
+  }
+
+  /** A coordinator has acknowledged this commit. */
+  acknowledged(commit: CommitOf, memberId: string, generation: number): void {
+    const waiting = this.#unconfirmed.get(keyOf(commit)) ?? [];
+    const at = waiting.findIndex(({ offset }) => offset === commit.offset);
+    if (at >= 0) waiting[at] = { ...waiting[at]!, memberId, generation };
+    for (const one of waiting.splice(0, at + 1)) this.#confirm(one);
+  }
+
+  /** A coordinator has returned this offset. */
+  returned(commit: CommitOf): void {
+    if ((this.#confirmed.get(keyOf(commit))?.offset ?? -1) !== commit.offset)
+      this.acknowledged(commit, unknownMember, -1);
+  }
+
+  #confirm(commit: Commit): void {
+    this.#confirmed.set(keyOf(commit), commit);
+    this.#observe(commit);
+  }
+
+  #ofGroups({ bytes, baseOffset }: StoredBatch, by: Coordinated): void {
+    const part = partInTransaction(bytes, 0);
+    const transaction = `${by.coordinator} ${producerId(bytes)}` as const;
+    if (part === 'commit')
+      // Until the coordinator knows of the marker, it tells a consumer that the offset is unstable.
+      for (const one of this.#inTransaction.get(transaction) ?? [])
+        this.#confirm({ ...one, ...by, at: baseOffset, stagedAt: one.at });
+    if (part === 'commit' || part === 'abort') return void this.#inTransaction.delete(transaction);
+    for (const { key, value, offset: at } of readRecords(bytes)) {
+      const record = decodeGroupRecord(key!, value);
+      const told = record && observedOf(record, null, this.#names);
+      if (told === null) continue;
+      const kept = { ...told, ...by, at, group: record!.group, found: false };
+      if (kept.kind !== 'offset-committed') this.#observe(kept);
+      else if (part === null)
+        appendTo(this.#unconfirmed, keyOf(kept), { ...kept, memberId: unknownMember });
+      else appendTo(this.#inTransaction, transaction, { ...kept, memberId: unknownMember });
+    }
+  }
+
+  #ofTransactions({ bytes }: StoredBatch, by: Coordinated): void {
+    for (const { key, value } of readRecords(bytes)) {
+      const record = decodeTransactionRecord(key!, value);
+      if (record === null) continue;
+      const { status, producerId, producerEpoch, partitions } = record.value ?? expired;
+      this.#observe({
+        kind: 'transaction',
+        ...by,
+        transactionalId: record.transactionalId,
+        status,
+        producerId,
+        producerEpoch,
+        partitions: partitions.map(({ topic, index }) => `${topic}-${index}`),
+      });
+    }
+  }
+}
+
+/** The log does not say who committed. An empty id would mean an administrator. */
+const unknownMember = '?';

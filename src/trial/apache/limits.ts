@@ -1,0 +1,57 @@
+/** The scenarios, faults and triggers that need the simulation. */
+
+import { currentName } from '../../kafka-suite/faults/aliases.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+
+/** These act on a node's disk, clock or code. */
+const simulatedKinds: ReadonlySet<string> = new Set([
+  ...['full-disk', 'slow-disk', 'stalled-disk', 'failed-sync', 'ignored-sync', 'read-error'],
+  ...['wipe', 'replaced-disk', 'failed-directory', 'bit-rot', 'misdirected-write'],
+  ...['unreadable-sector', 'clock-jump', 'clock-drift', 'reconfigure', 'slow-start'],
+]);
+
+/** No file and no response shows these. */
+const internalEvents: ReadonlySet<string> = new Set([
+  ...['log-opened', 'isr-expanding', 'quorum-candidate', 'vote-granted', 'voter-change-appended'],
+]);
+
+interface PlannedFault {
+  readonly kind: string;
+  readonly when?: { readonly seen: string } | undefined;
+}
+
+/** The fault's kind or trigger, if a real node cannot have it. */
+export function simulatedPartOf({ kind, when }: PlannedFault): string | null {
+  if (simulatedKinds.has(currentName(kind))) return currentName(kind);
+  return when && internalEvents.has(currentName(when.seen)) ? currentName(when.seen) : null;
+}
+
+const mostNodes = 9;
+
+/** Why the scenario cannot run on Apache Kafka; null if it can. */
+export function whySimulatedOnly(scenario: Scenario): string | null {
+  const { faults, cluster, topics, requires = [], judge } = scenario;
+  // The first kind of a list is the scenario's subject. A real disk loses nothing at power loss.
+  const main = [
+    ...faults.script,
+    ...(faults.random?.kinds?.slice(0, 1) ?? []).map((kind) => ({ kind })),
+  ];
+  const part = main
+    .map((one) => (one.kind === 'power-loss' ? one.kind : simulatedPartOf(one)))
+    .find(Boolean);
+  const nodes = cluster.brokers + (cluster.spareBrokers ?? 0) + (Number(cluster.controllers) || 0);
+  const isCompacted = topics.some(({ configs }) => configs['cleanup.policy']?.includes('compact'));
+  const reasons: [unknown, string][] = [
+    [part, `it is about ${part}`],
+    [scenario.swarm, 'it generates settings and faults of every kind'],
+    [requires.length > 0 || cluster.spareControllers, 'it is about the internals of the quorum'],
+    [
+      isCompacted && scenario.workload.producers > 0,
+      'its checks must know what compaction removed',
+    ],
+    [judge.invariants.length > 0, "its invariants read the nodes' own events"],
+    [scenario.security, 'it has users or quotas'],
+    [nodes > mostNodes, `it has more than ${mostNodes} nodes`],
+  ];
+  return reasons.find(([applies]) => applies)?.[1] ?? null;
+}

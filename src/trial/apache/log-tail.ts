@@ -1,0 +1,144 @@
+/** Follows one replica of a real node through its segment files, and reports what changes. */
+
+import type { NodeId, Offset, Uuid } from '../../base/ids.ts';
+import type { Observe } from '../../kafka/observation.ts';
+import * as batch from '../../kafka/records/batch.ts';
+import { partInTransaction } from '../../kafka/records/control.ts';
+import { type BatchFact, sameBatch } from '../../kafka-suite/model/replica-log.ts';
+import type { LogFiles } from './distribution.ts';
+
+export interface StoredBatch extends BatchFact {
+  readonly bytes: Uint8Array;
+  /** The base offset of its segment, and its place there. */
+  readonly segment: Offset;
+  readonly position: number;
+}
+
+export interface Replica {
+  readonly node: NodeId;
+  readonly topicId: Uuid;
+  readonly partition: string;
+}
+
+const noKnowledge = { epochs: [], producers: [], firstOpen: -1, aborted: [], forgetsUntilMs: -1 };
+
+export class LogTail {
+  /** In offset order. Those that retention has deleted stay. */
+  readonly batches: StoredBatch[] = [];
+  readonly #replica: Replica;
+  readonly #folder: string;
+  readonly #files: LogFiles;
+  readonly #observe: Observe;
+  #start: Offset = 0;
+
+  constructor(replica: Replica, folder: string, files: LogFiles, observe: Observe) {
+    this.#replica = replica;
+    this.#folder = folder;
+    this.#files = files;
+    this.#observe = observe;
+  }
+
+  get end(): Offset {
+    return Math.max(this.#start, (this.batches.at(-1)?.lastOffset ?? -1) + 1);
+  }
+
+  /** The end of what it has in common with `other`. Equal epochs at an offset imply equal logs. */
+  commonEnd(other: LogTail): Offset {
+    let [own, its] = [this.batches.length - 1, other.batches.length - 1];
+    while (own >= 0 && its >= 0) {
+      const [a, b] = [this.batches[own]!, other.batches[its]!];
+      if (sameBatch(a, b)) return a.lastOffset + 1;
+      if (a.baseOffset >= b.baseOffset) own--;
+      else its--;
+    }
+    return 0;
+  }
+
+  poll(): void {
+    const segments = this.#files
+      .list(this.#folder)
+      .filter((name) => /^\d+\.log$/.test(name))
+      .map((name) => Number.parseInt(name, 10))
+      .sort((a, b) => a - b);
+    if (segments.length === 0) return;
+    this.moveStart(segments[0]!);
+    const before = this.batches.length;
+    let unread: Uint8Array | null = null;
+    while (unread === null && (this.batches.at(-1)?.segment ?? -1) >= segments[0]!) {
+      const last = this.batches.at(-1)!;
+      const bytes = this.#read(last.segment, last.position);
+      // After a truncation, that place can be in the middle of another batch.
+      const isSame = last.bytes
+        .subarray(0, batch.batchHeaderSize)
+        .every((byte, at) => byte === bytes[at]);
+      if (isSame && isWhole(bytes, 0)) unread = bytes;
+      else this.batches.pop();
+    }
+    if (this.batches.length < before) {
+      const truncated = { to: this.end, highWatermark: 0, knowledge: noKnowledge };
+      this.#observe({ kind: 'log-truncated', ...this.#replica, ...truncated });
+    }
+    const last = unread === null ? undefined : this.batches.at(-1)!;
+    if (last) this.#take(unread!, last.segment, last.position);
+    for (const segment of segments.filter((one) => one > (last?.segment ?? -1))) {
+      const count = this.batches.length;
+      // A segment that begins further on shows that an earlier one has grown since it was read.
+      if (segment > this.end && count > 0) return;
+      this.#take(this.#read(segment, 0), segment, 0);
+      if (count > 0 && this.batches.length > count)
+        this.#observe({ kind: 'segment-rolled', ...this.#replica, baseOffset: segment });
+    }
+  }
+
+  moveStart(start: Offset): void {
+    if (start <= this.#start) return;
+    this.#start = start;
+    this.#observe({ kind: 'log-start-moved', ...this.#replica, start, nowMs: -1 });
+  }
+
+  /** `all` was read at `position`. A batch at its end may be only partly written. */
+  #take(all: Uint8Array, segment: Offset, position: number): void {
+    for (let at = 0; isWhole(all, at); at += batch.sizeInBytes(all, at)) {
+      const bytes = all.subarray(at, at + batch.sizeInBytes(all, at));
+      const fact = factOf(bytes);
+      if (fact.baseOffset <= (this.batches.at(-1)?.lastOffset ?? -1)) continue;
+      this.batches.push({ ...fact, bytes, segment, position: position + at });
+      const inTransaction = partInTransaction(bytes, 0);
+      const producer = {
+        producerId: batch.producerId(bytes),
+        producerEpoch: batch.producerEpoch(bytes),
+      };
+      const appended = {
+        ...this.#replica,
+        ...fact,
+        ...(inTransaction && { inTransaction, ...producer }),
+      };
+      this.#observe({ kind: 'batch-appended', ...appended });
+      if (inTransaction === 'commit' || inTransaction === 'abort')
+        this.#observe({
+          kind: 'marker-appended',
+          ...this.#replica,
+          ...producer,
+          offset: fact.baseOffset,
+        });
+    }
+  }
+
+  #read(segment: Offset, position: number): Uint8Array {
+    return this.#files.read(`${this.#folder}/${String(segment).padStart(20, '0')}.log`, position);
+  }
+}
+
+const isWhole = (bytes: Uint8Array, at: number): boolean =>
+  bytes.length - at >= batch.batchHeaderSize &&
+  batch.sizeInBytes(bytes, at) >= batch.batchHeaderSize &&
+  bytes.length - at >= batch.sizeInBytes(bytes, at);
+
+const factOf = (
+  bytes: Uint8Array,
+): Pick<BatchFact, 'baseOffset' | 'lastOffset' | 'leaderEpoch' | 'crc'> => ({
+  baseOffset: batch.baseOffset(bytes),
+  lastOffset: batch.lastOffset(bytes),
+  leaderEpoch: batch.leaderEpoch(bytes),
+  crc: batch.crc(bytes),
+});

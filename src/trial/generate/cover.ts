@@ -1,0 +1,121 @@
+/** The seeds of the service mix that go through the table of effects and faults. */
+
+import type { RandomStream } from '../../host/random.ts';
+import { loadMachine } from '../../kafka-services/load/load.ts';
+import { clusterSchema } from '../../kafka-suite/config/scenario.ts';
+import type { MixedFault } from '../../services/faults/disturbance.ts';
+import { type Round, rounds, tableActions } from '../../services/faults/table.ts';
+import { ownMachinesOf } from '../../services/machines/schema.ts';
+import { type Fault, faultSchema } from '../faults/registry.ts';
+import { hasCluster } from '../scenario/no-cluster.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { isForServices } from '../scenario/service-fields.ts';
+
+/** A seed's turns may take this many times `chaosMs`. Most of that time is idle. */
+const mostLength = 15;
+
+const servicesOf = (scenario: Scenario): string[] =>
+  [...ownMachinesOf(scenario).keys()].filter((name) => !scenario.machines[name]!.setUp);
+
+/** Whether the service mix is all that happens in the scenario. */
+export function isCovered(scenario: Scenario): boolean {
+  const { faults, activities, machines, load, phases, promises } = scenario;
+  const others = faults.script.length + activities.script.length + promises.length;
+  return (
+    faults.service !== undefined &&
+    others === 0 &&
+    (faults.random ?? activities.random ?? scenario.breaks) === undefined &&
+    phases.chaosMs > 0 &&
+    isForServices(scenario) &&
+    load.some(({ preload }) => !preload) &&
+    servicesOf(scenario).length > 0 &&
+    Object.values(machines).every(({ previousEntry }) => previousEntry === undefined)
+  );
+}
+
+/** After seed 10, every other seed takes three actions at random. */
+export function roundOf(scenario: Scenario, seed: string, random: RandomStream): Round {
+  if (!isCovered(scenario)) return { parts: [] };
+  const { without = [] } = scenario.faults.service!;
+  const allowed = tableActions(without);
+  const drawn = (): Round =>
+    random.int(2) === 0 || allowed.length === 0
+      ? { parts: [] }
+      : {
+          actions: [0, 1, 2].map(() => allowed[random.int(allowed.length)]!),
+          once: random.int(2) === 0,
+        };
+  const round = (/^[1-9]\d?$/.test(seed) && rounds[Number(seed) - 1]) || drawn();
+  if ('parts' in round) return round;
+  const actions = round.actions.filter((action) => allowed.includes(action));
+  return actions.length === 0
+    ? { parts: [] }
+    : { actions, once: round.once && !without.includes('deploys') };
+}
+
+export function faultsOfRound(
+  scenario: Scenario,
+  round: Round & { once: boolean },
+  random: RandomStream,
+): Fault[] {
+  const durationMs = Math.min(mostLength * scenario.phases.chaosMs, 3_600_000);
+  const faults = servicesOf(scenario).map((name): MixedFault => {
+    return {
+      kind: 'at-each-effect',
+      target: `every ${name}`,
+      ...round,
+      choice: random.int(1_000_000),
+      durationMs,
+    };
+  });
+  // Races need two inputs at once.
+  if (round.once && !scenario.faults.service!.without?.includes('bursts'))
+    faults.push({ kind: 'burst', target: loadMachine, sameKey: true, durationMs: 0 });
+  return faults.map((fault) => faultSchema.parse(fault));
+}
+
+/** A custom checker may wait for something that no flow declares. */
+export const leastCalmMs = ({ judge, phases }: Scenario): number =>
+  judge.checkers.length > 0 ? phases.calmMs : Math.min(phases.calmMs, 500);
+
+/**
+ * No broker fails in such a seed, so topics need no replicas. The three brokers stay: a service may
+ * create replicated topics of its own, and clients have bugs in batches for several brokers.
+ */
+export function smallOf(scenario: Scenario): Scenario {
+  const { cluster, topics, phases, load } = scenario;
+  const isEndless = load.every(
+    ({ count, file, preload }) => preload || (count ?? file) === undefined,
+  );
+  const short = {
+    ...phases,
+    warmUpMs: 0,
+    ...(isEndless && { chaosMs: 0 }),
+    calmMs: leastCalmMs(scenario),
+  };
+  const isDefault =
+    hasCluster(scenario) &&
+    JSON.stringify(cluster) === JSON.stringify(clusterSchema.parse({})) &&
+    topics.every(
+      ({ replicationFactor, configs, createdByService }) =>
+        createdByService || (replicationFactor === 3 && !('min.insync.replicas' in configs)),
+    );
+  if (!isDefault) return { ...scenario, phases: short };
+  const settings = {
+    ...cluster.settings,
+    offsetsTopicReplicationFactor: 1,
+    transactionStateLogReplicationFactor: 1,
+    transactionStateLogMinIsr: 1,
+  };
+  const single = { replicationFactor: 1 };
+  return {
+    ...scenario,
+    phases: short,
+    cluster: { ...cluster, settings },
+    topics: topics.map((topic) => ({
+      ...topic,
+      ...single,
+      configs: { ...topic.configs, 'min.insync.replicas': '1' },
+    })),
+  };
+}

@@ -1,0 +1,132 @@
+/** Generates a plan from a seed: the configuration of a swarm, activities, faults, delay points. */
+
+import { drawOne } from '../../base/draw.ts';
+import type { RandomSource, RandomStream } from '../../host/random.ts';
+import type { Guarantees } from '../../kafka-suite/config/guarantees.ts';
+import { guaranteesOf } from '../../kafka-suite/config/guarantees-of.ts';
+import { drawActivities } from '../../kafka-suite/swarm/activities.ts';
+import { withBrokerChanges } from '../../kafka-suite/swarm/broker-changes.ts';
+import { drawChurn } from '../../kafka-suite/swarm/churn.ts';
+import { withCleanup } from '../../kafka-suite/swarm/cleanup.ts';
+import { drawGroups } from '../../kafka-suite/swarm/groups.ts';
+import { withLimits } from '../../kafka-suite/swarm/limits.ts';
+import { drawLimp } from '../../kafka-suite/swarm/limp.ts';
+import { drawPoints, type PlannedPoint } from '../../kafka-suite/swarm/points.ts';
+import { drawProducers, withSequenceProbe } from '../../kafka-suite/swarm/producers.ts';
+import { drawConfiguration, isFastNetwork } from '../../kafka-suite/swarm/swarm.ts';
+import {
+  withDisruptions,
+  withFailures,
+  withTransactions,
+} from '../../kafka-suite/swarm/transactions.ts';
+import { drawWatchedHandOvers } from '../../kafka-suite/swarm/watched-hand-overs.ts';
+import { castOf } from '../scenario/machines.ts';
+import { hasCluster } from '../scenario/no-cluster.ts';
+import type { Plan } from '../scenario/plan.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { withSmallInternalTopics } from '../scenario/service-fields.ts';
+import { faultsOfRound, roundOf, smallOf } from './cover.ts';
+import { drawFaults } from './faults/draw-faults.ts';
+import { withSnapshots, withVoterChanges } from './quorum.ts';
+import { drawServiceFaults } from './service-faults.ts';
+
+/** Draws all that the seed decides before the trial begins, from streams of their own. */
+export function drawPlan(scenario: Scenario, seed: string, random: RandomSource): Plan {
+  const round = roundOf(scenario, seed, random.stream('round'));
+  const sized = 'parts' in round ? scenario : smallOf(scenario);
+  const shape = scenario.swarm ? swarmOf(scenario, random) : withSmallInternalTopics(sized);
+  const script = [
+    ...shape.activities.script,
+    ...drawActivities(shape, random.stream('activities')),
+    ...drawChurn(shape, random.stream('churn')),
+    ...drawWatchedHandOvers(shape, random.stream('watched-hand-overs')),
+  ].sort((a, b) => a.atMs - b.atMs);
+  const drawn = withBrokerChanges(
+    { ...shape, activities: { script } },
+    shape.activities.random?.kinds ?? [],
+    random.stream('broker-changes'),
+  );
+  const activities = drawn.activities.script;
+  const { cluster, topics, phases, network, workload, faults } = drawn;
+  const strikes = [
+    ...(faults.random === undefined ? [] : drawFaults(drawn, guaranteesUnder(drawn), random)),
+    ...('parts' in round
+      ? drawServiceFaults(drawn, castOf(drawn), random.stream('service-faults'), round.parts)
+      : faultsOfRound(scenario, round, random.stream('service-faults'))),
+  ];
+  const holds = hasCluster(scenario) && faults.random !== undefined && faults.points === 'drawn';
+  const limp =
+    shape.limp === 'drawn' && isFastNetwork(shape.network)
+      ? drawLimp(castOf(drawn), guaranteesUnder(drawn), random.stream('limp'))
+      : [];
+  const points = (): PlannedPoint[] =>
+    drawPoints(castOf(drawn).roster.nodes, workload, random.stream('points'));
+  return {
+    scenario: scenario.name,
+    seed,
+    ...(hasCluster(scenario) && { cluster, topics }),
+    phases,
+    network,
+    workload,
+    faults: [...faults.script, ...strikes].sort((a, b) => a.atMs - b.atMs),
+    ...(activities.length > 0 ? { activities } : {}),
+    ...(limp.length > 0 ? { limp } : {}),
+    ...(holds ? { points: points() } : {}),
+  };
+}
+
+const rackAware = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
+
+/** The scenario with all that a swarm draws, at the pace of the drawn time-outs. */
+function swarmOf(scenario: Scenario, random: RandomSource): Scenario {
+  const { pace, ...configuration } = drawConfiguration(random.stream('configuration'));
+  const workload = withSequenceProbe(
+    drawProducers(configuration.workload, random.stream('producers')),
+    random.stream('sequence-probe'),
+  );
+  // Where activities change how long records stay, it is looked for what is too old in time.
+  const logRetentionCheckIntervalMs = drawOne([2_000, 5_000, 300_000], random.stream('retention'));
+  const selectors = ['', rackAware] as const;
+  const replicaSelectorClass = drawOne(selectors, random.stream('replica-selector'));
+  const settings = {
+    ...configuration.cluster.settings,
+    logRetentionCheckIntervalMs,
+    ...(configuration.cluster.racks.length > 0 ? { replicaSelectorClass } : {}),
+  };
+  const cluster = { ...configuration.cluster, settings };
+  const grouped = withGroups(
+    { ...scenario, ...configuration, cluster, workload },
+    random.stream('groups'),
+  );
+  const transactional = withTransactions(grouped, random.stream('transactions'));
+  const disrupted = withDisruptions(transactional, random.stream('disruptions'));
+  const cleaned = withCleanup(
+    withFailures(disrupted, random.stream('transaction-failures')),
+    random.stream('cleanup'),
+  );
+  const limited = withLimits(cleaned, random.stream('limits'));
+  const drawn = withVoterChanges(
+    withSnapshots(limited, random.stream('snapshots')),
+    random.stream('voter-changes'),
+  );
+  const { faults } = drawn;
+  if (faults.random === undefined) return drawn;
+  const paced = { ...faults.random, everyMs: pace.everyMs, durationMs: [...pace.durationMs] };
+  return { ...drawn, faults: { ...faults, random: paced as typeof faults.random } };
+}
+
+/** What the scenario promises once faults strike. */
+function guaranteesUnder(scenario: Scenario): Guarantees {
+  const { workload, activities } = scenario;
+  const plan = { workload, faults: [], activities: activities.script };
+  return { ...guaranteesOf(scenario, plan), faulty: true };
+}
+
+function withGroups(scenario: Scenario, random: RandomStream): Scenario {
+  const drawn = drawGroups(scenario, random);
+  if (drawn === null) return scenario;
+  const { cluster, workload } = scenario;
+  const settings = { ...cluster.settings, ...drawn.settings };
+  const groups = [...drawn.groups];
+  return { ...scenario, cluster: { ...cluster, settings }, workload: { ...workload, groups } };
+}

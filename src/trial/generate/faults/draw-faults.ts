@@ -1,0 +1,52 @@
+/** All faults that a seed generates for `faults.random`. */
+
+import type { RandomSource } from '../../../host/random.ts';
+import { loadMachine } from '../../../kafka-services/load/load.ts';
+import type { Guarantees } from '../../../kafka-suite/config/guarantees.ts';
+import { partitionError } from '../../../kafka-suite/faults/kinds/partition-error.ts';
+import { type Fault, kindOf } from '../../faults/registry.ts';
+import { castOf } from '../../scenario/machines.ts';
+import { hasCluster } from '../../scenario/no-cluster.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { drawContentFaults, isOfContent } from './content.ts';
+import { fitFault } from './fit.ts';
+import { withLongOutage } from './long-outage.ts';
+import { drawPartitionErrors } from './partition-errors.ts';
+import { Draw } from './patterns.ts';
+import { scheduleFaults } from './schedule.ts';
+
+export function drawFaults(
+  scenario: Scenario,
+  guarantees: Guarantees,
+  random: RandomSource,
+): readonly Fault[] {
+  if (!hasCluster(scenario)) return drawContentFaults(scenario, random.stream('faults'));
+  const config = scenario.faults.random!;
+  if (config.kinds.some(isOfContent(scenario))) {
+    const kinds = config.kinds.filter((name) => !isOfContent(scenario)(name));
+    const targets = config.targets?.filter((target) => target !== loadMachine);
+    const faults = { ...scenario.faults, random: { ...config, kinds, targets } };
+    const others = drawFaults({ ...scenario, faults }, guarantees, random);
+    return [...others, ...drawContentFaults(scenario, random.stream('content'))];
+  }
+  const kinds = config.kinds.filter((name) => name !== partitionError.name);
+  const others = { ...scenario, faults: { ...scenario.faults, random: { ...config, kinds } } };
+  const errors =
+    kinds.length === config.kinds.length
+      ? []
+      : drawPartitionErrors(scenario, random.stream('partition-errors'));
+  if (kinds.length === 0) return errors;
+  const draw = (stream: string): Draw => new Draw(others, guarantees, random.stream(stream));
+  const faults = [...draw('faults').all(), ...errors];
+  // Any other scenario sets the durations and targets of its faults itself.
+  if (!scenario.swarm) return faults;
+  const { chaosMs } = scenario.phases;
+  const isOutage = (fault: Fault): boolean =>
+    fault.when === undefined && kindOf(fault, scenario.faults.kinds).unseats === true;
+  const outlasting = withLongOutage(faults, isOutage, chaosMs, random.stream('long-outage'));
+  const scheduled = scheduleFaults([...outlasting, ...draw('handovers').handovers()], others);
+  const cast = castOf(scenario);
+  return [...scheduled, ...draw('causes').causes(scheduled)].map((fault) =>
+    fitFault(fault, scenario, cast),
+  );
+}

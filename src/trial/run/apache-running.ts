@@ -1,0 +1,102 @@
+/** A trial whose nodes are processes of Apache Kafka. Only what clients see is checked. */
+
+import { msToMicros } from '../../base/time.ts';
+import type { FaultRules } from '../../harness/faults/rules.ts';
+import { Inconclusive, type Summary, type TrialContext } from '../../harness/system.ts';
+import { readFinally } from '../../kafka-suite/checks/delivery/read-finally.ts';
+import { transactionsFinish } from '../../kafka-suite/checks/transactions/progress.ts';
+import { closeMembers } from '../../kafka-suite/run/clients.ts';
+import { ApacheNodes } from '../apache/apache-nodes.ts';
+import type { ApacheReport } from '../apache/distribution.ts';
+import { simulatedPartOf, whySimulatedOnly } from '../apache/limits.ts';
+import { type PropertyName, propertyNames } from '../checks/registry.ts';
+import { witnessOf } from '../checks/witness.ts';
+import type { Plan } from '../scenario/plan.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import { finishServices } from '../services/service-phases.ts';
+import type { KafkaOptions } from './experiment.ts';
+import { wiringOf } from './real-time.ts';
+import { KafkaRunning } from './running.ts';
+
+/** The phases check these, beside the properties of services and of the checks that run. */
+const ofPhases: readonly PropertyName[] = [
+  ...(['converges', 'unhandled-exception', 'fails-over-in-time', 'serves-without'] as const),
+  ...(['broker-change-completes', 'group-converges', 'group-keeps-consuming'] as const),
+  ...(['prepared-transaction-completes', 'transactional-producer-progresses'] as const),
+];
+
+export class ApacheRunning extends KafkaRunning {
+  readonly nodes: ApacheNodes;
+  override readonly faults: FaultRules;
+  override readonly isHopeless: () => boolean;
+  readonly #whySkipped: string | null;
+
+  constructor(trial: TrialContext<Scenario, Plan>, options: KafkaOptions) {
+    super(trial, options);
+    const { experiment } = this;
+    this.#whySkipped = whySimulatedOnly(experiment.scenario);
+    // No node starts, so there is nothing to check.
+    if (this.#whySkipped !== null) this.checks.length = 0;
+    this.nodes = new ApacheNodes(experiment, options.apache!);
+    this.isHopeless = () => this.nodes.problem !== null || experiment.services?.isHopeless === true;
+    const usual = this.usualFaults;
+    this.faults = {
+      ...usual,
+      place(fault, machines) {
+        const part = simulatedPartOf({ kind: fault.kind });
+        if (part === null || !machines.some((one) => experiment.cluster.roster.nodes.includes(one)))
+          return usual.place(fault, machines);
+        return { counted: [], injected: [], affected: [], reason: `${part} needs the simulation` };
+      },
+    };
+  }
+
+  override async setUp(): Promise<void> {
+    const { experiment, nodes } = this;
+    const why = this.#whySkipped;
+    if (why !== null) throw new Inconclusive(`skipped on Apache Kafka, because ${why}`);
+    await experiment.commands!.open(wiringOf(experiment, nodes.machines));
+    await nodes.start();
+    await this.createTopics();
+    await experiment.awaitHealth('the topics were created');
+  }
+
+  /** The nodes' start does not count as warm-up. */
+  override async startLoad(): Promise<void> {
+    const { world, scenario } = this.experiment;
+    const warmUs = world.now + msToMicros(scenario.phases.warmUpMs);
+    await super.startLoad();
+    await this.experiment.runUntil(Math.max(world.now, warmUs));
+  }
+
+  override async finish(): Promise<void> {
+    const { experiment } = this;
+    const { services, times, world } = experiment;
+    await finishServices(experiment, times.calmUs <= world.now);
+    const isHealthy = this.whyUnhealthy() === null;
+    await closeMembers(experiment);
+    const isRead = await readFinally(experiment);
+    this.reportBacklogs();
+    services?.conclude(isHealthy && isRead && services.finalStop === 'checked');
+    if (isHealthy && isRead) await transactionsFinish(experiment);
+  }
+
+  override summarize(): Summary {
+    const summary = super.summarize();
+    if (this.#whySkipped !== null) return { ...summary, extra: {} };
+    const checked = new Set(
+      this.checks.flatMap(({ properties }) => properties.map(({ name }) => name)),
+    );
+    const apacheKafka: ApacheReport = {
+      version: this.options.apache!.version,
+      notChecked: propertyNames.filter(
+        (name) => !checked.has(name) && !ofPhases.includes(name) && witnessOf(name) !== null,
+      ),
+      notInjected: [
+        ...new Set(this.experiment.plan.faults.flatMap((one) => simulatedPartOf(one) ?? [])),
+      ],
+    };
+    const whyUnchecked = this.nodes.problem ?? summary.whyUnchecked;
+    return { ...summary, whyUnchecked, extra: { ...summary.extra, apacheKafka } };
+  }
+}

@@ -1,0 +1,68 @@
+/** The parts of one Kafka trial, as its phases and audits see them. */
+
+import type { TrialOptions } from '../../harness/run/options.ts';
+import type { FaultContext } from '../../kafka-services/faults/context.ts';
+import type { TrialHistory } from '../../kafka-services/history.ts';
+import type { Observer } from '../../kafka-services/observe/observer.ts';
+import type { KafkaServices } from '../../kafka-services/services.ts';
+import type { ClusterSetting } from '../../kafka-suite/run/setting.ts';
+import type { CodeCounts } from '../../node-runtime/source/counters.ts';
+import type { Warnings } from '../../services/checks/warnings.ts';
+import type { CommandRunner } from '../../services/commands/runner.ts';
+import type { ServerRunner } from '../../services/lock-step/real-server.ts';
+import type { World } from '../../sim/world.ts';
+import type { ApacheKafka } from '../apache/distribution.ts';
+import type { Plan } from '../scenario/plan.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Coverage } from '../search/coverage/coverage.ts';
+import type { RulesOnTrial } from '../search/coverage/decisions.ts';
+import type { MemoryGauge } from '../services/memory-gauge.ts';
+import type { TrialResult } from './result.ts';
+
+export interface KafkaOptions extends TrialOptions, Partial<RulesOnTrial> {
+  readonly coverage?: Coverage | null;
+  /** Instruments the services' code, so that violations name its lines. The digest is the same. */
+  readonly callSites?: boolean;
+  /** Whether a service's trial checks the brokers too. Default: with `callSites` or a trace. */
+  readonly brokerChecks?: boolean;
+  /** Called before `runLocated` replays a failure. Null skips the replay. */
+  readonly replayWith?: (result: TrialResult) => Pick<TrialOptions, 'trace'> | null;
+  /** Runs only the saved plan of a regression, as a trial with a trace does. */
+  readonly isExact?: boolean;
+  /** Treats `plan` like the plan of a regression file. */
+  readonly isRegression?: boolean;
+  /** Lists the fault points that the services reach. The digest is the same. */
+  readonly findsPoints?: boolean;
+  /** Source paths in results are relative to this folder, if they are below it. */
+  readonly sourceRoot?: string;
+  readonly memory?: MemoryGauge;
+  /** Required to run a scenario that has a `command`. */
+  readonly commands?: (world: World) => CommandRunner;
+  /** Required to run a scenario that has a real server in lock-step. */
+  readonly servers?: ServerRunner;
+  /** Runs the nodes as processes of Apache Kafka. It requires `commands`. */
+  readonly apache?: ApacheKafka;
+}
+
+export interface Setting extends ClusterSetting {
+  readonly scenario: Scenario;
+  readonly plan: Plan;
+  readonly history: TrialHistory;
+  readonly arena: FaultContext;
+  /** Why brokers rejected services. */
+  readonly rejections: Warnings;
+  /** The faults of a built-in kind that the plan has for an instance of a service. */
+  plannedFor(machine: string, kind: string): Plan['faults'];
+}
+
+export interface Experiment extends Setting {
+  readonly observer: Observer;
+  readonly commands: CommandRunner | null;
+  readonly servers: ServerRunner | undefined;
+  /** Null for a scenario without `machines`, `load` or `expect`. */
+  readonly services: KafkaServices | null;
+  readonly findsCallSites: boolean;
+  /** Set if the trial measures coverage. */
+  readonly codeCounts: CodeCounts | undefined;
+  readonly findsPoints: boolean;
+}

@@ -1,0 +1,121 @@
+/** Results with Kafka's names and evidence. Those of other systems use a subset of this shape. */
+
+import type { BaseFaultReport } from '../../harness/faults/executor.ts';
+import type { BaseResult, BaseViolationReport } from '../../harness/run/result.ts';
+import type { ViolationSubject } from '../../kafka-suite/checks/property.ts';
+import type { StandIn } from '../../services/checks/findings.ts';
+import type { Warning } from '../../services/checks/warnings.ts';
+import type { EffectCoverage } from '../../services/faults/effect-faults.ts';
+import type { ApacheReport } from '../apache/distribution.ts';
+import type { Evidence } from '../checks/contract.ts';
+import type { PropertyName } from '../checks/registry.ts';
+import type { FaultKindName } from '../faults/registry.ts';
+
+/** The outcome of one fault of the plan. */
+export interface FaultReport extends BaseFaultReport {
+  readonly kind: FaultKindName;
+}
+
+/** A violation, as a result has it. */
+export interface ViolationReport extends BaseViolationReport {
+  readonly property: PropertyName;
+  /** The partition, offset and group that it is about. Missing in results of earlier releases. */
+  readonly subject?: ViolationSubject;
+  readonly evidence: readonly Evidence[];
+  /** Properties that were violated in the same partition as a consequence. */
+  readonly brokeWith: readonly PropertyName[];
+}
+
+/** The result of one trial, as plain data. */
+export interface TrialResult extends BaseResult {
+  readonly faults: readonly FaultReport[];
+  readonly violations: readonly ViolationReport[];
+  /** For the regression of a service: its trials, and those in which its situation held. */
+  readonly regression?: { readonly trials: number; readonly held: number };
+  /** Set if the scenario has `cluster: false`. */
+  readonly cluster?: false;
+  /** Set if it ran real processes in real time. Such a trial does not replay exactly. */
+  readonly realTime?: true;
+  /** Set if its nodes were processes of Apache Kafka. */
+  readonly apacheKafka?: ApacheReport;
+  /** The processes of the scenario's `machines`. */
+  readonly processes?: readonly ProcessRecord[];
+  /** Anomalies of services that fail no trial, and settings that have no effect. */
+  readonly warnings?: readonly Warning[];
+  /** The effects of the services, with the faults that each met. */
+  readonly effects?: readonly EffectCoverage[];
+  /** What ran in place of a real part, such as a database or a native client library. */
+  readonly standIns?: readonly StandIn[];
+  /** Missing in results of earlier releases, and in later passing runs of a long sweep. */
+  readonly partitionLoad?: readonly TopicLoad[];
+  /** The property in the scenario's `breaks`, or null. */
+  readonly expected: PropertyName | null;
+}
+
+/** The load of one topic. A topic that was created again counts under the same name. */
+export interface TopicLoad {
+  readonly topic: string;
+  /** Whether the scenario asks for skewed keys. */
+  readonly skewed: boolean;
+  /** Acknowledged records, by partition index. */
+  readonly records: readonly number[];
+}
+
+/** What a machine sent to the brokers and got from them. Retries and redeliveries count again. */
+export interface Traffic {
+  readonly produced: number;
+  readonly acknowledged: number;
+  readonly delivered: number;
+  /** Acknowledged offset commits, one for each partition of a request. */
+  readonly commits: number;
+}
+
+/** How a process of the scenario's own fared. */
+export interface ProcessRecord {
+  readonly machine: string;
+  /** So many processes it had. */
+  readonly started: number;
+  /** Those that ended by themselves or as they were asked to. */
+  readonly ends: readonly { readonly at: number; readonly code: number; readonly reason: string }[];
+  /** The last lines that it wrote. */
+  readonly output: readonly string[];
+  /** Missing in results of earlier versions. */
+  readonly traffic?: Traffic;
+}
+
+/** How the faults of one kind fared: planned, those that struck, those that did anything. */
+export interface Strikes {
+  readonly planned: number;
+  readonly struck: number;
+  readonly effective: number;
+}
+
+/**
+ * A result as a sweep has it. In a very long sweep, later passing trials have no list of faults.
+ * The counts are always there.
+ */
+export interface RunRecord extends TrialResult {
+  /** The wall time it took, as measured by whoever ran it. */
+  readonly wallMs: number;
+  /** By the kinds of its faults. */
+  readonly strikes: Readonly<Record<string, Strikes>>;
+}
+
+export function strikesOf(faults: readonly FaultReport[]): RunRecord['strikes'] {
+  const byKind: Record<string, Strikes> = {};
+  for (const { kind, struck, tookEffect } of faults) {
+    const before = byKind[kind] ?? { planned: 0, struck: 0, effective: 0 };
+    byKind[kind] = {
+      planned: before.planned + 1,
+      struck: before.struck + Number(struck.length > 0),
+      effective: before.effective + Number(tookEffect),
+    };
+  }
+  return byKind;
+}
+
+export const runRecord = (result: TrialResult, wallMs: number): RunRecord => ({
+  ...result,
+  wallMs,
+  strikes: strikesOf(result.faults),
+});

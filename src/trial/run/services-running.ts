@@ -1,0 +1,21 @@
+/** A trial with `cluster: false`: only the phases of the services remain. */
+
+import { finishServices } from '../services/service-phases.ts';
+import { KafkaRunning } from './running.ts';
+
+export class ServicesRunning extends KafkaRunning {
+  override async setUp(): Promise<void> {}
+
+  override onHealing(): () => void {
+    return () => {};
+  }
+
+  override async settle(): Promise<void> {}
+
+  override async finish(): Promise<void> {
+    await finishServices(this.experiment, true, this.options.shortWait);
+    // The checks hear of the last exit in an event of its own.
+    await this.experiment.runUntil(this.experiment.world.now + 1_000);
+    this.experiment.services!.conclude(true);
+  }
+}

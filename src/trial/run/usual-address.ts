@@ -1,0 +1,92 @@
+/**
+ * A service on the host's network that never reaches a broker may have `localhost:9092` in its
+ * source. Serving that port makes trials take turns, so it needs an attempt without it first.
+ */
+
+import { InvalidInputError } from '../../harness/scenario/input-error.ts';
+import { isFlow } from '../../kafka-services/results/declare.ts';
+import type { ServiceContext } from '../../services/context.ts';
+import { allEndsOf } from '../../services/flow/ends.ts';
+import type { ServiceProcess } from '../../services/machines/processes.ts';
+import { addressName } from '../../services/machines/router.ts';
+import { routesOf } from '../scenario/addresses.ts';
+import { hasCluster } from '../scenario/no-cluster.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Experiment } from './experiment.ts';
+import type { TrialResult } from './result.ts';
+
+interface Attempt {
+  readonly experiment: Experiment;
+  readonly result: TrialResult;
+}
+
+const usual = 'localhost:9092';
+const standIn = {
+  name: usual,
+  message: `The simulated brokers were served there after an attempt without it. To save that attempt, add addresses: { cluster: ['${usual}'] }.`,
+};
+
+/** Whether the services needed it in an earlier trial, by their settings. */
+const needed = new Map<string, boolean>();
+
+export async function withUsualAddress<A extends Attempt>(
+  scenario: Scenario,
+  attempt: (scenario: Scenario) => Promise<A>,
+): Promise<A> {
+  const { machines, addresses = {} } = scenario;
+  const key = JSON.stringify(Object.values(machines).filter(({ command }) => command));
+  const isRouted = routesOf(scenario).some(({ address }) => addressName(address) === usual);
+  if (isRouted || !hasCluster(scenario) || needed.get(key) === false) return attempt(scenario);
+  const served = async (): Promise<A> => {
+    const cluster = [...(addresses.cluster ?? []), usual];
+    const done = await attempt({ ...scenario, addresses: { ...addresses, cluster } });
+    const standIns = [...(done.result.standIns ?? []), standIn];
+    return { ...done, result: { ...done.result, standIns } };
+  };
+  if (needed.get(key)) return served();
+  const first = await attempt(scenario);
+  const suspect = cutOff(first);
+  if (suspect === undefined) return first;
+  try {
+    const second = await served();
+    const after = second.experiment.services!.context;
+    needed.set(key, clientsOf(after).includes(suspect.service));
+    return needed.get(key) ? second : first;
+  } catch (error) {
+    if (!(error instanceof InvalidInputError)) throw error;
+    const before = first.result.reason === null ? '' : `${first.result.reason}. `;
+    const reason = `${before}${suspect.service} never reached a broker, and may have ${usual} in its source. But ${error.message.replace('addresses: ', '')}. Its last output: ${suspect.output.at(-1)?.text ?? 'none'}`;
+    return {
+      ...first,
+      result: { ...first.result, verdict: 'inconclusive', reason, violations: [] },
+    };
+  }
+}
+
+const clientsOf = ({ processes, messaging }: ServiceContext): string[] =>
+  processes.all.flatMap(({ peers, service }) =>
+    [...peers].some(messaging.isServer) ? service : [],
+  );
+
+const usesTopics = ({ expect }: Scenario): boolean =>
+  expect.some((one) => !isFlow(one) || allEndsOf(one).some(({ kind }) => kind === 'topic'));
+
+/** In a trial whose services did not work: a process of a real service that reached no broker. */
+function cutOff({ experiment, result }: Attempt): ServiceProcess | undefined {
+  if (experiment.services === null) return undefined;
+  const { context } = experiment.services;
+  const { processes, machines } = context;
+  const hasExited = result.violations.some(({ property }) => property === 'service-runs');
+  const clients = clientsOf(context);
+  const isUnread =
+    (clients.length === 0 && usesTopics(experiment.scenario)) ||
+    result.violations.some(({ about }) => about.cause === 'unread');
+  if (result.verdict === 'pass' || (result.verdict === 'fail' && !hasExited && !isUnread))
+    return undefined;
+  return processes.all.find(
+    ({ service, hasFailed }) =>
+      experiment.commands!.shared.has(service) &&
+      (hasFailed || !(hasExited || machines[service]!.setUp)) &&
+      !clients.includes(service),
+  );
+}

@@ -1,0 +1,203 @@
+/** How `load` and `expect` change the defaults of a scenario, and what they must agree with. */
+
+import { databasesOf } from '../../dependencies/registry.ts';
+import { recordsOfFile } from '../../kafka-services/load/file.ts';
+import { fieldsOnlyFor, loadMachine } from '../../kafka-services/load/load.ts';
+import { endsOfExpected, isFlow } from '../../kafka-services/results/declare.ts';
+import { resultProblems } from '../../kafka-services/results/schema.ts';
+import { groupsOf } from '../../kafka-suite/config/group.ts';
+import { commandProblems } from '../../services/commands/problems.ts';
+import { allEndsOf, type DeclaredEnd, endsOf } from '../../services/flow/ends.ts';
+import { dependenciesOf, hasCommands, ownMachinesOf } from '../../services/machines/schema.ts';
+import { addressProblems } from './addresses.ts';
+import type { Scenario, ScenarioInput } from './scenario.ts';
+
+/** Their contents are kept in memory. */
+const mostLoadRecords = 500_000;
+
+export const hasServices = ({ machines, load, expect }: Scenario): boolean =>
+  Object.keys(machines).length + load.length + expect.length > 0;
+
+/** Whether the cluster is only the environment of services, and has no built-in client. */
+export function isForServices({ load, expect, workload }: Scenario): boolean {
+  const clients = workload.producers + workload.consumers + groupsOf(workload).length;
+  return clients === 0 && load.length + expect.length > 0;
+}
+
+export const testsBrokers = (scenario: Scenario): boolean =>
+  scenario.brokerChecks ?? !isForServices(scenario);
+
+/** Every replica fetch visits each partition, and Kafka's default is 50 for each internal topic. */
+export function withSmallInternalTopics(scenario: Scenario): Scenario {
+  if (!isForServices(scenario)) return scenario;
+  const { cluster } = scenario;
+  const sizes = { offsetsTopicNumPartitions: 3, transactionStateLogNumPartitions: 3 };
+  return { ...scenario, cluster: { ...cluster, settings: { ...sizes, ...cluster.settings } } };
+}
+
+/**
+ * With `load` or `expect`, the built-in workload is off unless the scenario configures it. With
+ * `load` and no `faults`, the service mix is on.
+ */
+export function withServiceDefaults(input: ScenarioInput): ScenarioInput {
+  if (typeof input !== 'object' || input === null) return input;
+  const has = (list: unknown): boolean => Array.isArray(list) && list.length > 0;
+  if (!has(input.load) && !has(input.expect)) return input;
+  const isAskedFor = Object.keys(input.workload ?? {}).some((field) => field !== 'isolation');
+  return {
+    ...input,
+    ...(isAskedFor ? {} : { workload: { producers: 0, consumers: 0, ...input.workload } }),
+    ...(input.faults === undefined && has(input.load) ? { faults: { service: {} } } : {}),
+  };
+}
+
+export function serviceProblems(scenario: Scenario): string[] {
+  const problems = [
+    ...loadProblems(scenario),
+    ...schemaProblems(scenario),
+    ...flowProblems(scenario),
+    ...addressProblems(scenario),
+    ...commandProblems(scenario),
+  ];
+  const { service, script } = scenario.faults;
+  const deploys = service !== undefined || script.some(({ kind }) => kind === 'rolling-restart');
+  for (const [name, { previousEntry }] of Object.entries(scenario.machines))
+    if (previousEntry !== undefined && !deploys && scenario.plan === undefined)
+      problems.push(
+        `machines.${name}.previousEntry: nothing deploys the service: script a rolling-restart, or use faults.service`,
+      );
+  if (scenario.swarm && scenario.load.length + scenario.expect.length > 0)
+    problems.push('swarm: it replaces the topics that load and expect name: remove it');
+  return problems;
+}
+
+function topicProblem({ topics }: Scenario, field: string, topic: string): string[] {
+  const names = topics.map(({ name }) => name);
+  if (names.includes(topic)) return [];
+  return [`${field}: "${topic}" is not one of the topics (${names.join(', ')}): add it there`];
+}
+
+function databaseProblem(
+  scenario: Scenario,
+  field: string,
+  { kind, at: database, read, isInput }: DeclaredEnd,
+): string[] {
+  if (read && isInput)
+    return [`${field}: { read } returns final records: use it only as an output`];
+  if (read && !hasCommands(scenario))
+    return [`${field}: { read } needs a machine with a command: use { sql } or { report }`];
+  if (read) return [];
+  if (kind === 'dependency' && scenario.machines[database!]?.server)
+    return [`${field}: "${database}" is a real server: use { read }`];
+  if (kind === 'dependency' && !dependenciesOf(scenario).has(database!))
+    return [`${field}: "${database}" is not a dependency: add it to machines`];
+  if (kind === 'dependency' && databasesOf(scenario).includes(database!))
+    return [`${field}: "${database}" is a database: use { sql }`];
+  if (kind !== 'sql' && kind !== 'collection') return [];
+  const names = databasesOf(scenario, kind);
+  if (database === undefined ? names.length === 1 : names.includes(database.replace(/\/.+/, '')))
+    return [];
+  if (names.length === 0)
+    return [
+      kind === 'sql'
+        ? `${field}: { sql } needs a database: add postgres() or mysql() to machines`
+        : `${field}: { collection } needs a database: add mongodb() to machines`,
+    ];
+  return [
+    `${field}: set database of { ${kind} } to one of ${names.join(', ')}, or to ${names[0]}/<name>`,
+  ];
+}
+
+function loadProblems(scenario: Scenario): string[] {
+  const { load, machines, phases } = scenario;
+  const seconds = (phases.chaosMs + phases.healWithinMs + phases.calmMs) / 1000;
+  let records = 0;
+  const problems = load.flatMap((entry, index) => {
+    const { topic, http, record, file, count, perSecond } = entry;
+    const field = `load.${index}`;
+    if ((topic === '') === (http === undefined)) return [`${field}: give either topic or http`];
+    const other = http === undefined ? 'http' : 'topic';
+    const own = fieldsOnlyFor[other]
+      .filter((name) => entry[name] !== undefined)
+      .map((name) => `${field}.${name}: it applies to a load with ${other}: remove it`);
+    if (http === undefined) own.push(...topicProblem(scenario, `${field}.topic`, topic));
+    if (http === undefined && (record === undefined) === (file === undefined))
+      own.push(`${field}: give either record or file`);
+    if (entry.preload && (count ?? file) === undefined)
+      own.push(`${field}.preload: it needs an end: add count`);
+    let lines = Number.POSITIVE_INFINITY;
+    try {
+      if (file !== undefined) lines = recordsOfFile(file).length;
+    } catch (error) {
+      own.push(`${field}.file: ${(error as Error).message}`);
+    }
+    records += Math.min(
+      entry.preload ? Infinity : Math.ceil(perSecond * seconds),
+      count ?? lines,
+      lines,
+    );
+    return own;
+  });
+  if (records > mostLoadRecords) {
+    const remedy = 'lower perSecond, set count, or shorten phases.chaosMs';
+    problems.push(`load: up to ${records} records are more than ${mostLoadRecords}: ${remedy}`);
+  }
+  if (load.length > 0 && loadMachine in machines)
+    problems.push(
+      `machines.${loadMachine}: the machine that writes the load has that name: rename it`,
+    );
+  return problems;
+}
+
+function schemaProblems({ load, machines }: Scenario): string[] {
+  const [first, ...others] = Object.keys(machines).filter(
+    (name) => machines[name]!.dependency?.kind === 'schemaRegistry',
+  );
+  // A record has a schema id, but does not say which registry assigned it.
+  if (first !== undefined)
+    return others.map(
+      (name) => `machines.${name}: ${first} is already the schema registry: remove one`,
+    );
+  return load.flatMap((one, index) =>
+    (['keySchema', 'valueSchema'] as const)
+      .filter((field) => one[field] !== undefined)
+      .map(
+        (field) => `load.${index}.${field}: it needs a registry: add schemaRegistry() to machines`,
+      ),
+  );
+}
+
+function flowProblems(scenario: Scenario): string[] {
+  const machines = [...ownMachinesOf(scenario).values()].flat();
+  const problems = scenario.expect.flatMap((flow, index) => {
+    const field = `expect.${index}`;
+    const unserved =
+      machines.length === 0 ? [`${field}: no service can write its outputs: add machines`] : [];
+    if (!isFlow(flow)) {
+      const ends = endsOfExpected(flow);
+      return [
+        ...ends.flatMap(({ kind, name }) =>
+          kind === 'topic' ? topicProblem(scenario, field, name) : [],
+        ),
+        ...ends.flatMap((end) => databaseProblem(scenario, field, end)),
+        ...[...resultProblems(flow)].map((problem) => `${field}.${problem}`),
+        ...unserved,
+      ];
+    }
+    const topics = allEndsOf(flow).filter(({ kind }) => kind === 'topic');
+    const own = topics.flatMap(({ name }) => topicProblem(scenario, field, name));
+    const { from, to, deadLetter } = endsOf(flow);
+    const both = [...to.flat(), ...deadLetter].find((end) =>
+      from.some(({ kind, name, at }) => kind === end.kind && name === end.name && at === end.at),
+    );
+    if (both !== undefined)
+      own.push(
+        `${field}: "${both.name}" is both input and output, so every input would match itself`,
+      );
+    if (flow.result && !flow.value)
+      own.push(`${field}.result: it has no effect without value: add that`);
+    own.push(...allEndsOf(flow).flatMap((end) => databaseProblem(scenario, field, end)));
+    return [...own, ...unserved];
+  });
+  return problems;
+}

@@ -1,0 +1,141 @@
+/**
+ * What the phases of a trial add for the user's services: the load starts once they listen, and at
+ * the end they get time to catch up before they are stopped and checked.
+ */
+
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { startEndpoint } from '../../dependencies/registry.ts';
+import { CatchUp } from '../../kafka-services/catch-up.ts';
+import { SpoiledRecords } from '../../kafka-services/load/spoiled.ts';
+import type { ObservedTransaction } from '../../kafka-services/observe/transactions.ts';
+import type { KafkaServices } from '../../kafka-services/services.ts';
+import { brokersOf, type Orders } from '../../kafka-suite/run/clients.ts';
+import { abortProgram } from '../../kafka-suite/workload/abort-transactions.ts';
+import { awaitCommands } from '../../services/commands/start-up.ts';
+import {
+  awaitDependencies,
+  finishDependencies,
+  startDependencies,
+} from '../../services/machines/dependencies.ts';
+import { startOwnMachines, stopOwnMachines } from '../../services/machines/lifecycle.ts';
+import { pollWhile } from '../../services/machines/poll.ts';
+import type { Experiment } from '../run/experiment.ts';
+import { wiringOf } from '../run/real-time.ts';
+import { endpointsOf } from '../scenario/addresses.ts';
+import { preload, startLoad } from './start-load.ts';
+import { surroundingsOf } from './surroundings.ts';
+
+/** The load goes on for up to this long while a consumer lags, to see whether the lag grows. */
+const watchLagUs = secondsToMicros(30);
+/** And for up to this long while a service exits, to see whether it does so without faults too. */
+const watchExitsUs = secondsToMicros(180);
+/** For operations and sends that are under way when no new ones begin. */
+const finishWithinUs = secondsToMicros(60);
+/** A producer that never stops always leaves something for the next round. */
+const mostRounds = 8;
+
+export async function startServices(experiment: Experiment, orders: Orders): Promise<void> {
+  const { services, scenario } = experiment;
+  if (services === null) return;
+  experiment.history.othersWrite = true;
+  const spoiled = new SpoiledRecords(services.context);
+  for (const [name, ends] of endpointsOf(scenario))
+    startEndpoint(experiment.world, services.context, name, ends, (body) =>
+      spoiled.isBadValue(body),
+    );
+  for (const url of Object.keys(scenario.stubs ?? {}))
+    services.context.findings.standIn(url, 'A stub responded in place of this service.');
+  const surroundings = surroundingsOf(experiment, services.context, orders);
+  await experiment.commands?.open(wiringOf(experiment));
+  for (const [name, why] of experiment.commands?.shared ?? []) {
+    const message = `${name} was not isolated, and could reach the real network, because ${why}`;
+    services.context.findings.warnings.add('not-isolated', name, message);
+  }
+  await startDependencies(experiment, services, surroundings.commandEnv);
+  services.openFlows(experiment.commands);
+  await awaitDependencies(experiment, services);
+  const codec = [...services.context.dependencies.values()].find((one) => one.codec)?.codec;
+  services.context.observer.codec = codec;
+  const loader = await preload(experiment, services, orders);
+  await startOwnMachines(experiment, services, surroundings);
+  if (scenario.load.length > 0) await startLoad(experiment, services, orders, loader);
+}
+
+/** Call it at the end of the steady state, while the load still runs. */
+export async function watchServices(experiment: Experiment): Promise<void> {
+  const { services } = experiment;
+  if (services === null) return;
+  const isLagging = (): boolean => {
+    abort(experiment, services.takeOrphans());
+    return services.isLagging;
+  };
+  await awaitCommands(experiment, services.context);
+  await pollWhile(experiment, isLagging, watchLagUs);
+  await pollWhile(experiment, () => services.keepsExiting, watchExitsUs);
+}
+
+/** Progress is required only of services on a healthy cluster. */
+export async function finishServices(
+  experiment: Experiment,
+  isHealthy: boolean,
+  shortWait = false,
+): Promise<void> {
+  const { services, scenario, world, history } = experiment;
+  if (services === null) return;
+  const { load, context } = services;
+  load.isFinished = true;
+  const loadEndUs = world.now;
+  const isBusy = (): boolean => history.operations.open > 0 || load.pending > 0;
+  await experiment.runWhile(isBusy, world.now + finishWithinUs);
+  if (load.pending > 0) load.problem ??= `load: ${load.pending} records were never acknowledged`;
+  // Checkers of the scenario may rely on this pause: they can wait for things that no flow
+  // declares.
+  await experiment.runUntil(world.now + msToMicros(scenario.phases.calmMs));
+  if (isHealthy) {
+    await catchUp(experiment, services, shortWait);
+    services.checkPace(loadEndUs);
+  }
+  await stopOwnMachines(experiment, services, isHealthy);
+  const leftOpen = (): ObservedTransaction[] =>
+    context.observer.transactions.open.filter(({ begin }) => context.observer.processes.of(begin));
+  const abortsAgain = (): boolean => abort(experiment, leftOpen());
+  await pollWhile(experiment, abortsAgain, finishWithinUs);
+  await finishDependencies(experiment, services);
+}
+
+async function catchUp(
+  experiment: Experiment,
+  services: KafkaServices,
+  shortWait: boolean,
+): Promise<void> {
+  const settled = new Set<string>();
+  let goal: string | null = null;
+  for (let rounds = 0; rounds < mostRounds; rounds++) {
+    const round = new CatchUp(services, settled);
+    if (round.goal === goal) return;
+    goal = round.goal;
+    await pollWhile(experiment, () => {
+      abort(experiment, services.takeOrphans());
+      return round.isWaiting(shortWait);
+    });
+    if (round.isOverdue) return;
+  }
+}
+
+/**
+ * An open transaction blocks readers until its timeout, which may be 15 minutes. Returns whether
+ * there was one to abort.
+ */
+function abort(experiment: Experiment, open: readonly ObservedTransaction[]): boolean {
+  if (open.length === 0) return false;
+  const { view, world } = experiment;
+  const transactions = open.map(({ begin: { transactionalId } }) => {
+    const { producerId, producerEpoch, coordinator } = view.transactions.get(transactionalId)!;
+    const leader = view.partitions.get(coordinator)?.leader ?? -1;
+    return { transactionalId, producerId, producerEpoch, coordinator: leader };
+  });
+  // No machine of a scenario can have an underscore in its name.
+  const name = `abort_${world.machines.length}`;
+  world.addMachine(name).start(abortProgram(transactions, brokersOf(experiment)));
+  return true;
+}

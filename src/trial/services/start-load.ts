@@ -1,0 +1,121 @@
+/** Starts the load of a scenario once the services are ready for it. */
+
+import { msToMicros, secondsToMicros } from '../../base/time.ts';
+import { HttpLoads, httpFaults, recordAttempt } from '../../dependencies/registry.ts';
+import type { Host, Program } from '../../host/host.ts';
+import { loadMachine } from '../../kafka-services/load/load.ts';
+import { type LoadRole, writeRecords } from '../../kafka-services/load/program.ts';
+import type { Spoiling } from '../../kafka-services/load/spoil.ts';
+import type { KafkaServices } from '../../kafka-services/services.ts';
+import { nodeSettings } from '../../kafka-suite/config/settings.ts';
+import type { Orders } from '../../kafka-suite/run/clients.ts';
+import { awaitCommands, isAnyStarting, startsWithinUs } from '../../services/commands/start-up.ts';
+import { intercepted } from '../../services/effects/intercept.ts';
+import { pollWhile } from '../../services/machines/poll.ts';
+import type { Experiment } from '../run/experiment.ts';
+import { growTopic } from './grow-topic.ts';
+
+/** A consumer that starts at the latest offset would miss records that are written before this. */
+const listenWithinUs = secondsToMicros(30);
+const setUpWithinUs = secondsToMicros(300);
+/** So that the services have work when the first fault comes. */
+const loadBeforeChaosUs = secondsToMicros(2);
+
+function roleOf(experiment: Experiment, services: KafkaServices, orders: Orders): LoadRole {
+  const { scenario, cluster, observer, plan } = experiment;
+  return {
+    mayGrow: plan.faults.some(({ kind }) => kind === 'grow-topic'),
+    loads: scenario.load,
+    topics: scenario.topics,
+    bootstrap: cluster.bootstrap,
+    state: services.load,
+    seconds: (scenario.phases.warmUpMs + scenario.phases.chaosMs) / 1000,
+    codec: observer.codec,
+    spoiling: spoilingOf(experiment, services),
+    isPaused: () => orders.producersIdle,
+  };
+}
+
+/** Writes the entries with `preload`. Returns the host of the load, if that has started it. */
+export async function preload(
+  experiment: Experiment,
+  services: KafkaServices,
+  orders: Orders,
+): Promise<Host | undefined> {
+  if (!experiment.scenario.load.some((one) => one.preload)) return undefined;
+  const { load: state } = services;
+  let started: Host | undefined;
+  experiment.world.addMachine(loadMachine).start((host) => {
+    started = host;
+    writeRecords(host, roleOf(experiment, services, orders), true);
+    return { stop: () => host.exit(0, 'asked to stop') };
+  });
+  await pollWhile(experiment, () => started === undefined || state.pending > 0, setUpWithinUs);
+  if (state.pending > 0) state.problem ??= 'load: preload did not finish within 300 s';
+  return started;
+}
+
+export async function startLoad(
+  experiment: Experiment,
+  services: KafkaServices,
+  orders: Orders,
+  started?: Host,
+): Promise<void> {
+  const { scenario, world, arena } = experiment;
+  const { load: state, context } = services;
+  const machines = Object.values(context.machines);
+  const startUpMs = Math.max(0, ...machines.map((one) => one.startUpMs ?? 0));
+  await pollWhile(experiment, () => true, msToMicros(startUpMs));
+  await awaitCommands(experiment, context);
+  // In real time, nobody should wait for services that all start late.
+  const awaited = experiment.commands ? context.processes.all : machines;
+  await pollWhile(experiment, () => awaited.length > 0 && !services.areListening, listenWithinUs);
+  await pollWhile(
+    experiment,
+    () => isAnyStarting(context) && !services.areListening,
+    startsWithinUs,
+  );
+  const role = roleOf(experiment, services, orders);
+  const { seconds, isPaused } = role;
+  state.isQuiet = () => arena.faultPoints.isQuiet;
+  const program: Program = (host) => {
+    const client = writeRecords(host, role, false);
+    arena.content.load = {
+      bursts: state.bursts,
+      grow: (topic, by) => growTopic(experiment, services, { host, client: client!, topic, by }),
+    };
+    const withFaults = intercepted(host, [httpFaults(host, arena.content.http)]);
+    const requests = new HttpLoads(withFaults, {
+      state,
+      seconds,
+      router: context.router,
+      now: context.now,
+      isPaused,
+      onAttempt: (...given) => recordAttempt(context, ...given),
+    });
+    for (const [index, { http, ...load }] of scenario.load.entries())
+      if (http !== undefined) void requests.start({ ...load, http }, index);
+    return { stop: () => host.exit(0, 'asked to stop') };
+  };
+  if (started === undefined) world.addMachine(loadMachine).start(program);
+  else started.timers.after(0, () => program(started));
+  await experiment.runUntil(world.now + loadBeforeChaosUs);
+  await pollWhile(experiment, () => state.settingUp > 0, setUpWithinUs);
+  if (state.settingUp > 0) state.problem ??= 'load: setUp did not finish within 300 s';
+}
+
+function spoilingOf({ arena, scenario, world }: Experiment, { context }: KafkaServices): Spoiling {
+  const { maxMessageBytes, segmentBytes } = nodeSettings(scenario.cluster.settings).topicDefaults;
+  const largestRequest = 1_048_576;
+  return {
+    active: arena.content.records,
+    spoiled: context.spoiled,
+    now: () => world.now,
+    largestBatch(topic) {
+      const { configs } = scenario.topics.find(({ name }) => name === topic)!;
+      const segment = configs['internal.segment.bytes'] ?? configs['segment.bytes'] ?? segmentBytes;
+      const batch = configs['max.message.bytes'] ?? maxMessageBytes;
+      return Math.min(largestRequest, Number(segment), Number(batch));
+    },
+  };
+}
